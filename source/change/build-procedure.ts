@@ -8,6 +8,8 @@ import type { StoredParams } from './params.ts';
 import type { Checklist, Procedure, ProcedureSpec } from './procedure.ts';
 import { createStepPlanner, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
+import type { TrafficScope } from './steps/prove-traffic.ts';
+import { withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
 import { hostAddresses, requireHost } from './steps/step.ts';
 
@@ -44,6 +46,22 @@ const readingAllFirst =
           },
     );
 
+/** Returns the hosts whose traffic a change tests. A host that joins, leaves or is reset has no traffic to compare with. */
+const trafficScope = (
+  { effect, members: selection }: ProcedureSpec,
+  members: readonly HostAddress[],
+  target: HostAddress | null,
+): TrafficScope => {
+  const others = members.filter((id) => id !== target);
+  const isChanged = effect === 'adds' || effect === 'removes' || effect === 'resets';
+  return {
+    before: selection === 'new' ? [] : isChanged ? others : members,
+    after:
+      effect === 'removes' ? others : effect === 'adds' && target !== null ? [...others, target] : members,
+    resets: effect === 'resets',
+  };
+};
+
 /** The parameters of a procedure, and the hosts of the config that they may name. */
 type Given = { readonly params?: StoredParams; readonly knownHosts?: readonly HostConfig[] };
 
@@ -74,8 +92,11 @@ export const buildProcedure = (
   };
   const { hosts = members, ...checklist } = build();
   const initialState = spec.params ? stored.saved : {};
+  const scope = trafficScope(spec, hostAddresses(members), checklist.target ?? null);
+  const proved: Checklist['steps'] = (saved) =>
+    spec.testsNoTraffic ? checklist.steps(saved) : withTrafficTests(checklist.steps(saved), saved, scope);
   // There may be hundreds of steps, and every update of the run asks for them.
-  const steps = memoize(withLookAhead(readingAllFirst(checklist.steps, hostAddresses(hosts))));
+  const steps = memoize(withLookAhead(readingAllFirst(proved, hostAddresses(hosts))));
   const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>
     readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, at, view));
   return { target: null, ...checklist, kind, hosts, initialState, steps, readHost };

@@ -83,6 +83,8 @@ type Declaration<Kind extends string, Params> = {
   readonly runsWithoutMajority?: true;
   /** Set if it needs no systemd unit, and so also works where Kubernetes or a Docker plugin starts weave. */
   readonly worksOnAnyPlatform?: true;
+  /** Set if it tests no traffic, because it starts and stops nothing and also runs where nobody can accept a warning. */
+  readonly testsNoTraffic?: true;
   /** Set if a new change of this kind does only the work that a paused one has left. */
   readonly isIncremental?: true;
 };

@@ -112,6 +112,14 @@ export const hostState = defineState({
   targetsToForget: listField('targets'),
 });
 
+/** What the final check leaves to a person, as lines for the end of the change. An indented line is a command. */
+export const endState = defineState({
+  trafficFaults: listField('end-traffic'),
+  /** Why the traffic of some hosts is not known. */
+  untested: listField('end-untested'),
+  lostContainers: listField('end-containers'),
+});
+
 /** Returns the saved state without the fields that `fields` has. */
 export const withoutFields = (saved: SavedState, fields: SavedState): SavedState =>
   Object.fromEntries(Object.entries(saved).filter(([key]) => !(key in fields)));

@@ -73,9 +73,9 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
       `${path}: there is no cluster ${JSON.stringify(name)}. It has: ${names.join(', ')}.`,
     );
   // Printed commands must get past a cluster that has the name of a command.
-  const isHidden = Object.values(procedures).some(
-    ({ command, yieldsToCluster }) => yieldsToCluster && command === name,
-  );
+  const isHidden =
+    ['traffic', 'find'].includes(name) ||
+    Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
   const named = isHidden ? configOverrides({ ...options, cluster: name }) : over;
   const spares = stored.clusters[name]?.spares?.map(({ address }) => address);
   return { kind: 'one', cluster: { ...(await configuredCluster(path, name, cluster, named)), spares } };

@@ -109,13 +109,15 @@ export const buildExitSummary = (
     const remember = logged?.remember ? [`Remember: ${logged.remember}`] : [];
     return {
       lines: [
-        `${fullTitle(run)}: done.`,
+        `${fullTitle(run)}: ${logged?.problems ? logged.result : 'done'}.`,
+        ...(logged?.problems?.lines ?? []),
         ...remember,
         seeLog,
         ...asking,
         ...(logged ? managedFilesAdvice(logged) : []),
       ],
-      code: exitCode.done,
+      // Traffic that can't be tested is no fault, and a person has accepted that.
+      code: logged?.problems && logged.problems.kind !== 'untested' ? exitCode.degraded : exitCode.done,
     };
   }
   const record = logged && reconcileWithLock(logged, lock);

@@ -12,6 +12,7 @@ import { planCommand } from './plan.ts';
 import { rehearseCommand } from './rehearse.ts';
 import { snapshotCommands } from './snapshot.ts';
 import { statusCommand } from './status.ts';
+import { trafficCommand } from './traffic.ts';
 
 /** A parsed command line. `run` executes it and returns the exit code; `command` and `input` are for tests. */
 export type ParsedCommand = {
@@ -49,6 +50,7 @@ export const createProgram = (
   // Commands take over the settings above, so they come after them.
   for (const add of [
     statusCommand,
+    trafficCommand,
     changeCommands,
     planCommand,
     rehearseCommand,

@@ -1,11 +1,16 @@
 import { Option } from 'commander';
 import { addClusterOptions } from '../base/text/printed-commands.ts';
-import { width } from '../base/text/width.ts';
 import type { Clock } from '../base/time.ts';
 import { addPeer } from '../change/procedures/add.ts';
 import { runningChange } from '../change/procedures/index.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
-import { describeQuorum, describeRow, hostDisplayName } from '../cluster/describe/peer-status.ts';
+import {
+  describeQuorum,
+  describeRow,
+  hostDisplayName,
+  withHostNames,
+} from '../cluster/describe/peer-status.ts';
+import { describeUnchecked } from '../cluster/traffic/describe.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { type Finding, fixCommand, remedyLines } from '../findings/finding.ts';
@@ -27,6 +32,7 @@ import { addCommonOptions, type CommandLine, type CommonOptions } from './option
 import { replaySnapshot } from './replay.ts';
 import { createFirstReadCheck, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
+import { formatTable } from './text-table.ts';
 
 type Options = CommonOptions & {
   readonly once?: boolean;
@@ -64,15 +70,8 @@ const runStatus = async (options: Options): Promise<number> => {
   return withSession(inventory, (session, { read }) => stopped.finally(watchStatus(session, read, json)));
 };
 
-/** Formats rows as plain text, with each column as wide as its widest cell. */
-const formatTable = (rows: readonly (readonly string[])[]): readonly string[] => {
-  const widths = rows[0]?.map((_, column) => Math.max(...rows.map((row) => width(row[column] ?? '')))) ?? [];
-  const pad = (cell: string, column: number) =>
-    cell + ' '.repeat(Math.max(0, (widths[column] ?? 0) - width(cell)));
-  return rows.map((row) => row.map(pad).join('  ').trimEnd());
-};
-
-const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
+/** Returns the lines of a finding as `status` prints it, after an empty one. */
+export const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
   const { severity, title, because, fix, blocked } = finding;
   const remedy = adviceGivenLock(lock, finding, (id) => hostDisplayName(view, id), {
     see: 'weave-console lock',
@@ -103,6 +102,7 @@ const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
       return [name, address, state.text, links, share, files.text, peer.version ?? '-'];
     }),
   ]),
+  ...describeUnchecked(view).flatMap((text) => ['', withHostNames(view, text)]),
   ...collectFindings(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];
 

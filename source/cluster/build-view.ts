@@ -32,6 +32,7 @@ import {
 } from './rules/consistency-rules.ts';
 import { findUnconfiguredPeers } from './rules/peer-list-rules.ts';
 import { createRuleContext, failedResults, type Rule } from './rules/rule.ts';
+import type { TrafficTest } from './traffic/traffic-test.ts';
 import { dropUntrustedAnswers } from './trusted-hosts.ts';
 
 type Options = {
@@ -39,6 +40,7 @@ type Options = {
   readonly previous?: ClusterView;
   readonly change?: RunningChange | null;
   readonly naming?: string;
+  readonly traffic?: TrafficTest;
 };
 
 /** How long events wait for reports that agree. */
@@ -54,7 +56,7 @@ const BY_ITSELF: readonly Rule[] = [startAtBootRule, passwordInUseRule];
 export function buildView(
   name: string,
   hosts: readonly HostState[],
-  { now, previous, change = null, naming = previous?.naming }: Options,
+  { now, previous, change = null, naming = previous?.naming, traffic }: Options,
 ): ClusterView {
   const memory = previous?.memory;
   const target = change?.target ?? null;
@@ -132,6 +134,7 @@ export function buildView(
     outside,
     elsewhere,
     change,
+    traffic,
     memory: {
       members: listed.known,
       directory,

@@ -15,6 +15,7 @@ import type { MissingLink } from './missing-links.ts';
 import type { DriftKind } from './rules/consistency-rules.ts';
 import type { UnconfiguredPeers } from './rules/peer-list-rules.ts';
 import type { RuleResult } from './rules/rule.ts';
+import type { TrafficTest } from './traffic/traffic-test.ts';
 
 /** A maintenance procedure in progress, such as adding a peer, whether this console runs it or another one. */
 export type RunningChange = {
@@ -122,6 +123,8 @@ export type ClusterView = {
   /** The hosts of the config that belong to another cluster. */
   readonly elsewhere: ForeignHosts;
   readonly change?: RunningChange | null;
+  /** The last traffic test that this console ran. Its failures are findings until the next test. */
+  readonly traffic?: TrafficTest;
   /** Peers that were removed as dead. */
   readonly removed: readonly RemovedPeer[];
   /** The removed peers that run again. */

@@ -215,3 +215,23 @@ export const remedyLines = ({ remedy, steps }: Finding, now: string): readonly s
 /** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
 export const fixCommand = ({ kind, target }: Fix): string =>
   `weave-console ${procedures[kind].command}${target === null ? '' : ` ${target}`}`;
+
+/** The most commands that advice lists. */
+const MAX_COMMANDS = 10;
+
+/** Returns the `remedy` and `steps` of a finding whose advice ends in commands to paste, each on a line of its own. */
+export const adviceWithCommands = (
+  advice: string,
+  commands: readonly string[],
+): Pick<Finding, 'remedy' | 'steps'> => {
+  if (commands.length === 0) return { remedy: advice };
+  const shown = commands.slice(0, MAX_COMMANDS);
+  const rest =
+    commands.length > shown.length
+      ? [`${commands.length - shown.length} more are shown once these are done.`]
+      : [];
+  return {
+    remedy: [advice, shown.join('; '), ...rest].join(' '),
+    steps: [advice, ...shown.map((command) => `  ${command}`), ...rest],
+  };
+};

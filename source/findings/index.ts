@@ -13,6 +13,7 @@ import {
   withHostNames,
 } from '../cluster/describe/peer-status.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
+import { uncheckedPeers } from '../cluster/traffic/path-faults.ts';
 import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
@@ -21,6 +22,7 @@ import { reportAddressConflicts, reportNotPrimed, reportSeededApart } from './ad
 import { reportAddressShortage } from './address-shortage.ts';
 import { reportBlockedUdp } from './blocked-udp.ts';
 import { LINK_FINDING_IDS, reportRefusedLinks, reportTcpFailures } from './broken-links.ts';
+import { reportContainerFaults } from './containers.ts';
 import { reportDrift, reportUnconfiguredPeers } from './drift.ts';
 import {
   createFindingContext,
@@ -45,6 +47,8 @@ import {
 } from './non-members.ts';
 import { reportStartObstacles } from './start-failures.ts';
 import { withSymptoms } from './symptoms.ts';
+import { reportTrafficFailures } from './traffic.ts';
+import { reportPathFaults, reportPendingMtu } from './traffic-path.ts';
 import { isPartition, reportUnreachableOwners } from './unreachable-owners.ts';
 import {
   reportHungPeers,
@@ -78,6 +82,9 @@ const finders: readonly ((context: FindingContext) => RawFinding | readonly RawF
   reportAddressShortage,
 ];
 
+/** The finders of what keeps containers from talking. Such a fault explains no missing link between routers. */
+const trafficFinders: typeof finders = [reportPathFaults, reportTrafficFailures, reportContainerFaults];
+
 /** The finders of problems that would do harm at the next start of weave. */
 const latentFinders: typeof finders = [
   reportUnsupportedPlatforms,
@@ -85,6 +92,7 @@ const latentFinders: typeof finders = [
   reportLaunchOutsideUnit,
   (context) => reportDrift(context).filter(({ severity }) => severity !== 'critical'),
   reportStartObstacles,
+  reportPendingMtu,
   reportUnconfiguredPeers,
 ];
 
@@ -164,7 +172,11 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
       context,
       some.flatMap((find) => find(context)),
     );
-  const findings = [...withSymptoms(context, foundBy(finders)), ...foundBy(latentFinders)];
+  const findings = [
+    ...withSymptoms(context, foundBy(finders)),
+    ...foundBy(trafficFinders),
+    ...foundBy(latentFinders),
+  ];
   const named = (text: string): string => addClusterOptions(withHostNames(view, text), view.naming);
   const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked'> => {
     const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target);
@@ -209,7 +221,10 @@ export const describeHealth = (view: ClusterView): StatusText => {
     }
     if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };
     const upgrade = upgradeProgress(view.peers);
-    return { tone: 'good', text: upgrade === null ? 'healthy' : `upgrade: ${upgrade}` };
+    if (upgrade !== null) return { tone: 'good', text: `upgrade: ${upgrade}` };
+    return uncheckedPeers(view).length > 0
+      ? { tone: 'good', text: 'healthy, firewall not checked', short: 'healthy so far' }
+      : { tone: 'good', text: 'healthy' };
   }
   const count = plural(open.length, 'finding');
   return {

@@ -1,6 +1,8 @@
 import type { Millis } from '../base/time.ts';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { uncheckedPeers } from '../cluster/traffic/path-faults.ts';
 import { currentHost } from '../host/host-state.ts';
+import type { Finding } from './finding.ts';
 import { collectFindings } from './index.ts';
 import type { StatusDocument } from './status-schema.ts';
 
@@ -21,15 +23,22 @@ export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptio
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
-    findings: collectFindings(view).map(
-      ({ suggestedChange: _, steps: _steps, subject: _subject, ...finding }) => ({
-        ...finding,
-        peers: [...finding.peers],
-        ...(finding.fix && { mend: finding.fix }),
-      }),
-    ),
+    notChecked: uncheckedPeers(view).map(({ id, because }) => ({ address: id, because })),
+    findings: collectFindings(view).map(findingDocument),
   };
 }
+
+/** Returns a finding as the JSON output has it. */
+export const findingDocument = ({
+  suggestedChange: _,
+  steps: _steps,
+  subject: _subject,
+  ...finding
+}: Finding): StatusDocument['findings'][number] => ({
+  ...finding,
+  peers: [...finding.peers],
+  ...(finding.fix && { mend: finding.fix }),
+});
 
 function peerDocument(peer: PeerView, now: Millis): StatusDocument['peers'][number] {
   const { poll, reading } = peer.host;

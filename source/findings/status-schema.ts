@@ -60,7 +60,8 @@ const fix = z
   })
   .optional();
 
-const finding = z.object({
+/** The schema of a finding in JSON output. */
+export const findingSchema = z.object({
   id: z.string(),
   severity: z.enum(['info', 'warning', 'critical']),
   peers: ids,
@@ -102,7 +103,11 @@ export const statusSchema = z
       mesh: z.object({ configured: count, connected: count, majority: count, cliques: z.array(ids) }),
     }),
     lock,
-    findings: z.array(finding),
+    notChecked: z
+      .array(z.object({ address: z.string(), because: z.string() }))
+      .optional()
+      .describe('Peers on which the firewall or the bridge could not be checked'),
+    findings: z.array(findingSchema),
   })
   .meta({ title: 'weave-console status', description: 'What `weave-console status --json` prints' });
 

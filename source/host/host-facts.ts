@@ -1,4 +1,6 @@
 import type { Secret } from '../base/text/secret.ts';
+import type { BridgeFacts } from './bridge-facts.ts';
+import type { HostContainers } from './containers.ts';
 import type { Directive } from './files/unit-directives.ts';
 import type { Known } from './probe-fields.ts';
 import type { Tombstone } from './tombstone.ts';
@@ -200,6 +202,9 @@ export type HostFacts = {
   /** Destinations of all routes except those of weave. */
   readonly routes: Known<readonly string[]>;
   readonly start: StartFacts;
+  /** The path of the containers' traffic, and the containers. Older snapshots lack both. */
+  readonly path?: BridgeFacts;
+  readonly containers?: Known<HostContainers>;
 
   // The fields below are read only where weave doesn't run, or for a change.
   readonly leftovers: Leftovers;
@@ -214,10 +219,6 @@ export type HostFacts = {
   readonly resolves: ReadonlyMap<string, boolean | null>;
   /** Whether this host reaches the weave port of each address. */
   readonly reaches: ReadonlyMap<string, PortReachability>;
-  /** The names of the containers on the weave network. Of a long list only the first are sent. */
-  readonly attached: Known<readonly string[]>;
-  /** The total number of those containers. */
-  readonly attachedCount?: number;
   /** Whether a command of a change still runs there. */
   readonly running: boolean | null;
   readonly upgrade?: UpgradeFacts;

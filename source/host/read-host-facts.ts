@@ -2,6 +2,8 @@ import { MAX_TOMBSTONES } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
+import { readBridgeFacts } from './bridge-facts.ts';
+import { readContainers } from './containers.ts';
 import type {
   ContainerFacts,
   HostFacts,
@@ -135,20 +137,6 @@ const readRoutes = (fields: ProbeFields): Known<readonly string[]> => {
   );
 };
 
-/** Reads `weave ps`: container ids, which become names if docker knows them. */
-const readAttached = (fields: ProbeFields): Known<readonly string[]> => {
-  if (fields.first('attached-known') !== 'yes')
-    return unknownFact(fields.why('attached') ?? 'it was not asked');
-  const names = new Map(fields.all('container-name').map(splitFirstWord));
-  return knownFact(
-    fields
-      .all('attached')
-      .map((line) => line.trim().split(/\s+/)[0] ?? '')
-      .filter((id) => /^[0-9a-f]{12,64}$/.test(id))
-      .map((id) => clean(names.get(id) || id, 100)),
-  );
-};
-
 /** Reads the tombstones. One unreadable line makes all of them unknown: a missing one could let rmpeer run twice. */
 const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
   if (fields.first('reclaimed-known') !== 'yes') return unknownFact(fields.why('reclaimed'));
@@ -217,8 +205,8 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), parseYesNo),
     reaches: byAddress(fields.all('reaches'), (value) => REACHES.find((one) => one === value) ?? 'unknown'),
-    attached: readAttached(fields),
-    attachedCount: parseInteger(fields.first('attached-count')) ?? undefined,
+    path: readBridgeFacts(fields),
+    containers: readContainers(fields),
     upgrade: readUpgradeFacts(fields),
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
     running: parseYesNo(fields.first('running')),

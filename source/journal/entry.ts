@@ -129,6 +129,10 @@ const closed = entrySchema('closed', {
   /** The command that continues it. */
   resume: text.optional(),
   remember: text.optional(),
+  /** What is still wrong although all steps are over. `kind` is the worst of it, and an indented line is a command. */
+  problems: z
+    .object({ kind: z.enum(['traffic', 'containers', 'untested']), lines: z.array(text) })
+    .optional(),
   /** What to put into the tool that manages the changed files. */
   managed: z.object({ tool: text, host: text, lines: z.array(text) }).optional(),
   /** How to undo the whole change, if not step by step. */

@@ -19,8 +19,10 @@ import {
   UNIT_NAME,
 } from '../weave/harmless-patterns.ts';
 import { type Command, reads } from './command.ts';
+import { CONTAINER_QUERIES } from './containers.ts';
 import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
+import { TEST_RANGE } from './traffic.ts';
 import { isWeaveAddress } from './weave.ts';
 
 /** The extra facts that a change wants of a host, beyond those that polling reads. */
@@ -31,10 +33,7 @@ export type ProbeOptions = {
   readonly ports?: boolean;
   /** Returns the port for an entry that names none. */
   readonly portOf?: (entry: string) => number;
-  /**
-   * The containers on the weave network. `weave ps` starts a short-lived container for that, but only it knows containers
-   * that were attached by the proxy or by hand.
-   */
+  /** The restart policies of the containers, and what `weave ps` adds to their list. It starts a short-lived container. */
   readonly attached?: boolean;
   /** What decides whether weave can start there: images, disk space, the versions of systemd and iptables. */
   readonly starts?: boolean;
@@ -79,6 +78,8 @@ const PROBE_VARIABLES = {
     .join('\n'),
   VALUE_OPTIONS: [...OPTIONS_WITH_VALUE].join(' '),
   CONTAINER_FORMAT,
+  TEST_RANGE,
+  ...CONTAINER_QUERIES,
 };
 
 /** Puts the variables in front of a probe script. No screen shows a probe, and it is sent all the time, so its indentation goes. */

@@ -31,7 +31,8 @@ export const ACCEPT_JSON: Readonly<Record<string, string>> = { Accept: 'applicat
 export const FULL_PATH = '/report';
 
 /** Returns the URL path of the report in this format. With an Accept header, weave would ignore the format. */
-const pathWithFormat = (template: string): string => `${FULL_PATH}?format=${encodeURIComponent(template)}`;
+export const pathWithFormat = (template: string): string =>
+  `${FULL_PATH}?format=${encodeURIComponent(template)}`;
 
 /** The URL path of the small report, `PROJECTION`. */
 export const projectionPath = pathWithFormat(PROJECTION);

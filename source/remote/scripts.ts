@@ -27,10 +27,13 @@ import lockLeaseLaunch from './scripts/lock-lease-launch.sh' with { type: 'text'
 import lockRead from './scripts/lock-read.sh' with { type: 'text' };
 import lockRelease from './scripts/lock-release.sh' with { type: 'text' };
 import lockSwap from './scripts/lock-swap.sh' with { type: 'text' };
+import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
+import probeBridge from './scripts/probe/bridge.sh' with { type: 'text' };
 import probeCommon from './scripts/probe/common.sh' with { type: 'text' };
 import probeContainer from './scripts/probe/container.sh' with { type: 'text' };
 import probeEnvironmentAwk from './scripts/probe/environment.awk' with { type: 'text' };
 import probeEnvironment from './scripts/probe/environment.sh' with { type: 'text' };
+import probeFirewallAwk from './scripts/probe/firewall.awk' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
@@ -45,6 +48,8 @@ import scriptPlace from './scripts/script-place.sh' with { type: 'text' };
 import scriptSwap from './scripts/script-swap.sh' with { type: 'text' };
 import tombstoneAdd from './scripts/tombstone-add.sh' with { type: 'text' };
 import tombstoneRemove from './scripts/tombstone-remove.sh' with { type: 'text' };
+import trafficEndpoint from './scripts/traffic/endpoint.sh' with { type: 'text' };
+import traffic from './scripts/traffic.sh' with { type: 'text' };
 import unitTakeOver from './scripts/unit-take-over.sh' with { type: 'text' };
 import unitWrite from './scripts/unit-write.sh' with { type: 'text' };
 import weave from './scripts/weave.sh' with { type: 'text' };
@@ -75,10 +80,13 @@ const includes = {
   'lib/write.sh': libWrite,
   'lock-lease.sh': lockLease,
   'probe.sh': probe,
+  'probe/bridge.awk': probeBridgeAwk,
+  'probe/bridge.sh': probeBridge,
   'probe/common.sh': probeCommon,
   'probe/container.sh': probeContainer,
   'probe/environment.awk': probeEnvironmentAwk,
   'probe/environment.sh': probeEnvironment,
+  'probe/firewall.awk': probeFirewallAwk,
   'probe/inspect.sh': probeInspect,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,
@@ -86,6 +94,7 @@ const includes = {
   'probe/unit.awk': probeUnitAwk,
   'probe/unit.sh': probeUnit,
   'report-in-container.sh': reportInContainer,
+  'traffic/endpoint.sh': trafficEndpoint,
 };
 
 const assemble = (text: string): string => assembleScript(text, includes);
@@ -109,6 +118,7 @@ export const scripts = {
   scriptSwap: assemble(scriptSwap),
   tombstoneAdd: assemble(tombstoneAdd),
   tombstoneRemove: assemble(tombstoneRemove),
+  traffic: assemble(traffic),
   unitTakeOver: assemble(unitTakeOver),
   unitWrite: assemble(unitWrite),
   weavePrime: assemble(weavePrime),

@@ -1,6 +1,7 @@
 import type { Millis } from '../base/time.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { PrimeWaits } from '../cluster/ipam/election.ts';
+import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { ViewChange } from '../findings/events.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 
@@ -29,6 +30,8 @@ export type Model = {
   readonly found: ReadonlyMap<string, Millis>;
   /** The log lines that were requested with `Session.readLog`. */
   readonly logs: ReadonlyMap<HostAddress, LogLines>;
+  /** The last traffic test of the cluster, which may be from before this session, and whether one runs now. */
+  readonly traffic: { readonly last: TrafficTest | null; readonly isRunning: boolean };
   /** The monotonic time, updated at least once a second. The age of anything is `now - at`. */
   readonly now: Millis;
 };
@@ -45,6 +48,10 @@ export interface Session {
   pollFast(): () => void;
   /** Polls these hosts as often as members, and all without summaries, until the returned function is called. */
   pollForChange(ids: readonly HostAddress[]): () => void;
+  /** Reads these hosts now. Resolves when the view has their answers, or after 10 s. */
+  readAgain(ids: readonly HostAddress[]): Promise<void>;
+  /** Shows that a traffic test runs, and then its result. */
+  trackTrafficTest(testing: Promise<TrafficTest>): void;
   /** Reads the last lines of a host's log into `Model.logs`. */
   readLog(id: HostAddress): void;
   /** Watches the hosts of this inventory from now on. */

@@ -1,12 +1,15 @@
 import type { Clock, Millis } from '../base/time.ts';
 import { buildView } from '../cluster/build-view.ts';
 import type { RunningChange } from '../cluster/cluster-view.ts';
+import { allHosts } from '../cluster/cluster-view.ts';
 import { trackPrimeWaits } from '../cluster/ipam/election.ts';
+import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { viewChanges } from '../findings/events.ts';
 import { trackFindingTimes } from '../findings/index.ts';
 import { type HostEvent, type HostState, newHostState, updateHost } from '../host/host-state.ts';
 import { type HostAddress, type HostConfig, type Inventory, isNewlyResolved } from '../host/inventory.ts';
 import { wasRead, wasReadSince } from '../host/peer-state.ts';
+import { waitUntil } from './emitter.ts';
 import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
 import type { RawAnswers } from './polling/host-poller.ts';
 import { type HostPoller, startPolling } from './polling/polling.ts';
@@ -22,6 +25,8 @@ export type SessionParts = {
   readonly close: () => Promise<void>;
   /** How often the facts of each host are read. The default is 5 polling intervals, and at least 15 s. */
   readonly readInterval?: Millis;
+  /** The last traffic test from before this session. It is shown with its age, and makes no findings. */
+  readonly lastTraffic?: TrafficTest | null;
 };
 
 /** The time within which answers are collected into one new view. */
@@ -35,6 +40,8 @@ const restFactor = 3;
 const openingTime: Millis = 5000;
 /** How long to wait for the PEERS files after a change. */
 const maxFilesWait: Millis = 20_000;
+/** How long `readAgain` waits for slow hosts. */
+const maxReadWait: Millis = 10_000;
 const maxEvents = 500;
 const logLines = 40;
 
@@ -84,6 +91,7 @@ export const openSession = (parts: SessionParts): Session => {
     elections: new Map(),
     found: new Map(),
     logs: new Map(),
+    traffic: { last: parts.lastTraffic ?? null, isRunning: false },
     now: clock.now(),
   };
   /** Whether some host was not polled yet. Until then the view changes only because we learn about the cluster. */
@@ -91,6 +99,7 @@ export const openSession = (parts: SessionParts): Session => {
   const openedAt = clock.now();
   let cancelRebuild: (() => void) | null = null;
   let restsUntil: Millis = 0;
+  let traffic: TrafficTest | undefined;
 
   const publish = (next: Partial<Model>) => {
     model = { ...model, ...next, now: clock.now() };
@@ -114,6 +123,7 @@ export const openSession = (parts: SessionParts): Session => {
       now: started,
       previous: before,
       change: currentChange(),
+      traffic,
     });
     const stamp = { at: started, wall: clock.wall() };
     const events: ClusterEvent[] = isOpening
@@ -192,12 +202,14 @@ export const openSession = (parts: SessionParts): Session => {
   );
   let cancelTick = clock.after(tick, onTick);
 
+  const subscribe: Session['subscribe'] = (listener) => {
+    listeners.add(listener);
+    return () => listeners.delete(listener);
+  };
+
   return {
     snapshot: () => model,
-    subscribe: (listener) => {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
+    subscribe,
     pollNow: (ids) => {
       askedAt = clock.now();
       parts.retryNow(ids);
@@ -205,6 +217,24 @@ export const openSession = (parts: SessionParts): Session => {
     },
     pollFast: polling.pollFast,
     pollForChange: polling.pollForChange,
+    readAgain: async (ids) => {
+      const since = clock.now();
+      const isRead = () =>
+        allHosts(model.view).every(
+          ({ peer, reading }) => !ids.includes(peer.address) || (reading?.at ?? 0) > since,
+        );
+      askedAt = since;
+      polling.readNow(ids);
+      await waitUntil({ subscribe }, () => isRead() || clock.now() - since > maxReadWait || null);
+    },
+    trackTrafficTest: (testing) => {
+      publish({ traffic: { ...model.traffic, isRunning: true } });
+      void testing.then((test) => {
+        traffic = test;
+        model = { ...model, traffic: { last: test, isRunning: false } };
+        rebuild();
+      });
+    },
     readLog: (id) => {
       const poller = pollers.get(id);
       if (poller === undefined || model.logs.get(id)?.kind === 'asking') return;

@@ -34,6 +34,7 @@ export function modelOf(
     found: trackFindingTimes(view, previous && trackFindingTimes(previous)),
     elections: trackPrimeWaits(new Map(), view, view, now),
     logs: new Map(),
+    traffic: { last: null, isRunning: false },
     now,
     ...rest,
   };
@@ -106,6 +107,8 @@ export function sampleSession(first: Model): Session & {
     pollForChange: () => () => {},
     readLog: (id) => void asked.push(`log ${id}`),
     setChange: () => {},
+    readAgain: async () => {},
+    trackTrafficTest: () => {},
     stop: async () => void asked.push('stop'),
   };
 }

@@ -215,7 +215,7 @@ export const factsOf = (name: string, given: Partial<HostFacts> = {}): HostFacts
   unitFile: unitFileOf(),
   resolves: new Map(six.map((id) => [id, true])),
   reaches: new Map(six.map((id) => [id, id === host('h6') ? 'refused' : 'open'])),
-  attached: known([]),
+  containers: known({ attached: [], detached: [], otherIds: [], stoppedIds: [] }),
   running: false,
   ...given,
 });

@@ -1,6 +1,7 @@
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
@@ -12,6 +13,8 @@ export type CheckContext = {
   readonly view: ClusterView;
   /** The hosts of the change, as they were read for it. */
   readonly readings: ReadonlyMap<HostAddress, HostReading>;
+  /** The last traffic test of the change, with the id of the step that it ran for, and when it began. */
+  readonly traffic?: { readonly step: string; readonly at: Millis; readonly test: TrafficTest };
   /** What earlier steps of the change have saved. */
   readonly saved: SavedState;
   /** The hosts where our lock is not held now, and why. It is missing while a change is only planned. */

@@ -1,4 +1,3 @@
-import { formatCount, plural } from '../../base/text/formatting.ts';
 import { startsAtBoot, type UnitFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { FORK_SINCE, isOlderVersion } from '../../host/release.ts';
@@ -17,9 +16,7 @@ import {
   mandatoryCheck,
   predictable,
   readsHosts,
-  readsOn,
   warn,
-  withReads,
 } from './check.ts';
 import { checkHostFacts, isWeaveStopped, lookUpHost } from './host-lookup.ts';
 
@@ -192,36 +189,6 @@ export const lockHeldOn = (id: HostAddress): Check =>
     const why = unlocked?.get(id);
     return why === undefined ? null : `The lock is not held on ${id}: ${why}. It is taken again by itself.`;
   });
-
-/** How many containers a warning lists by name. */
-const NAMED_CONTAINERS = 5;
-
-/**
- * Checks that no container on the host uses the weave network, and warns with the names of those that would lose it.
- * Set `until` if they lose it only until weave is back.
- */
-export const warnOfAttachedContainers = (id: HostAddress, { until = false } = {}): Check =>
-  withReads(
-    readsOn([id], 'attached'),
-    check(until ? `containers:${id}` : 'containers', `No container on ${id} loses its network`, (context) => {
-      if (until && isWeaveStopped(context, id)) return null;
-      return checkHostFacts(context, id, ({ attached, attachedCount }) => {
-        if (!attached.known)
-          return warn(`Which containers on ${id} use weave is not known: ${attached.because}.`);
-        const total = attachedCount ?? attached.value.length;
-        if (total === 0) return null;
-        const named = attached.value.slice(0, NAMED_CONTAINERS);
-        const list = `${named.join(' ')}${total > named.length ? ` and ${formatCount(total - named.length)} more` : ''}`;
-        const loss = `${plural(total, 'container')} on ${id} will lose the weave network`;
-        const advice = total > named.length ? ' weave ps there lists all.' : '';
-        return warn(
-          until
-            ? `${loss} until weave is back: ${list}.${advice}`
-            : `${loss}: ${list}. Move them first.${advice}`,
-        );
-      });
-    }),
-  );
 
 /** Returns the host's boot id as saved state, so that `hasRebooted` can compare it later. */
 export const captureBootId = (context: CheckContext, id: HostAddress): SavedState => {

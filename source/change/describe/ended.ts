@@ -45,7 +45,10 @@ const doneFacts = ({ steps, undo }: ChangeRecord): readonly LabeledValue[] => {
  * `keepsLog` is false in a rehearsal, whose log is discarded.
  */
 export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
-  const [kind, title, advice] = endings[record.end];
+  const { problems } = record;
+  const [kind, title, advice] = problems
+    ? (['warning', 'finished with problems'] as const)
+    : endings[record.end];
   const isDone = record.end === 'finished';
   const said = `${record.title.replace(/ \([^)]*\)$/, '')}: ${record.result}.`;
   const facts: readonly LabeledValue[] = [
@@ -57,7 +60,10 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
     kind,
     title,
     [
-      isDone ? line(`✔ ${said}`, { tone: 'good' }) : said,
+      problems ? line(`▲ ${said}`, { tone: 'warning' }) : isDone ? line(`✔ ${said}`, { tone: 'good' }) : said,
+      ...(problems
+        ? ['', ...problems.lines.map((text) => (text.startsWith(' ') ? verbatimLine(text) : text))]
+        : []),
       '',
       ...facts.map((fact) => indentedLine(formatLabeledValue(fact))),
       ...(advice === undefined ? [] : ['', advice]),

@@ -3,7 +3,7 @@ import type { EventLine } from '../../host/inventory.ts';
 import type { ChangeRecord } from '../history/record.ts';
 
 /**
- * Turns the record of a change into lines for the event list: its end, its steps, then its starts and pauses, each newest
+ * Turns the record of a change into lines for the event list: its end, problems, its steps, then its starts and pauses, each newest
  * first.
  */
 export const changeEvents = ({
@@ -12,6 +12,7 @@ export const changeEvents = ({
   steps,
   end,
   result,
+  problems,
   endedAt,
 }: ChangeRecord): readonly EventLine[] => {
   const event = (at: string, severity: EventLine['severity'], text: string) => ({
@@ -24,6 +25,6 @@ export const changeEvents = ({
     ...steps.map((step) => event(step.at, step.fine ? 'good' : 'info', `${step.title}: ${step.result}`)),
     ...(end === 'open'
       ? []
-      : [event(endedAt, end === 'finished' ? 'good' : 'warning', `${title}: ${result}`)]),
+      : [event(endedAt, end === 'finished' && !problems ? 'good' : 'warning', `${title}: ${result}`)]),
   ].reverse();
 };

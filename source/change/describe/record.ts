@@ -100,6 +100,7 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
     ...withoutEmptyValues([...recordFacts(record), ['Continue', record.resume ?? '']]).map(
       (fact) => `  ${formatLabeledValue(fact)}`,
     ),
+    ...(record.problems ? ['', ...record.problems.lines] : []),
     '',
     ...timeline(record).flatMap((step) => {
       if ('text' in step) return `${formatRecordTime(record, step.at)}  ${step.text}`;
@@ -167,6 +168,7 @@ export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
   ...(record.resume === undefined ? [] : [`- **Continue:** ${codeSpan(record.resume)}`]),
   ...(record.undo.length === 0 ? [] : [`- **Undo:** ${markdownText(record.undo.join(' '))}`]),
   '',
+  ...(record.problems ? markdownBlock('Still to do', record.problems.lines) : []),
   '| time | step | result |',
   '|---|---|---|',
   ...timeline(record).map((step) => {

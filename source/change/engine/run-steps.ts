@@ -27,8 +27,12 @@ export const readIntervals = {
 
 /** Pairs the state of a run with the effects to perform. */
 export const withEffects = (run: Run, ...effects: readonly RunEffect[]): RunUpdate => [run, effects];
-/** Returns the effect that reads the hosts that the step's checks need. */
-export const readHostsEffect = (step: Step): RunEffect => ({ kind: 'inspect', hosts: hostsToRead(step) });
+/** Returns the effect that reads the hosts that the step's checks need, and `more`, and runs its traffic test. */
+export const readHostsEffect = (step: Step, more: readonly HostAddress[] = []): RunEffect => ({
+  kind: 'inspect',
+  hosts: [...hostsToRead(step), ...more],
+  ...(step.traffic && { testsFor: step }),
+});
 /** Returns the effect that writes an entry to the journal. */
 export const journalEffect = (entry: RunJournalEntry): RunEffect => ({ kind: 'journal', entry });
 
@@ -44,8 +48,9 @@ export const allSteps = ({ procedure, saved }: Run): readonly Step[] => procedur
 /** Returns the current step of the run, or undefined after the last one. */
 export const currentStep = (run: Run): Step | undefined => allSteps(run)[run.at];
 
-/** Whether all hosts of the step were read at or after `since`. A failed reading counts. */
-export const areHostsReadSince = (step: Step, { readings }: CheckContext, since: Millis): boolean =>
+/** Whether all hosts of the step were read, and its traffic was tested, at or after `since`. A failed reading counts. */
+export const areHostsReadSince = (step: Step, { readings, traffic }: CheckContext, since: Millis): boolean =>
+  (step.traffic === undefined || (traffic?.step === step.id && traffic.at >= since)) &&
   hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
 
 /**
@@ -81,18 +86,23 @@ export const unreadGroupHosts = (run: Run, step: Step): readonly HostAddress[] =
 
 /**
  * Returns the effect that reads those hosts of the step again whose reading is at least `every` ms old, or no
- * effect if there are none. A reading that is missing or older than `since` counts as taken at `since`.
+ * effect if there are none. A reading that is missing or older than `since` counts as taken at `since`. The step's traffic
+ * test is renewed alike.
  */
 export const renewReadingsEffects = (
   step: Step,
-  { readings, now }: CheckContext,
+  { readings, traffic, now }: CheckContext,
   since: Millis,
   every: Millis,
 ): readonly RunEffect[] => {
   const hosts = hostsToRead(step).filter(
     (host) => now - Math.max(readings.get(host)?.at ?? since, since) >= every,
   );
-  return hosts.length > 0 ? [{ kind: 'inspect', hosts, renews: true }] : [];
+  const testedAt = Math.max(traffic ? traffic.at + traffic.test.tookMs : since, since);
+  const needsTest = step.traffic !== undefined && now - testedAt >= every;
+  return hosts.length > 0 || needsTest
+    ? [{ kind: 'inspect', hosts, ...(needsTest && { testsFor: step }), renews: true }]
+    : [];
 };
 
 /** Ends the run as finished, paused or without its lock, with the effect that closes it. */
@@ -127,7 +137,7 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
   return withEffects(
     { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
     { kind: 'record', step: step.id, saved: stateToRecord(run) },
-    { kind: 'inspect', hosts: [...hostsToRead(step), ...unreadGroupHosts(run, step)] },
+    readHostsEffect(step, unreadGroupHosts(run, step)),
   );
 };
 

@@ -6,6 +6,7 @@ import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { CheckContext, CheckRecord } from '../checks/check.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
+import type { Step } from '../steps/step.ts';
 
 /** A phase with the time at which the step entered it, and the latest check results. */
 type CheckedPhase<Name> = {
@@ -128,8 +129,13 @@ export type EventOf<Kind extends RunEvent['kind']> = Extract<RunEvent, { kind: K
 
 /** A side effect that a transition asks for. The effect runner performs them in order. */
 export type RunEffect =
-  /** Read these hosts. With `renews`, a read that is in progress already is enough. */
-  | { readonly kind: 'inspect'; readonly hosts: readonly HostAddress[]; readonly renews?: true }
+  /** Read these hosts, and run the traffic test of the step `testsFor`. With `renews`, work that is in progress is enough. */
+  | {
+      readonly kind: 'inspect';
+      readonly hosts: readonly HostAddress[];
+      readonly testsFor?: Step;
+      readonly renews?: true;
+    }
   /** Send the command: its intent is in the journal before, its outcome afterwards. */
   | {
       readonly kind: 'run';

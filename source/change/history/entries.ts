@@ -7,6 +7,7 @@ import { currentStageTitle, fullTitle, hostNamePairs } from '../describe/titles.
 import type { Run, RunEffect, RunJournalEntry } from '../engine/run.ts';
 import { currentStep, hasChangedNothing, needsNoResume } from '../engine/run-steps.ts';
 import { findProcedure } from '../procedures/index.ts';
+import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames } from './record.ts';
@@ -14,12 +15,21 @@ import { loggedHostNames } from './record.ts';
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
 type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
 
+/** Returns what the final check has left to a person; undefined if containers can talk, and all are back. */
+const remainingProblems = ({ saved }: Run) => {
+  const { trafficFaults = [], lostContainers = [], untested = [] } = endState.read(saved);
+  const lines = [...trafficFaults, ...untested, ...lostContainers];
+  const kind = trafficFaults.length > 0 ? 'traffic' : lostContainers.length > 0 ? 'containers' : 'untested';
+  return lines.length > 0 ? ({ kind, lines } as const) : undefined;
+};
+
 /** Returns the fields of a `closed` entry that depend on how the change ended, such as the handover or how to undo it. */
 const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   const { procedure, context, ended } = run;
   if (ended?.how === 'finished')
     return {
       remember: procedure.afterwards,
+      problems: remainingProblems(run),
       undo: procedure.undo,
       managed: context
         ? managedLines(

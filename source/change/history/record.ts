@@ -23,6 +23,13 @@ const resultTexts = {
   open: 'not finished',
 } as const;
 
+/** The text in place of `done` if all steps are over, but something is still wrong. */
+const problemTexts = {
+  traffic: 'finished, but traffic fails',
+  containers: 'finished, but containers are missing',
+  untested: 'finished, but traffic is not proved',
+} as const;
+
 /** The history of one change, built from its log alone. What the log doesn't say is empty here. */
 export type ChangeRecord = {
   readonly title: string;
@@ -53,6 +60,8 @@ export type ChangeRecord = {
   readonly handover?: Handover;
   /** The command that resumes the change. */
   readonly resume?: string;
+  /** What is still wrong after its last step. An indented line is a command. */
+  readonly problems?: { readonly kind: keyof typeof problemTexts; readonly lines: readonly string[] };
   /** What a person must still do or know afterwards. */
   readonly remember?: string;
   /** A sentence, and the lines to put into the tool that manages the changed files. */
@@ -156,7 +165,11 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   return {
     title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upperFirst(words),
     end,
-    result: resultTexts[end],
+    result: closed?.problems ? problemTexts[closed.problems.kind] : resultTexts[end],
+    problems: closed?.problems && {
+      ...closed.problems,
+      lines: closed.problems.lines.map((text) => (text.startsWith(' ') ? text : say(text))),
+    },
     opened,
     epoch: sessions.at(-1)?.epoch,
     endedAt: (log.at(-1) ?? opened).at,

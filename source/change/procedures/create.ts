@@ -179,6 +179,8 @@ const firstStartStep = (
   return step({
     ...startWeaveFields(host),
     id: `start:${id}`,
+    // No link is certain before all hosts run, so only the final check tests traffic.
+    weave: undefined,
     why: 'It connects to the others. Nobody has addresses before the prime.',
     group: { id: 'starts', title: (hosts) => `Start weave on ${hosts} hosts` },
     ...skipIfUnreachable(id, ids, away),

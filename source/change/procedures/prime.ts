@@ -58,5 +58,6 @@ export const primePeer = defineProcedure({
   scope: 'member',
   key: { name: 'P' },
   worksOnAnyPlatform: true,
+  testsNoTraffic: true,
   build: buildChecklist,
 });

@@ -2,6 +2,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
 import { addressesHandedOver, clusterHealthy, clusterSettled, sameRing } from '../checks/addresses.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { attachedContainers, warnOfContainersAtReset } from '../checks/containers.ts';
 import { confirmationName, findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
 import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/links.ts';
@@ -13,7 +14,7 @@ import {
 } from '../checks/peer-lists.ts';
 import { noPendingAllocations, notLastPeer, warnOfAbsentPeers } from '../checks/peers.ts';
 import { formatOwnedRanges } from '../checks/rmpeer.ts';
-import { unitDisabled, warnIfNoUnit, warnOfAttachedContainers } from '../checks/service.ts';
+import { unitDisabled, warnIfNoUnit } from '../checks/service.ts';
 import { dockerCompatible } from '../checks/start.ts';
 import { peersComeFromFile } from '../checks/startup.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
@@ -27,7 +28,7 @@ import { disableUnitStep } from '../steps/unit.ts';
 
 /** Returns the saved state about the leaving peer `id`, which can't be read after its reset, and the new peer list. */
 const saveLeavingPeer = (context: CheckContext, ids: readonly HostAddress[], id: HostAddress): SavedState => {
-  const { report, facts } = lookUpHost(context, id);
+  const { report } = lookUpHost(context, id);
   return {
     ...changeState.write({
       absentPeers: findSilentPeers(context, ids),
@@ -37,7 +38,9 @@ const saveLeavingPeer = (context: CheckContext, ids: readonly HostAddress[], id:
     ...removalState.write({
       peerName: report?.name ?? null,
       ownedRanges: report === null ? [] : formatOwnedRanges(report, report.name),
-      containers: facts?.attached.known ? facts.attached.value : [],
+      containers: attachedContainers(context, id)
+        .slice(0, 50)
+        .map(({ name }) => name),
     }),
     ...captureConnectTargets(context, id, ids),
   };
@@ -66,7 +69,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           ...canRunAsRoot(id),
           dockerCompatible(id),
           warnIfNoUnit(id),
-          warnOfAttachedContainers(id),
+          warnOfContainersAtReset(id),
         ],
         saveState: (context) => saveLeavingPeer(context, ids, id),
       }),

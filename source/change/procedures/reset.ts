@@ -5,6 +5,7 @@ import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, isPeerName, weaveWipe } from '../../remote/weave.ts';
 import { captureBeforeRestart, clusterSettled, ownersReachable, sameRing } from '../checks/addresses.ts';
 import { mandatory, onlyInPlan } from '../checks/check.ts';
+import { warnOfContainersAtReset } from '../checks/containers.ts';
 import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
 import { canRunAsRoot, dockerRuns, weaveFullyRemoved } from '../checks/hosts.ts';
 import { fullMesh, linkedWithAllPeers, noPartition, stoppedPeerGoneFromMesh } from '../checks/links.ts';
@@ -31,7 +32,6 @@ import {
   unitDisabled,
   unitRuns,
   warnIfNoUnit,
-  warnOfAttachedContainers,
   weaveStopped,
 } from '../checks/service.ts';
 import { dockerCompatible, willStart, willStillStart } from '../checks/start.ts';
@@ -98,7 +98,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
                 checkRule(passwordRule, all),
               ]
             : [warnIfNoUnit(id), dockerCompatible(id)]),
-          warnOfAttachedContainers(id),
+          warnOfContainersAtReset(id),
         ],
         saveState: (context) => ({
           ...changeState.write({

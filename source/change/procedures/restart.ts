@@ -6,6 +6,7 @@ import {
   sameRing,
 } from '../checks/addresses.ts';
 import { warn } from '../checks/check.ts';
+import { warnOfContainerOutage } from '../checks/containers.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
 import { clocksInSync } from '../checks/hosts.ts';
 import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/links.ts';
@@ -62,6 +63,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         checkRule(settingsRule, all, { level: warn, doubt: warn }),
         clocksInSync(all),
         ...restartWarnings(id),
+        warnOfContainerOutage([id], { mayReboot: true }),
       ],
       saveState: (context) => ({
         ...changeState.write({ absentPeers: findSilentPeers(context, others) }),

@@ -20,9 +20,10 @@ import {
   warningsAs,
   withReads,
 } from '../checks/check.ts';
+import { warnOfContainerOutage } from '../checks/containers.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/peers.ts';
 import { checkRule } from '../checks/reports.ts';
-import { lockHeldOn, warnOfAttachedContainers, weaveStopped } from '../checks/service.ts';
+import { lockHeldOn, weaveStopped } from '../checks/service.ts';
 import { willStartAnyVersion } from '../checks/start.ts';
 import { warnOfRiskyStart } from '../checks/startup.ts';
 import {
@@ -223,7 +224,13 @@ const checklistBuilder =
           warnOfRiskyStart(changed),
           hasRoomForImages(changed, target),
           ...(place === 'old' ? [targetScriptPresent(changed, target)] : []),
-          ...changed.map((id) => unlessOnTarget(id, target, warnOfAttachedContainers(id, { until: true }))),
+          withReads(
+            readsOn(changed, 'upgrade'),
+            warnOfContainerOutage(changed, {
+              mayReboot: false,
+              isSpared: (context, id) => isOnTarget(context, id, target),
+            }),
+          ),
           ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
         ],
         saveState: (context) =>

@@ -161,6 +161,7 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
     title: `Stop weave on ${id}`,
     why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
     on: id,
+    weave: 'stops',
     action: commandAction((context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer))),
     postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)],
     timeout: 90_000,
@@ -198,6 +199,7 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
 export const startWeaveFields = (peer: HostConfig, command = unitEnableNow) => ({
   title: `Start weave on ${peer.address}`,
   on: peer.address,
+  weave: 'starts' as const,
   action: commandAction(() => command(peer)),
   failFastReason: startFailureReason(peer.address),
   timeout: 90_000,

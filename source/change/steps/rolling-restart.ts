@@ -3,11 +3,12 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { addressesRestored, captureBeforeRestart, ownersReachable } from '../checks/addresses.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
 import { combineChecks, readsOn, withReads } from '../checks/check.ts';
+import { warnOfContainerOutage } from '../checks/containers.ts';
 import { restartsWithSamePassword } from '../checks/encryption.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/peers.ts';
 import { checkRule } from '../checks/reports.ts';
-import { enabledAtBoot, restartsWithSameVersion, warnOfAttachedContainers } from '../checks/service.ts';
+import { enabledAtBoot, restartsWithSameVersion } from '../checks/service.ts';
 import { captureVersions, willStart } from '../checks/start.ts';
 import { warnOfRiskyStart } from '../checks/startup.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -18,14 +19,13 @@ import type { Step } from './step.ts';
 import { hostAddresses } from './step.ts';
 
 /**
- * Returns the checks that warn before one peer restarts: if weave is not enabled at boot, may come back with
- * another version, or has containers attached. They also read the host's packages, because a reboot may
+ * Returns the checks that warn before one peer restarts: if weave is not enabled at boot, or may come back with
+ * another version. They also read the host's packages, because a reboot may
  * update Docker.
  */
 export const restartWarnings = (id: HostAddress): readonly Check[] => [
   enabledAtBoot(id),
   withReads(readsOn([id], 'packages'), restartsWithSameVersion(id)),
-  warnOfAttachedContainers(id, { until: true }),
 ];
 
 /**
@@ -56,6 +56,7 @@ export const rollingRestart = (
       ...willStart(all),
       warnOfRiskyStart(all),
       ...all.flatMap(restartWarnings),
+      warnOfContainerOutage(all, { mayReboot: pauseForReboot }),
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */

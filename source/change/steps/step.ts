@@ -98,6 +98,14 @@ type StepSkipping = {
   readonly rollsBack?: boolean;
 };
 
+/** What a step has to do with the traffic of containers. */
+type StepTraffic = {
+  /** What it does to weave on its host. The containers there are saved at a stop, and a traffic test follows a start. */
+  readonly weave?: 'stops' | 'starts';
+  /** The traffic test that runs before its checks: between those of `hosts` whose weave answers, or `only` to and from one. */
+  readonly traffic?: { readonly hosts: readonly HostAddress[]; readonly only?: HostAddress };
+};
+
 /** How a step waits for its postconditions after its action. */
 type StepWaiting = {
   /** How long the postconditions may take to pass, in ms. `Infinity` means no limit. */
@@ -125,7 +133,7 @@ type StepWaiting = {
  * One step of a procedure, as data. The engine checks its preconditions, has the operator confirm it, performs its action,
  * and waits for its postconditions.
  */
-export type Step = StepBasics & StepFileEffects & StepSkipping & StepWaiting;
+export type Step = StepBasics & StepFileEffects & StepSkipping & StepWaiting & StepTraffic;
 
 /** Whether the step has a command and postconditions, and these all pass, so that the command need not run. */
 export const isAlreadyDone = ({ action, postconditions }: Step, context: CheckContext): boolean =>

@@ -6,7 +6,7 @@
 #            With `?` in front, each of the first three is only what to expect: the script looks what the host really has.
 #
 #            A ninth argument also reads what a change needs: the files as they are, and leftovers. It is `-`, or a list of:
-#              attached  the containers on the weave network
+#              attached  the restart policies of the containers, and what `weave ps` sees
 #              starts    the images and the disk
 #              launch    the arguments of the running weave, with their secrets
 #              upgrade, packages  see probe-upgrade.sh
@@ -14,7 +14,7 @@
 #            path or a unit. Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
 #            With `-` as PORT only the name is checked.
 #
-# Variables: read-host.ts puts AWK_PATTERNS, VALUE_OPTIONS and CONTAINER_FORMAT in front of the script.
+# Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script.
 #
 # Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a fact is unknown. Every line of remote content
 #            gets its `= FIELD ` here, so it can't pass for another field. Secrets are replaced by salted digests, which are
@@ -46,6 +46,7 @@ exec 2>/dev/null </dev/null
 . ./probe/container.sh
 . ./probe/start.sh
 . ./probe/network.sh
+. ./probe/bridge.sh
 . ./probe/inspect.sh
 
 more_env_files= more_unit_files= needs=
@@ -132,6 +133,7 @@ main() {
   use_unit_settings
   emit_container
   if [ -n "$extras" ] || ! is_running; then emit_leftovers; fi
+  emit_firewall &
   emit_routes
   emit_script_version
   resolve_peers "$peers"
@@ -139,6 +141,7 @@ main() {
   wait
   [ -z "$has_flaw$will_start" ] || emit_systemd_version
   case $unit_state$state in *ActiveState=failed* | *SubState=auto-restart* | *'"ExitCode":'[1-9]*) emit_failure_log ;; esac
+  emit_bridge
   emit_tombstones
   for tool in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do
     if has $tool; then emit tool $tool; fi

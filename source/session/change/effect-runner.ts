@@ -28,8 +28,10 @@ import type { Outcome } from '../../remote/command.ts';
 import { createEmitter } from '../emitter.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { Session } from '../model.ts';
+import type { TrafficTester } from '../traffic/test-traffic.ts';
 import { changeWithProgress } from '../transfer.ts';
 import type { ActiveChange, ChangeState } from './model.ts';
+import { createStepTraffic } from './step-traffic.ts';
 
 type EffectRunnerParts = {
   readonly session: Pick<Session, 'snapshot' | 'subscribe' | 'pollNow'>;
@@ -42,6 +44,7 @@ type EffectRunnerParts = {
     readonly lock: HeldLock;
     readonly shellOf: (host: HostAddress) => ChangingShell;
     readonly read: (host: HostAddress) => RemoteShell;
+    readonly testTraffic: TrafficTester;
     /** The entries that the log already has. */
     readonly entries: readonly JournalEntry[];
     /** The command that resumes the change. */
@@ -128,11 +131,14 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
       now: clock.now(),
       view: session.snapshot().view,
       readings: new Map(readings),
+      traffic: stepTraffic.last(),
       saved: run.saved,
       unlocked: changing?.lock.report().unlocked,
     };
     dispatch({ kind: 'context', context });
   };
+
+  const stepTraffic = createStepTraffic(changing?.testTraffic, session, clock, runChecksNow);
 
   /** Reads hosts, then runs the checks. `renews`: the readings are merely aging, so one that is under way is enough. */
   const readHosts = (hosts: readonly HostAddress[], renews = false) => {
@@ -224,6 +230,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     switch (effect.kind) {
       case 'inspect':
         readHosts(effect.hosts, effect.renews);
+        if (effect.testsFor) stepTraffic.test(effect.testsFor, effect.renews);
         if (effect.renews && clock.now() - polledAt < renewalInterval) return;
         polledAt = clock.now();
         if (isRetry) session.pollNow();

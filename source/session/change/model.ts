@@ -4,6 +4,7 @@ import type { Run, RunEvent } from '../../change/engine/run.ts';
 import type { Arguments, StoredParams } from '../../change/params.ts';
 import type { ChangeKind } from '../../change/procedures/index.ts';
 import type { Step } from '../../change/steps/step.ts';
+import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { LockRecord } from '../../lock/record.ts';
@@ -128,6 +129,8 @@ export type ChangeServiceParts = {
   readonly version: string;
   /** The command that resumes a change of this cluster, if it needs options. */
   readonly resume?: string;
+  /** Called with the result of each test of the whole cluster's traffic. */
+  readonly onTrafficTested?: (test: TrafficTest) => void;
   /** Called when a host became a peer. */
   readonly onAdded: (host: HostAddress) => void;
 };

@@ -9,6 +9,7 @@ import { excludedPeers, type LockRecord } from '../../lock/record.ts';
 import type { Journal } from '../../ports.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { createHostReader } from '../read-host.ts';
+import { createTrafficTester } from '../traffic/test-traffic.ts';
 import { runEffects } from './effect-runner.ts';
 import { type ActiveChange, type ChangeServiceParts, type ChangeState, refuse } from './model.ts';
 
@@ -92,6 +93,7 @@ export const startLockedChange = async (
       lock,
       shellOf: parts.change,
       read: parts.read,
+      testTraffic: createTrafficTester(session, parts, parts.onTrafficTested),
       entries: [...journal.earlier, opened],
       resume: parts.resume ?? 'weave-console resume',
       append: journal.append,

@@ -136,8 +136,8 @@ const watchHost = (
 interface Polling {
   /** Polls at once. Default: all members, and the spares of `pollForChange`. */
   pollNow(ids?: readonly HostAddress[]): void;
-  /** Reads all hosts at once. */
-  readNow(): void;
+  /** Reads these hosts at once; all without an argument. */
+  readNow(ids?: readonly HostAddress[]): void;
   pollFast(): () => void;
   pollForChange(ids: readonly HostAddress[]): () => void;
   /** Replaces the list of hosts. */
@@ -209,8 +209,8 @@ export const startPolling = (
   return {
     setHosts,
     pollNow,
-    readNow: () => {
-      for (const host of watched.values()) host.read();
+    readNow: (ids = [...watched.keys()]) => {
+      for (const id of ids) watched.get(id)?.read();
     },
     pollFast: () => {
       const watcher = Symbol();

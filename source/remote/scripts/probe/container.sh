@@ -80,7 +80,7 @@ emit_platform() {
   fi
 }
 
-# Prints what an earlier weave has left on the host: container, volume and bridge. Sets $bridge to `no` if ip finds none.
+# Prints what an earlier weave has left on the host: container, volume and bridge.
 emit_leftovers() {
   if [ -n "$listed" ] || containers=$($docker ps -a --format '{{.Names}}'); then
     if has_container "$container"; then emit left-container yes; else emit left-container no; fi
@@ -88,7 +88,7 @@ emit_leftovers() {
   fi
   if has ip; then
     if ip -o link show dev weave >/dev/null; then emit left-bridge yes
-    elif ip -o link show dev lo >/dev/null; then bridge=no; emit left-bridge no; fi
+    elif ip -o link show dev lo >/dev/null; then emit left-bridge no; fi
   elif [ -d /sys/class/net/lo ]; then
     if [ -e /sys/class/net/weave ]; then emit left-bridge yes; else emit left-bridge no; fi
   fi

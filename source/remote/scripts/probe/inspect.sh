@@ -45,23 +45,6 @@ emit_launch() {
   [ -z "$found" ] || emit other-starter "$found"
 }
 
-# Prints the containers on the weave network. It counts all and names the first 50, so that the output stays small.
-emit_attached() {
-  [ "$bridge" != no ] || { emit attached-known yes; return; }
-  would_pull && { emit_unknown attached 'Docker lists no image for weave ps'; return; }
-  ids=$($sudo $long_timeout env $settings "$weave" ps)
-  code=$?
-  if [ "$code" != 0 ]; then emit_unknown attached "weave ps ended with exit code $code"; return; fi
-  emit attached-known yes
-  ids=$(printf '%s\n' "$ids" | sed -n -E 's/^ *([0-9a-f]{12,64})([[:space:]].*)?$/\1/p')
-  [ -n "$ids" ] || return
-  emit attached-count $(printf '%s\n' "$ids" | wc -l)
-  ids=$(printf '%s\n' "$ids" | head -n 50)
-  emit attached "$ids"
-  names=$($docker ps --format '{{.ID}} {{.Names}}' | grep -F "$ids")
-  [ -z "$names" ] || emit container-name "$names"
-}
-
 # inspect [ENTRY HOST PORT]...: prints what $extras asks for, and tests the other hosts, 16 at a time.
 inspect() {
   emit_fence_state
@@ -69,7 +52,6 @@ inspect() {
   case $extras in *launch*) emit_launch ;; esac
   [ -z "$will_start" ] || { emit_images & emit_disks; }
   case $extras in *starts* | *upgrade*) emit iptables "$($timeout iptables -V)" ;; esac
-  case $extras in *attached*) emit_attached ;; esac
   # These two are in probe-upgrade.sh.
   case $extras in *upgrade*) emit_upgrade ;; esac
   case $extras in *packages*) emit_docker_update ;; esac

@@ -1,0 +1,110 @@
+import { formatCount, listNames, plural } from '../../base/text/formatting.ts';
+import { Secret } from '../../base/text/secret.ts';
+import type { Container } from '../../host/containers.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  mergeIssues,
+  readsOn,
+  warn,
+  withReads,
+} from './check.ts';
+import { checkHostFacts, isWeaveStopped, lookUpHost } from './host-lookup.ts';
+
+/** How many containers a warning lists by name. */
+const NAMED_CONTAINERS = 5;
+
+const listSome = (names: readonly string[], separator = ' '): string =>
+  `${names.slice(0, NAMED_CONTAINERS).join(separator)}${names.length > NAMED_CONTAINERS ? ` and ${formatCount(names.length - NAMED_CONTAINERS)} more` : ''}`;
+
+/** Returns the containers on the weave network of a host; none if that is not known. */
+export const attachedContainers = (context: CheckContext, id: HostAddress): readonly Container[] => {
+  const containers = lookUpHost(context, id).facts?.containers;
+  return containers?.known ? containers.value.attached : [];
+};
+
+/** Returns why a container won't be on the weave network after a reboot of its host; null if it will. */
+const whyLostByReboot = ({ method, restartPolicy }: Container): string | null => {
+  if (method === 'attach') return 'attached by hand';
+  // Docker gives up on it before systemd starts weave, which is the plugin.
+  if (method === 'plugin') return 'needs the plugin';
+  if (restartPolicy === null) return 'restart policy not known';
+  return restartPolicy === 'always' || restartPolicy === 'unless-stopped'
+    ? null
+    : `restart policy ${restartPolicy}`;
+};
+
+/** Creates the one warning about the containers of several hosts. `describe` gets at least one container. */
+const containerWarning = (
+  ids: readonly HostAddress[],
+  affected: (context: CheckContext) => readonly HostAddress[],
+  describe: (containers: readonly Container[], loss: string, hosts: number) => string,
+): Check =>
+  withReads(
+    readsOn(ids, 'attached'),
+    check('containers', `No container on ${listNames(ids)} loses its network`, (context): CheckIssue => {
+      const hosts = affected(context);
+      const occupied = hosts.filter((id) => attachedContainers(context, id).length > 0);
+      const containers = occupied.flatMap((id) => attachedContainers(context, id));
+      const doubts = hosts.map((id) =>
+        checkHostFacts(context, id, ({ containers }) =>
+          containers?.known === false
+            ? warn(`Which containers on ${id} use weave is not known: ${containers.because}.`)
+            : null,
+        ),
+      );
+      const loss = `${plural(containers.length, 'container')} on ${listNames(occupied)} will lose the weave network`;
+      const issue = mergeIssues([
+        containers.length > 0 ? warn(describe(containers, loss, occupied.length)) : null,
+        ...doubts,
+      ]);
+      // Containers come and go, and a person must not have to accept the warning again for each.
+      return issue?.level === 'warn'
+        ? { ...issue, about: new Secret(`containers of ${ids.join(' ')}`) }
+        : issue;
+    }),
+  );
+
+/**
+ * Warns of the containers that lose the weave network while weave restarts on these hosts. With `mayReboot` it also names those
+ * that a reboot would lose. `isSpared` leaves out a host that turns out to need no restart.
+ */
+export const warnOfContainerOutage = (
+  ids: readonly HostAddress[],
+  {
+    mayReboot,
+    isSpared,
+  }: { readonly mayReboot: boolean; readonly isSpared?: (context: CheckContext, id: HostAddress) => boolean },
+): Check =>
+  containerWarning(
+    ids,
+    (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
+    (containers, loss, hosts) => {
+      const outage = `${loss} until weave is back, for about 10 s${hosts > 1 ? ' on each host' : ''}: ${listSome(containers.map(({ name }) => name))}.`;
+      if (!mayReboot) return outage;
+      const lost = containers.flatMap((one) =>
+        whyLostByReboot(one) ? `${one.name} (${whyLostByReboot(one)})` : [],
+      );
+      return lost.length === 0
+        ? `${outage} After a reboot all come back by themselves.`
+        : `${outage} After a reboot ${formatCount(lost.length)} won't come back without help: ${listSome(lost, ', ')}.`;
+    },
+  );
+
+/** Warns of the containers that lose the weave network when weave is reset on this host. */
+export const warnOfContainersAtReset = (id: HostAddress): Check =>
+  containerWarning(
+    [id],
+    () => [id],
+    (containers, loss) => {
+      const proxied = containers.flatMap(({ name, method }) => (method === 'proxy' ? name : []));
+      const anew =
+        proxied.length > 0
+          ? ` The reset deletes the entry point of weave's proxy, so ${formatCount(proxied.length)} can never be restarted and must be created anew: ${listSome(proxied)}.`
+          : '';
+      return `${loss}: ${listSome(containers.map(({ name }) => name))}. Move them first.${anew}`;
+    },
+  );

@@ -1,0 +1,138 @@
+import { describeUntested } from '../../cluster/traffic/describe.ts';
+import { diagnoseBridge, diagnoseFirewall } from '../../cluster/traffic/diagnosis.ts';
+import { cutOffTitle, dnsFailureTitle, failureTitle, groupFailures } from '../../cluster/traffic/failures.ts';
+import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
+import {
+  isCutOff,
+  isDnsFailure,
+  isFailure,
+  type TestedHost,
+  type TestedPair,
+  type TrafficTest,
+  trafficVerdict,
+} from '../../cluster/traffic/traffic-test.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  pass,
+  unreadResult,
+  warn,
+} from './check.ts';
+
+/**
+ * The faults that the traffic had before the change, each as `HOST PARTNER RESULT`. The partner `*` means all other hosts,
+ * and the results `dns` and `unknown` are about the host itself.
+ */
+const baselineState = defineState({ faults: listField('traffic') });
+
+/** Returns the faults of the test before a change as saved state. */
+export const captureBaseline = ({ traffic }: CheckContext): SavedState => {
+  if (!traffic) return {};
+  const { test } = traffic;
+  const ofHost = (host: TestedHost): readonly string[] => [
+    ...(isCutOff(host) || host.faults.includes('conntrack')
+      ? ['none']
+      : host.faults.includes('mtu')
+        ? ['no-large']
+        : []),
+    ...(isDnsFailure(host.dns) ? ['dns'] : []),
+    ...(isUnproved(host) ? ['unknown'] : []),
+  ];
+  const faults = [
+    ...test.hosts.flatMap((host) => ofHost(host).map((result) => `${host.id} * ${result}`)),
+    ...groupFailures(test).flatMap(({ hosts, partners, failure }) =>
+      hosts.flatMap((id) => (partners ?? ['*']).map((partner) => `${id} ${partner} ${failure}`)),
+    ),
+  ];
+  return baselineState.write({ faults: faults.length > 0 ? faults : undefined });
+};
+
+const isUnproved = (host: TestedHost): boolean =>
+  !isCutOff(host) && (host.notTested !== null || host.dns === 'unknown');
+
+/** Returns the test as if everything worked that had failed before the change, or could not be tested then. */
+const withoutOldFaults = (test: TrafficTest, saved: SavedState): TrafficTest => {
+  const old = new Set(baselineState.read(saved).faults);
+  const wasAsBad = ({ from, to, result }: TestedPair): boolean =>
+    [`${from} *`, `${to} *`, `${from} ${to}`, `${to} ${from}`].some((ends) =>
+      (result === 'none' ? ['none'] : ['none', 'lossy', result]).some((before) =>
+        old.has(`${ends} ${before}`),
+      ),
+    );
+  return {
+    ...test,
+    hosts: test.hosts.map((host) => ({
+      ...host,
+      ...(old.has(`${host.id} * unknown`) && isUnproved(host) && { notTested: null, dns: 'ok' }),
+      ...(old.has(`${host.id} * dns`) && { dns: 'ok' }),
+      ...(old.has(`${host.id} * none`) && isCutOff(host) && { faults: [], notTested: null, dns: 'ok' }),
+    })),
+    pairs: test.pairs.map((pair) =>
+      isFailure(pair.result) && wasAsBad(pair) ? { ...pair, result: 'ok' } : pair,
+    ),
+  };
+};
+
+/** Returns a sentence for each fault that a test has found, with its cause and cure where the host shows them. */
+export const describeTrafficFaults = (
+  test: TrafficTest,
+  { view }: Pick<CheckContext, 'view'>,
+): readonly string[] => {
+  const cutOff = test.hosts.filter(isCutOff);
+  const ofHosts = cutOff.map(({ id, faults }) => {
+    const path = trafficPaths(view).find((one) => one.id === id);
+    const { because = '', commands = [] } =
+      (path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path)) ?? {};
+    return `${cutOffTitle([id])}. ${because}${commands.length > 0 ? ` To mend it there: ${commands.join('; ')}` : ''}`.trim();
+  });
+  const others = [
+    ...groupFailures({ ...test, hosts: cutOff }).map(failureTitle),
+    ...test.hosts.flatMap(({ id, dns }) => (isDnsFailure(dns) ? dnsFailureTitle([id]) : [])),
+  ];
+  return [
+    ...ofHosts,
+    ...(others.length > 0
+      ? [`${others.slice(0, 4).join('. ')}. For the cause, run: weave-console traffic`]
+      : []),
+  ];
+};
+
+/** Creates a check of the step's traffic test. */
+const trafficCheck = (
+  id: string,
+  title: string,
+  run: (test: TrafficTest, context: CheckContext) => CheckIssue,
+): Check =>
+  check(id, title, (context) =>
+    context.traffic ? run(context.traffic.test, context) : unreadResult('Traffic was not tested yet.'),
+  );
+
+/** Warns of faults that the traffic has before the change. They never block: the change may be what mends them. */
+export const warnOfOldTrafficFaults: Check = trafficCheck(
+  'traffic-before',
+  'Containers can reach other hosts',
+  (test, context) => {
+    if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
+    const problems = [...describeTrafficFaults(test, context), ...describeUntested(test)];
+    return problems.length === 0
+      ? null
+      : warn(['Nothing was changed yet, and traffic is not proved.', ...problems].join(' '));
+  },
+);
+
+/** Checks that the traffic has no fault that it didn't have before the change. */
+export const trafficAsBefore: Check = trafficCheck(
+  'traffic',
+  'Containers can reach other hosts',
+  (test, context) => {
+    const news = withoutOldFaults(test, context.saved);
+    const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
+    if (faults.length > 0) return faults.join(' ');
+    if (untested.length > 0) return inconclusive(untested.join(' '));
+    return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
+  },
+);

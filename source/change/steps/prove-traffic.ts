@@ -1,0 +1,98 @@
+import { describeUntested } from '../../cluster/traffic/describe.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { readsOn, withReads } from '../checks/check.ts';
+import {
+  captureContainers,
+  containersAreBack,
+  describeLostContainers,
+  expectsContainers,
+  keepLostContainers,
+} from '../checks/lost-containers.ts';
+import {
+  captureBaseline,
+  describeTrafficFaults,
+  trafficAsBefore,
+  warnOfOldTrafficFaults,
+} from '../checks/traffic.ts';
+import { endState, type SavedState } from '../saved-state.ts';
+import { checkStep, FINAL_CHECK_ID, type Step } from './step.ts';
+
+/** The hosts whose traffic a change tests before and after its work, and whether it deletes weave's data on a host. */
+export type TrafficScope = {
+  readonly before: readonly HostAddress[];
+  readonly after: readonly HostAddress[];
+  readonly resets: boolean;
+};
+
+const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): Step => ({
+  ...step,
+  saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
+});
+
+const baselineStep = ({ before }: TrafficScope): Step =>
+  checkStep({
+    id: 'traffic',
+    title: 'Test traffic',
+    why: 'A fault that is there already must not be blamed on this change.',
+    traffic: { hosts: before },
+    preconditions: [warnOfOldTrafficFaults],
+    saveState: captureBaseline,
+  });
+
+/** Returns the step that follows a start of weave on `id`. A pause there is as safe as one before the `next` step. */
+const afterStartStep = (
+  id: HostAddress,
+  start: Step,
+  next: Step | undefined,
+  saved: SavedState,
+  { after, resets }: TrafficScope,
+): Step =>
+  checkStep({
+    id: `traffic:${id}`,
+    title: `Test traffic of ${id}`,
+    why: 'Its traffic must be at least as good as before, and its containers back.',
+    traffic: { hosts: after, only: id },
+    preconditions: [trafficAsBefore, containersAreBack(saved, id, resets)],
+    saveState: (context) => keepLostContainers(context, id, resets),
+    rollsBack: start.rollsBack,
+    safeToAbandon: next?.safeToAbandon && 'always',
+  });
+
+/** Makes the final check test all traffic, and save what is still wrong then. */
+const withFinalTest = (final: Step, saved: SavedState, { after, resets }: TrafficScope): Step => {
+  const waiting = after.filter((id) => expectsContainers(saved, id));
+  const preconditions = [...final.preconditions, withReads(readsOn(waiting, 'attached'), trafficAsBefore)];
+  return alsoSaving({ ...final, traffic: { hosts: after }, preconditions }, (context) => {
+    const test = context.traffic?.test;
+    return endState.write({
+      trafficFaults: test && describeTrafficFaults(test, context),
+      untested: test && describeUntested(test),
+      lostContainers: waiting.flatMap((id) => describeLostContainers(context, id, resets)),
+    });
+  });
+};
+
+/**
+ * Adds the proof of traffic to the steps of a change: a test after the pre-check, one after each start of weave, and one in the
+ * final check. The containers of a host are saved when weave stops there, and compared after its start.
+ */
+export const withTrafficTests = (
+  steps: readonly Step[],
+  saved: SavedState,
+  scope: TrafficScope,
+): readonly Step[] => {
+  let started: Step | undefined;
+  return steps.flatMap((step, index): readonly Step[] => {
+    if (index === 0) return scope.before.length > 0 ? [step, baselineStep(scope)] : [step];
+    if (step.id === FINAL_CHECK_ID) return [withFinalTest(step, saved, scope)];
+    const { on, weave, group } = step;
+    if (weave === 'stops' && on !== null)
+      return [alsoSaving(step, (context) => captureContainers(context, on))];
+    if (weave === 'starts') started = step;
+    const [start, next] = [started, steps[index + 1]];
+    // One confirmation covers a group, so the test comes after its last step.
+    if (!start?.on || (group !== undefined && next?.group?.id === group.id)) return [step];
+    started = undefined;
+    return [step, afterStartStep(start.on, start, next, saved, scope)];
+  });
+};

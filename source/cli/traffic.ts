@@ -1,0 +1,77 @@
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import { hostDisplayName, withHostNames } from '../cluster/describe/peer-status.ts';
+import {
+  describeTraffic,
+  describeUntested,
+  summarizeTraffic,
+  trafficTable,
+} from '../cluster/traffic/describe.ts';
+import { MAX_HOSTS_FOR_ALL_PAIRS } from '../cluster/traffic/sample.ts';
+import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import { clusterTrafficVerdict, trafficDocument, trafficFindings } from '../findings/traffic-document.ts';
+import type { LockView } from '../session/change/lock-view.ts';
+import { testTraffic } from '../session/traffic/test-traffic.ts';
+import { isClusterName, loadCluster } from './choose-cluster.ts';
+import { connect, withPoll } from './connect.ts';
+import { openCluster } from './default-command.ts';
+import { exitCode } from './exit-code.ts';
+import { readLock } from './lock.ts';
+import type { CommandLine, CommonOptions } from './options.ts';
+import { addCommonOptions } from './options.ts';
+import { findingLines } from './status.ts';
+import { print } from './terminal.ts';
+import { formatTable } from './text-table.ts';
+
+type Options = CommonOptions & { readonly allPairs?: boolean; readonly json?: boolean };
+
+/** Registers `traffic`, which tests with real packets whether containers can reach other hosts. */
+export const trafficCommand = ({ program, start }: CommandLine): void => {
+  addCommonOptions(program.command('traffic'))
+    .description('test whether containers can reach other hosts')
+    .option(
+      '--all-pairs',
+      `test every pair of hosts (default up to ${MAX_HOSTS_FOR_ALL_PAIRS} peers, else a sample)`,
+    )
+    .option('--json', 'as JSON (schema/traffic.schema.json)')
+    .action((options: Options) => start(runTraffic, options));
+};
+
+const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): readonly string[] => {
+  const { rows, legend } = trafficTable(
+    test,
+    (id) => hostDisplayName(view, id),
+    process.stdout.columns || 120,
+  );
+  return [
+    `${view.cluster}: ${describeTraffic(clusterTrafficVerdict(view, test)).text}`,
+    summarizeTraffic(test),
+    '',
+    ...formatTable(rows.map((row) => row.map(({ text }) => text))),
+    legend,
+    ...describeUntested(test).flatMap((text) => ['', withHostNames(view, text)]),
+    ...trafficFindings(view, test).flatMap((finding) => findingLines(finding, view, lock)),
+  ];
+};
+
+const EXIT_CODES = { ok: exitCode.done, failed: exitCode.degraded, unknown: exitCode.resultUnknown };
+
+const runTraffic = async (options: Options): Promise<number> => {
+  if (!options.json && !options.allPairs && isClusterName('traffic', options))
+    return openCluster({ ...options, cluster: 'traffic' });
+  const { inventory } = await loadCluster(options);
+  if (inventory.readOnly)
+    throw new UsageProblem(
+      `${inventory.cluster} is read-only here, and a traffic test adds a link on each host while it runs. Nothing was tested.`,
+    );
+  const connections = await connect(inventory);
+  return withPoll(connections, async (view, read) => {
+    // The hosts were read a moment ago.
+    const cluster = { view, readAgain: async () => view };
+    const ports = { ...connections, clock: connections.parts.clock };
+    const test = await testTraffic(cluster, ports, { allPairs: options.allPairs });
+    if (options.json) print(JSON.stringify(trafficDocument(view, test), null, 2));
+    else print(...trafficPage(view, test, await readLock(inventory, view, read)));
+    return EXIT_CODES[clusterTrafficVerdict(view, test)];
+  });
+};

@@ -1,0 +1,115 @@
+import { groupsBy, largestFirst, mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import {
+  isFailure,
+  type PathFault,
+  pairResults,
+  type TestedPair,
+  type TrafficFailure,
+  type TrafficTest,
+} from './traffic-test.ts';
+
+/** Failed pairs that probably have one cause: between `hosts` and `partners`, or all tested hosts if `partners` is null. */
+export type FailureGroup = {
+  readonly failure: TrafficFailure;
+  readonly hosts: readonly HostAddress[];
+  readonly partners: readonly HostAddress[] | null;
+};
+
+/** The worse result of both directions between two hosts. */
+type Edge = { readonly ends: readonly [HostAddress, HostAddress]; readonly result: TestedPair['result'] };
+
+const toEdges = (pairs: readonly TestedPair[]): readonly Edge[] =>
+  groupsBy(
+    pairs.filter(({ result }) => result !== 'unknown'),
+    ({ from, to }) => [from, to].sort().join(' '),
+  ).map((both) => ({
+    ends: [both[0].from, both[0].to],
+    result: pairResults.find((result) => both.some((one) => one.result === result)) ?? 'ok',
+  }));
+
+/** Returns the edges of each host. */
+const edgesByHost = (edges: readonly Edge[]) =>
+  groupsBy(
+    edges.flatMap((edge) => edge.ends.map((id) => ({ id, edge }))),
+    ({ id }) => id,
+  ).map((rows) => ({
+    id: rows[0].id,
+    edges: rows.map(({ edge }) => edge),
+  }));
+
+const otherEnd = ({ ends: [a, b] }: Edge, id: HostAddress): HostAddress => (a === id ? b : a);
+
+/** Covers edges with the same failure by few groups: the host with the most edges first. Hosts with the same partners share one. */
+const coverEdges = (failure: TrafficFailure, edges: readonly Edge[]): readonly FailureGroup[] => {
+  const stars: { id: HostAddress; partners: readonly HostAddress[] }[] = [];
+  for (let left = edges; left.length > 0; ) {
+    const [busiest] = edgesByHost(left).sort((a, b) => largestFirst(a.edges, b.edges));
+    if (busiest === undefined) break;
+    stars.push({ id: busiest.id, partners: busiest.edges.map((edge) => otherEnd(edge, busiest.id)) });
+    left = left.filter(({ ends }) => !ends.includes(busiest.id));
+  }
+  return groupsBy(stars, ({ partners }) => partners.toSorted().join(' ')).map((same) => ({
+    failure,
+    hosts: same.map(({ id }) => id),
+    partners: same[0].partners,
+  }));
+};
+
+/** Whether a fault of a host can be the cause of this failure. */
+const explains = (fault: PathFault, failure: TrafficFailure): boolean =>
+  fault !== 'mtu' || failure === 'no-large';
+
+/**
+ * Groups the failed pairs of a test by their likely cause: first the hosts that fail with all others, then single paths.
+ * Failures that a fault of one of their hosts explains are left out, because that fault has its own finding.
+ */
+export const groupFailures = memoize(({ hosts, pairs }: TrafficTest): readonly FailureGroup[] => {
+  const faultsOf = new Map(hosts.map(({ id, faults }) => [id, faults]));
+  const edges = toEdges(pairs).filter(
+    ({ ends, result }) =>
+      !isFailure(result) || !ends.some((id) => faultsOf.get(id)?.some((fault) => explains(fault, result))),
+  );
+  const isolated = edgesByHost(edges).filter(
+    ({ edges }) => edges.length > 1 && edges.every(({ result }) => isFailure(result)),
+  );
+  const rest = edges.filter(({ ends }) => !isolated.some(({ id }) => ends.includes(id)));
+  const failureOf = (one: { edges: readonly Edge[] }) =>
+    mostCommon(one.edges.map(({ result }) => result)) as TrafficFailure;
+  return [
+    ...groupsBy(isolated, failureOf).map((same) => ({
+      failure: failureOf(same[0]),
+      hosts: same.map(({ id }) => id),
+      partners: null,
+    })),
+    ...pairResults.filter(isFailure).flatMap((failure) =>
+      coverEdges(
+        failure,
+        rest.filter(({ result }) => result === failure),
+      ),
+    ),
+  ];
+});
+
+/** Returns the headline for containers that are cut off on these hosts. */
+export const cutOffTitle = (hosts: readonly (HostAddress | { readonly id: HostAddress })[]): string =>
+  `Containers on ${listNames(hosts)} can't reach other hosts`;
+
+/** Returns the headline of a group of failures, which names its hosts. */
+export const failureTitle = ({ failure, hosts, partners }: FailureGroup): string => {
+  const between = `between ${listNames(hosts)} and ${partners ? listNames(partners) : 'other hosts'}`;
+  return {
+    none: partners
+      ? `Containers on ${listNames(hosts)} can't reach ${listNames(partners)}`
+      : cutOffTitle(hosts),
+    lossy: `Packets are lost ${between}`,
+    'no-large': `Large packets are lost ${between}`,
+    'no-tcp': `TCP is blocked ${between}`,
+  }[failure];
+};
+
+/** Returns the headline for hosts whose weaveDNS doesn't work. */
+export const dnsFailureTitle = (hosts: Parameters<typeof cutOffTitle>[0]): string =>
+  `Containers on ${listNames(hosts)} can't look up names`;

@@ -1,0 +1,78 @@
+import { groupsBy, largestFirst } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import type { BridgeFacts } from '../../host/bridge-facts.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import { currentReading, currentReport, type HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import type { PathFault } from './traffic-test.ts';
+
+/** A peer whose weave runs, with what its host shows of the path of traffic. */
+export type TrafficPath = BridgeFacts & { readonly id: HostAddress; readonly facts: HostFacts };
+
+type Peers = Pick<ClusterView, 'peers'>;
+
+/** Returns the facts of a host if they were read since its weave last started or stopped; otherwise null. */
+export const currentFacts = (host: HostState): HostFacts | null => {
+  const reading = currentReading(host);
+  return reading?.kind === 'facts' ? reading.facts : null;
+};
+
+/** Returns the paths of the peers whose weave runs. A stopped weave has its own finding, and its next start sets up the path. */
+export const trafficPaths = memoize(({ peers }: Peers): readonly TrafficPath[] =>
+  peers.flatMap(({ id, host }) => {
+    const facts = currentReport(host)?.ready ? currentFacts(host) : null;
+    // While weave starts, its bridge and its rules may not be there yet.
+    const isStarting = facts?.unit.known && facts.unit.value.active === 'activating';
+    return facts?.path && !isStarting ? { ...facts.path, id, facts } : [];
+  }),
+);
+
+/** Returns the MTU of a host's bridge; null if it has none, or that is not known. */
+export const bridgeMtu = ({ bridge }: BridgeFacts): number | null =>
+  bridge.known && bridge.value.state !== 'missing' ? bridge.value.mtu : null;
+
+/** Returns the hosts grouped by the MTU of their bridge, the most common first. */
+export const groupByMtu = memoize((view: Peers) =>
+  groupsBy(
+    trafficPaths(view).filter((path) => bridgeMtu(path) !== null),
+    bridgeMtu,
+  ).sort(largestFirst),
+);
+
+/** The share of the connection tracking table from which it counts as nearly full. */
+const NEARLY_FULL = 0.9;
+
+/** The test for each kind of fault that a host shows without a traffic test. */
+const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Peers) => boolean>> = {
+  bridge: ({ bridge, routerLinkFaults }) =>
+    bridge.known && (bridge.value.state !== 'up' || routerLinkFaults.length > 0),
+  firewall: ({ firewall }) =>
+    firewall?.known === true && (firewall.value.kind === 'policy' || firewall.value.kind === 'rule'),
+  conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
+  mtu: (path, view) =>
+    groupByMtu(view)
+      .slice(1)
+      .some((group) => group.includes(path)),
+};
+
+/** Returns the hosts that have this fault. */
+export const hostsWithFault = (view: Peers, fault: PathFault): readonly TrafficPath[] =>
+  trafficPaths(view).filter((path) => hasFault[fault](path, view));
+
+/**
+ * Returns the peers whose weave runs, but whose path can't be checked in full: the account there lacks root or a shell, say.
+ * Nothing is known to be wrong there, and nothing is known to be right.
+ */
+export const uncheckedPeers = memoize(
+  ({ peers }: Peers): readonly { readonly id: HostAddress; readonly because: string }[] =>
+    peers.flatMap(({ id, host }) => {
+      const reading = currentReport(host) && currentReading(host);
+      if (!reading) return [];
+      if (reading.kind === 'none')
+        return reading.why.kind === 'no-shell' ? { id, because: "this account can't run commands" } : [];
+      const { bridge, firewall } = reading.facts.path ?? {};
+      const unknown = [firewall ?? undefined, bridge].find((fact) => fact?.known === false);
+      return unknown?.known === false ? { id, because: unknown.because } : [];
+    }),
+);

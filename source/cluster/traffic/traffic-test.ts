@@ -1,0 +1,78 @@
+import { memoize } from '../../base/memoize.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+
+/**
+ * What a test from one host to another found, worst first: no answer at all, at least 2 of 10 pings lost, no large packet,
+ * no TCP, or no fault. `unknown`: one of the two ends didn't run for the whole test.
+ */
+export const pairResults = ['none', 'lossy', 'no-large', 'no-tcp', 'ok', 'unknown'] as const;
+/** The result of a test from one host to another. */
+export type PairResult = (typeof pairResults)[number];
+/** A way in which traffic between two hosts fails. */
+export type TrafficFailure = Exclude<PairResult, 'ok' | 'unknown'>;
+
+/** What a lookup in weaveDNS found. `off`: weave runs without it. `silent`: no answer came. `wrong`: it denied a name that it has. */
+export const dnsResults = ['ok', 'off', 'silent', 'wrong', 'unknown'] as const;
+/** The result of a lookup in weaveDNS on one host. */
+export type DnsResult = (typeof dnsResults)[number];
+
+/** The kinds of faults that a host shows without a traffic test. Each has a finding of its own. */
+export const pathFaults = ['bridge', 'firewall', 'conntrack', 'mtu'] as const;
+/** A fault on the path of traffic that a host shows at every reading. */
+export type PathFault = (typeof pathFaults)[number];
+
+/** One host in a traffic test. */
+export type TestedHost = {
+  readonly id: HostAddress;
+  /** Why its end of the test didn't run, as a clause; null if it ran. */
+  readonly notTested: string | null;
+  readonly dns: DnsResult;
+  /** The faults that the host itself showed at that time. */
+  readonly faults: readonly PathFault[];
+};
+
+/** The test from one host to another. Its packets go both ways, but only `from` chooses their size. */
+export type TestedPair = {
+  readonly from: HostAddress;
+  readonly to: HostAddress;
+  readonly result: PairResult;
+  /** The shortest round trip time; null without an answer. */
+  readonly rttMs: number | null;
+};
+
+/** The result of sending real packets between hosts, over the path that containers take. */
+export type TrafficTest = {
+  /** When it began, in milliseconds since 1970. */
+  readonly wall: number;
+  readonly tookMs: number;
+  /** Whether only some pairs of the hosts were tested. */
+  readonly isSample: boolean;
+  /** Whether TCP was tested, too. That needs the CHECKSUM target of iptables on all hosts. */
+  readonly withTcp: boolean;
+  readonly hosts: readonly TestedHost[];
+  readonly pairs: readonly TestedPair[];
+};
+
+/** Whether a result shows a fault. A result that is not known is no fault, and no success either. */
+export const isFailure = (result: PairResult): result is TrafficFailure =>
+  result !== 'ok' && result !== 'unknown';
+
+/** Whether a lookup shows that weaveDNS doesn't work. */
+export const isDnsFailure = (result: DnsResult): boolean => result === 'silent' || result === 'wrong';
+
+/** Whether a host showed a fault that cuts its containers off, whatever became of the test packets. */
+export const isCutOff = ({ faults }: TestedHost): boolean =>
+  faults.includes('bridge') || faults.includes('firewall');
+
+/** The overall result of a traffic test. */
+export type TrafficVerdict = 'ok' | 'failed' | 'unknown';
+
+/** Returns the overall result: `failed` if any pair, lookup or host has a fault, else `unknown` if anything wasn't tested. */
+export const trafficVerdict = memoize(({ hosts, pairs }: TrafficTest): TrafficVerdict => {
+  if (pairs.some(({ result }) => isFailure(result))) return 'failed';
+  if (hosts.some((host) => isCutOff(host) || isDnsFailure(host.dns))) return 'failed';
+  const isComplete =
+    hosts.every(({ notTested, dns }) => notTested === null && dns !== 'unknown') &&
+    pairs.every(({ result }) => result === 'ok');
+  return isComplete && hosts.length > 0 ? 'ok' : 'unknown';
+});

@@ -1,0 +1,104 @@
+import { groupsBy } from '../base/majority.ts';
+import { formatCount, listNames } from '../base/text/formatting.ts';
+import { restartPeer } from '../change/procedures/restart.ts';
+import type { Diagnosis } from '../cluster/traffic/diagnosis.ts';
+import { diagnoseBridge, diagnoseFirewall } from '../cluster/traffic/diagnosis.ts';
+import { cutOffTitle } from '../cluster/traffic/failures.ts';
+import {
+  bridgeMtu,
+  groupByMtu,
+  hostsWithFault,
+  type TrafficPath,
+  trafficPaths,
+} from '../cluster/traffic/path-faults.ts';
+import { parseInteger } from '../host/probe-fields.ts';
+import { launchOption, launchVariable } from '../host/startup/startup.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  findingAbout,
+  type RawFinding,
+  suggestChange,
+} from './finding.ts';
+
+/** Returns one critical finding for each diagnosis, about all hosts that share it. */
+const reportCutOff = (
+  id: string,
+  paths: readonly TrafficPath[],
+  diagnose: (path: TrafficPath) => Diagnosis,
+): readonly RawFinding[] =>
+  groupsBy(paths, (path) => JSON.stringify(diagnose(path))).flatMap((same) => {
+    const { because, advice, commands = [], needsRestart } = diagnose(same[0]);
+    return findingAbout(same, {
+      id,
+      severity: 'critical',
+      title: cutOffTitle(same),
+      because,
+      ...adviceWithCommands(advice, commands),
+      suggestedChange: suggestChange(restartPeer.kind, needsRestart && same[0].id),
+    });
+  });
+
+const reportFullConntrack = (paths: readonly TrafficPath[]): readonly RawFinding[] => {
+  const tables = paths.flatMap(({ conntrack }) => conntrack ?? []);
+  const [fullest] = tables.toSorted((a, b) => b.count / b.max - a.count / a.max);
+  if (fullest === undefined) return [];
+  const isFull = fullest.count >= fullest.max * 0.99;
+  return findingAbout(paths, {
+    id: 'conntrack-full',
+    severity: isFull ? 'critical' : 'warning',
+    title: `The conntrack table on ${listNames(paths)} is ${isFull ? '' : 'nearly '}full`,
+    because: `${formatCount(fullest.count)} of ${formatCount(fullest.max)} entries are in use. A full table drops new connections and lookups.`,
+    ...adviceWithCommands('Raise the limit there, and then look for what opens so many connections:', [
+      `sysctl -w net.netfilter.nf_conntrack_max=${Math.max(...tables.map(({ max }) => max)) * 2}`,
+    ]),
+  });
+};
+
+/** Returns the MTU that a host's files ask for; null if they leave it to weave. */
+const configuredMtu = ({ facts }: TrafficPath): number | null =>
+  parseInteger(launchOption(facts, 'mtu') ?? launchVariable(facts, 'WEAVE_MTU') ?? undefined);
+
+const NEEDS_NEW_BRIDGE =
+  'Weave sets the MTU only when it makes the bridge, so a reboot applies it, and a restart of weave does not.';
+
+/** Reports bridges whose MTU differs from that of the other hosts. */
+const reportDifferentMtus = (context: FindingContext): readonly RawFinding[] => {
+  const odd = hostsWithFault(context, 'mtu');
+  const groups = groupByMtu(context);
+  const paths = groups.flat();
+  const wanted = new Set(paths.map(configuredMtu));
+  const [asked = null] = wanted.size === 1 ? wanted : [];
+  const toReboot = asked === null ? odd : paths.filter((path) => bridgeMtu(path) !== asked);
+  return findingAbout(odd, {
+    id: 'mtu-differs',
+    title: `The bridge on ${listNames(odd)} has another MTU`,
+    because: `The MTU is ${groups.map((same) => `${bridgeMtu(same[0])} on ${listNames(same)}`).join(', and ')}. Large packets between these hosts can get lost.`,
+    remedy: `${asked === null ? 'Give all hosts the same WEAVE_MTU and datapath, and reboot' : `The files ask for ${asked}: reboot`} ${listNames(toReboot)}. ${NEEDS_NEW_BRIDGE}`,
+  });
+};
+
+/** Reports that the files ask for another MTU than the bridges have, unless the bridges differ already. */
+export const reportPendingMtu = (context: FindingContext): readonly RawFinding[] => {
+  if (groupByMtu(context).length !== 1) return [];
+  const pending = trafficPaths(context).filter(
+    (path) => bridgeMtu(path) !== null && (configuredMtu(path) || bridgeMtu(path)) !== bridgeMtu(path),
+  );
+  return groupsBy(pending, configuredMtu).flatMap((same) =>
+    findingAbout(same, {
+      id: 'mtu-pending',
+      title: `A new MTU takes effect at the next boot of ${listNames(same)}`,
+      because: `The files ask for ${configuredMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
+      remedy:
+        'Take the setting back, or give it to all hosts and reboot them. While their bridges differ, large packets get lost.',
+    }),
+  );
+};
+
+/** Reports what cuts containers off on a host itself: its bridge, its firewall, its connection tracking or its MTU. */
+export const reportPathFaults = (context: FindingContext): readonly RawFinding[] => [
+  ...reportCutOff('bridge-broken', hostsWithFault(context, 'bridge'), diagnoseBridge),
+  ...reportCutOff('forward-blocked', hostsWithFault(context, 'firewall'), diagnoseFirewall),
+  ...reportFullConntrack(hostsWithFault(context, 'conntrack')),
+  ...reportDifferentMtus(context),
+];

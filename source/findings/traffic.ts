@@ -1,0 +1,101 @@
+import { groupsBy } from '../base/majority.ts';
+import { findMissingLink } from '../cluster/missing-links.ts';
+import {
+  dnsFailureTitle,
+  type FailureGroup,
+  failureTitle,
+  groupFailures,
+} from '../cluster/traffic/failures.ts';
+import { isDnsFailure, type TrafficFailure, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import { describeUdpPorts } from './blocked-udp.ts';
+import { type FindingContext, findingAbout, inConfigOrder, type RawFinding } from './finding.ts';
+
+const TEST_AGAIN = 'Then test again: weave-console traffic';
+
+/** The id of the finding for each way in which traffic fails. */
+const FAILURE_IDS: Readonly<Record<TrafficFailure, string>> = {
+  none: 'traffic-blocked',
+  lossy: 'traffic-lossy',
+  'no-large': 'traffic-large-packets',
+  'no-tcp': 'traffic-tcp-blocked',
+};
+
+/** Returns the evidence and the advice for failed pairs whose hosts show no fault themselves. */
+const diagnose = (
+  context: FindingContext,
+  { failure, hosts, partners }: FailureGroup,
+): readonly [because: string, remedy: string] => {
+  const others = partners ?? context.directory.ids;
+  const udp = describeUdpPorts(context, hosts);
+  switch (failure) {
+    case 'none':
+      return hosts.some((id) => others.some((other) => findMissingLink(context.missingLinks, id, other)))
+        ? [
+            'No test packet came back, and weave has no working link between these hosts.',
+            `Open its TCP port and ${udp}.`,
+          ]
+        : [
+            'No test packet came back, although weave says that its links are up. Weave needs a minute to notice that UDP is lost.',
+            `Open ${udp}. If they are open, look for filters on the bridge: nft list ruleset, ebtables -L, tc qdisc.`,
+          ];
+    case 'lossy':
+      return [
+        'At least 2 of 10 test packets were lost, twice in a row.',
+        'Check the network between the hosts for loss (ip -s link, tc qdisc), and the hosts for load.',
+      ];
+    case 'no-large':
+      return [
+        'Small packets pass and large ones vanish, so connections open and then hang. The network carries less than weave has measured.',
+        'Correct the MTU of the network between the hosts, or the filter that drops large UDP packets. If it must stay, restart weave on one side, which measures the path again.',
+      ];
+    case 'no-tcp':
+      return [
+        'Pings pass, but TCP gets no answer.',
+        'Look for rules that match TCP in the chains FORWARD and DOCKER-USER (iptables -S), and in nft list ruleset.',
+      ];
+  }
+};
+
+/** Reports hosts where weaveDNS doesn't work. A full conntrack table drops lookups, too, and has its own finding. */
+const reportDnsFailures = ({ hosts }: TrafficTest): readonly RawFinding[] =>
+  groupsBy(
+    hosts.filter(({ dns, faults }) => isDnsFailure(dns) && !faults.includes('conntrack')),
+    ({ dns }) => dns,
+  ).flatMap((same) =>
+    findingAbout(same, {
+      id: 'dns-fails',
+      severity: 'critical',
+      title: dnsFailureTitle(same),
+      because:
+        same[0].dns === 'silent'
+          ? 'weaveDNS does not answer a lookup there.'
+          : 'weaveDNS denies a name that weave has.',
+      remedy: `${same[0].dns === 'silent' ? 'Let UDP port 53 pass to the address of docker0 (iptables -S INPUT). If it does, restart' : 'Restart'} weave there. ${TEST_AGAIN}`,
+    }),
+  );
+
+/** Reports what the last traffic test found, apart from the faults that hosts show at every reading. */
+export const reportTrafficFailures = (context: FindingContext): readonly RawFinding[] => {
+  const { traffic } = context;
+  if (!traffic) return [];
+  const ordered = (ids: readonly string[]) => inConfigOrder(context, ids);
+  return [
+    ...groupFailures(traffic).flatMap((found) => {
+      const group = {
+        ...found,
+        hosts: ordered(found.hosts),
+        partners: found.partners && ordered(found.partners),
+      };
+      if (group.hosts.length === 0 || group.partners?.length === 0) return [];
+      const [because, remedy] = diagnose(context, group);
+      return findingAbout([...group.hosts, ...(group.partners ?? [])], {
+        id: FAILURE_IDS[group.failure],
+        severity: 'critical',
+        title: failureTitle(group),
+        because,
+        remedy: `${remedy} ${TEST_AGAIN}`,
+      });
+    }),
+    ...reportDnsFailures(traffic),
+  ];
+};

@@ -1,0 +1,91 @@
+import { clean } from '../base/text/clean.ts';
+import { type Known, knownFact, type ProbeFields, unknownFact } from './probe-fields.ts';
+
+/** The ways onto the weave network: weave's Docker API proxy, `weave attach`, or weave's Docker network plugin. */
+export const attachMethods = ['proxy', 'attach', 'plugin'] as const;
+/** The way in which a container got onto the weave network. */
+export type AttachMethod = (typeof attachMethods)[number];
+
+/** A running container on the weave network. */
+export type Container = {
+  /** The first 12 digits of Docker's id. */
+  readonly id: string;
+  readonly name: string;
+  readonly method: AttachMethod;
+  /** The host's end of its link, if that is down or not on the bridge. */
+  readonly brokenLink: { readonly name: string; readonly fault: 'down' | 'off-bridge' } | null;
+  /** Docker's restart policy, such as `always` or `no`. It is read only for a change. */
+  readonly restartPolicy: string | null;
+  /** Its addresses on the weave network, each with its prefix length: `10.32.0.7/12`. */
+  readonly addresses: readonly string[];
+  /** Its names in weaveDNS; null if weave didn't tell, as when it is stopped. */
+  readonly dnsNames: readonly string[] | null;
+  /** The names that it had. weaveDNS remembers them for half an hour. */
+  readonly removedDnsNames: readonly string[];
+};
+
+/** The containers of one host. */
+export type HostContainers = {
+  readonly attached: readonly Container[];
+  /** Running containers that have lost their link, although weave still has an address for them. */
+  readonly detached: readonly Pick<Container, 'id' | 'name' | 'addresses'>[];
+  /** The ids of all running containers that are not on the weave network. */
+  readonly otherIds: readonly string[];
+  /** The ids of the containers that exist, but don't run. They are read only for a change. */
+  readonly stoppedIds: readonly string[];
+};
+
+const isId = (word: string): boolean => /^[0-9a-f]{12}$/.test(word);
+/** Returns the name if it is one that Docker allows, and else the id. Advice names containers in commands that people paste. */
+const safeName = (name: string, id: string): string => (/^\w[\w.-]{0,199}$/.test(name) ? name : id);
+const splitList = (list: string): readonly string[] => (list === '-' ? [] : list.split(',', 50));
+const readAddresses = (list: string): readonly string[] =>
+  splitList(list).filter((one) => /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/.test(one));
+const readNames = (list: string): readonly string[] => splitList(list).map((name) => clean(name, 253));
+
+const readContainer = (line: string): Container | readonly [] => {
+  const [id = '', name = '', way, link = '', policy = '', addresses = '-', names = '?', removed = '-'] =
+    line.split(' ');
+  const method = attachMethods.find((one) => one === way);
+  if (!isId(id) || method === undefined) return [];
+  const [, fault, linkName] = /^(down|off-bridge):(vethw\w{1,10})$/.exec(link) ?? [];
+  return {
+    id,
+    name: safeName(name, id),
+    method,
+    brokenLink: linkName ? { name: linkName, fault: fault === 'down' ? fault : 'off-bridge' } : null,
+    restartPolicy: /^[a-z-]{2,20}$/.test(policy) ? policy : null,
+    addresses: readAddresses(addresses),
+    dnsNames: names === '?' ? null : readNames(names),
+    removedDnsNames: readNames(removed),
+  };
+};
+
+/** Reads the containers from the probe's output; undefined for an older snapshot, which has none. */
+export const readContainers = (fields: ProbeFields): Known<HostContainers> | undefined => {
+  if (fields.first('containers-known') !== 'yes') {
+    const why = fields.why('containers');
+    return why === undefined ? undefined : unknownFact(why);
+  }
+  const ids = (field: string) => (fields.first(field) ?? '').split(' ').filter(isId);
+  return knownFact({
+    attached: fields.all('attached-container').flatMap(readContainer),
+    detached: fields.all('unlinked-container').flatMap((line) => {
+      const [id = '', name = '', addresses = '-'] = line.split(' ');
+      const isConfirmed = isId(id) && fields.all('unlinked-confirmed').some((whole) => whole.startsWith(id));
+      return isConfirmed ? { id, name: safeName(name, id), addresses: readAddresses(addresses) } : [];
+    }),
+    otherIds: ids('other-containers'),
+    stoppedIds: ids('stopped-containers'),
+  });
+};
+
+/** Returns the command that puts a broken link of a container back on the bridge. The container keeps running. */
+export const relinkCommands = ({ brokenLink }: Container): readonly string[] =>
+  brokenLink ? [`ip link set ${brokenLink.name} master weave up`] : [];
+
+/** Parses `ID NAME METHOD ADDRESS,...`, as a change saves a container. A lock record is remote text, too. */
+export const parseSavedContainer = (line: string): Container | readonly [] => {
+  const [id, name, method, addresses] = line.split(' ');
+  return readContainer([id, name, method, '?', '?', addresses].join(' '));
+};

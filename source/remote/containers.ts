@@ -1,0 +1,15 @@
+import { pathWithFormat } from './report.ts';
+
+/** The Go template for the names that a peer has given its own containers: `ID TOMBSTONE NAME` on each line. */
+export const DNS_NAMES_TEMPLATE =
+  '{{with .DNS}}{{range .Entries}}{{if eq .Origin $.Router.Name}}{{println .ContainerID .Tombstone .Hostname}}{{end}}{{end}}{{end}}';
+
+/** The formats in which `scripts/probe/bridge.sh` asks Docker and weave about containers, by the name of their variable. */
+export const CONTAINER_QUERIES = {
+  DNS_NAMES_PATH: pathWithFormat(DNS_NAMES_TEMPLATE),
+  RUNNING_FORMAT: '{{.ID}} {{.Names}} {{.Command}} {{.Status}}',
+  ENDPOINTS_FORMAT:
+    '{{range $id, $one := .Containers}}{{println $id $one.EndpointID $one.IPv4Address}}{{end}}',
+  POLICY_FORMAT: '{{.Id}} {{.HostConfig.RestartPolicy.Name}}',
+  PROCESS_FORMAT: '{{.Id}} {{.State.Pid}}',
+} as const;

@@ -1,0 +1,151 @@
+# Part of probe.sh: joins the host's links, Docker's containers and weave's names into one line for each container on weave.
+#
+# Variables: proc, the path of /proc.
+# Input:     sections that begin with `@ NAME`, as list_links_and_containers prints them. `@ NAME-known` follows a complete one.
+# Output:    `bridge STATE MTU`, `router-link NAME FAULT` and `conntrack COUNT MAX`. Then, with `-` for none and `?` for not known:
+#              attached-container ID NAME METHOD LINK POLICY ADDRESS,... NAME,... REMOVED-NAME,...    LINK is `ok` or `FAULT:NAME`
+#              unlinked-container ID NAME ADDRESS,...    it runs and has no link, although weave has an address for it
+#              other-containers ID...                    they run without weave
+#              stopped-containers ID...
+#            The last line, `suspects ID...`, is no fact. It lists the unlinked containers for bridge.sh.
+#
+# Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells the container
+# and its addresses, even while weave is stopped, and no program has to start for each container.
+
+function first_line(file,  line) {
+  line = ""
+  getline line < file
+  close(file)
+  return line
+}
+
+function add(list, item) { return list == "" ? item : index("," list ",", "," item ",") ? list : list "," item }
+
+function or_else(text, instead) { return text == "" ? instead : text }
+
+function hex_byte(hex, at) {
+  return (index("123456789ABCDEF", substr(hex, at * 2 + 1, 1))) * 16 + index("123456789ABCDEF", substr(hex, at * 2 + 2, 1))
+}
+
+# /proc/PID/net/route has addresses in the byte order of the processor.
+function hex_address(hex, is_reversed,  at, sum) {
+  for (at = 0; at < 4; at++) sum = sum * 256 + hex_byte(hex, is_reversed ? 3 - at : at)
+  return sum
+}
+
+# Returns the id of the container of a process: the last 64 hex digits in the path of its control group.
+function container_of(pid,  file, line, count, part, id) {
+  file = proc "/" pid "/cgroup"
+  while ((getline line < file) > 0)
+    for (count = split(line, part, /[^0-9a-f]+/); count > 0; count--)
+      if (length(part[count]) == 64) { id = substr(part[count], 1, 12); break }
+  close(file)
+  return id
+}
+
+# Returns the local addresses of a process that are in a network of its link `ethwe`.
+function addresses_of(pid,  file, line, field, count, start, size, is_reversed, address, octet, number, at, list) {
+  file = proc "/" pid "/net/route"
+  while ((getline line < file) > 0) {
+    split(line, field)
+    if (field[1] !~ /^ethwe/ || field[3] != "00000000" || field[8] !~ /^FF|FF$/) continue
+    is_reversed = field[8] ~ /FF$/
+    start[++count] = hex_address(field[2], is_reversed)
+    size[count] = 4294967296 - hex_address(field[8], is_reversed)
+  }
+  close(file)
+  file = proc "/" pid "/net/fib_trie"
+  while (count && (getline line < file) > 0) {
+    split(line, field)
+    if (field[1] == "|--") address = field[2]
+    if (field[1] != "/32" || field[3] != "LOCAL") continue
+    split(address, octet, ".")
+    number = ((octet[1] * 256 + octet[2]) * 256 + octet[3]) * 256 + octet[4]
+    for (at = 1; at <= count; at++) if (number >= start[at] && number < start[at] + size[at])
+      list = add(list, address "/" int(32.5 - log(size[at]) / log(2)))
+  }
+  close(file)
+  return list
+}
+
+function read_link(  name, fault, id) {
+  name = $2
+  sub(/[@:].*/, "", name)
+  fault = $3 ~ /[<,]UP[,>]/ ? "" : "down"
+  if (name == "weave") bridge = or_else(fault, "up") " " $5
+  if (name ~ /^vethw(epl|l|e-bridge)/ && $0 !~ / master weave /) fault = "off-bridge"
+  if (name ~ /^(vethwe-(bridge|pcap|datapath)|datapath)$/ && fault != "") print "= router-link", name, fault
+  if (name == "vethwe-bridge") has_router_link = 1
+  if (name ~ /^vethwl/) endpoint_link[substr(name, 7)] = fault == "" ? "ok" : fault ":" name
+  if (name !~ /^vethwepl[0-9]+$/ || (id = container_of(substr(name, 9))) == "") return
+  link[id] = fault == "" ? "ok" : fault ":" name
+  addresses[id] = addresses_of(substr(name, 9))
+}
+
+function read_endpoint(  id, size) {
+  id = substr($1, 1, 12)
+  by_plugin[id] = 1
+  addresses[id] = add(addresses[id], $3)
+  # Earlier releases use fewer digits of the endpoint.
+  for (size = 5; size <= 9; size++) if (substr($2, 1, size) in endpoint_link) link[id] = endpoint_link[substr($2, 1, size)]
+}
+
+# Reads `{"owned":[{"containerid":"ID","addrs":["ADDRESS",...]},...]}`.
+function read_allocations(  word, count, at, id) {
+  count = split($0, word, "\"")
+  for (at = 1; at <= count; at++)
+    if (word[at] == "containerid") id = substr(word[at + 2], 1, 12)
+    else if (word[at] ~ /^[0-9.]+\/[0-9]+$/) allocated[id] = add(allocated[id], word[at])
+}
+
+function print_container(id,  method) {
+  method = id in by_plugin ? "plugin" : id in by_proxy ? "proxy" : "attach"
+  print "= attached-container", id, name_of[id], method, or_else(link[id], "?"), or_else(policy[id], "?"),
+    or_else(addresses[id], "-"), known["names"] ? or_else(names[id], "-") : "?", or_else(removed_names[id], "-")
+}
+
+{ sub(/\r$/, "") }
+$1 == "@" { section = $2; if (sub(/-known$/, "", $2)) known[$2] = 1; next }
+section == "links" { read_link() }
+section == "names" && NF == 3 && $3 ~ /^[^,]+\.$/ {
+  id = substr($1, 1, 12)
+  sub(/\.$/, "", $3)
+  if ($2 == 0) names[id] = add(names[id], $3)
+  else removed_names[id] = add(removed_names[id], $3)
+}
+section == "allocated" { read_allocations() }
+section == "endpoints" && NF == 3 { read_endpoint() }
+section == "weave-ps" && $1 ~ /^[0-9a-f]+$/ { for (at = 3; at <= NF; at++) addresses[$1] = add(addresses[$1], $at) }
+section == "policies" { policy[substr($1, 1, 12)] = or_else($2, "no") }
+section == "running" && $1 ~ /^[0-9a-f]+$/ {
+  running[++total] = $1
+  # A container with legacy links has further names, with a slash.
+  for (count = split($2, word, ","); count > 0; count--) if (word[count] !~ /\//) name_of[$1] = word[count]
+  name_of[$1] = or_else(name_of[$1], $1)
+  if ($3 ~ /^"\/w\/w/) by_proxy[$1] = 1
+  if ($0 ~ /" Up (Less than a second|[1-4] seconds?)/) is_young[$1] = 1
+}
+
+END {
+  if (!known["links"]) print "! bridge ip link failed"
+  else print "= bridge", or_else(bridge, "missing")
+  if (bridge != "" && !has_router_link) print "= router-link vethwe-bridge missing"
+  count = first_line(proc "/sys/net/netfilter/nf_conntrack_count")
+  if (count != "") print "= conntrack", count, first_line(proc "/sys/net/netfilter/nf_conntrack_max")
+  if (!known["running"]) { print "! containers Docker does not list them for this user"; exit }
+  if (!known["links"] || (total && first_line(proc "/1/cgroup") == "")) { print "! containers this user may not see their links"; exit }
+  print "= containers-known yes"
+  for (at = 1; at <= total; at++) {
+    id = running[at]
+    if (link[id] addresses[id] != "") { print_container(id); continue }
+    others = others " " id
+    # The proxy attaches a container a moment after its start.
+    if (!(id in allocated) || (id in by_proxy && id in is_young)) continue
+    print "= unlinked-container", id, name_of[id], allocated[id]
+    suspects = suspects " " id
+  }
+  for (id in policy) if (!(id in name_of)) stopped = stopped " " id
+  if (others != "") print "= other-containers" others
+  if (stopped != "") print "= stopped-containers" stopped
+  if (suspects != "") print "suspects" suspects
+}

@@ -1,0 +1,62 @@
+# Part of probe.sh: the path that the traffic of containers takes on this host, and the containers on it.
+
+bridge_awk=$(cat ./probe/bridge.awk)
+firewall_awk=$(cat ./probe/firewall.awk)
+
+# running_option NAME: sets $value to the value of an option that the weave script has given to the router. The last one counts.
+running_option() {
+  value=
+  case $config in *"$nl- --$1$nl- "*) value=${config##*"$nl- --$1$nl- "}; value=${value%%"$nl"*} ;; esac
+}
+
+# Prints what the host's FORWARD chain does with packets between containers.
+emit_firewall() {
+  if [ "$uid" != 0 ] && [ -z "$sudo" ]; then emit_unknown firewall 'that needs root'; return; fi
+  is_running || return
+  has iptables-save || { emit_unknown firewall 'the host has no iptables-save'; return; }
+  running_option ipalloc-range
+  { $sudo $timeout iptables-save -t filter && echo end; } |
+    awk -v proc="$root/proc" -v range="$value" -v test_range="$TEST_RANGE" "$firewall_awk"
+}
+
+# Prints the input of bridge.awk. The links come before the containers, so that one that stops in between is in neither list.
+list_links_and_containers() {
+  echo '@ links'
+  links=$(ip -o link show) && printf '%s\n@ links-known\n' "$links"
+  if is_running && has curl; then
+    running_option http-addr
+    case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac
+    echo '@ names'
+    curl -q -gsf --noproxy '*' -m 2 "http://$value$DNS_NAMES_PATH" && printf '\n@ names-known\n@ allocated\n' &&
+      curl -q -gsf --noproxy '*' -m 2 "http://$value/ip"
+    echo
+  fi
+  case $links in *' vethwl'*)
+    echo '@ endpoints'
+    $docker network inspect -f "$ENDPOINTS_FORMAT" $($docker network ls -q --filter driver=weavemesh --filter driver=weave) ;;
+  esac
+  case $extras in *attached*) list_container_details ;; esac
+  echo '@ running'
+  [ -n "$state$listed" ] && $docker ps --format "$RUNNING_FORMAT" && echo '@ running-known'
+}
+
+# Prints the further input of bridge.awk that a change needs: what `weave ps` sees, and the restart policy of every container.
+list_container_details() {
+  case $links in *' weave: '*) would_pull || { echo '@ weave-ps'; $sudo $long_timeout env $settings "$weave" ps; } ;; esac
+  echo '@ policies'
+  ids=$($docker ps -aq) && [ -n "$ids" ] && $docker inspect -f "$POLICY_FORMAT" --type container $ids
+}
+
+# Prints the bridge, the connection tracking table and the containers on the weave network.
+emit_bridge() {
+  as_root=
+  [ ! -d "$root/proc/self" ] || [ -r "$root/proc/1/cgroup" ] || as_root=$sudo
+  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" "$bridge_awk")
+  printf '%s\n' "${text%"$nl"suspects *}"
+  case $text in *"$nl"suspects*) ;; *) return ;; esac
+  # A container that is just stopping has no link either. Docker answers about it only when it has stopped.
+  $docker inspect -f "$PROCESS_FORMAT" --type container ${text##*"$nl"suspects} | while read -r id pid; do
+    devices=$($as_root cat "$root/proc/$pid/net/dev") || continue
+    case $devices in *ethwe*) ;; *) emit unlinked-confirmed "$id" ;; esac
+  done
+}

@@ -1,0 +1,135 @@
+import type { Clock, Millis } from '../../base/time.ts';
+import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
+import {
+  isDnsFailure,
+  isFailure,
+  type TestedHost,
+  type TestedPair,
+} from '../../cluster/traffic/traffic-test.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { ChangingShell, RemoteShell } from '../../ports.ts';
+import { reads } from '../../remote/command.ts';
+import { TEST_SUBNETS, testAddress, trafficEndpointCommand } from '../../remote/traffic.ts';
+import { type Endpoint, type EndpointStart, openEndpoint } from './endpoint.ts';
+
+/** The access to hosts that a traffic test needs. */
+export type TrafficPorts = {
+  readonly read: (id: HostAddress) => RemoteShell;
+  readonly change: (id: HostAddress) => ChangingShell;
+  readonly clock: Clock;
+};
+
+/** What the endpoints of one test have found. */
+type Exchange = Pick<TrafficTest, 'pairs' | 'withTcp'> & {
+  readonly hosts: readonly Omit<TestedHost, 'faults'>[];
+};
+
+type End = {
+  readonly id: HostAddress;
+  readonly address: string;
+  readonly endpoint: Endpoint;
+  readonly start: EndpointStart;
+};
+
+/** How long the endpoints may take to start. All start at once, so a large cluster gets more time. */
+const startTimeout = (hosts: number): Millis => 10_000 + hosts * 100;
+
+/** Starts an endpoint on every host, and waits for all. If another test has the subnet on any host, all move to another one. */
+const startEndpoints = async (
+  hosts: readonly HostConfig[],
+  { change, clock }: TrafficPorts,
+): Promise<readonly End[]> => {
+  for (let attempt = 1; ; attempt += 1) {
+    const subnet = Math.floor(clock.random() * TEST_SUBNETS);
+    const ends = await Promise.all(
+      hosts.map(async (host, index): Promise<End> => {
+        const command = trafficEndpointCommand(host, subnet, index);
+        const endpoint = openEndpoint(change(host.address), command, clock, startTimeout(hosts.length));
+        return {
+          id: host.address,
+          address: testAddress(subnet, index),
+          endpoint,
+          start: await endpoint.started,
+        };
+      }),
+    );
+    if (attempt === TEST_SUBNETS || ends.every(({ start }) => start.kind !== 'taken')) return ends;
+    await Promise.all(ends.map(({ endpoint }) => endpoint.close()));
+  }
+};
+
+/** Returns why an endpoint didn't start. If sudo wants a password, a command that only reads makes the console ask for it. */
+const whyNotStarted = async ({ id, start }: End, { read }: TrafficPorts): Promise<string> => {
+  if (start.kind !== 'failed') return 'too many other tests run there';
+  if (start.wantsPassword) await read(id).read(reads('sudo', 'true', [], 10_000));
+  return start.because;
+};
+
+/**
+ * Sends test packets between these pairs of hosts. No packet is sent before all endpoints are up, and none ends before all have
+ * finished. A failure counts only if both of its ends were still there afterwards.
+ */
+export const exchangePackets = async (
+  hosts: readonly HostConfig[],
+  pairs: readonly (readonly [HostAddress, HostAddress])[],
+  ports: TrafficPorts,
+): Promise<Exchange> => {
+  const ends = await startEndpoints(hosts, ports);
+  const alive = new Map(ends.flatMap((end) => (end.start.kind === 'up' ? [[end.id, end]] : [])));
+  const withTcp = ends.every(({ start }) => start.kind !== 'up' || start.hasTcp);
+  if (!withTcp) for (const { endpoint } of alive.values()) endpoint.skipTcp();
+  const targetsOf = Map.groupBy(pairs, ([from]) => from);
+  const resultOf = (from: HostAddress, to: HostAddress) =>
+    alive.get(from)?.endpoint.results.get(alive.get(to)?.address ?? '') ?? {
+      result: 'unknown' as const,
+      rttMs: null,
+    };
+  const round = async (
+    isWanted: (result: TestedPair['result']) => boolean,
+    withDns: (end: End) => boolean,
+  ) => {
+    const tests = [...alive.values()].map(async (end) => {
+      const targets = (targetsOf.get(end.id) ?? []).filter(([from, to]) =>
+        isWanted(resultOf(from, to).result),
+      );
+      const isThere = await end.endpoint.test(
+        targets.flatMap(([, to]) => alive.get(to)?.address ?? []),
+        withDns(end),
+      );
+      return isThere ? [] : [end.id];
+    });
+    for (const id of (await Promise.all(tests)).flat()) alive.delete(id);
+  };
+  const hasFailure = () =>
+    pairs.some(([from, to]) => isFailure(resultOf(from, to).result)) ||
+    [...alive.values()].some(({ endpoint }) => isDnsFailure(endpoint.dns()));
+
+  await round(
+    () => true,
+    () => true,
+  );
+  // A busy moment can cost a few packets. Total silence has had three tries already.
+  if (hasFailure())
+    await round(
+      (result) => isFailure(result) && result !== 'none',
+      ({ endpoint }) => isDnsFailure(endpoint.dns()),
+    );
+  if (hasFailure())
+    await round(
+      () => false,
+      () => false,
+    );
+  await Promise.all(ends.map(({ endpoint }) => endpoint.close()));
+
+  const describeEnd = async (end: End): Promise<Exchange['hosts'][number]> => {
+    if (alive.has(end.id)) return { id: end.id, notTested: null, dns: end.endpoint.dns() };
+    const notTested =
+      end.start.kind === 'up' ? 'its end of the test broke off' : await whyNotStarted(end, ports);
+    return { id: end.id, notTested, dns: 'unknown' };
+  };
+  return {
+    withTcp,
+    hosts: await Promise.all(ends.map(describeEnd)),
+    pairs: pairs.map(([from, to]) => ({ from, to, ...resultOf(from, to) })),
+  };
+};

@@ -1,0 +1,115 @@
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { allHosts } from '../../cluster/cluster-view.ts';
+import { withDetectedSetups } from '../../cluster/host-layout.ts';
+import { hostsWithFault, trafficPaths } from '../../cluster/traffic/path-faults.ts';
+import { choosePairs, type PairChoice } from '../../cluster/traffic/sample.ts';
+import {
+  isDnsFailure,
+  isFailure,
+  pathFaults,
+  type TestedHost,
+  type TrafficTest,
+} from '../../cluster/traffic/traffic-test.ts';
+import { withoutRetry } from '../../host/connection-problem.ts';
+import { currentReport } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { TEST_RANGE } from '../../remote/traffic.ts';
+import type { Session } from '../model.ts';
+import { exchangePackets, type TrafficPorts } from './exchange.ts';
+
+/** Which hosts a traffic test covers, by default all peers, and which pairs of them. */
+export type TrafficRequest = PairChoice<HostAddress> & { readonly hosts?: readonly HostAddress[] };
+
+/** Runs a traffic test. It never rejects: what can't be tested is in the result. */
+export type TrafficTester = (request?: TrafficRequest) => Promise<TrafficTest>;
+
+/** The cluster as it is known, and a way to read some hosts again. */
+type Cluster = {
+  readonly view: ClusterView;
+  readonly readAgain: (ids: readonly HostAddress[]) => Promise<ClusterView>;
+};
+
+/** Returns why a host can't take part in a test, as a clause; null if it can. */
+const whyNotTestable = (id: HostAddress, view: ClusterView): string | null => {
+  const host = allHosts(view).find(({ peer }) => peer.address === id);
+  if (host && currentReport(host) !== null) return null;
+  if (host?.poll?.kind !== 'silent') return 'weave does not answer there';
+  const { layer, kind, text } = host.poll.why;
+  if (layer === 'ssh') return withoutRetry(text);
+  return kind === 'refused' ? 'weave is stopped there' : 'weave does not answer there';
+};
+
+const DROPS_TEST = `its firewall drops the addresses of the test (${TEST_RANGE}), but not those of containers`;
+
+/**
+ * Tests the traffic between hosts, and adds the faults that the hosts themselves show. Hosts that are involved in anything
+ * unusual are read again first, so that the cause is as recent as its effect.
+ */
+export const testTraffic = async (
+  { view, readAgain }: Cluster,
+  ports: TrafficPorts,
+  request: TrafficRequest = {},
+): Promise<TrafficTest> => {
+  const { clock } = ports;
+  const [began, wall] = [clock.now(), clock.wall()];
+  const wanted = request.hosts ?? view.peers.map(({ id }) => id);
+  const testable = wanted.filter((id) => whyNotTestable(id, view) === null);
+  const pairs = choosePairs(testable, request, () => clock.random());
+  const involved = new Set(request.only === undefined ? wanted : [request.only, ...pairs.flat()]);
+  const configs = allHosts(view).flatMap(({ peer }) =>
+    involved.has(peer.address) && testable.includes(peer.address) ? peer : [],
+  );
+  const found = await exchangePackets(withDetectedSetups(view, configs), pairs, ports);
+
+  const suspects = new Set([
+    ...found.pairs.flatMap(({ from, to, result }) => (isFailure(result) ? [from, to] : [])),
+    ...found.hosts.flatMap(({ id, notTested, dns }) => (notTested !== null || isDnsFailure(dns) ? id : [])),
+    ...pathFaults.flatMap((fault) =>
+      hostsWithFault(view, fault).flatMap(({ id }) => (involved.has(id) ? id : [])),
+    ),
+  ]);
+  const after = suspects.size > 0 ? await readAgain([...suspects]) : view;
+  const faulty = pathFaults.map((fault) => ({
+    fault,
+    ids: hostsWithFault(after, fault).map(({ id }) => id),
+  }));
+  const filtered = trafficPaths(after).flatMap(({ id, firewallDropsTest }) => (firewallDropsTest ? id : []));
+  const describeHost = (id: HostAddress): TestedHost => ({
+    ...(found.hosts.find((one) => one.id === id) ?? {
+      id,
+      notTested: whyNotTestable(id, view),
+      dns: 'unknown',
+    }),
+    ...(filtered.includes(id) && { notTested: DROPS_TEST }),
+    faults: faulty.flatMap(({ fault, ids }) => (ids.includes(id) ? fault : [])),
+  });
+  return {
+    wall,
+    tookMs: Math.round(clock.now() - began),
+    isSample: pairs.length < testable.length * (testable.length - 1),
+    withTcp: found.withTcp,
+    hosts: wanted.filter((id) => involved.has(id)).map(describeHost),
+    pairs: found.pairs.map((pair) =>
+      filtered.includes(pair.from) || filtered.includes(pair.to)
+        ? { ...pair, result: 'unknown', rttMs: null }
+        : pair,
+    ),
+  };
+};
+
+/**
+ * Returns the tester of a session. A test of the whole cluster becomes the session's last test, and is passed to `onResult`.
+ * A test of one host's pairs says too little for that.
+ */
+export const createTrafficTester =
+  (session: Session, ports: TrafficPorts, onResult?: (test: TrafficTest) => void): TrafficTester =>
+  async (request = {}) => {
+    const readAgain = (ids: readonly HostAddress[]) =>
+      session.readAgain(ids).then(() => session.snapshot().view);
+    const testing = testTraffic({ view: session.snapshot().view, readAgain }, ports, request);
+    if (request.only !== undefined) return testing;
+    session.trackTrafficTest(testing);
+    const test = await testing;
+    onResult?.(test);
+    return test;
+  };
