@@ -1,5 +1,5 @@
 import { clean } from '../base/text/clean.ts';
-import { type Known, knownFact, type ProbeFields, unknownFact } from './probe-fields.ts';
+import { type Known, knownFact, type ProbeFields, parseInteger, unknownFact } from './probe-fields.ts';
 
 /** The ways onto the weave network: weave's Docker API proxy, `weave attach`, or weave's Docker network plugin. */
 export const attachMethods = ['proxy', 'attach', 'plugin'] as const;
@@ -27,6 +27,8 @@ export type Container = {
 /** The containers of one host. */
 export type HostContainers = {
   readonly attached: readonly Container[];
+  /** How many more are attached than the host has listed. */
+  readonly unlisted?: number;
   /** Running containers that have lost their link, although weave still has an address for them. */
   readonly detached: readonly Pick<Container, 'id' | 'name' | 'addresses'>[];
   /** The ids of all running containers that are not on the weave network. */
@@ -70,6 +72,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
   const ids = (field: string) => (fields.first(field) ?? '').split(' ').filter(isId);
   return knownFact({
     attached: fields.all('attached-container').flatMap(readContainer),
+    unlisted: parseInteger(fields.first('unlisted-containers')) ?? undefined,
     detached: fields.all('unlinked-container').flatMap((line) => {
       const [id = '', name = '', addresses = '-'] = line.split(' ');
       const isConfirmed = isId(id) && fields.all('unlinked-confirmed').some((whole) => whole.startsWith(id));
@@ -89,3 +92,7 @@ export const parseSavedContainer = (line: string): Container | readonly [] => {
   const [id, name, method, addresses] = line.split(' ');
   return readContainer([id, name, method, '?', '?', addresses].join(' '));
 };
+
+/** Returns the number of a host's containers on the weave network. */
+export const countContainers = ({ attached, unlisted = 0 }: HostContainers): number =>
+  attached.length + unlisted;

@@ -1,6 +1,7 @@
 import { formatCount, listNames, plural } from '../../base/text/formatting.ts';
 import { Secret } from '../../base/text/secret.ts';
 import type { Container } from '../../host/containers.ts';
+import { countContainers } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   type Check,
@@ -56,7 +57,11 @@ const containerWarning = (
             : null,
         ),
       );
-      const loss = `${plural(containers.length, 'container')} on ${listNames(occupied)} will lose the weave network`;
+      const total = occupied.reduce((sum, id) => {
+        const known = lookUpHost(context, id).facts?.containers;
+        return sum + (known?.known ? countContainers(known.value) : 0);
+      }, 0);
+      const loss = `${plural(total, 'container')} on ${listNames(occupied)} will lose the weave network`;
       const issue = mergeIssues([
         containers.length > 0 ? warn(describe(containers, loss, occupied.length)) : null,
         ...doubts,

@@ -3,7 +3,7 @@ import type { EventLine } from '../../host/inventory.ts';
 import type { ChangeRecord } from '../history/record.ts';
 
 /**
- * Turns the record of a change into lines for the event list: its end, problems, its steps, then its starts and pauses, each newest
+ * Turns the record of a change into lines for the event list: its end, its steps, then its starts and pauses, each newest
  * first.
  */
 export const changeEvents = ({

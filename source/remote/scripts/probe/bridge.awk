@@ -7,6 +7,7 @@
 #              unlinked-container ID NAME ADDRESS,...    it runs and has no link, although weave has an address for it
 #              other-containers ID...                    they run without weave
 #              stopped-containers ID...
+#              unlisted-containers COUNT                 the attached ones beyond the first 1024
 #            The last line, `suspects ID...`, is no fact. It lists the unlinked containers for bridge.sh.
 #
 # Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells the container
@@ -19,7 +20,7 @@ function first_line(file,  line) {
   return line
 }
 
-function add(list, item) { return list == "" ? item : index("," list ",", "," item ",") ? list : list "," item }
+function add(list, item) { return list == "" ? item : length(list) > 200 || index("," list ",", "," item ",") ? list : list "," item }
 
 function or_else(text, instead) { return text == "" ? instead : text }
 
@@ -104,6 +105,8 @@ function print_container(id,  method) {
     or_else(addresses[id], "-"), known["names"] ? or_else(names[id], "-") : "?", or_else(removed_names[id], "-")
 }
 
+# A bridge has no more ports than this. The limits keep the output small enough, whatever a host says.
+BEGIN { MOST = 1024 }
 { sub(/\r$/, "") }
 $1 == "@" { section = $2; if (sub(/-known$/, "", $2)) known[$2] = 1; next }
 section == "links" { read_link() }
@@ -137,14 +140,18 @@ END {
   print "= containers-known yes"
   for (at = 1; at <= total; at++) {
     id = running[at]
-    if (link[id] addresses[id] != "") { print_container(id); continue }
-    others = others " " id
+    if (link[id] addresses[id] != "") {
+      if (++attached <= MOST) print_container(id)
+      continue
+    }
+    if (at <= 10 * MOST) others = others " " id
     # The proxy attaches a container a moment after its start.
     if (!(id in allocated) || (id in by_proxy && id in is_young)) continue
     print "= unlinked-container", id, name_of[id], allocated[id]
     suspects = suspects " " id
   }
-  for (id in policy) if (!(id in name_of)) stopped = stopped " " id
+  for (id in policy) if (!(id in name_of) && length(stopped) < 130 * MOST) stopped = stopped " " id
+  if (attached > MOST) print "= unlisted-containers", attached - MOST
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped
   if (suspects != "") print "suspects" suspects
