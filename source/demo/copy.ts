@@ -1,5 +1,7 @@
 import type { Blueprint, HostBlueprint } from '../snapshot/blueprint.ts';
+import { parseArguments } from '../weave/launch-arguments.ts';
 import { hostPaths, wantsLink } from './machine/files.ts';
+import { unitLaunchOptions } from './machine/launch.ts';
 import type { Machine } from './machine/machine.ts';
 import { isFork, type Release, systemByRelease } from './releases.ts';
 import { offlineScripts, standInScript } from './sandbox/scripts.ts';
@@ -71,7 +73,17 @@ export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<
     host.udpBlocked = isUdpBlocked;
     if (weave !== null) {
       host.volume = { name: weave.name ?? derivePeerName(host), ring: buildRing(weave) };
-      world.launch(host.id, weave, nearestRelease(weave.version));
+      // The blueprint has no other options of the running weave, so the copy runs with those of its files.
+      const own = machine.readUnit();
+      const { typed, variables } = (own && unitLaunchOptions(machine.files, own, host.name)) ?? {};
+      const options = parseArguments((typed ?? []).map((text) => ({ text }))).flatMap(({ option, words }) =>
+        option === null ? [] : words.map(({ text }) => text),
+      );
+      world.launch(
+        host.id,
+        { ...weave, variables, typed: [...options, ...weave.peers] },
+        nearestRelease(weave.version),
+      );
       if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);
       else if (unit?.isActive) machine.unit = { ...machine.unit, active: 'active', sub: 'running' };
     }

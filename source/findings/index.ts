@@ -43,6 +43,7 @@ import {
   reportUnknownPeers,
   reportUnlistedHosts,
 } from './non-members.ts';
+import { reportPendingRange, reportPendingSettings } from './pending-settings.ts';
 import { reportStartObstacles } from './start-failures.ts';
 import { withSymptoms } from './symptoms.ts';
 import { isPartition, reportUnreachableOwners } from './unreachable-owners.ts';
@@ -80,11 +81,13 @@ const finders: readonly ((context: FindingContext) => RawFinding | readonly RawF
 
 /** The finders of problems that would do harm at the next start of weave. */
 const latentFinders: typeof finders = [
+  reportPendingRange,
   reportUnsupportedPlatforms,
   reportUneditableLists,
   reportLaunchOutsideUnit,
   (context) => reportDrift(context).filter(({ severity }) => severity !== 'critical'),
   reportStartObstacles,
+  reportPendingSettings,
   reportUnconfiguredPeers,
 ];
 

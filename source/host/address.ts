@@ -61,3 +61,10 @@ export const rangesOverlap = (a: string, b: string): boolean => {
   const [one, other] = [ipv4Range(a), ipv4Range(b)];
   return one !== null && other !== null && one[0] <= other[1] && other[0] <= one[1];
 };
+
+/** Whether a text is an IPv4 range in CIDR notation. */
+export const isIpv4Range = (text: string): boolean => text.includes('/') && ipv4Range(text) !== null;
+
+/** Whether two IPv4 ranges are the same network, as `10.32.0.1/12` and `10.32.0.0/12` are; false if either can't be parsed. */
+export const isSameRange = (a: string, b: string): boolean =>
+  ipv4Range(a) !== null && ipv4Range(a)?.join() === ipv4Range(b)?.join();

@@ -120,6 +120,10 @@ export type Setup = {
   readonly otherFiles: readonly FileState[];
   /** The redacted arguments of the container. They are read where the unit may not show how weave was launched. */
   readonly runningArguments: string | null;
+  /** The redacted arguments of the container while it runs, to compare them with the files. Older snapshots lack them. */
+  readonly containerArguments?: string;
+  /** Whether the running container has WEAVE_DEBUG. */
+  readonly isDebugging?: boolean;
 
   // The fields below are read only for a change.
   /** Drop-ins, and the files of systemd that the change asked for. */

@@ -7,11 +7,12 @@ import { analyzeStartup } from '../host/startup/startup.ts';
 import { parseLockRecord, serializeRecord } from '../lock/record.ts';
 import { mayHoldPassword, parseLaunchArguments } from '../weave/launch-arguments.ts';
 import { restorePoll, restoreReading, rewriteFacts } from './answers.ts';
+import { configuredRanges, keepScriptDefaults, withoutFalseDifferences } from './comparable-launch.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 
 /** The fields of the probe that identify nobody, and are kept as they are. A field that this file doesn't know is dropped. */
 const NAMELESS = new Set(
-  `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman container container-absent
+  `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman container container-absent container-debug
   left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
   running-password-digest systemd reclaimed-known tool clock-ms clock-s`.split(/\s+/),
 );
@@ -148,6 +149,7 @@ const createFactAnonymizer =
       case 'unit-line':
         return anonymizeDirective(alias, text, ranges);
       case 'running-arguments':
+      case 'container-arguments':
         return anonymizeArguments(alias, text);
       case 'unit-name':
         return text === 'weave.service' ? text : `${alias(text.replace(/\W/g, ''))}.service`;
@@ -203,6 +205,7 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
     const { address, report, facts, lock } = host;
     const reading = restoreReading(host);
     const holders = ['PEERS', ...(reading.kind === 'facts' ? analyzeStartup(reading.facts).holders : [])];
+    const kept = [...ranges, ...(reading.kind === 'facts' ? configuredRanges(reading.facts) : [])];
     const bare = ({ help: _, ...why }: ConnectionProblem) => ({
       problem: { ...why, text: `${address}: no answer from ${why.layer} (${why.kind}).` },
     });
@@ -218,7 +221,13 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
       facts:
         'problem' in facts
           ? bare(facts.problem)
-          : { ...facts, lines: rewriteFacts(facts.lines, createFactAnonymizer(alias, ranges, holders)) },
+          : {
+              ...facts,
+              lines: withoutFalseDifferences(
+                facts.lines,
+                rewriteFacts(facts.lines, createFactAnonymizer(keepScriptDefaults(alias), kept, holders)),
+              ),
+            },
       lock:
         'problem' in lock
           ? bare(lock.problem)

@@ -42,7 +42,7 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolved);
     // The host has cut these already, and more would cut the list of peers short.
     return (
-      /^(?:environment|unit-line|running-arguments|\w+-secret)$/.test(field)
+      /^(?:environment|unit-line|(?:running|container)-arguments|\w+-secret)$/.test(field)
         ? text
         : redactLabelledSecrets(text)
     )

@@ -684,7 +684,15 @@ describe('findings', () => {
     });
     expect(
       [
-        ...new Set([...shown, 'removed-came-back', 'not-uniform', 'setup-unclear', 'unsupported-setup']),
+        ...new Set([
+          ...shown,
+          'removed-came-back',
+          'not-uniform',
+          'setup-unclear',
+          'unsupported-setup',
+          'range-pending',
+          'settings-pending',
+        ]),
       ].sort(),
     ).toEqual(ids.filter((id) => id !== 'id').sort());
   });

@@ -24,9 +24,9 @@ const readingOf = (stdout: string) => {
   return { ...read, at: 1000, skew: 0 };
 };
 
-/** The cluster as polling shows it, and as a change reads it. */
-export const recordedWorld = (name: string) => {
-  const hosts = Object.entries(recording(name));
+/** The cluster as polling shows it, and as a change reads it. `answers` replaces the recording. */
+export const recordedWorld = (name: string, answers = recording(name)) => {
+  const hosts = Object.entries(answers);
   const states = hosts.map(([address, { report, probe }]): HostState => {
     const [poll, reading] = [told(reportOf(report)), readingOf(probe)];
     return { peer: unconfigured(address), poll, lastReport: poll, reading, lastReading: reading };

@@ -39,6 +39,7 @@ import {
   withReads,
 } from './check.ts';
 import { type CheckedHost, lookUpHost, readableHosts, unreadableHostIssue } from './host-lookup.ts';
+import { wrongRangeReason } from './range.ts';
 import { endsAfterLaunch } from './service.ts';
 
 /** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
@@ -251,12 +252,14 @@ export const captureVersions = (context: CheckContext, ids: readonly HostAddress
 /**
  * Returns a function that says why weave failed to start on the host `id`. That function returns null if the unit has
  * not failed, or the host was not read since `since`. A unit that is down after `systemctl start` is not worth waiting
- * for.
+ * for, nor is a weave with another IP range.
  */
 export const startFailureReason =
   (id: HostAddress) =>
   (context: CheckContext, since: Millis): string | null => {
     const { unit, facts, container } = lookUpHost(context, id);
+    const wrongRange = wrongRangeReason(context, id, since);
+    if (wrongRange !== null) return wrongRange;
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
     if (unit === null || (context.readings.get(id)?.at ?? 0) < since) return null;
     return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'

@@ -3,6 +3,7 @@ import { containerLaunch } from '../../cluster/adoption.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { pathOnHost } from '../../cluster/host-layout.ts';
 import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
+import { isSameRange } from '../../host/address.ts';
 import { matchesFilePattern } from '../../host/files/environment-paths.ts';
 import { displayPath, formatLocation } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
@@ -171,7 +172,7 @@ export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress
     if (!facts?.setup?.directives || running === null || analyzeStartup(facts).list.kind !== 'file')
       return null;
     const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
-    return next === running || !/^[\d./]+$/.test(next)
+    return isSameRange(next, running) || !/^[\d./]+$/.test(next)
       ? null
       : `The unit of ${source} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
   });

@@ -33,6 +33,7 @@ import {
   sameNetworkSettings,
   warnOfAbsentPeers,
 } from '../checks/peers.ts';
+import { startsWithSameRange } from '../checks/range.ts';
 import { checkRule } from '../checks/reports.ts';
 import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
@@ -186,6 +187,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           unitReadsPeerList(id),
           launchesLikeSource(savedCopySource(saved), id),
           ...willStillStart(id),
+          startsWithSameRange(id),
         ],
         postconditions: [
           unitRuns(id),

@@ -14,6 +14,7 @@ import {
   sameNetworkSettings,
   warnOfAbsentPeers,
 } from '../checks/peers.ts';
+import { startsWithSameRange } from '../checks/range.ts';
 import { checkRule } from '../checks/reports.ts';
 import {
   dataIsStale,
@@ -114,7 +115,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           ...othersAreSound,
           noAddressesOrphaned(stale),
           managedBySystemd(id),
-          ...(member ? willStillStart(id) : []),
+          ...(member ? [...willStillStart(id), startsWithSameRange(id)] : []),
           lockHeldOn(id),
         ],
       }),

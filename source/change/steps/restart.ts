@@ -24,6 +24,7 @@ import {
   weaveAnswers,
 } from '../checks/peers.ts';
 import { peersKnowOwnAddress } from '../checks/prime.ts';
+import { startsWithSameRange } from '../checks/range.ts';
 import {
   captureBootId,
   hasRebooted,
@@ -79,6 +80,7 @@ export const joinChecks = ({ peer: { address: id }, others, absent = [] }: Resta
   listsOtherPeers(id, [...others, ...absent]),
   peerListsComplete([...others, ...absent, id], { only: id }),
   unitReadsPeerList(id),
+  startsWithSameRange(id),
 ];
 
 /**

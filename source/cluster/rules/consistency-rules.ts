@@ -7,6 +7,7 @@ import { type HostSpecificTest, sharedOptions } from '../../host/files/host-spec
 import { describeHiddenNames } from '../../host/files/redaction.ts';
 import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
+import { nextLaunch } from '../../host/startup/next-launch.ts';
 import { dockerSpecificVariables } from '../../host/startup/start-obstacles.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
@@ -100,7 +101,8 @@ export const passwordInUseRule: Rule = {
   column: 'in use',
   title: 'Weave runs with the password of its file',
   from: 'host',
-  action: 'Restart no peer alone: stop weave on all hosts, then start all.',
+  action:
+    'The file takes effect at the next start. Restart no peer alone: stop weave on all hosts, then start all.',
   check: (cluster, ids) =>
     selectHosts(cluster, ids).map((host) => {
       const own = passwordOf(host);
@@ -108,6 +110,9 @@ export const passwordInUseRule: Rule = {
       const running = host.facts?.file.runningPasswordDigest ?? null;
       if (own.digest !== null && running !== null && own.digest !== running)
         return problemResult(host.id, 'changed in the file since weave started', 'old');
+      const next = host.facts && nextLaunch(host.facts);
+      if (own.value === '' && host.report.encryption && next?.hasAllOptions && next.hasAllVariables)
+        return problemResult(host.id, 'removed from the file since weave started', 'old');
       return own.value !== '' && host.report.encryption === false
         ? problemResult(host.id, 'set in the file, but weave runs without it', 'not used')
         : okResult(host.id);

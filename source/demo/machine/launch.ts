@@ -82,7 +82,7 @@ export const parseWeaverOptions = (
   const all = parseArguments(args.map((text) => ({ text })));
   const value = (name: string) => all.findLast(({ option }) => option === name)?.value ?? null;
   const isForRouter = ({ option }: (typeof all)[number]) =>
-    !['password', 'ipalloc-range', 'no-restart'].includes(option ?? '');
+    !['password', 'ipalloc-range', 'no-restart', 'port'].includes(option ?? '');
   return {
     peers: all.flatMap((one) => (one.option === null ? one.value : [])),
     name: value('name'),
@@ -91,6 +91,10 @@ export const parseWeaverOptions = (
     range: value('ipalloc-range') ?? '10.32.0.0/12',
     restarts: value('no-restart') === null,
     typed: all.filter(isForRouter).flatMap(({ words }) => words.map(({ text }) => text)),
+    variables: Object.fromEntries([
+      ...[...environment].filter(([name]) => name !== 'WEAVE_PASSWORD'),
+      ...(value('port') === null ? [] : [['WEAVE_PORT', value('port')]]),
+    ]),
   };
 };
 

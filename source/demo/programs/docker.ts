@@ -4,23 +4,22 @@ import { dockerStoppedError, releaseImages, releases } from '../releases.ts';
 import { restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
 import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
 import { curl } from './curl.ts';
+import { containerArguments, containerVariables } from './weave-container.ts';
 
 /** The output of `docker inspect -f FORMAT weave`, for each format that the console uses. */
 const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
   '{{.State.Running}}': (_, running) => `${running}`,
   [CONTAINER_FORMAT]: (weaver, running) => {
-    const { exitCode, pid, options, host } = weaver;
+    const { exitCode, pid } = weaver;
     const state = {
       Status: running ? 'running' : 'exited',
       Running: running,
       Pid: running ? pid : 0,
       ExitCode: exitCode,
     };
-    const password = options.password === null ? '' : `WEAVE_PASSWORD=${options.password}\n`;
     const policy = { Name: restartsAtBoot(weaver) ? 'always' : 'no', MaximumRetryCount: 0 };
-    const byScript = `--port 6783 --nickname ${host.name} --ipalloc-range ${options.range} --resolv-conf /var/run/weave/etc/resolv.conf`;
-    const args = [...byScript.split(' '), '--plugin', '--proxy', ...(options.typed ?? options.peers)];
-    return `${JSON.stringify(state)} ${JSON.stringify(policy)}\n${lines(args.map((word) => `- ${word}`))}PATH=/usr/sbin:/usr/bin:/sbin:/bin\n${password}`;
+    const args = containerArguments(weaver).map((word) => `- ${word}`);
+    return `${JSON.stringify(state)} ${JSON.stringify(policy)}\n${lines([...args, ...containerVariables(weaver)])}`;
   },
 };
 

@@ -76,6 +76,8 @@ export type LaunchOptions = {
   readonly restarts?: boolean;
   /** The arguments that the weave script passes on as they are. Default: the peers. */
   readonly typed?: readonly string[];
+  /** The variables that the weave script got, without the password. */
+  readonly variables?: Readonly<Record<string, string>>;
 };
 
 /** An address that weave connects to (`connection_maker.go`). */

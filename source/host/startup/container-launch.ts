@@ -11,7 +11,7 @@ export type RunningLaunch = {
 };
 
 /** The options that the weave script passes to the router by itself, with their default values. Null stands for any value. */
-const BY_SCRIPT: Readonly<Record<string, string | null>> = {
+export const BY_SCRIPT: Readonly<Record<string, string | null>> = {
   port: '6783',
   'host-root': null,
   'docker-bridge': 'docker0',
@@ -28,7 +28,7 @@ const BY_SCRIPT: Readonly<Record<string, string | null>> = {
 };
 
 /** The options that the script makes of variables. They come before `--resolv-conf`; the user's own options come after it. */
-const FROM_VARIABLE: Readonly<Record<string, string>> = {
+export const FROM_VARIABLE: Readonly<Record<string, string>> = {
   port: 'WEAVE_PORT',
   mtu: 'WEAVE_MTU',
   'no-fastdp': 'WEAVE_NO_FASTDP',

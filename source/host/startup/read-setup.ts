@@ -146,6 +146,8 @@ export const readSetup = (
     isFileConfigured: configured !== '',
     otherFiles: files.filter((one) => one !== file),
     runningArguments: clean(fields.first('running-arguments') ?? '', MOST_CHARACTERS) || null,
+    containerArguments: clean(fields.first('container-arguments') ?? '', MOST_CHARACTERS) || undefined,
+    isDebugging: parseYesNo(fields.first('container-debug')) ?? undefined,
     unitFiles: filesOfKind('unit'),
     has: new Map(
       texts('has')

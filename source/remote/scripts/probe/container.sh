@@ -59,13 +59,24 @@ emit_running_password() {
   emit running-password-digest "$digest"
 }
 
-# Prints the arguments of the container in one line, without secrets. They tell the peers where no unit launches weave.
+# Prints the arguments of the container in one line, without secrets. `container-arguments` is compared with the files while
+# weave runs. `running-arguments` tells the peers where no unit launches weave.
 emit_running_arguments() {
-  [ -z "$launcher" ] || case $launcher$parsed in *Script* | *\$\(* | *'program '*) ;; *) return ;; esac
   case $config in *"$nl- "*) ;; *) return ;; esac
+  case $launcher$parsed in *Script* | *\$\(* | *'program '*) tells_peers=yes ;; *) tells_peers= ;; esac
+  [ -n "$launcher" ] || tells_peers=yes
+  [ -n "$tells_peers" ] || is_running || return
   line=$(printf '%s\n' "$config" | awk -v salt="$salt" "$redact_awk"'
     /^- / { word = substr($0, 3); all = all " " (word == "" ? "-" : word) }
-    END { print "arguments " redact_list(all) }' | sed -n 's/^arguments //p')
+    END { print "arguments " redact_list(all) }')
+  # A line with the password may come first.
+  line=${line##*"$nl"}
+  case $line in 'arguments '*) line=${line#* } ;; *) return ;; esac
+  if is_running; then
+    emit container-arguments "$line"
+    case $config in *"${nl}WEAVE_DEBUG="[!"$nl"]*) emit container-debug yes ;; esac
+  fi
+  [ -n "$tells_peers" ] || return
   emit running-arguments "$line"
   peers="$peers $line"
 }

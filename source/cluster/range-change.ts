@@ -1,0 +1,35 @@
+import { mostCommon } from '../base/majority.ts';
+import { isSameRange } from '../host/address.ts';
+import type { Host } from '../host/host-state.ts';
+import { nextRange } from '../host/startup/next-launch.ts';
+
+/** Another IP range in the files of a host than the one in use. `next` is empty if the files turn address allocation off. */
+export type RangeChange = { readonly inUse: string; readonly next: string };
+
+/** Returns the IP range that most of these peers report; null if none reports one. */
+export const usualRange = (peers: readonly Pick<Host, 'report'>[]): string | null =>
+  mostCommon(peers.map(({ report }) => report?.ipam?.range || null));
+
+/**
+ * Finds out whether the next start gives a peer another IP range, at which weave deletes its address data. `clusterRange` is
+ * the range of the other peers. A peer that runs with a wrong range and goes back to theirs loses nothing that counts.
+ */
+export const findRangeChange = (
+  { facts, report }: Pick<Host, 'facts' | 'report'>,
+  clusterRange: string | null,
+): RangeChange | null => {
+  const next = nextRange(facts);
+  const accepted = [clusterRange, report?.ipam?.range].flatMap((range) => range || []);
+  const [inUse] = accepted;
+  // A peer may be meant to run without address allocation.
+  if (next === null || inUse === undefined || (next === '' && !report?.ipam)) return null;
+  return accepted.some((range) => isSameRange(range, next)) ? null : { inUse, next };
+};
+
+/** Returns the sentence that says what the files of the hosts `on` ask for, and what is in use. */
+export const describeRangeChange = ({ inUse, next }: RangeChange, on: string): string =>
+  `The files on ${on} give weave ${next === '' ? 'no IP range' : `the IP range ${next}`}, but the cluster runs with ${inUse}.`;
+
+/** Returns the sentence that says how to undo a change of the range. */
+export const restoreRangeAdvice = ({ inUse }: RangeChange): string =>
+  `Set --ipalloc-range ${inUse} there before weave starts again.`;

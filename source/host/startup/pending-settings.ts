@@ -1,0 +1,119 @@
+import { memoize } from '../../base/memoize.ts';
+import { OPTIONS_WITH_VALUE } from '../../weave/harmless-patterns.ts';
+import { parseLaunchOptions } from '../../weave/launch-arguments.ts';
+import type { HostFacts } from '../host-facts.ts';
+import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
+import { type GivenOption, literalValue, type NextLaunch, nextLaunch } from './next-launch.ts';
+import { launchOption, launchVariable } from './startup.ts';
+
+/** A setting that is different in the files of a host and in its running weave, so that the next start changes it. */
+export type PendingSetting = {
+  /** The router's option without dashes, or the name of a variable that becomes no option. */
+  readonly key: string;
+  /** What a person looks for in the files, such as `--log-level` or `WEAVE_PORT`. */
+  readonly name: string;
+  /** The value that weave runs with, `set` for a switch or a hidden value, or `not set`. */
+  readonly running: string;
+  /** The value in the files, in the same form. */
+  readonly next: string;
+};
+
+const [SET, NOT_SET] = ['set', 'not set'];
+
+/**
+ * Matches the options that are not compared here. The range, the password and the restart policy have findings of their
+ * own. The script rewrites the TLS options, and copies them from Docker. The last is an option whose name is redacted.
+ */
+const NOT_COMPARED = /^(?:ipalloc-range|password|no-restart|no-detect-tls|tls.*|.*\(.*|)$/;
+
+/** The addresses that the script gives to the proxy without `-H`. DOCKER_HOST decides which. */
+const PROXY_DEFAULTS = [BY_SCRIPT.H, 'tcp://0.0.0.0:12375'];
+
+/** Returns the value of an option that counts: undefined if it is not given or switched off, null if it is not known. */
+const effectiveValue = (all: readonly GivenOption[], option: string): string | null | undefined => {
+  const values = all.filter((one) => one.option === option).map(({ value }) => value);
+  if (option === 'H' && values.length > 0) return values.includes(null) ? null : values.toSorted().join(' ');
+  const value = values.at(-1);
+  if (typeof value !== 'string' || OPTIONS_WITH_VALUE.has(option)) return value;
+  return /^(?:false|f|0)$/i.test(value) ? undefined : SET;
+};
+
+/** The options that the script always passes with the same value, unless it is told otherwise. */
+const SCRIPT_DEFAULTS: readonly GivenOption[] = Object.entries(BY_SCRIPT).flatMap(([option, value]) =>
+  value === null || option === 'H' ? [] : { option, value },
+);
+
+/** Returns the container's options, without those that the script took from the host and that the files don't give. */
+const runningOptions = (words: string, next: NextLaunch, hostname: string): readonly GivenOption[] => {
+  const all = parseLaunchOptions(words);
+  const lastOfScript = all.findIndex(({ option }) => option === 'resolv-conf');
+  return all.flatMap(({ option, value }, at) => {
+    if (option === null) return [];
+    const isFromHost =
+      option === 'H'
+        ? PROXY_DEFAULTS.includes(value)
+        : option === 'nickname'
+          ? at <= lastOfScript || value === hostname
+          : at <= lastOfScript && BY_SCRIPT[option] === null;
+    const isGiven = next.options.some((one) => one.option === option);
+    return isFromHost && !isGiven ? [] : { option, value: literalValue(value) };
+  });
+};
+
+const pendingOptions = (facts: HostFacts, next: NextLaunch, words: string): readonly PendingSetting[] => {
+  const running = runningOptions(words, next, facts.hostname);
+  const later = [...SCRIPT_DEFAULTS, ...next.options];
+  return [...new Set([...running, ...later].map(({ option }) => option))].flatMap((key) => {
+    const [now, then] = [effectiveValue(running, key), effectiveValue(later, key)];
+    const isPresenceSame = (now === undefined) === (then === undefined);
+    if (NOT_COMPARED.test(key) || now === then || (isPresenceSame && (now === null || then === null)))
+      return [];
+    const variable = FROM_VARIABLE[key];
+    const isGiven = next.options.some(({ option }) => option === key);
+    if (!isGiven && !(next.hasAllOptions && (variable === undefined || next.hasAllVariables))) return [];
+    // An MTU in the files counts only when the bridge is made, so it is compared with the bridge.
+    if (key === 'mtu' && isGiven) return [];
+    const flag = key === 'H' ? '-H' : `--${key}`;
+    const shown = (value: typeof now) => (value === undefined ? NOT_SET : value || SET);
+    return {
+      key,
+      name:
+        !variable || launchOption(facts, key) !== null ? flag : isGiven ? variable : `${variable} (${flag})`,
+      running: shown(now),
+      next: shown(then),
+    };
+  });
+};
+
+/** Compares WEAVE_DEBUG, which the script hands to the container as a variable. WEAVE_DOCKER_ARGS may do that, too. */
+const pendingDebug = (facts: HostFacts, next: NextLaunch): readonly PendingSetting[] => {
+  const key = 'WEAVE_DEBUG';
+  const [isOn, willBeOn] = [facts.setup?.isDebugging === true, launchVariable(facts, key) !== null];
+  if (isOn === willBeOn || !next.hasAllVariables || (isOn && launchVariable(facts, 'WEAVE_DOCKER_ARGS')))
+    return [];
+  return [{ key, name: key, running: isOn ? SET : NOT_SET, next: willBeOn ? SET : NOT_SET }];
+};
+
+/**
+ * Returns the launch options and variables that the next start of weave on a host will change. What can't be known is left
+ * out, and so are the peers, the IP range and the password.
+ */
+export const pendingSettings = memoize((facts: HostFacts): readonly PendingSetting[] => {
+  const [next, words] = [nextLaunch(facts), facts.setup?.containerArguments];
+  return next && words ? [...pendingOptions(facts, next, words), ...pendingDebug(facts, next)] : [];
+});
+
+/** Returns WEAVE_VERSION as a pending setting, if it names another release than the one that runs. */
+export const pendingVersion = (facts: HostFacts, running: string): readonly PendingSetting[] => {
+  const key = 'WEAVE_VERSION';
+  const next = launchVariable(facts, key) ?? (facts.scriptVersion.known ? facts.scriptVersion.value : '');
+  const areReleases = [running, next].every((version) => /^\d+\.\d+\.\d+$/.test(version));
+  if (
+    next === running ||
+    !areReleases ||
+    !facts.setup?.containerArguments ||
+    !nextLaunch(facts)?.hasAllVariables
+  )
+    return [];
+  return [{ key, name: launchVariable(facts, key) ? key : 'The version of weave', running, next }];
+};
