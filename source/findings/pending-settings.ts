@@ -6,9 +6,17 @@ import {
   restoreRangeAdvice,
   usualRange,
 } from '../cluster/range-change.ts';
+import { passwordInUseRule } from '../cluster/rules/consistency-rules.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { type PendingSetting, pendingSettings, pendingVersion } from '../host/startup/pending-settings.ts';
-import { type FindingContext, findingAbout, type Member, type RawFinding, suggestChange } from './finding.ts';
+import {
+  type FindingContext,
+  findingAbout,
+  type Member,
+  type RawFinding,
+  ruleFailsOn,
+  suggestChange,
+} from './finding.ts';
 
 // Findings about files that say something else than what weave runs with.
 
@@ -63,18 +71,27 @@ const settingsOf = ({ facts, report }: Member): readonly PendingSetting[] | null
   return all.length === 0 ? null : all;
 };
 
+/** Whether a start would give one of these peers another IP range or password. */
+const wouldBeCutOff = (context: FindingContext, ids: readonly HostAddress[]): boolean =>
+  ruleFailsOn(context, passwordInUseRule, ids) ||
+  reportPendingRange(context).some(({ peers }) => peers.some((id) => ids.includes(id)));
+
 /** Reports running peers whose launch options or variables are different in their files. */
-export const reportPendingSettings = ({ peers }: FindingContext): readonly RawFinding[] =>
-  groupPeers(peers, settingsOf).flatMap(({ found, ids }) => {
-    const caution = CAUTIONS.find(({ keys }) => found.some(({ key }) => keys.includes(key)));
+export const reportPendingSettings = (context: FindingContext): readonly RawFinding[] =>
+  groupPeers(context.peers, settingsOf).flatMap(({ found, ids }) => {
+    const caution =
+      CAUTIONS.find(({ keys }) => found.some(({ key }) => keys.includes(key)))?.remedy ??
+      (wouldBeCutOff(context, ids)
+        ? 'First correct the IP range or the password there: a start would apply that, too.'
+        : null);
     const values = found.map(
-      ({ name, running, next }) => `${name} is ${next} in the files, and ${running} in the running weave.`,
+      ({ name, running, next }) => `${name} is ${running} in the running weave, and will be ${next}.`,
     );
     return findingAbout(ids, {
       id: 'settings-pending',
       title: `Settings are not in use yet on ${listNames(ids)}`,
-      because: `${values.join(' ')} That takes effect at the next start.`,
-      remedy: caution?.remedy ?? 'Restart weave there to apply the files, or undo the edit.',
+      because: `${values.join(' ')} The edit takes effect at the next start.`,
+      remedy: caution ?? 'Restart weave there to apply the files, or undo the edit.',
       suggestedChange: caution ? undefined : suggestChange(restartPeer.kind, ids[0]),
     });
   });

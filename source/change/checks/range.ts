@@ -1,3 +1,4 @@
+import { listNames } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import {
@@ -19,14 +20,14 @@ const rangeOfOthers = (context: CheckContext, id: HostAddress): string | null =>
 export const startsWithSameRange = (id: HostAddress): Check =>
   predictable(
     hostCheck(id, `keeps-range:${id}`, `No file on ${id} changes the IP range`, (_, context) => {
-      const change = findRangeChange(
-        lookUpHost(context, id),
-        rangeOfOthers(context, id) ?? lastKnownRange(context.view),
-      );
-      return (
-        change &&
-        `${describeRangeChange(change, id)} At a start, weave there would lose its addresses. ${restoreRangeAdvice(change)}`
-      );
+      const inUse = rangeOfOthers(context, id) ?? lastKnownRange(context.view);
+      const changeOn = (host: HostAddress) => findRangeChange(lookUpHost(context, host), inUse);
+      const change = changeOn(id);
+      if (change === null) return null;
+      // The same sentence for all hosts with this edit, so that a change of all peers says it once.
+      const hosts = new Set([...context.view.peers.map((peer) => peer.id), id]);
+      const same = [...hosts].filter((host) => changeOn(host)?.next === change.next);
+      return `${describeRangeChange(change, listNames(same))} At a start, weave there would lose its addresses. ${restoreRangeAdvice(change)}`;
     }),
   );
 

@@ -12,13 +12,13 @@ export type PendingSetting = {
   readonly key: string;
   /** What a person looks for in the files, such as `--log-level` or `WEAVE_PORT`. */
   readonly name: string;
-  /** The value that weave runs with, `set` for a switch or a hidden value, or `not set`. */
+  /** The value that weave runs with, `set` for a switch or a hidden value, or `unset`. */
   readonly running: string;
-  /** The value in the files, in the same form. */
+  /** The value after the next start, in the same form. */
   readonly next: string;
 };
 
-const [SET, NOT_SET] = ['set', 'not set'];
+const [SET, UNSET] = ['set', 'unset'];
 
 /**
  * Matches the options that are not compared here. The range, the password and the restart policy have findings of their
@@ -74,7 +74,7 @@ const pendingOptions = (facts: HostFacts, next: NextLaunch, words: string): read
     // An MTU in the files counts only when the bridge is made, so it is compared with the bridge.
     if (key === 'mtu' && isGiven) return [];
     const flag = key === 'H' ? '-H' : `--${key}`;
-    const shown = (value: typeof now) => (value === undefined ? NOT_SET : value || SET);
+    const shown = (value: typeof now) => (value === undefined ? UNSET : value || SET);
     return {
       key,
       name:
@@ -91,7 +91,7 @@ const pendingDebug = (facts: HostFacts, next: NextLaunch): readonly PendingSetti
   const [isOn, willBeOn] = [facts.setup?.isDebugging === true, launchVariable(facts, key) !== null];
   if (isOn === willBeOn || !next.hasAllVariables || (isOn && launchVariable(facts, 'WEAVE_DOCKER_ARGS')))
     return [];
-  return [{ key, name: key, running: isOn ? SET : NOT_SET, next: willBeOn ? SET : NOT_SET }];
+  return [{ key, name: key, running: isOn ? SET : UNSET, next: willBeOn ? SET : UNSET }];
 };
 
 /**
