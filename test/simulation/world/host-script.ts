@@ -91,7 +91,10 @@ export const hostScript = async (
   const { host, files, world, system } = machine;
   const [, path = '', script = '', , , , stateDir, salt, ...questions] = args;
   const marks = files.read(`${stateDir}/reclaimed`);
-  const [container] = (await call(machine, 'docker', 'inspect', '-f', CONTAINER_FORMAT)).stdout.split('\n');
+  const [container, ...config] = (
+    await call(machine, 'docker', 'inspect', '-f', CONTAINER_FORMAT)
+  ).stdout.split('\n');
+  const words = config.flatMap((line) => (line.startsWith('- ') ? line.slice(2) : []));
   const isDeep = questions.length > 0;
   return [
     `${HOST_BEGIN}\n`,
@@ -99,6 +102,7 @@ export const hostScript = async (
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, isDeep),
     container ? is('container', container) : flag('container-absent', true),
+    runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',
     is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
       is('script-version', machine.scriptVersion),
     isDeep || !runningWeaver(host)
