@@ -210,33 +210,6 @@ it.each<[string, string, Record<string, string>, string | null]>([
   expect(start.disk?.folder.replace(folder, '') ?? null).toBe(expected);
 });
 
-const weaveWith = (ps: string) =>
-  `#!/bin/sh\nSCRIPT_VERSION="2.8.1"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-weaveworks}\n${ps}\n`;
-
-it.each([
-  ['its own image', 'weaveworks/weaveexec:2.8.1', '', true],
-  ['Red Hat’s name for it', 'docker.io/weaveworks/weaveexec:2.8.1', '', true],
-  ['the image of the unit', 'site/weaveexec:2.8.1', 'DOCKERHUB_USER=docker.io/site', true],
-  ['only the image of another owner', 'site/weaveexec:2.8.1', '', false],
-  ['only the image of another registry', 'example.org/site/weaveexec:2.8.1', 'DOCKERHUB_USER=site', false],
-])('runs weave ps only if Docker pulls nothing: %s', (_, image, env, runs) => {
-  const stubs = { docker: `[ $1 != images ] || echo ${image}` };
-  expect(hostWith(stubs, { env, weave: weaveWith('') }, { attached: true }).attached.known).toBe(runs);
-});
-
-it('counts 50,000 containers, and names the first', () => {
-  const rows = (text: string) =>
-    `awk 'BEGIN { for (n = 1; n <= 50000; n++) printf "%012d ${text}\\n", n, n }'`;
-  const docker = `case $* in images*) echo weaveworks/weaveexec:2.8.1 ;; *.ID*) ${rows('web-%d')} ;; esac`;
-  const facts = hostWith({ docker }, { weave: weaveWith(rows('mac-%d')) }, { attached: true });
-  expect(facts.attachedCount).toBe(50_000);
-  expect(facts.attached).toEqual({
-    known: true,
-    value: Array.from({ length: 50 }, (_, n) => `web-${n + 1}`),
-  });
-  expect(facts.stdout.length).toBeLessThan(10_000);
-});
-
 it.each([
   ['a file', { env: 'PEERS=a\n' }],
   ['the folder of a missing file', {}],

@@ -142,7 +142,6 @@ export const unasked = {
   unitFile: { path: '', digest: null, content: null, mode: null, unread: null },
   resolves: new Map(),
   reaches: new Map(),
-  attached: { known: false, because: 'it was not asked' },
   running: null,
 } as const;
 

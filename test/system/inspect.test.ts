@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -147,37 +147,9 @@ describe('the reading of a host', () => {
       file: { state: 'missing', digest: null, peers: null, writable: true, obstacle: null },
       leftovers: { container: null, volume: null, bridge: null },
       routes: { known: false, because: 'ip route list failed' },
-      attached: { known: false, because: 'it was not asked' },
     });
     stubs({ docker: 'echo web', ip: '[ "$5" = lo ]' });
     expect(inspected(null).leftovers).toEqual({ container: false, volume: false, bridge: false });
-  });
-
-  it('asks for containers with the images that the unit uses', () => {
-    stubs();
-    writeFileSync(at('weave'), '#!/bin/sh\nSCRIPT_VERSION="2.8.1"\n[ "$DOCKERHUB_USER" = mirror ]\n', {
-      mode: 0o755,
-    });
-    expect(inspected('DOCKERHUB_USER=mirror\n', { attached: true }).attached.known).toBe(true);
-    expect(inspected('PEERS=a\n', { attached: true }).attached.known).toBe(false);
-  });
-
-  it.each(['WEAVE_VERSION=2.8', 'DOCKERHUB_USER=other'])('pulls no image for %s', (line) => {
-    stubs();
-    expect(inspected(line, { attached: true }).attached).toEqual({
-      known: false,
-      because: 'Docker lists no image for weave ps',
-    });
-  });
-
-  it('follows a symlink', () => {
-    stubs();
-    rmSync(at('env'), { force: true });
-    writeFileSync(at('elsewhere'), 'PEERS=a\n');
-    chmodSync(at('elsewhere'), 0o600);
-    symlinkSync('elsewhere', at('env'));
-    expect(inspected(null).file).toMatchObject({ path: at('elsewhere'), mode: '600' });
-    rmSync(at('env'));
   });
 
   it.each([

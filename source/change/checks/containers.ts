@@ -18,8 +18,8 @@ import { checkHostFacts, isWeaveStopped, lookUpHost } from './host-lookup.ts';
 /** How many containers a warning lists by name. */
 const NAMED_CONTAINERS = 5;
 
-const listSome = (names: readonly string[], separator = ' '): string =>
-  `${names.slice(0, NAMED_CONTAINERS).join(separator)}${names.length > NAMED_CONTAINERS ? ` and ${formatCount(names.length - NAMED_CONTAINERS)} more` : ''}`;
+const listSome = (names: readonly string[], separator = ' ', total = names.length): string =>
+  `${names.slice(0, NAMED_CONTAINERS).join(separator)}${total > NAMED_CONTAINERS ? ` and ${formatCount(total - NAMED_CONTAINERS)} more` : ''}`;
 
 /** Returns the containers on the weave network of a host; none if that is not known. */
 export const attachedContainers = (context: CheckContext, id: HostAddress): readonly Container[] => {
@@ -42,7 +42,11 @@ const whyLostByReboot = ({ method, restartPolicy }: Container): string | null =>
 const containerWarning = (
   ids: readonly HostAddress[],
   affected: (context: CheckContext) => readonly HostAddress[],
-  describe: (containers: readonly Container[], loss: string, hosts: number) => string,
+  describe: (
+    containers: readonly Container[],
+    words: { loss: string; names: string },
+    hosts: number,
+  ) => string,
 ): Check =>
   withReads(
     readsOn(ids, 'attached'),
@@ -62,8 +66,13 @@ const containerWarning = (
         return sum + (known?.known ? countContainers(known.value) : 0);
       }, 0);
       const loss = `${plural(total, 'container')} on ${listNames(occupied)} will lose the weave network`;
+      const names = listSome(
+        containers.map(({ name }) => name),
+        ' ',
+        total,
+      );
       const issue = mergeIssues([
-        containers.length > 0 ? warn(describe(containers, loss, occupied.length)) : null,
+        containers.length > 0 ? warn(describe(containers, { loss, names }, occupied.length)) : null,
         ...doubts,
       ]);
       // Containers come and go, and a person must not have to accept the warning again for each.
@@ -87,8 +96,8 @@ export const warnOfContainerOutage = (
   containerWarning(
     ids,
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
-    (containers, loss, hosts) => {
-      const outage = `${loss} until weave is back, for about 10 s${hosts > 1 ? ' on each host' : ''}: ${listSome(containers.map(({ name }) => name))}.`;
+    (containers, { loss, names }, hosts) => {
+      const outage = `${loss} until weave is back, for about 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
       if (!mayReboot) return outage;
       const lost = containers.flatMap((one) =>
         whyLostByReboot(one) ? `${one.name} (${whyLostByReboot(one)})` : [],
@@ -104,12 +113,12 @@ export const warnOfContainersAtReset = (id: HostAddress): Check =>
   containerWarning(
     [id],
     () => [id],
-    (containers, loss) => {
+    (containers, { loss, names }) => {
       const proxied = containers.flatMap(({ name, method }) => (method === 'proxy' ? name : []));
       const anew =
         proxied.length > 0
           ? ` The reset deletes the entry point of weave's proxy, so ${formatCount(proxied.length)} can never be restarted and must be created anew: ${listSome(proxied)}.`
           : '';
-      return `${loss}: ${listSome(containers.map(({ name }) => name))}. Move them first.${anew}`;
+      return `${loss}: ${names}. Move them first.${anew}`;
     },
   );

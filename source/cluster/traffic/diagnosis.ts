@@ -33,8 +33,7 @@ export const diagnoseBridge = ({ bridge, routerLinkFaults }: TrafficPath): Diagn
   if (routerLinkFaults.some(({ fault }) => fault === 'missing'))
     return {
       because: 'The link vethwe-bridge, which joins the bridge to the router, is gone.',
-      advice: 'Delete the bridge there, and then restart weave, which makes both anew:',
-      commands: ['ip link del weave'],
+      advice: 'Restart weave there, which makes it anew.',
       needsRestart: true,
     };
   return {

@@ -17,7 +17,7 @@ export const dnsResults = ['ok', 'off', 'silent', 'wrong', 'unknown'] as const;
 export type DnsResult = (typeof dnsResults)[number];
 
 /** The kinds of faults that a host shows without a traffic test. Each has a finding of its own. */
-export const pathFaults = ['bridge', 'firewall', 'conntrack', 'mtu'] as const;
+export const pathFaults = ['bridge', 'firewall', 'lookups', 'conntrack', 'mtu'] as const;
 /** A fault on the path of traffic that a host shows at every reading. */
 export type PathFault = (typeof pathFaults)[number];
 

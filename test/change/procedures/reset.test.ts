@@ -4,6 +4,7 @@ import { stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import type { Tombstone } from '../../../source/host/tombstone.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
+import { container, containersOf } from '../../support/containers.ts';
 import {
   blindTo,
   changeOf,
@@ -126,7 +127,7 @@ describe('before stale data is reset', () => {
     [
       'a container is still attached',
       'warn containers',
-      back({ hosts: { h5: { attached: known(['web']) } } }),
+      back({ hosts: { h5: { containers: containersOf([container('web')]) } } }),
     ],
     // A stopped one, of which the others count on nothing, or on something.
     ['the peer is stopped and its addresses were taken over', '', stopped()],

@@ -3,6 +3,7 @@ import { planPage } from '../../../source/change/describe/plan.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
+import { containersOf } from '../../support/containers.ts';
 import { playChange } from '../../support/played-change.ts';
 import type { Stage } from '../../support/recorded-changes.ts';
 import {
@@ -109,7 +110,7 @@ describe('before a peer is stopped', () => {
       facts({ unit: unitOf({ enabled: 'enabled-runtime' }) }),
     ],
     ['the weave script has a different version', 'warn version:h2', facts({ scriptVersion: known('2.8.0') })],
-    ['containers are attached', 'warn containers:h2', h2({ attached: known(['web', 'db']) })],
+    ['containers are attached', 'warn containers', h2({ containers: containersOf([container('web')]) })],
     ['the host clock is skewed', 'block clock', h2({ skew: 1_000_000 })],
     ['the data volume is gone', 'block ring-kept', h2({ leftovers: lostData })],
     [

@@ -10,6 +10,7 @@ import { unitStop } from '../../../source/remote/unit.ts';
 import { runEffects } from '../../../source/session/change/effect-runner.ts';
 import type { HeldLock } from '../../../source/session/lock/held-lock.ts';
 import { createProblem } from '../../../source/ssh/ssh-problems.ts';
+import { trafficTestOf } from '../../support/containers.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
 import { aRecord } from '../../support/lock-record.ts';
 import { modelOf, sampleSession } from '../../support/models.ts';
@@ -101,6 +102,7 @@ const open = ({
       lock,
       read: () => expect.unreachable(),
       shellOf: unexpected,
+      testTraffic: async ({ hosts = [] } = {}) => trafficTestOf(hosts),
       entries: [],
       resume: '',
       append: () => {},

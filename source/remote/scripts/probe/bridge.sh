@@ -9,14 +9,18 @@ running_option() {
   case $config in *"$nl- --$1$nl- "*) value=${config##*"$nl- --$1$nl- "}; value=${value%%"$nl"*} ;; esac
 }
 
-# Prints what the host's FORWARD chain does with packets between containers.
+# Prints what the host's firewall does with packets between containers, and with their lookups.
 emit_firewall() {
   if [ "$uid" != 0 ] && [ -z "$sudo" ]; then emit_unknown firewall 'that needs root'; return; fi
   is_running || return
   has iptables-save || { emit_unknown firewall 'the host has no iptables-save'; return; }
+  running_option dns-listen-address
+  case $config in *"$nl- --no-dns$nl"*) dns= ;; *) dns=$value ;; esac
+  running_option docker-bridge
+  docker_bridge=${value:-docker0}
   running_option ipalloc-range
   { $sudo $timeout iptables-save -t filter && echo end; } |
-    awk -v proc="$root/proc" -v range="$value" -v test_range="$TEST_RANGE" "$firewall_awk"
+    awk -v proc="$root/proc" -v range="$value" -v test_range="$TEST_RANGE" -v dns="$dns" -v docker_bridge="$docker_bridge" "$firewall_awk"
 }
 
 # Prints the input of bridge.awk. The links come before the containers, so that one that stops in between is in neither list.

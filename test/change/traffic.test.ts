@@ -1,0 +1,222 @@
+import { describe, expect, it } from 'vitest';
+import { type CheckContext, runChecks } from '../../source/change/checks/check.ts';
+import type { ChangeKind } from '../../source/change/procedures/index.ts';
+import { endState, type SavedState } from '../../source/change/saved-state.ts';
+import type { TrafficTest } from '../../source/cluster/traffic/traffic-test.ts';
+import type { Container, HostContainers } from '../../source/host/containers.ts';
+import { container, containersOf, failing, trafficTestOf } from '../support/containers.ts';
+import { changeOf, five, worldAt } from '../support/steps.ts';
+import { host, stepOf } from '../support/world.ts';
+
+const healthy = worldAt('18-golden-add/0-before');
+const ids = five.map(host);
+const [H2, H4, H5] = [host('h2'), host('h4'), host('h5')];
+const restart = changeOf('restart-peer', five, 'h2');
+const named = (text: string) => text.replaceAll(/10\.77\.0\.1(\d)/g, 'h$1');
+
+const tested = (test: TrafficTest, saved: SavedState = {}, context = healthy()): CheckContext => ({
+  ...context,
+  saved,
+  traffic: { step: '', at: 0, test },
+});
+
+/** The level and the sentence of one check of a step. */
+const said = (step: string, check: string, context: CheckContext, procedure = restart) => {
+  const [result] = runChecks(
+    stepOf(procedure, step, context.saved).preconditions.filter(({ id }) => id === check),
+    context,
+  );
+  return named(`${result?.level}: ${result?.because}`);
+};
+
+it.each<[ChangeKind, string | null, string]>([
+  ['restart-peer', 'h2', 'preflight > traffic, start > traffic:h2, traffic:h2 > summary'],
+  ['add-peer', 'h6', 'preflight > traffic, prime > traffic:h6, connect:h2 > summary'],
+  [
+    'upgrade',
+    null,
+    'preflight > traffic, start:h1 > traffic:h1, start:h2 > traffic:h2, traffic:h2 > summary',
+  ],
+  ['remove-peer', 'h2', 'preflight > traffic, retire > summary'],
+  ['prime', 'h1', ''],
+])('tests traffic in %s', (kind, target, expected) => {
+  const steps = changeOf(kind, ['h1', 'h2'], target).steps({});
+  expect(
+    named(steps.flatMap(({ id, traffic }, at) => (traffic ? `${steps[at - 1]?.id} > ${id}` : [])).join(', ')),
+  ).toBe(expected);
+});
+
+describe('traffic', () => {
+  const fine = trafficTestOf(ids);
+  const cutOff = trafficTestOf(ids, failing('none', H2));
+  const small = trafficTestOf(ids, failing('no-large', H2));
+  const untested = trafficTestOf(ids, failing('unknown', H2), {
+    [H2]: { notTested: 'it needs root', dns: 'unknown' },
+  });
+  const noDns = trafficTestOf(ids, undefined, { [H2]: { dns: 'silent' } });
+  const noBridge = trafficTestOf(ids, failing('unknown', H2), {
+    [H2]: { notTested: 'it has no bridge', dns: 'unknown', faults: ['bridge'] },
+  });
+  const baseline = (test: TrafficTest) => stepOf(restart, 'traffic').saveState?.(tested(test)) ?? {};
+
+  it('that fails before the change only warns', () => {
+    expect(said('traffic', 'traffic-before', tested(cutOff))).toBe(
+      "warn: Nothing was changed yet, and traffic is not proved. Containers on h2 can't reach other hosts. For the cause, run: weave-console traffic",
+    );
+  });
+
+  it.each([
+    ['works as before', fine, fine, 'pass'],
+    ['is mended', cutOff, fine, 'pass'],
+    ['does not come back', fine, cutOff, 'block'],
+    ['loses large packets now', fine, small, 'block'],
+    ['fails as before', cutOff, cutOff, 'pass'],
+    ['fails less than before', cutOff, small, 'pass'],
+    ['fails more than before', small, cutOff, 'block'],
+    [
+      'fails elsewhere than before',
+      trafficTestOf(ids, failing('none', H4, H5)),
+      trafficTestOf(ids, failing('none', H2, H5)),
+      'block',
+    ],
+    ['has lost DNS', fine, noDns, 'block'],
+    ['lacks DNS as before', noDns, noDns, 'pass'],
+    ['has lost the bridge', fine, noBridge, 'block'],
+    ['lacks the bridge as before', noBridge, noBridge, 'pass'],
+    ["can't be tested any more", fine, untested, 'unknown'],
+    ["can't be tested, as before", untested, untested, 'pass'],
+    ['fails, and was not known before', untested, cutOff, 'block'],
+    [
+      'fails on a peer that was stopped before',
+      trafficTestOf(ids.filter((id) => id !== H2)),
+      cutOff,
+      'block',
+    ],
+  ])('after a start %s', (_, before, after, level) => {
+    for (const step of [`traffic:${H2}`, 'summary'])
+      expect(said(step, 'traffic', tested(after, baseline(before)))).toMatch(new RegExp(`^${level}:`));
+  });
+
+  it.each([
+    ['works', fine, [], []],
+    ['still fails', cutOff, [expect.stringContaining("can't reach other hosts")], []],
+    ['is not known', untested, [], [`The traffic of ${H2} is not known: it needs root.`]],
+  ])('is left for the end of the change if it %s', (_, test, trafficFaults, untested) => {
+    const saved = stepOf(restart, 'summary').saveState?.(tested(test, baseline(test))) ?? {};
+    expect(endState.read(saved)).toEqual({ trafficFaults, untested, lostContainers: [] });
+  });
+});
+
+describe('containers', () => {
+  const c = container('c');
+  const n = container('n', { restartPolicy: 'no' });
+  const m = container('m', { method: 'attach' });
+  const p = container('p', { method: 'plugin' });
+  const on = (attached: readonly Container[], over?: Partial<HostContainers>) => ({
+    containers: containersOf(attached, over),
+  });
+
+  it.each<[string, ChangeKind, string | null, string]>([
+    [
+      'a restart of all',
+      'restart-all',
+      null,
+      "5 containers on h2 h4 will lose the weave network until weave is back, for about 10 s on each host: c n m p web. After a reboot 3 won't come back without help: n (restart policy no), m (attached by hand), p (needs the plugin).",
+    ],
+    [
+      'a restart of one',
+      'restart-peer',
+      'h4',
+      '1 container on h4 will lose the weave network until weave is back, for about 10 s: web. After a reboot all come back by themselves.',
+    ],
+    [
+      'an upgrade',
+      'upgrade',
+      null,
+      '5 containers on h2 h4 will lose the weave network until weave is back, for about 10 s on each host: c n m p web.',
+    ],
+    [
+      'a removal',
+      'remove-peer',
+      'h2',
+      "4 containers on h2 will lose the weave network: c n m p. Move them first. The reset deletes the entry point of weave's proxy, so 2 can never be restarted and must be created anew: c n.",
+    ],
+  ])('get one warning before %s', (_, kind, target, expected) => {
+    const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });
+    expect(said('preflight', 'containers', context, changeOf(kind, five, target))).toBe(`warn: ${expected}`);
+  });
+
+  it('are counted first, however many there are', () => {
+    const many = Array.from({ length: 1024 }, (_, at) => container(`c${at}`, { method: 'attach' }));
+    expect(
+      said(
+        'preflight',
+        'containers',
+        healthy({ hosts: { h2: on(many, { unlisted: 48_976 }) } }),
+        changeOf('remove-peer', five, 'h2'),
+      ),
+    ).toBe(
+      'warn: 50,000 containers on h2 will lose the weave network: c0 c1 c2 c3 c4 and 49,995 more. Move them first.',
+    );
+  });
+
+  const captured = (before: readonly Container[]) =>
+    stepOf(restart, 'stop').saveState?.(healthy({ hosts: { h2: on(before) } })) ?? {};
+  const after = (saved: SavedState, now: ReturnType<typeof on>) =>
+    tested(trafficTestOf(ids), saved, healthy({ hosts: { h2: now } }));
+  const offBridge = { ...c, brokenLink: { name: 'vethwepl9', fault: 'off-bridge' } } as const;
+  const fixed = { ...m, addresses: ['10.2.1.1/24'] };
+
+  it.each<[string, Container, ReturnType<typeof on>, string | null]>([
+    ['is back', c, on([c]), null],
+    ['was created anew', c, on([{ ...c, id: 'f'.repeat(12) }]), null],
+    ['is stopped', n, on([], { stoppedIds: [n.id] }), 'n is not running: docker start n.'],
+    ['runs without weave', m, on([], { otherIds: [m.id] }), 'm runs without weave: weave attach m.'],
+    [
+      'had an address of its own',
+      fixed,
+      on([], { stoppedIds: [m.id] }),
+      'm is not running: docker start m; weave attach 10.2.1.1/24 m.',
+    ],
+    ['missed the plugin', p, on([], { stoppedIds: [p.id] }), 'p is not running: docker start p.'],
+    [
+      'has lost the bridge',
+      c,
+      on([offBridge]),
+      'c is cut off from the bridge: ip link set vethwepl9 master weave up.',
+    ],
+    ['is gone', c, on([]), 'c no longer exists.'],
+  ])('are compared after a start: one %s', (_, before, now, expected) => {
+    expect(said(`traffic:${H2}`, 'containers-back', after(captured([before]), now))).toBe(
+      expected === null
+        ? 'pass: No container on h2 is missing'
+        : `warn: 1 container on h2 did not come back. ${expected}`,
+    );
+  });
+
+  it('are not known if their list did not fit into the lock record', () => {
+    const saved = Object.fromEntries(
+      Object.entries(captured([c, n])).filter(([key]) => key !== `attached:${H2}`),
+    );
+    expect(said(`traffic:${H2}`, 'containers-back', after(saved, on([])))).toMatch(
+      /^warn: h2 had 2 containers/,
+    );
+  });
+
+  it('are named at the end, unless somebody has brought them back meanwhile', () => {
+    const before = captured([c, n, m]);
+    const saved = {
+      ...before,
+      ...stepOf(restart, `traffic:${H2}`, before).saveState?.(
+        after(before, on([c], { stoppedIds: [n.id], otherIds: [m.id] })),
+      ),
+    };
+    const atEnd =
+      stepOf(restart, 'summary', saved).saveState?.(after(saved, on([n], { otherIds: [m.id] }))) ?? {};
+    expect(endState.read(atEnd).lostContainers?.map(named)).toEqual([
+      '1 container on h2 did not come back.',
+      'm runs without weave. On h2:',
+      '  weave attach m',
+    ]);
+  });
+});
