@@ -110,12 +110,15 @@ it('a procedure made of the shared blocks records its arguments before its first
       .map((step) => `${step.id}: ${hostsToRead(step).toSorted().join(' ')}`.replaceAll('10.77.0.1', 'h')),
   ).toEqual([
     'preflight: h1 h2',
+    'traffic: ',
     'set:h1: h1',
     'set:h2: h2',
     'stop:h1: h1',
     'start:h1: h1',
+    'traffic:h1: ',
     'stop:h2: h2',
     'start:h2: h2',
+    'traffic:h2: ',
     'summary: ',
   ]);
 });

@@ -37,7 +37,7 @@ it.each<[ChangeKind, string | null, string]>([
     null,
     'preflight > traffic, start:h1 > traffic:h1, start:h2 > traffic:h2, traffic:h2 > summary',
   ],
-  ['remove-peer', 'h2', 'preflight > traffic, retire > summary'],
+  ['remove-peer', 'h2', 'preflight > traffic, retire-file > summary'],
   ['prime', 'h1', ''],
 ])('tests traffic in %s', (kind, target, expected) => {
   const steps = changeOf(kind, ['h1', 'h2'], target).steps({});
@@ -162,7 +162,7 @@ describe('containers', () => {
 
   const captured = (before: readonly Container[]) =>
     stepOf(restart, 'stop').saveState?.(healthy({ hosts: { h2: on(before) } })) ?? {};
-  const after = (saved: SavedState, now: ReturnType<typeof on>) =>
+  const afterStart = (saved: SavedState, now: ReturnType<typeof on>) =>
     tested(trafficTestOf(ids), saved, healthy({ hosts: { h2: now } }));
   const offBridge = { ...c, brokenLink: { name: 'vethwepl9', fault: 'off-bridge' } } as const;
   const fixed = { ...m, addresses: ['10.2.1.1/24'] };
@@ -187,7 +187,7 @@ describe('containers', () => {
     ],
     ['is gone', c, on([]), 'c no longer exists.'],
   ])('are compared after a start: one %s', (_, before, now, expected) => {
-    expect(said(`traffic:${H2}`, 'containers-back', after(captured([before]), now))).toBe(
+    expect(said(`traffic:${H2}`, 'containers-back', afterStart(captured([before]), now))).toBe(
       expected === null
         ? 'pass: No container on h2 is missing'
         : `warn: 1 container on h2 did not come back. ${expected}`,
@@ -198,7 +198,7 @@ describe('containers', () => {
     const saved = Object.fromEntries(
       Object.entries(captured([c, n])).filter(([key]) => key !== `attached:${H2}`),
     );
-    expect(said(`traffic:${H2}`, 'containers-back', after(saved, on([])))).toMatch(
+    expect(said(`traffic:${H2}`, 'containers-back', afterStart(saved, on([])))).toMatch(
       /^warn: h2 had 2 containers/,
     );
   });
@@ -208,11 +208,11 @@ describe('containers', () => {
     const saved = {
       ...before,
       ...stepOf(restart, `traffic:${H2}`, before).saveState?.(
-        after(before, on([c], { stoppedIds: [n.id], otherIds: [m.id] })),
+        afterStart(before, on([c], { stoppedIds: [n.id], otherIds: [m.id] })),
       ),
     };
     const atEnd =
-      stepOf(restart, 'summary', saved).saveState?.(after(saved, on([n], { otherIds: [m.id] }))) ?? {};
+      stepOf(restart, 'summary', saved).saveState?.(afterStart(saved, on([n], { otherIds: [m.id] }))) ?? {};
     expect(endState.read(atEnd).lostContainers?.map(named)).toEqual([
       '1 container on h2 did not come back.',
       'm runs without weave. On h2:',

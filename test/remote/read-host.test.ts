@@ -116,6 +116,8 @@ it('reads all facts of a documented host', () => {
     ...notAsked,
     routes: { known: false, because: 'this host has no ip command' },
     start: { ...noStartFacts, docker: { version: '28.5.2', oldestApi: '1.24' } },
+    path: expect.objectContaining({ bridge: { known: false, because: 'ip link failed' } }),
+    containers: expect.objectContaining({ known: false }),
     tools: ['docker', 'systemctl', 'timeout', 'sha256sum', 'awk'],
     reclaimed: { known: true, value: [] },
   });
@@ -351,7 +353,7 @@ esac`,
 
   it('reads only the routes while weave runs', () => {
     expect(read({ stubs: stubs(others) })).toMatchObject({ ...notAsked, routes: { known: true } });
-    expect(log('docker')).toHaveLength(2);
+    expect(log('docker').map((call) => call.split(' ')[0]).sort()).toEqual(['inspect', 'ps', 'version']);
   });
 });
 

@@ -1,3 +1,4 @@
+import { trafficTestOf } from './containers.ts';
 import { expect } from 'vitest';
 import { buildProcedure } from '../../source/change/build-procedure.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
@@ -68,14 +69,14 @@ const listed = (checks: readonly CheckRecord[]): string =>
     .join(', ')
     .replaceAll(/10\.77\.0\.1(\d)/g, 'h$1');
 
-/** What keeps a step from starting. `sent`: once more. */
+/** What keeps a step from starting, if traffic works. `sent`: once more. */
 export const issues = (
   procedure: Procedure,
   id: string,
   context: CheckContext,
   saved: SavedState = context.saved,
   sent = false,
-): string => listed(runPreconditions(stepOf(procedure, id, saved), { ...context, saved }, sent));
+): string => listed(runPreconditions(stepOf(procedure, id, saved), { traffic: { step: id, at: 0, test: trafficTestOf([host('h1')]) }, ...context, saved }, sent));
 
 /** What its result lacks. */
 export const missing = (

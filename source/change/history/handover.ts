@@ -23,7 +23,8 @@ const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof
 export const summarizeProgress = (run: Run): Progress => {
   const all = allSteps(run);
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
-  const stages = buildStages(run);
+  // The traffic tests in between are no work that somebody could take over.
+  const stages = buildStages(run).filter(({ steps: [first] }) => !first?.traffic || first.id === FINAL_CHECK_ID);
   const names = hostNamePairs(run);
   const titles = (state: keyof Progress) =>
     shortenForHandover(
