@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { DNS_NAMES_TEMPLATE } from '../remote/containers.ts';
 import { PROJECTION } from '../remote/report.ts';
 import { renderSummary, SUMMARY_TEMPLATE } from '../weave/report-summary.ts';
 import { type Host, runningWeaver, type Weaver } from './world/host.ts';
@@ -11,8 +12,25 @@ const templates = new Map([
   [SUMMARY_TEMPLATE, renderSummary],
 ]);
 
+/** Returns the answer to `DNS_NAMES_TEMPLATE`. A removed name has the time of its removal. */
+const listNames = (world: World, { containers }: Host): string =>
+  containers
+    .flatMap(({ id, dnsNames, removedDnsNames }) => [
+      ...dnsNames.map((name) => `${id} 0 ${name}.\n`),
+      ...removedDnsNames.map((name) => `${id} ${Math.floor(world.epoch / 1000)} ${name}.\n`),
+    ])
+    .join('');
+
+/** Returns the answer to `/ip`: the addresses that weave keeps for containers. Those of the plugin are not under their id. */
+const listAllocations = ({ containers }: Host): string => {
+  const owned = containers.flatMap(({ id, method, addresses }) =>
+    addresses.length > 0 && method !== 'plugin' ? { containerid: id, addrs: addresses } : [],
+  );
+  return `${JSON.stringify({ owned })}\n`;
+};
+
 /**
- * Returns a simulated weave's answer to an HTTP GET. It knows only `/report` with a template of the console; the rest is 404.
+ * Returns a simulated weave's answer to an HTTP GET. It knows `/ip`, and `/report` with the console's templates; the rest is 404.
  * Tests compare it with recorded answers of real peers.
  */
 export const reportAnswer = (
@@ -21,7 +39,11 @@ export const reportAnswer = (
   path: string,
 ): { readonly status: number; readonly body: string } => {
   const { pathname, searchParams } = new URL(path, 'http://weave');
-  const print = templates.get(searchParams.get('format') ?? '');
+  const format = searchParams.get('format') ?? '';
+  if (pathname === '/ip') return { status: 200, body: listAllocations(weaver.host) };
+  if (pathname === '/report' && format === DNS_NAMES_TEMPLATE)
+    return { status: 200, body: listNames(world, weaver.host) };
+  const print = templates.get(format);
   return pathname === '/report' && print
     ? { status: 200, body: print(buildWeaveReport(world, weaver)) }
     : { status: 404, body: '404 page not found\n' };

@@ -89,6 +89,7 @@ export const parseWeaverOptions = (
     nickname: value('nickname'),
     password: (value('password') ?? environment.get('WEAVE_PASSWORD')) || null,
     range: value('ipalloc-range') ?? '10.32.0.0/12',
+    mtu: Number(value('mtu') ?? environment.get('WEAVE_MTU')) || undefined,
     restarts: value('no-restart') === null,
     typed: all.filter(isForRouter).flatMap(({ words }) => words.map(({ text }) => text)),
   };

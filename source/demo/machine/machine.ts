@@ -12,6 +12,7 @@ import { appendToJournal, type Host, restartsAtBoot, runningWeaver } from '../wo
 import type { World } from '../world/world.ts';
 import { type HostFiles, hostPaths, wantsLink } from './files.ts';
 import { readUnit, type Unit, unitLaunchOptions, unitValue, weaveUnitName } from './launch.ts';
+import { ProcFiles } from './proc.ts';
 
 /** The state of weave.service, in the words of systemctl. */
 type UnitState = {
@@ -29,6 +30,7 @@ export class Machine {
   readonly world: World;
   readonly host: Host;
   readonly files: HostFiles;
+  readonly proc: ProcFiles;
   readonly #release: Release;
   system: System;
   dockerRuns = true;
@@ -47,6 +49,7 @@ export class Machine {
     this.world = world;
     this.host = host;
     this.files = files;
+    this.proc = new ProcFiles(files);
     world.onChange((changed) => {
       if (changed === host) this.#hostChanged();
     });

@@ -19,3 +19,6 @@ export const unknownCall = (name: string, args: readonly string[]): Result =>
 /** Returns the argument that follows an option, if the option is there. */
 export const optionValue = (args: readonly string[], name: string): string | undefined =>
   args.includes(name) ? args[args.indexOf(name) + 1] : undefined;
+
+/** Joins texts into the output of a program, one on each line. */
+export const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');

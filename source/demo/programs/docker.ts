@@ -2,8 +2,15 @@ import { CONTAINER_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
 import { dockerStoppedError, releaseImages, releases } from '../releases.ts';
 import { restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
-import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
+import { failure, lines, optionValue, result, type StandIn, unknownCall } from './command.ts';
 import { curl } from './curl.ts';
+import {
+  dockerNetwork,
+  dockerPs,
+  inspectContainers,
+  trafficEndpoint,
+  weaveIsNotRunning,
+} from './docker-containers.ts';
 
 /** The output of `docker inspect -f FORMAT weave`, for each format that the console uses. */
 const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
@@ -28,8 +35,6 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => str
 const imagesOn = ({ images, scriptVersion }: Machine): readonly string[] => [
   ...new Set([...releaseImages(scriptVersion), ...images]),
 ];
-
-const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');
 
 /** The verbs of docker for images. An archive is filler and a last line with the names, so a cut one has none. */
 const imageVerbs: Readonly<Record<string, StandIn>> = {
@@ -60,7 +65,7 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
   },
 };
 
-/** The simulated docker, which knows weave's containers and images. */
+/** The simulated docker, which knows containers and weave's images. */
 export const docker: StandIn = (machine, [verb, ...args]) => {
   const { host, files, system } = machine;
   if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);
@@ -69,26 +74,20 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
   switch (verb) {
     case 'inspect': {
       const print = formats[optionValue(args, '-f') ?? ''];
-      if (print === undefined) return unknownCall('docker inspect', args);
+      if (print === undefined) return inspectContainers(machine, args);
       return host.weaver === null
         ? result(1, '\n', 'Error: No such object: weave\n')
         : result(0, `${print(host.weaver, running)}\n`);
     }
-    case 'ps': {
-      const all = args.includes('-a');
-      const names = [
-        ...(running || (all && host.weaver !== null) ? ['weave'] : []),
-        ...(all && host.volume !== null ? [`weavevolumes-${machine.scriptVersion}`, 'weavedb'] : []),
-      ];
-      const id =
-        optionValue(args, '--format') === '{{.ID}} {{.Names}}' ? `${host.machineId.slice(0, 12)} ` : '';
-      return result(0, names.map((name) => `${id}${name}\n`).join(''));
-    }
+    case 'ps':
+      return dockerPs(machine, args);
+    case 'network':
+      return dockerNetwork(machine, args);
+    case 'traffic-endpoint':
+      return trafficEndpoint(machine, args);
     case 'exec':
       if (args[1] !== 'curl') return unknownCall('docker exec', args);
-      return running
-        ? curl(machine, args.slice(2))
-        : failure(1, 'Error response from daemon: container weave is not running');
+      return running ? curl(machine, args.slice(2)) : weaveIsNotRunning(machine);
     case 'plugin':
       return result(0);
     case 'update':

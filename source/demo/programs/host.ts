@@ -1,4 +1,4 @@
-import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
+import { optionValue, result, type StandIn } from './command.ts';
 
 /** The simulated hostname. */
 export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
@@ -15,30 +15,12 @@ export const journalctl: StandIn = ({ host, world, system }, args) => {
   return result(0, `${lines.length === 0 ? '-- No entries --' : lines.join('\n')}\n`);
 };
 
-/** The simulated ip: the routes, and whether the links `lo` and `weave` exist. */
-export const ip: StandIn = ({ host }, args) => {
-  if (args.join(' ') === 'route list')
-    return result(
-      0,
-      `${host.address.replace(/\.\d+$/, '.0/24')} dev eth0 proto kernel scope link src ${host.address} \n` +
-        '172.17.0.0/16 dev docker0 proto kernel scope link src 172.17.0.1 linkdown \n',
-    );
-  const [, name] = /^-o link show dev (lo|weave)$/.exec(args.join(' ')) ?? [];
-  if (name === undefined) return unknownCall('ip', args);
-  return name === 'lo' || host.bridge !== null
-    ? result(0, `1: ${name}: <UP,LOWER_UP> mtu 65535\n`)
-    : failure(1, `Device "${name}" does not exist.`);
-};
-
 /** The simulated `getent [-s SOURCE] ahosts NAME`, which resolves the names of the demo's hosts. */
 export const getent: StandIn = ({ world }, args) => {
   const name = args.at(-1) ?? '';
   const address = world.resolve(name)?.address;
   return address === undefined ? result(2) : result(0, `${address} STREAM ${name}\n`);
 };
-
-/** The simulated iptables, which only prints its version. */
-export const iptables: StandIn = () => result(0, 'iptables v1.8.9 (nf_tables)\n');
 
 /** The simulated `apt-cache policy`, which prints the installed and the available version of Docker. */
 export const aptCache: StandIn = ({ system: { docker }, dockerUpdate }) =>

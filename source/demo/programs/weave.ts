@@ -1,9 +1,10 @@
 import type { Machine } from '../machine/machine.ts';
 import { apiTooOldError, dockerStoppedError, isFork } from '../releases.ts';
+import type { Container } from '../world/containers.ts';
 import { formatPeer, runningWeaver, type Weaver } from '../world/host.ts';
 import { handOverAddresses, prime, takeOverAddresses } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';
-import { failure, type Result, result, type StandIn, unknownCall } from './command.ts';
+import { failure, lines, type Result, result, type StandIn, unknownCall } from './command.ts';
 
 const emptyReply = failure(52, 'curl: (52) Empty reply from server');
 const notRunning = 'Weave is not running (ignore on Kubernetes).\n';
@@ -65,6 +66,12 @@ const peerWithLinks = (weaver: Weaver): string =>
     ),
   ].join('');
 
+/** Returns the line of `weave ps` for a container. It lists only those whose link is on the bridge. */
+const psLine = ({ id, link, addresses }: Container): string | readonly [] =>
+  link === null || link === 'off-bridge'
+    ? []
+    : [id.slice(0, 12), `b2:${id.slice(0, 10).match(/../g)?.join(':')}`, ...addresses].join(' ');
+
 /** The part of the script that runs in a container of the image weaveexec. */
 const weaveexec: StandIn = async (machine, [name, ...args]) => {
   const { world, host } = machine;
@@ -75,7 +82,7 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
       if (host.bridge === null) return failure(1, 'Link not found');
       return machine.dockerRefusesWeave
         ? failure(1, `${apiTooOldError('1.18')}\n`)
-        : result(0, `weave:expose ${host.bridge}\n`);
+        : result(0, lines([`weave:expose ${host.bridge}`, ...host.containers.flatMap(psLine)]));
     case 'status':
       if (peer !== 'peers') return unknownCall('weave status', args);
       return withWeaver(machine, 1, (weaver) =>

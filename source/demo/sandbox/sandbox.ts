@@ -4,7 +4,8 @@ import { HostFiles } from '../machine/files.ts';
 import type { StandIn } from '../programs/command.ts';
 import { curl } from '../programs/curl.ts';
 import { docker } from '../programs/docker.ts';
-import { aptCache, getent, hostname, ip, iptables, journalctl } from '../programs/host.ts';
+import { aptCache, getent, hostname, journalctl } from '../programs/host.ts';
+import { ip, iptables, iptablesSave } from '../programs/network.ts';
 import { systemctl } from '../programs/systemctl.ts';
 import { weave } from '../programs/weave.ts';
 import type { Release } from '../releases.ts';
@@ -19,6 +20,7 @@ export const standIns: Readonly<Record<string, StandIn>> = {
   hostname,
   ip,
   iptables,
+  'iptables-save': iptablesSave,
   journalctl,
   systemctl,
   weave,

@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Millis } from '../../base/time.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
+import type { Container } from './containers.ts';
+import { newPath, type Path, SLEEVE_MTU } from './path.ts';
 import type { Random } from './random.ts';
 import type { Ring, Seed } from './ring.ts';
 
@@ -27,6 +29,12 @@ export type Host = {
   volume: Volume | null;
   /** MAC of the bridge `weave`. While the bridge exists, this is the peer's name. */
   bridge: PeerName | null;
+  /** The MTU of a new bridge without WEAVE_MTU, which depends on the datapath. */
+  defaultMtu: number;
+  path: Path;
+  readonly containers: Container[];
+  /** The pid of the container that started last. */
+  lastPid: number;
   /** Journal of weave.service, oldest first. */
   readonly log: LogLine[];
 };
@@ -47,6 +55,10 @@ export const newHost = (id: HostId, address: string, random: Random, name = id):
   weaver: null,
   volume: null,
   bridge: null,
+  defaultMtu: SLEEVE_MTU,
+  path: newPath(),
+  containers: [],
+  lastPid: 70_000,
   log: [],
 });
 
@@ -72,6 +84,8 @@ export type LaunchOptions = {
   readonly password: string | null;
   /** `--ipalloc-range`. */
   readonly range: string;
+  /** `--mtu`, or WEAVE_MTU. */
+  readonly mtu?: number | undefined;
   /** Whether it was launched without `--no-restart`. */
   readonly restarts?: boolean;
   /** The arguments that the weave script passes on as they are. Default: the peers. */

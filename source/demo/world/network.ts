@@ -21,6 +21,7 @@ export abstract class Network {
   latency: Millis = 0;
   readonly #byAddress = new Map<string, Host>();
   readonly #cut = new Set<string>();
+  readonly #blackHoles = new Set<string>();
 
   constructor(random: Random, epoch: number) {
     this.random = random;
@@ -90,6 +91,16 @@ export abstract class Network {
   heal(): void {
     this.#cut.clear();
     this.packetsChanged();
+  }
+
+  /** Whether large packets vanish between two hosts. Weave doesn't notice that. */
+  losesLargePackets(a: HostId, b: HostId): boolean {
+    return this.#blackHoles.has(pair(a, b));
+  }
+
+  loseLargePackets(a: HostId, b: HostId, areLost: boolean): void {
+    if (areLost) this.#blackHoles.add(pair(a, b));
+    else this.#blackHoles.delete(pair(a, b));
   }
 
   blockUdp(id: HostId, blocked: boolean): void {

@@ -1,3 +1,4 @@
+import { attachContainer, awaitingProxy, rebootContainers, resetContainers } from './containers.ts';
 import {
   derivePeerName,
   type Host,
@@ -7,10 +8,11 @@ import {
   runningWeaver,
   type Weaver,
 } from './host.ts';
-import { startGossip } from './ipam.ts';
+import { prime, startGossip } from './ipam.ts';
 import { closeAllLinks, networkChanged, resumeLinks } from './links.ts';
 import { dialDueTargets } from './mesh.ts';
 import { Network } from './network.ts';
+import { newPath, setUpPath } from './path.ts';
 import { emptyRing, parseRange } from './ring.ts';
 import { topologyChanged } from './topology.ts';
 
@@ -70,14 +72,25 @@ export class World extends Network {
       cancelCheck: () => {},
     };
     host.weaver = weaver;
+    setUpPath(host, options.mtu ?? host.defaultMtu);
     host.bridge = name;
     host.volume = { name, ring: weaver.ring };
     this.log(weaver, `Our name is ${weaver.name}(${weaver.nickname})`);
     this.log(weaver, `Launch detected - using supplied peer list: [${weaver.direct.join(' ')}]`);
     dialDueTargets(this, weaver);
     startGossip(this, weaver);
+    if (awaitingProxy(host).length > 0) this.after(500, () => this.#startProxy(weaver));
     this.#changed(host);
     return weaver;
+  }
+
+  /** Attaches the containers that wait for weave's proxy. Their wish for an address starts the election, if there is no ring. */
+  #startProxy(weaver: Weaver): void {
+    const { host } = weaver;
+    if (weaver.running)
+      prime(this, weaver, () => {
+        for (const container of awaitingProxy(host)) attachContainer(this, host, container);
+      });
   }
 
   #end(weaver: Weaver, code: number): void {
@@ -105,6 +118,8 @@ export class World extends Network {
     host.weaver = null;
     host.volume = null;
     host.bridge = null;
+    host.path.hasRouterLink = false;
+    resetContainers(host);
     this.#changed(host);
   }
 
@@ -135,6 +150,8 @@ export class World extends Network {
     host.up = true;
     host.bootId = newBootId(this.random);
     host.bridge = null;
+    host.path = newPath();
+    rebootContainers(host);
     this.#changed(host);
   }
 }

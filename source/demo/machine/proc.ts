@@ -1,0 +1,67 @@
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { addressNumber, type Container } from '../world/containers.ts';
+import type { Host } from '../world/host.ts';
+import type { HostFiles } from './files.ts';
+
+/** Formats an address as `/proc/PID/net/route` does on a little-endian processor. */
+const routeHex = (address: number): string =>
+  (address.toString(16).toUpperCase().padStart(8, '0').match(/../g) ?? []).toReversed().join('');
+
+/** Returns the lines of `net/route` and `net/fib_trie` for one address of the link `ethwe`. */
+const addressLines = (cidr: string): string => {
+  const [address, prefix] = cidr.split('/');
+  const size = 2 ** (32 - Number(prefix));
+  const network = Math.floor(addressNumber(cidr) / size) * size;
+  return (
+    `ethwe\t${routeHex(network)}\t00000000\t0001\t0\t0\t0\t${routeHex(2 ** 32 - size)}\t0\t0\t0\n` +
+    `        |-- ${address}\n           /32 host LOCAL\n`
+  );
+};
+
+const processText = ({ id, link, addresses }: Container): string =>
+  `0::/system.slice/docker-${id}.scope\n${link === null ? '' : addresses.map(addressLines).join('')}`;
+
+/** The files below a simulated host's `/proc` that the probe reads. Only what has changed is written. */
+export class ProcFiles {
+  readonly #files: HostFiles;
+  readonly #settings = new Map<string, string>();
+  #processes = new Map<number, string>();
+
+  constructor(files: HostFiles) {
+    this.#files = files;
+  }
+
+  /** Brings the files up to date. Call it before a program tells the probe what to look up there. */
+  update({ path, containers }: Host): void {
+    this.#set('1/cgroup', '0::/init.scope');
+    this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
+    this.#set('sys/net/netfilter/nf_conntrack_count', String(path.conntrack.count));
+    this.#set('sys/net/netfilter/nf_conntrack_max', String(path.conntrack.max));
+    // Docker itself tells the addresses of the plugin's containers.
+    const now = new Map(
+      containers.flatMap((one) =>
+        one.pid === null || one.method === 'plugin' ? [] : [[one.pid, processText(one)] as const],
+      ),
+    );
+    for (const pid of this.#processes.keys()) if (!now.has(pid)) this.#files.remove(`proc/${pid}`);
+    for (const [pid, text] of now) if (this.#processes.get(pid) !== text) this.#writeProcess(pid, text);
+    this.#processes = now;
+  }
+
+  #set(place: string, value: string): void {
+    if (this.#settings.get(place) !== value) this.#files.write(`proc/${place}`, `${value}\n`);
+    this.#settings.set(place, value);
+  }
+
+  /** One file has the lines of all four, since each reader skips the others' lines. A large demo has thousands of processes. */
+  #writeProcess(pid: number, text: string): void {
+    const folder = this.#files.path(`proc/${pid}`);
+    if (!this.#processes.has(pid)) {
+      mkdirSync(folder);
+      symlinkSync('.', join(folder, 'net'));
+      for (const name of ['route', 'fib_trie', 'dev']) symlinkSync('cgroup', join(folder, name));
+    }
+    writeFileSync(join(folder, 'cgroup'), text);
+  }
+}

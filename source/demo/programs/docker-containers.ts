@@ -1,0 +1,111 @@
+import { CONTAINER_QUERIES } from '../../remote/containers.ts';
+import type { Machine } from '../machine/machine.ts';
+import { openTestEndpoint, type TestEndpoint } from '../machine/test-endpoint.ts';
+import type { Container } from '../world/containers.ts';
+import { runningWeaver } from '../world/host.ts';
+import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+import { endpointId } from './network.ts';
+
+const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT } = CONTAINER_QUERIES;
+
+/** A container as Docker lists it. */
+type Listed = Pick<Container, 'id' | 'name' | 'restartPolicy' | 'pid'> & { readonly command: string };
+
+/** Returns all containers of a host, also weave's own, the newest first. */
+const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
+  const own = (index: number, name: string, command: string, pid: number | null): Listed => ({
+    id: `${index}${host.machineId.slice(-11)}`.padEnd(64, 'e'),
+    name,
+    command,
+    pid,
+    restartPolicy: 'no',
+  });
+  const volumes = host.volume === null ? [] : [`weavevolumes-${scriptVersion}`, 'weavedb'];
+  return [
+    ...host.containers
+      .map((one) => ({ ...one, command: `${one.method === 'proxy' ? '/w/w ' : ''}/bin/serve` }))
+      .toReversed(),
+    ...(host.weaver ? [own(1, 'weave', '/home/weave/weaver …', runningWeaver(host)?.pid ?? null)] : []),
+    ...volumes.map((name, index) => own(index + 2, name, 'data-only', null)),
+  ];
+};
+
+const shortId = ({ id }: Listed): string => id.slice(0, 12);
+
+/** A line of `docker ps`, for each format that the console uses. */
+const listFormats: Readonly<Record<string, (container: Listed) => string>> = {
+  '{{.Names}}': ({ name }) => name,
+  '{{.ID}} {{.Names}}': (one) => `${shortId(one)} ${one.name}`,
+  [RUNNING_FORMAT]: (one) => `${shortId(one)} ${one.name} "${one.command}" Up 10 minutes`,
+};
+
+/** The simulated `docker ps`. */
+export const dockerPs: StandIn = (machine, args) => {
+  const print = args.includes('-aq') ? shortId : listFormats[optionValue(args, '--format') ?? '{{.Names}}'];
+  if (print === undefined) return unknownCall('docker ps', args);
+  const isAll = args.includes('-a') || args.includes('-aq');
+  return result(0, lines(listContainers(machine).flatMap((one) => (isAll || one.pid ? print(one) : []))));
+};
+
+const inspectFormats: Readonly<Record<string, (container: Listed) => string>> = {
+  [POLICY_FORMAT]: ({ id, restartPolicy }) => `${id} ${restartPolicy}`,
+  [PROCESS_FORMAT]: ({ id, pid }) => `${id} ${pid ?? 0}`,
+};
+
+/** The simulated `docker inspect -f FORMAT --type container ID...`. */
+export const inspectContainers: StandIn = (machine, args) => {
+  const print = inspectFormats[optionValue(args, '-f') ?? ''];
+  if (print === undefined) return unknownCall('docker inspect', args);
+  const byId = new Map(listContainers(machine).map((one) => [shortId(one), print(one)]));
+  const ids = args.slice(args.indexOf('container') + 1);
+  const errors = ids.flatMap((id) => (byId.has(id) ? [] : `Error: No such container: ${id}`));
+  return result(Math.sign(errors.length), lines(ids.flatMap((id) => byId.get(id) ?? [])), lines(errors));
+};
+
+/** The simulated `docker network`, which knows the network of weave's plugin. */
+export const dockerNetwork: StandIn = ({ host }, args) => {
+  if (args[0] === 'ls') return result(0, host.volume === null ? '' : '3f6c1b0e92ad\n');
+  if (optionValue(args, '-f') !== ENDPOINTS_FORMAT) return unknownCall('docker network', args);
+  const linked = host.containers.filter(({ method, link }) => method === 'plugin' && link !== null);
+  return result(0, `${lines(linked.map((one) => `${one.id} ${endpointId(one)} ${one.addresses[0]}`))}\n`);
+};
+
+/** Builds the failure of `docker exec` in a weave that doesn't run. */
+export const weaveIsNotRunning = ({ host }: Machine): Result =>
+  failure(
+    1,
+    host.weaver === null
+      ? 'Error: No such container: weave'
+      : 'Error response from daemon: container weave is not running',
+  );
+
+const isAlive = (pid: number): boolean => {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+};
+
+const endpointsByPid = new WeakMap<Machine, Map<string, TestEndpoint>>();
+
+/**
+ * Answers the calls into which `stand-in.sh` turns the `docker exec` of a traffic test: `PID start LINK ADDRESS`, and then
+ * `PID LINE` for each line of input.
+ */
+export const trafficEndpoint: StandIn = async (machine, [pid = '', line = '', link = '', address = '']) => {
+  const known = [...(endpointsByPid.get(machine) ?? [])];
+  const endpoints = new Map(known.filter(([, { isThere }]) => isThere()));
+  endpointsByPid.set(machine, endpoints);
+  if (line === 'start') {
+    if (runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
+    const opened = openTestEndpoint(machine, link, address, () => isAlive(Number(pid)));
+    if (typeof opened === 'string') return result(0, `${opened}\n`);
+    endpoints.set(pid, opened);
+    return result(0, 'up tcp\n');
+  }
+  const endpoint = endpoints.get(pid);
+  const answer = await endpoint?.answer(line);
+  // The end of weave's container kills what runs in it.
+  return answer && endpoint?.isThere() ? result(0, lines(answer)) : result(137);
+};

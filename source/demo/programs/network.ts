@@ -1,0 +1,89 @@
+import { TEST_RANGE } from '../../remote/traffic.ts';
+import { endpointsOn } from '../machine/test-endpoint.ts';
+import type { Container } from '../world/containers.ts';
+import type { Host } from '../world/host.ts';
+import { failure, lines, result, type StandIn, unknownCall } from './command.ts';
+
+/** Returns the id of the endpoint by which Docker links a container of the plugin. */
+export const endpointId = ({ id }: Container): string => `${id.slice(7, 12)}${id.slice(0, 7)}${id.slice(12)}`;
+
+/** Returns the name of the host's end of a container's link. */
+const linkName = (container: Container): string =>
+  container.method === 'plugin' ? `vethwl${endpointId(container).slice(0, 7)}` : `vethwepl${container.pid}`;
+
+/** Returns the lines of `ip -o link show`. */
+const listLinks = (host: Host): readonly string[] => {
+  const { bridge, path, containers } = host;
+  const link = (name: string, mtu: number, state: string, master = '') =>
+    `${name}: <BROADCAST,MULTICAST${state === 'down' ? '' : ',UP,LOWER_UP'}> mtu ${mtu} qdisc noqueue ${state === 'off-bridge' ? '' : master}` +
+    `state ${state === 'down' ? 'DOWN' : 'UP'} mode DEFAULT group default \\    link/ether ${bridge ?? '02:42:ac:11:00:01'} brd ff:ff:ff:ff:ff:ff`;
+  const port = (name: string, state: string) => link(name, path.mtu, state, 'master weave ');
+  const faultOf = (name: string) => path.routerLinkFaults.find((one) => one.link === name)?.fault ?? 'ok';
+  const toRouter = faultOf('vethwe-bridge');
+  // Only a rehearsal has the links of fast datapath, and only those that are broken.
+  const fastLinks = path.routerLinkFaults.filter((one) => one.link.endsWith('datapath'));
+  return [
+    'lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN mode DEFAULT group default qlen 1000\\    link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00',
+    link('eth0', 1500, 'ok'),
+    ...(bridge === null ? [] : [link('weave', path.mtu, path.isBridgeUp ? 'ok' : 'down')]),
+    ...(!path.hasRouterLink || toRouter === 'missing'
+      ? []
+      : [
+          link('vethwe-pcap@vethwe-bridge', path.mtu, faultOf('vethwe-pcap')),
+          port('vethwe-bridge@vethwe-pcap', bridge === null ? 'off-bridge' : toRouter),
+        ]),
+    ...fastLinks.map((one) => link(one.link, path.mtu, one.fault)),
+    ...containers.flatMap((one) => (one.link === null ? [] : port(`${linkName(one)}@if2`, one.link))),
+    ...endpointsOn(host).map((one) => port(`${one.link}@if2`, 'ok')),
+  ].map((line, index) => `${index + 1}: ${line}`);
+};
+
+/** The simulated ip: the routes and the links. */
+export const ip: StandIn = ({ host, proc }, args) => {
+  const call = args.join(' ');
+  if (call === 'route list')
+    return result(
+      0,
+      `${host.address.replace(/\.\d+$/, '.0/24')} dev eth0 proto kernel scope link src ${host.address} \n` +
+        '172.17.0.0/16 dev docker0 proto kernel scope link src 172.17.0.1 linkdown \n',
+    );
+  if (call === '-o link show') {
+    proc.update(host);
+    return result(0, lines(listLinks(host)));
+  }
+  const [, name] = /^-o link show dev (lo|weave)$/.exec(call) ?? [];
+  if (name === undefined) return unknownCall('ip', args);
+  const line = listLinks(host).find((one) => one.includes(`: ${name}: `));
+  return line ? result(0, `${line}\n`) : failure(1, `Device "${name}" does not exist.`);
+};
+
+/** The simulated iptables, which only prints its version. */
+export const iptables: StandIn = () => result(0, 'iptables v1.8.9 (nf_tables)\n');
+
+const WEAVE_RULES = [
+  '-A FORWARD -i weave -o docker0 -j DROP',
+  '-A FORWARD -i weave -o weave -j ACCEPT',
+  '-A FORWARD -o weave -j WEAVE-EXPOSE',
+  '-A FORWARD -i weave ! -o weave -j ACCEPT',
+  '-A FORWARD -o weave -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT',
+];
+
+/** Returns the rules of the filter table of a host. */
+const listRules = ({ path: { blockingRule, dropsTest, hasWeaveRules } }: Host): readonly string[] => {
+  const { chain = 'DOCKER-USER', position = 1, target } = blockingRule ?? {};
+  const unrelated = Array.from({ length: position - 1 }, (_, at) => `-A ${chain} -i eth${at + 1} -j ACCEPT`);
+  return [
+    ...(chain === 'FORWARD' ? [] : [`-A FORWARD -j ${chain}`]),
+    ...(target ? [...unrelated, `-A ${chain} -j ${target}`] : []),
+    ...(dropsTest ? [`-A FORWARD -s ${TEST_RANGE} -j DROP`] : []),
+    ...(hasWeaveRules ? WEAVE_RULES : []),
+  ];
+};
+
+/** The simulated `iptables-save -t filter`. The policy of FORWARD is DROP, as Docker sets it. */
+export const iptablesSave: StandIn = ({ host, proc }, args) => {
+  if (args.join(' ') !== '-t filter') return unknownCall('iptables-save', args);
+  proc.update(host);
+  const chains = [':INPUT ACCEPT', ':FORWARD DROP', ':OUTPUT ACCEPT', ':DOCKER-USER -', ':WEAVE-EXPOSE -'];
+  return result(0, lines(['*filter', ...chains.map((one) => `${one} [0:0]`), ...listRules(host), 'COMMIT']));
+};
