@@ -8,7 +8,7 @@ import { Option } from 'commander';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type Release, releases } from '../demo/releases.ts';
 import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
-import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
+import { type ScenarioName, scenarioNames, USUAL_CONTAINERS } from '../demo/scenario-names.ts';
 import { journalFolder } from '../disk/journal.ts';
 import type { Faults } from '../ports.ts';
 import { localUserName } from '../ssh/local-identity.ts';
@@ -19,9 +19,10 @@ import { addDisplayOptions, type CommandLine, type CommonOptions, numberParser }
 import { print, requireTerminal, untilStopped } from './terminal.ts';
 
 type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
-  readonly scenario: ScenarioName;
+  readonly scenario?: ScenarioName;
   readonly weave: Release;
   readonly peers?: number;
+  readonly containers?: number;
   readonly speed: number;
   readonly seed?: number;
   readonly headless?: boolean;
@@ -32,12 +33,13 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
   addDisplayOptions(program.command('demo'))
     .description('try the console on a simulated cluster')
     .addOption(
-      new Option('--scenario <NAME>', 'what is wrong with it').choices(scenarioNames).default('healthy'),
+      new Option('--scenario <NAME>', 'what is wrong with it; by default nothing').choices(scenarioNames),
     )
     .addOption(
       new Option('--weave <RELEASE>', 'which weave the hosts have').choices(releases).default('2.8.1'),
     )
     .option('--peers <N>', 'how many peers', numberParser('N', 1, 500, true))
+    .option('--containers <N>', 'how many containers on each peer', numberParser('N', 0, 500, true))
     .option('--speed <FACTOR>', 'how much faster than real weave', numberParser('FACTOR', 0.1, 100, false), 1)
     .option('--seed <N>', 'the same names and addresses each time', numberParser('N', 0, 2 ** 31 - 1, true))
     .option('--headless', 'only the cluster: prints the path of its config file as JSON')
@@ -58,7 +60,7 @@ const canKeepLogs = (): boolean => {
 const runDemo = async (options: Options): Promise<number> => {
   if (options.headless) return runHeadless(options);
   const terminal = requireTerminal(options, 'demo', 'To run only the cluster: weave-console demo --headless');
-  const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild()]);
+  const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild(options)]);
   try {
     if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
     const cluster = await loadCluster({ config: child.config, color: options.color, isDemo: true });
@@ -80,7 +82,8 @@ const runDemo = async (options: Options): Promise<number> => {
 };
 
 /** Runs the cluster until it is stopped. Prints a line of JSON when it is up. */
-const runHeadless = async ({ scenario, weave, speed, peers, seed, interval }: Options): Promise<number> => {
+const runHeadless = async (options: Options): Promise<number> => {
+  const { scenario = 'healthy', weave, speed, peers, containers, seed, interval } = options;
   const stopped = untilStopped();
   const { startDemo } = await import('../demo/cluster.ts');
   const cluster = await startDemo({
@@ -89,6 +92,7 @@ const runHeadless = async ({ scenario, weave, speed, peers, seed, interval }: Op
     user: localUserName(),
     speed,
     peers,
+    containers,
     seed,
     interval,
   });
@@ -105,10 +109,12 @@ const runHeadless = async ({ scenario, weave, speed, peers, seed, interval }: Op
 type Child = { readonly config: string; readonly faults: Faults; readonly stop: () => Promise<void> };
 
 /** Starts the demo cluster as a child process with `--headless`, so that it takes no time from the console. */
-const startChild = (): Promise<Child> =>
+const startChild = ({ scenario, containers }: Options): Promise<Child> =>
   new Promise((resolve, reject) => {
     const args = isSea() ? process.argv.slice(2) : [...process.execArgv, ...process.argv.slice(1)];
-    const child = spawn(process.execPath, [...args, '--headless'], {
+    // A person who just looks around should find some containers.
+    const workload = (scenario ?? containers) === undefined ? ['--containers', `${USUAL_CONTAINERS}`] : [];
+    const child = spawn(process.execPath, [...args, ...workload, '--headless'], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // Ctrl-C reaches only the console, which then ends the demo.
       detached: true,

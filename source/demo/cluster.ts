@@ -30,6 +30,8 @@ export type DemoOptions = {
   readonly user?: string;
   /** Number of peers. Default: 100 for `big`, else 5. */
   readonly peers?: number;
+  /** Number of containers on each peer. Default: a few in `containers` and `cut-off`, else none. */
+  readonly containers?: number;
   /** How many times faster than real time the simulation runs. Default: 1. */
   readonly speed?: number;
   /** The same seed gives the same names and the same random events. */
@@ -105,6 +107,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
   try {
     writePrograms(join(folder, 'bin'), path, release);
     const stage = new Stage(seededRandom(seed), Date.now() - 10 * 60_000, folder);
+    stage.containersPerPeer = options.containers ?? null;
     const isCopy = typeof scenario !== 'string';
     const copies = addCopies(stage, isCopy ? scenario : [], path);
     // All fresh hosts become peers of the new cluster, so there are no spares.

@@ -5,6 +5,8 @@ import { isFork, type Release, systemByRelease } from './releases.ts';
 import { offlineScripts, standInScript } from './sandbox/scripts.ts';
 import { startTime } from './scenarios.ts';
 import type { Stage } from './stage.ts';
+import { addressNumber, createContainer } from './world/containers.ts';
+import type { Host } from './world/host.ts';
 import { derivePeerName } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 import { parseRange, type Ring } from './world/ring.ts';
@@ -21,6 +23,7 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
   const machine = stage.add(plan.isPeer ? stage.peers : stage.spares, release, plan.ip, plan.names);
   const { files, host } = machine;
   host.machineId = plan.machineId;
+  host.defaultMtu = plan.usualMtu ?? host.defaultMtu;
   machine.writeIds();
   if (docker)
     machine.system = {
@@ -58,11 +61,36 @@ const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['we
   };
 };
 
+/** Gives a host on which weave was launched the bridge, the firewall and the connection tracking of the real one. */
+const restorePath = (host: Host, { path: real }: HostBlueprint): void => {
+  const { bridge, mtu, routerLinkFaults, firewall, dropsTest, conntrack } = real;
+  if (bridge === 'missing') host.bridge = null;
+  host.path = {
+    ...host.path,
+    isBridgeUp: bridge !== 'down',
+    mtu: mtu ?? host.path.mtu,
+    hasRouterLink: bridge !== 'missing' || routerLinkFaults.length > 0,
+    routerLinkFaults,
+    hasWeaveRules: firewall.kind !== 'policy',
+    blockingRule: firewall.kind === 'rule' ? firewall : null,
+    dropsTest,
+    conntrack: conntrack ?? host.path.conntrack,
+  };
+};
+
+const restoreContainers = ({ world, host }: Machine, { containers }: HostBlueprint): void => {
+  for (const { id, ...real } of containers) {
+    Object.assign(createContainer(world, host, real, id.padEnd(64, '0')), real);
+    host.weaver?.allocated.push(...real.addresses.map(addressNumber));
+  }
+};
+
 /** Brings the copies into the state of the real hosts: launches weave as it ran, and then breaks what was broken. */
 export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<void> => {
   const { world } = stage;
   const ids = new Map([...copies].map(([{ host }, { address }]) => [address, host.id]));
-  for (const [machine, { weave, state, unit, cutFrom, isUdpBlocked }] of copies) {
+  for (const [machine, plan] of copies) {
+    const { weave, state, unit, cutFrom, isUdpBlocked } = plan;
     const { host } = machine;
     world.cut(
       [host.id],
@@ -72,6 +100,8 @@ export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<
     if (weave !== null) {
       host.volume = { name: weave.name ?? derivePeerName(host), ring: buildRing(weave) };
       world.launch(host.id, weave, nearestRelease(weave.version));
+      restorePath(host, plan);
+      restoreContainers(machine, plan);
       if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);
       else if (unit?.isActive) machine.unit = { ...machine.unit, active: 'active', sub: 'running' };
     }

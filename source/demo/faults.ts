@@ -3,13 +3,14 @@ import type { Machine } from './machine/machine.ts';
 import { systemByRelease } from './releases.ts';
 import type { SshServer } from './ssh-server.ts';
 import type { Stage } from './stage.ts';
+import { trafficCures, trafficFaults } from './traffic-faults.ts';
 import { runningWeaver } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 
 /** Something that a person can do to one demo host. `*` in the texts stands for the host. If `run` returns a text, it replaces `done`. */
-type Fault = {
+export type Fault = {
   readonly label: string;
-  readonly done: string;
+  readonly done?: string;
   readonly possible: (machine: Machine, server: SshServer) => boolean;
   readonly run: (machine: Machine, server: SshServer) => unknown;
 };
@@ -118,6 +119,8 @@ const faults: Readonly<Record<string, Fault>> = {
       machine.system = systemByRelease['2.9.0'];
     },
   },
+  ...trafficFaults,
+  ...trafficCures,
 };
 
 /** The faults that also make sense on a spare host without weave. */
@@ -139,6 +142,7 @@ export const createFaultMenu = (
     {
       id: 'cut',
       label: `Cut the network: ${named(left)} | ${named(right)}`,
+      isListed: true,
       possible: () => !world.isCut && left.length > 0,
       run: async () => {
         world.cut(left, right);
@@ -148,6 +152,7 @@ export const createFaultMenu = (
     {
       id: 'heal',
       label: 'Heal the network',
+      isListed: true,
       possible: () => world.isCut,
       run: async () => {
         world.heal();
@@ -157,24 +162,32 @@ export const createFaultMenu = (
   ];
   // In a large cluster only the first and the last peers.
   const some = peers.length <= 8 ? peers : [...peers.slice(0, 3), ...peers.slice(-3)];
-  const onHosts = [...some, ...spares].flatMap((machine) => {
+  // To keep the menu short, it lists the faults of traffic for one peer. By their id they run on any.
+  const victim = peers[1] ?? peers[0];
+  const isListed = (verb: string, machine: Machine): boolean => {
+    if (verb in trafficFaults) return machine === victim;
+    return verb in trafficCures || some.includes(machine) || spares.includes(machine);
+  };
+  const onHosts = [...peers, ...spares].flatMap((machine) => {
     const server = servers.get(machine) as SshServer;
     const text = (words: string) => words.replace('*', machine.host.name);
     return Object.entries(faults).map(([verb, fault]) => ({
       id: `${verb} ${machine.host.id}`,
       label: text(fault.label),
+      isListed: isListed(verb, machine),
       possible: () =>
         (peers.includes(machine) || machine.host.weaver !== null || forSpares.includes(verb)) &&
         fault.possible(machine, server),
       run: async () => {
         const said = await fault.run(machine, server);
-        return text(typeof said === 'string' ? said : fault.done);
+        return text(typeof said === 'string' ? said : (fault.done ?? 'Done.'));
       },
     }));
   });
   const all = [...network, ...onHosts];
+  const listed = all.filter((one) => one.isListed);
   return {
-    items: () => all.filter(({ possible }) => possible()).map(({ id, label }) => ({ id, label })),
+    items: () => listed.filter(({ possible }) => possible()).map(({ id, label }) => ({ id, label })),
     run: async (id) => {
       const fault = all.find((one) => one.id === id);
       if (fault === undefined) throw new Error(`There is nothing called ${id} to do.`);

@@ -13,9 +13,14 @@ export const scenarioNames = [
   'fresh-hosts',
   'returned-peer',
   'old-weave',
+  'containers',
+  'cut-off',
   'slow-links',
   'big',
 ] as const;
 
 /** The name of one of the demo's scenarios. */
 export type ScenarioName = (typeof scenarioNames)[number];
+
+/** The number of containers on each peer of a demo that has some, unless `--containers` says otherwise. */
+export const USUAL_CONTAINERS = 4;

@@ -2,8 +2,9 @@ import type { Millis } from '../base/time.ts';
 import { documentedUnit, hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import { systemByRelease } from './releases.ts';
-import type { ScenarioName } from './scenario-names.ts';
+import { type ScenarioName, USUAL_CONTAINERS } from './scenario-names.ts';
 import type { Stage } from './stage.ts';
+import { runWorkload } from './workload.ts';
 import { runningWeaver } from './world/host.ts';
 import { allocate, prime, takeOverAddresses } from './world/ipam.ts';
 
@@ -18,13 +19,14 @@ const primeOn = ({ world }: Stage, machine: Machine | undefined): void => {
   if (weaver) prime(world, weaver);
 };
 
-/** Primes the cluster and starts a container on each peer, so that each owns addresses. */
+/** Primes the cluster and starts the containers. A peer without any takes one address, so that each owns a share. */
 const primeAndUse = async (stage: Stage, machines: readonly Machine[]): Promise<void> => {
   primeOn(stage, machines[0]);
   await stage.pass(2000);
   for (const { host } of machines) {
     const weaver = runningWeaver(host);
-    if (weaver !== null) allocate(stage.world, weaver);
+    if (stage.containersPerPeer) runWorkload(stage.world, host, stage.containersPerPeer);
+    else if (weaver !== null) allocate(stage.world, weaver);
     await stage.pass(300);
   }
   await stage.pass(20_000);
@@ -51,10 +53,26 @@ const after =
     await happens(stage);
   };
 
+const withContainers =
+  (scenario: Scenario): Scenario =>
+  (stage) => {
+    stage.containersPerPeer ??= USUAL_CONTAINERS;
+    return scenario(stage);
+  };
+
 const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   healthy,
   idle,
   big: healthy,
+  containers: withContainers(healthy),
+  'cut-off': withContainers(
+    after(({ world, peers }) => {
+      const flushed = peers[1] ?? last(peers);
+      flushed.host.path.hasWeaveRules = false;
+      const [one, other] = peers.filter((machine) => machine !== flushed).slice(-2);
+      if (one && other) world.loseLargePackets(one.host.id, other.host.id, true);
+    }),
+  ),
   'old-weave': after(({ peers }) => {
     for (const machine of peers) machine.dockerUpdate = systemByRelease['2.9.0'].docker;
     for (const machine of peers.slice(1).slice(-2)) machine.reachesRegistry = false;

@@ -22,6 +22,8 @@ export class Stage {
   /** One-way delay between the console and a host. */
   readonly delays = new Map<HostId, Millis>();
   readonly folder: string;
+  /** How many containers a scenario starts on each peer that can give them addresses. Null leaves it to the scenario. */
+  containersPerPeer: number | null = null;
 
   constructor(random: Random, epoch: number, folder: string) {
     this.world = new World(random, epoch);

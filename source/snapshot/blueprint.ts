@@ -1,5 +1,6 @@
 import { createNumbering } from '../base/text/numbering.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
+import { bridgeMtu, groupByMtu } from '../cluster/traffic/path-faults.ts';
 import { isIpv4 } from '../host/address.ts';
 import { startsAtBoot } from '../host/host-facts.ts';
 import { currentHost, type Host } from '../host/host-state.ts';
@@ -17,6 +18,12 @@ import {
   startupBlueprint,
   withoutPort,
 } from './blueprint-startup.ts';
+import {
+  type ContainerBlueprint,
+  containerBlueprints,
+  type PathBlueprint,
+  pathBlueprint,
+} from './blueprint-traffic.ts';
 
 /**
  * The description from which one host is simulated in a rehearsal. Scripts on this machine read the files made from it, so
@@ -59,6 +66,10 @@ export type HostBlueprint = {
     readonly isSeededApart: boolean;
     readonly isPriming: boolean;
   } | null;
+  readonly path: PathBlueprint;
+  /** The MTU that most bridges of the cluster have, and so a new one; null if none is known. */
+  readonly usualMtu: number | null;
+  readonly containers: readonly ContainerBlueprint[];
   readonly isUdpBlocked: boolean;
   /** The addresses of the hosts to which its network is cut. */
   readonly cutFrom: readonly string[];
@@ -118,6 +129,7 @@ export const createBlueprint = (view: ClusterView, spares: readonly string[]): B
         .map(([entry, ip]) => [withoutPort(entry), ip] as const),
     ),
   );
+  const [commonPath] = groupByMtu(view)[0] ?? [];
   const fresh = [...new Set(spares)]
     .filter((id) => hosts.every((host) => host.id !== id))
     .map((id): Host => ({ id, report: null, facts: null, skew: null, unit: null, container: null }));
@@ -181,6 +193,9 @@ export const createBlueprint = (view: ClusterView, spares: readonly string[]): B
             isSeededApart: hosts.some((one) => hasFault(one, 'seeded-apart')),
           }
         : null,
+      path: pathBlueprint(facts),
+      usualMtu: commonPath ? bridgeMtu(commonPath) : null,
+      containers: containerBlueprints(facts),
       isUdpBlocked:
         links.length > 0 &&
         links.every(({ state, fault }) => state === 'pending' || fault === 'no-forwarders'),

@@ -68,10 +68,16 @@ const WEAVE_RULES = [
   '-A FORWARD -o weave -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT',
 ];
 
+/** The limit for the length of a chain, whose rules a rehearsal makes up from a number in a snapshot. */
+const MOST_RULES = 10_000;
+
 /** Returns the rules of the filter table of a host. */
 const listRules = ({ path: { blockingRule, dropsTest, hasWeaveRules } }: Host): readonly string[] => {
   const { chain = 'DOCKER-USER', position = 1, target } = blockingRule ?? {};
-  const unrelated = Array.from({ length: position - 1 }, (_, at) => `-A ${chain} -i eth${at + 1} -j ACCEPT`);
+  const unrelated = Array.from(
+    { length: Math.min(position, MOST_RULES) - 1 },
+    (_, at) => `-A ${chain} -i eth${at + 1} -j ACCEPT`,
+  );
   return [
     ...(chain === 'FORWARD' ? [] : [`-A FORWARD -j ${chain}`]),
     ...(target ? [...unrelated, `-A ${chain} -j ${target}`] : []),

@@ -1,0 +1,159 @@
+import type { Fault } from './faults.ts';
+import { hostPaths } from './machine/files.ts';
+import type { Machine } from './machine/machine.ts';
+import { type Container, removeDnsNames, restartContainer, restoreContainers } from './world/containers.ts';
+import { type Host, runningWeaver } from './world/host.ts';
+import { deleteBridge, isConntrackFull, newPath } from './world/path.ts';
+
+const hasBridge = ({ host }: Machine): boolean => runningWeaver(host) !== null && host.bridge !== null;
+
+const findNamed = ({ host }: Machine) => host.containers.find(({ dnsNames }) => dnsNames.length > 0);
+const findAttachedByHand = ({ host }: Machine) =>
+  host.containers.find(({ method, link }) => method === 'attach' && link !== null);
+const isLost = ({ link, dnsNames }: Container): boolean => link !== 'ok' || dnsNames.length === 0;
+
+/** Returns the next host that has weave, with which a host loses its large packets. */
+const neighbourOf = ({ world, host }: Machine): Host | undefined => {
+  const hosts = [...world.hosts.values()].filter(({ weaver }) => weaver !== null);
+  return hosts.length > 1 ? hosts[(hosts.indexOf(host) + 1) % hosts.length] : undefined;
+};
+
+/** Returns the later hosts with which a host loses large packets, so that each pair has one cure in the menu. */
+const blackHolesOf = ({ world, host }: Machine): readonly Host[] => {
+  const hosts = [...world.hosts.values()];
+  return hosts.slice(hosts.indexOf(host)).filter(({ id }) => world.losesLargePackets(host.id, id));
+};
+
+const MTU_LINE = 'WEAVE_MTU=1300\n';
+const settingsOf = ({ files }: Machine): string | null => files.read(hostPaths.environmentFile);
+
+const rebootWithSettings = (machine: Machine, text: string): void => {
+  machine.files.write(hostPaths.environmentFile, text);
+  machine.reboot();
+};
+
+/** The faults that cut containers off while the routers stay linked. */
+export const trafficFaults = {
+  flush: {
+    label: 'Flush iptables on *',
+    done: "The firewall of * has lost weave's rules. A restart of weave adds them again.",
+    possible: (machine) => hasBridge(machine) && machine.host.path.hasWeaveRules,
+    run: ({ host }) => {
+      Object.assign(host.path, { hasWeaveRules: false, blockingRule: null, dropsTest: false });
+    },
+  },
+  'drop-rule': {
+    label: 'Add a DROP rule to DOCKER-USER on *',
+    done: 'The firewall of * drops the packets of containers. A restart of weave does not change that.',
+    possible: (machine) => hasBridge(machine) && machine.host.path.blockingRule === null,
+    run: ({ host }) => {
+      host.path.blockingRule = { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' };
+    },
+  },
+  'bridge-down': {
+    label: 'Take the bridge down on *',
+    done: 'The bridge "weave" on * is down.',
+    possible: (machine) => hasBridge(machine) && machine.host.path.isBridgeUp,
+    run: ({ host }) => {
+      host.path.isBridgeUp = false;
+    },
+  },
+  'delete-bridge': {
+    label: 'Delete the bridge on *',
+    done: 'The bridge "weave" on * is gone. A restart of weave makes a new one, without the containers.',
+    possible: hasBridge,
+    run: ({ host }) => deleteBridge(host),
+  },
+  'lose-large': {
+    label: 'Lose large packets between * and the next peer',
+    possible: (machine) => {
+      const other = neighbourOf(machine);
+      return other !== undefined && !machine.world.losesLargePackets(machine.host.id, other.id);
+    },
+    run: (machine) => {
+      const other = neighbourOf(machine) as Host;
+      machine.world.loseLargePackets(machine.host.id, other.id, true);
+      return `Large packets between * and ${other.name} vanish. Only a traffic test shows that.`;
+    },
+  },
+  mtu: {
+    label: 'Reboot * with WEAVE_MTU=1300',
+    done: '* goes down, and comes back in about 20 s with a smaller MTU.',
+    possible: (machine) => hasBridge(machine) && settingsOf(machine)?.includes('WEAVE_MTU=') === false,
+    run: (machine) => rebootWithSettings(machine, `${settingsOf(machine)}${MTU_LINE}`),
+  },
+  'fill-conntrack': {
+    label: 'Fill the conntrack table on *',
+    done: 'The conntrack table on * is full, so new connections and lookups fail.',
+    possible: (machine) => hasBridge(machine) && !isConntrackFull(machine.host),
+    run: ({ host: { path } }) => {
+      path.conntrack = { ...path.conntrack, count: path.conntrack.max };
+    },
+  },
+  'remove-name': {
+    label: 'Remove the name of a container on *',
+    possible: (machine) => hasBridge(machine) && findNamed(machine) !== undefined,
+    run: (machine) => {
+      const container = findNamed(machine) as Container;
+      removeDnsNames(container);
+      return `${container.name} on * has no name in weaveDNS.`;
+    },
+  },
+  'restart-attached': {
+    label: 'Restart a container of weave attach on *',
+    possible: (machine) => hasBridge(machine) && findAttachedByHand(machine) !== undefined,
+    run: (machine) => {
+      const container = findAttachedByHand(machine) as Container;
+      restartContainer(machine.world, machine.host, container);
+      return `Docker restarted ${container.name} on *, which now runs without weave.`;
+    },
+  },
+} satisfies Record<string, Fault>;
+
+/** The cures for `trafficFaults`, where a restart of weave is not the cure. */
+export const trafficCures = {
+  'delete-rule': {
+    label: 'Delete the blocking rule on *',
+    done: 'The rule that stopped the packets of containers on * is gone.',
+    possible: ({ host }) => host.up && host.path.blockingRule !== null,
+    run: ({ host }) => {
+      host.path.blockingRule = null;
+    },
+  },
+  'bridge-up': {
+    label: 'Bring the bridge up on *',
+    done: 'The bridge "weave" on * is up.',
+    possible: ({ host }) => host.up && host.bridge !== null && !host.path.isBridgeUp,
+    run: ({ host }) => {
+      host.path.isBridgeUp = true;
+    },
+  },
+  'pass-large': {
+    label: 'Let large packets through to *',
+    done: 'Large packets to and from * get through again.',
+    possible: (machine) => blackHolesOf(machine).length > 0,
+    run: (machine) => {
+      for (const { id } of blackHolesOf(machine)) machine.world.loseLargePackets(machine.host.id, id, false);
+    },
+  },
+  'no-mtu': {
+    label: 'Reboot * without WEAVE_MTU',
+    done: '* goes down, and comes back in about 20 s with the usual MTU.',
+    possible: (machine) => machine.host.up && settingsOf(machine)?.includes(MTU_LINE) === true,
+    run: (machine) => rebootWithSettings(machine, `${settingsOf(machine)}`.replace(MTU_LINE, '')),
+  },
+  'empty-conntrack': {
+    label: 'Empty the conntrack table on *',
+    done: 'The conntrack table on * has room again.',
+    possible: ({ host }) => host.up && isConntrackFull(host),
+    run: ({ host }) => {
+      host.path.conntrack = newPath().conntrack;
+    },
+  },
+  'bring-back': {
+    label: 'Bring the containers on * back',
+    done: 'The containers on * run, with their links and names.',
+    possible: (machine) => hasBridge(machine) && machine.host.containers.some(isLost),
+    run: ({ world, host }) => restoreContainers(world, host),
+  },
+} satisfies Record<string, Fault>;

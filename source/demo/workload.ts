@@ -1,0 +1,23 @@
+import { type ContainerSpec, runContainer } from './world/containers.ts';
+import type { Host } from './world/host.ts';
+import type { Network } from './world/network.ts';
+
+/** The containers of a demo host, in the order in which they start. The first three cover the ways onto the weave network. */
+const services: readonly ContainerSpec[] = [
+  { name: 'web', method: 'proxy', restartPolicy: 'always' },
+  { name: 'db', method: 'attach', restartPolicy: 'always' },
+  { name: 'cache', method: 'plugin', restartPolicy: 'always' },
+  { name: 'report', method: 'proxy', restartPolicy: 'no' },
+  { name: 'queue', method: 'plugin', restartPolicy: 'unless-stopped' },
+  { name: 'worker', method: 'plugin', restartPolicy: 'no' },
+];
+
+/** Starts `count` containers on a host. Their names are unique in the cluster: `web-2` on h2, and later `web-2-1`. */
+export const runWorkload = (world: Network, host: Host, count: number): void => {
+  for (let at = 0; at < count; at++) {
+    const service = services[at % services.length] as ContainerSpec;
+    const round = Math.floor(at / services.length);
+    const name = [service.name, host.id.slice(1), ...(round > 0 ? [round] : [])].join('-');
+    runContainer(world, host, { ...service, name });
+  }
+};
