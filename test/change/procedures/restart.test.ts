@@ -3,7 +3,7 @@ import { planPage } from '../../../source/change/describe/plan.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
-import { containersOf } from '../../support/containers.ts';
+import { container as attached, containersOf } from '../../support/containers.ts';
 import { playChange } from '../../support/played-change.ts';
 import type { Stage } from '../../support/recorded-changes.ts';
 import {
