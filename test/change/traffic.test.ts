@@ -61,7 +61,7 @@ describe('traffic', () => {
 
   it('that fails before the change only warns', () => {
     expect(said('traffic', 'traffic-before', tested(cutOff))).toBe(
-      "warn: Nothing was changed yet, and traffic is not proved. Containers on h2 can't reach other hosts. For the cause, run: weave-console traffic",
+      "warn: Traffic fails already, before this change. Containers on h2 can't reach other hosts. For the cause, run: weave-console traffic",
     );
   });
 

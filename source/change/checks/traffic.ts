@@ -77,17 +77,20 @@ const withoutOldFaults = (test: TrafficTest, saved: SavedState): TrafficTest => 
   };
 };
 
-/** Returns a sentence for each fault that a test has found, with its cause and cure where the host shows them. */
+/** Returns lines that describe each fault that a test has found. Where a host shows the cause, indented commands mend it. */
 export const describeTrafficFaults = (
   test: TrafficTest,
   { view }: Pick<CheckContext, 'view'>,
 ): readonly string[] => {
   const cutOff = test.hosts.filter(isCutOff);
-  const ofHosts = cutOff.map(({ id, faults }) => {
+  const ofHosts = cutOff.flatMap(({ id, faults }) => {
     const path = trafficPaths(view).find((one) => one.id === id);
     const { because = '', commands = [] } =
       (path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path)) ?? {};
-    return `${cutOffTitle([id])}. ${because}${commands.length > 0 ? ` To mend it there: ${commands.join('; ')}` : ''}`.trim();
+    return [
+      `${cutOffTitle([id])}. ${because}${commands.length > 0 ? ' To mend it there:' : ''}`.trim(),
+      ...commands.map((command) => `  ${command}`),
+    ];
   });
   const others = [
     ...groupFailures({ ...test, hosts: cutOff }).map(failureTitle),
@@ -100,6 +103,10 @@ export const describeTrafficFaults = (
       : []),
   ];
 };
+
+/** Joins lines into the one sentence of a check. */
+const joinLines = (lines: readonly string[]): string =>
+  lines.join('\n').replace(/:\n +/g, ': ').replace(/\n +/g, '; ').replaceAll('\n', ' ');
 
 /** Creates a check of the step's traffic test. */
 const trafficCheck = (
@@ -117,10 +124,12 @@ export const warnOfOldTrafficFaults: Check = trafficCheck(
   'Containers can reach other hosts',
   (test, context) => {
     if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
-    const problems = [...describeTrafficFaults(test, context), ...describeUntested(test)];
-    return problems.length === 0
+    const [faults, untested] = [describeTrafficFaults(test, context), describeUntested(test)];
+    if (faults.length > 0)
+      return warn(joinLines(['Traffic fails already, before this change.', ...faults, ...untested]));
+    return untested.length === 0
       ? null
-      : warn(['Nothing was changed yet, and traffic is not proved.', ...problems].join(' '));
+      : warn(joinLines(["This change can't prove all traffic.", ...untested]));
   },
 );
 
@@ -131,7 +140,7 @@ export const trafficAsBefore: Check = trafficCheck(
   (test, context) => {
     const news = withoutOldFaults(test, context.saved);
     const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
-    if (faults.length > 0) return faults.join(' ');
+    if (faults.length > 0) return joinLines(faults);
     if (untested.length > 0) return inconclusive(untested.join(' '));
     return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
   },

@@ -77,11 +77,15 @@ export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[
   // Unknown results mostly follow from failed checks, so they are shown only if no check failed.
   const certain = blocks.filter(({ level }) => level === 'block');
   const sentences = new Set((certain.length > 0 ? certain : blocks).map(({ because }) => because));
+  const started = step.traffic?.only;
+  const headline = started
+    ? `Weave runs on ${started}, but its traffic is not proved`
+    : `${isPlan ? titleOfChange(run) : step.title}: not possible now`;
   return panel(
     'bad',
     isPlan ? 'blocked: nothing was changed' : 'blocked',
     [
-      line(`✖ ${isPlan ? titleOfChange(run) : step.title}: not possible now`, { tone: 'critical' }),
+      line(`✖ ${headline}`, { tone: 'critical' }),
       '',
       ...[...sentences].slice(0, 4).map((text) => indentedLine(text)),
       ...lockHintLines(run, [...sentences].join(' ')),

@@ -1,4 +1,5 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
+import { addClusterOptions } from '../../base/text/printed-commands.ts';
 import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
@@ -16,9 +17,11 @@ import { loggedHostNames } from './record.ts';
 type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
 
 /** Returns what the final check has left to a person; undefined if containers can talk, and all are back. */
-const remainingProblems = ({ saved }: Run) => {
+const remainingProblems = ({ saved, context }: Run) => {
   const { trafficFaults = [], lostContainers = [], untested = [] } = endState.read(saved);
-  const lines = [...trafficFaults, ...untested, ...lostContainers];
+  const lines = [...trafficFaults, ...untested, ...lostContainers].map((line) =>
+    addClusterOptions(line, context?.view.naming),
+  );
   const kind = trafficFaults.length > 0 ? 'traffic' : lostContainers.length > 0 ? 'containers' : 'untested';
   return lines.length > 0 ? ({ kind, lines } as const) : undefined;
 };

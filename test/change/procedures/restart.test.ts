@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { planPage } from '../../../source/change/describe/plan.ts';
+import { buildChangeRecord } from '../../../source/change/history/record.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
-import { container as attached, containersOf } from '../../support/containers.ts';
+import { container as attached, containersOf, trafficTestOf } from '../../support/containers.ts';
 import { playChange } from '../../support/played-change.ts';
 import type { Stage } from '../../support/recorded-changes.ts';
 import {
@@ -352,7 +353,15 @@ describe('as two peers of a real cluster did', () => {
     change.stage.reports = running();
     change.stage.readings.set(id, hostAt('first', true));
     change.ends();
-    expect(phases(change.until('end', 'done'))).toEqual(['done', 'already', 'skipped', 'done', 'done']);
+    expect(phases(change.until('end', 'done'))).toEqual([
+      'done',
+      'done',
+      'already',
+      'skipped',
+      'done',
+      'done',
+      'done',
+    ]);
   });
 
   it.each([true, false])('waits for the reboot; the unit has started weave: %s', (started) => {
@@ -361,7 +370,7 @@ describe('as two peers of a real cluster did', () => {
     change.stage.readings.set(id, hostAt('first', false));
     change.ends();
     change.until('work', 'verifying').pass(30);
-    expect(change.snapshot().run.at).toBe(2);
+    expect(change.snapshot().steps[change.snapshot().run.at]?.id).toBe('work');
     change.stage.readings.set(id, hostAt('second', started));
     if (started) change.stage.reports = running();
     else {
@@ -374,7 +383,9 @@ describe('as two peers of a real cluster did', () => {
       'done',
       'done',
       'done',
+      'done',
       started ? 'already' : 'done',
+      'done',
       'done',
     ]);
   });
@@ -383,6 +394,25 @@ describe('as two peers of a real cluster did', () => {
     const change = playChange(restart, { stage: stage(true) }).until('stop', 'running');
     change.ends();
     change.pass(100);
-    expect(phases(change)[1]).toBe('failed');
+    expect(phases(change)[2]).toBe('failed');
+  });
+
+  it('never ends done if the traffic does not come back', () => {
+    const change = playChange(restart, { stage: stage(false) }).until('start', 'running');
+    change.stage.reports = running();
+    change.stage.readings.set(id, hostAt('first', true));
+    change.stage.traffic = trafficTestOf(
+      restart.hosts.map(({ address }) => address),
+      () => 'none',
+    );
+    change.ends();
+    change.pass(600);
+    expect(phases(change).slice(-2)).toEqual(['blocked', 'waiting']);
+    for (const step of [`traffic:${id}`, 'summary']) {
+      change
+        .until(step, 'blocked')
+        .send({ kind: 'overridden', check: 'traffic', reason: 'later', typed: 'prod' });
+    }
+    expect(buildChangeRecord(change.snapshot().log)?.result).toBe('finished, but traffic fails');
   });
 });
