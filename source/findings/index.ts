@@ -45,6 +45,7 @@ import {
   reportUnknownPeers,
   reportUnlistedHosts,
 } from './non-members.ts';
+import { reportPendingRange, reportPendingSettings } from './pending-settings.ts';
 import { reportStartObstacles } from './start-failures.ts';
 import { withSymptoms } from './symptoms.ts';
 import { reportTrafficFailures } from './traffic.ts';
@@ -87,12 +88,14 @@ const trafficFinders: typeof finders = [reportPathFaults, reportTrafficFailures,
 
 /** The finders of problems that would do harm at the next start of weave. */
 const latentFinders: typeof finders = [
+  reportPendingRange,
   reportUnsupportedPlatforms,
   reportUneditableLists,
   reportLaunchOutsideUnit,
   (context) => reportDrift(context).filter(({ severity }) => severity !== 'critical'),
   reportStartObstacles,
   reportPendingMtu,
+  reportPendingSettings,
   reportUnconfiguredPeers,
 ];
 

@@ -15,7 +15,7 @@ import { findingSchema } from './status-schema.ts';
 /** Returns the findings that bear on the traffic of containers, given this test. */
 export const trafficFindings = (view: ClusterView, traffic: TrafficTest): readonly Finding[] =>
   collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter(({ id }) =>
-    /^(?:traffic-|container-)|^(?:bridge-broken|forward-blocked|conntrack-full|mtu-differs|dns-fails|udp-blocked)$/.test(
+    /^(?:traffic|container|dns)-|^(?:bridge-broken|forward-blocked|conntrack-full|mtu-differs|udp-blocked)$/.test(
       id,
     ),
   );

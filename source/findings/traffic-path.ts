@@ -3,7 +3,7 @@ import { formatCount, listNames } from '../base/text/formatting.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
 import type { Diagnosis } from '../cluster/traffic/diagnosis.ts';
 import { diagnoseBridge, diagnoseFirewall } from '../cluster/traffic/diagnosis.ts';
-import { cutOffTitle } from '../cluster/traffic/failures.ts';
+import { cutOffTitle, dnsFailureTitle } from '../cluster/traffic/failures.ts';
 import {
   bridgeMtu,
   groupByMtu,
@@ -11,8 +11,7 @@ import {
   type TrafficPath,
   trafficPaths,
 } from '../cluster/traffic/path-faults.ts';
-import { parseInteger } from '../host/probe-fields.ts';
-import { launchOption, launchVariable } from '../host/startup/startup.ts';
+import { configuredMtu } from '../host/startup/next-launch.ts';
 import {
   adviceWithCommands,
   type FindingContext,
@@ -39,6 +38,23 @@ const reportCutOff = (
     });
   });
 
+const reportDroppedLookups = (paths: readonly TrafficPath[]): readonly RawFinding[] =>
+  groupsBy(paths, ({ droppedLookups }) => JSON.stringify(droppedLookups)).flatMap((same) => {
+    const { link, port } = same[0].droppedLookups ?? {};
+    return findingAbout(same, {
+      id: 'dns-blocked',
+      severity: 'critical',
+      title: dnsFailureTitle(same),
+      because: `The iptables chain INPUT drops what they send to weaveDNS over ${link}.`,
+      ...adviceWithCommands(
+        'Let it pass there:',
+        ['udp', 'tcp'].map(
+          (protocol) => `iptables -I INPUT -i ${link} -p ${protocol} --dport ${port} -j ACCEPT`,
+        ),
+      ),
+    });
+  });
+
 const reportFullConntrack = (paths: readonly TrafficPath[]): readonly RawFinding[] => {
   const tables = paths.flatMap(({ conntrack }) => conntrack ?? []);
   const [fullest] = tables.toSorted((a, b) => b.count / b.max - a.count / a.max);
@@ -55,9 +71,7 @@ const reportFullConntrack = (paths: readonly TrafficPath[]): readonly RawFinding
   });
 };
 
-/** Returns the MTU that a host's files ask for; null if they leave it to weave. */
-const configuredMtu = ({ facts }: TrafficPath): number | null =>
-  parseInteger(launchOption(facts, 'mtu') ?? launchVariable(facts, 'WEAVE_MTU') ?? undefined);
+const wantedMtu = ({ facts }: TrafficPath): number | null => configuredMtu(facts);
 
 const NEEDS_NEW_BRIDGE =
   'Weave sets the MTU only when it makes the bridge, so a reboot applies it, and a restart of weave does not.';
@@ -67,7 +81,7 @@ const reportDifferentMtus = (context: FindingContext): readonly RawFinding[] => 
   const odd = hostsWithFault(context, 'mtu');
   const groups = groupByMtu(context);
   const paths = groups.flat();
-  const wanted = new Set(paths.map(configuredMtu));
+  const wanted = new Set(paths.map(wantedMtu));
   const [asked = null] = wanted.size === 1 ? wanted : [];
   const toReboot = asked === null ? odd : paths.filter((path) => bridgeMtu(path) !== asked);
   return findingAbout(odd, {
@@ -82,13 +96,13 @@ const reportDifferentMtus = (context: FindingContext): readonly RawFinding[] => 
 export const reportPendingMtu = (context: FindingContext): readonly RawFinding[] => {
   if (groupByMtu(context).length !== 1) return [];
   const pending = trafficPaths(context).filter(
-    (path) => bridgeMtu(path) !== null && (configuredMtu(path) || bridgeMtu(path)) !== bridgeMtu(path),
+    (path) => bridgeMtu(path) !== null && (wantedMtu(path) || bridgeMtu(path)) !== bridgeMtu(path),
   );
-  return groupsBy(pending, configuredMtu).flatMap((same) =>
+  return groupsBy(pending, wantedMtu).flatMap((same) =>
     findingAbout(same, {
       id: 'mtu-pending',
       title: `A new MTU takes effect at the next boot of ${listNames(same)}`,
-      because: `The files ask for ${configuredMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
+      because: `The files ask for ${wantedMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
       remedy:
         'Take the setting back, or give it to all hosts and reboot them. While their bridges differ, large packets get lost.',
     }),
@@ -99,6 +113,7 @@ export const reportPendingMtu = (context: FindingContext): readonly RawFinding[]
 export const reportPathFaults = (context: FindingContext): readonly RawFinding[] => [
   ...reportCutOff('bridge-broken', hostsWithFault(context, 'bridge'), diagnoseBridge),
   ...reportCutOff('forward-blocked', hostsWithFault(context, 'firewall'), diagnoseFirewall),
+  ...reportDroppedLookups(hostsWithFault(context, 'lookups')),
   ...reportFullConntrack(hostsWithFault(context, 'conntrack')),
   ...reportDifferentMtus(context),
 ];

@@ -1,4 +1,5 @@
 import { groupsBy } from '../base/majority.ts';
+import { restartPeer } from '../change/procedures/restart.ts';
 import { findMissingLink } from '../cluster/missing-links.ts';
 import {
   dnsFailureTitle,
@@ -8,7 +9,13 @@ import {
 } from '../cluster/traffic/failures.ts';
 import { isDnsFailure, type TrafficFailure, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { describeUdpPorts } from './blocked-udp.ts';
-import { type FindingContext, findingAbout, inConfigOrder, type RawFinding } from './finding.ts';
+import {
+  type FindingContext,
+  findingAbout,
+  inConfigOrder,
+  type RawFinding,
+  suggestChange,
+} from './finding.ts';
 
 const TEST_AGAIN = 'Then test again: weave-console traffic';
 
@@ -36,7 +43,7 @@ const diagnose = (
           ]
         : [
             'No test packet came back, although weave says that its links are up. Weave needs a minute to notice that UDP is lost.',
-            `Open ${udp}. If they are open, look for filters on the bridge: nft list ruleset, ebtables -L, tc qdisc.`,
+            `Open ${udp}. If they are open, look for filters on the hosts: iptables-save, nft list ruleset, ebtables -L, tc qdisc.`,
           ];
     case 'lossy':
       return [
@@ -56,10 +63,12 @@ const diagnose = (
   }
 };
 
-/** Reports hosts where weaveDNS doesn't work. A full conntrack table drops lookups, too, and has its own finding. */
+/** Reports hosts where weaveDNS doesn't work. A full conntrack table and a firewall that drops lookups have their own findings. */
 const reportDnsFailures = ({ hosts }: TrafficTest): readonly RawFinding[] =>
   groupsBy(
-    hosts.filter(({ dns, faults }) => isDnsFailure(dns) && !faults.includes('conntrack')),
+    hosts.filter(
+      ({ dns, faults }) => isDnsFailure(dns) && !faults.includes('conntrack') && !faults.includes('lookups'),
+    ),
     ({ dns }) => dns,
   ).flatMap((same) =>
     findingAbout(same, {
@@ -70,7 +79,8 @@ const reportDnsFailures = ({ hosts }: TrafficTest): readonly RawFinding[] =>
         same[0].dns === 'silent'
           ? 'weaveDNS does not answer a lookup there.'
           : 'weaveDNS denies a name that weave has.',
-      remedy: `${same[0].dns === 'silent' ? 'Let UDP port 53 pass to the address of docker0 (iptables -S INPUT). If it does, restart' : 'Restart'} weave there. ${TEST_AGAIN}`,
+      remedy: `Restart weave there, which also adds its firewall rules again. ${TEST_AGAIN}`,
+      suggestedChange: suggestChange(restartPeer.kind, same[0].id),
     }),
   );
 

@@ -30,6 +30,8 @@ export type BridgeFacts = {
   readonly firewall: Known<FirewallVerdict> | null;
   /** Whether the firewall drops the addresses of the traffic test, although it lets those of containers pass. */
   readonly firewallDropsTest: boolean;
+  /** The link and the port of weaveDNS, if the INPUT chain drops the lookups of containers. */
+  readonly droppedLookups?: { readonly link: string; readonly port: string };
   /** The entries of the kernel's connection tracking table, and its limit; null if the kernel doesn't track connections. */
   readonly conntrack: { readonly count: number; readonly max: number } | null;
 };
@@ -63,7 +65,10 @@ const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)|datapath) (down|off-bridg
 export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined => {
   if ((fields.first('bridge') ?? fields.why('bridge')) === undefined) return undefined;
   const [count, max] = splitFirstWord(fields.first('conntrack') ?? '').map(parseInteger);
+  const [, dnsLink, port] =
+    /^(\w[\w.-]{0,14}) (\d{1,5})$/.exec(fields.first('firewall-drops-dns') ?? '') ?? [];
   return {
+    ...(dnsLink && port && { droppedLookups: { link: dnsLink, port } }),
     bridge: readBridge(fields),
     routerLinkFaults: fields.all('router-link').flatMap((line) => {
       const [, link, fault] = ROUTER_LINK.exec(line) ?? [];

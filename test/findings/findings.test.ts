@@ -11,6 +11,7 @@ import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { ConnectionFault } from '../../source/weave/peer-report.ts';
 import { readConnection } from '../../source/weave/read-report.ts';
+import { container, containersOf, failing, pathOf, trafficTestOf } from '../support/containers.ts';
 import {
   all,
   bareHost,
@@ -222,7 +223,57 @@ const adding = (over: Over): ClusterView => {
 };
 
 /** Problems, by the id that they must give. */
+/** Three peers whose path is fine, but for what is given of the second. */
+const onPath = (path: Parameters<typeof pathOf>[0], more: Partial<HostFacts> = {}): ClusterView =>
+  files({ path: pathOf() }, { path: pathOf(path), ...more }, { path: pathOf() });
+const afterTest = (
+  ...given: [Parameters<typeof trafficTestOf>[1], Parameters<typeof trafficTestOf>[2]?]
+): ClusterView => buildView('c', hosts(3), { now: 1000, traffic: trafficTestOf(all(3), ...given) });
+const asksForMtu = (mtu: number) => ({
+  path: pathOf({ bridge: known({ state: 'up', mtu }) }),
+  file: file(all(3), { settings: { WEAVE_MTU: '1300' } }),
+});
+
 const problems: Readonly<Record<string, ClusterView>> = {
+  'bridge-broken: down': onPath({ bridge: known({ state: 'down', mtu: 65_535 }) }),
+  'bridge-broken: gone': onPath({ bridge: known({ state: 'missing' }) }),
+  'bridge-broken: without the router': onPath({
+    routerLinkFaults: [{ link: 'vethwe-bridge', fault: 'off-bridge' }],
+  }),
+  'bridge-broken: the link to the router is down': onPath({
+    routerLinkFaults: [{ link: 'vethwe-pcap', fault: 'down' }],
+  }),
+  'bridge-broken: the link to the router is gone': onPath({
+    routerLinkFaults: [{ link: 'vethwe-bridge', fault: 'missing' }],
+  }),
+  'forward-blocked: flushed': onPath({ firewall: known({ kind: 'policy' }) }),
+  'forward-blocked: by a rule': onPath({
+    firewall: known({ kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' }),
+  }),
+  'dns-blocked': onPath({ droppedLookups: { link: 'docker0', port: '53' } }),
+  'conntrack-full: nearly': onPath({ conntrack: { count: 240_000, max: 262_144 } }),
+  'conntrack-full: wholly': onPath({ conntrack: { count: 262_144, max: 262_144 } }),
+  'mtu-differs: by itself': onPath({ bridge: known({ state: 'up', mtu: 1376 }) }),
+  'mtu-differs: after one reboot': files(asksForMtu(1300), asksForMtu(65_535), asksForMtu(65_535)),
+  'mtu-pending': files(asksForMtu(65_535), asksForMtu(65_535), asksForMtu(65_535)),
+  'container-off-bridge': onPath(
+    {},
+    {
+      containers: containersOf([
+        container('web', { brokenLink: { name: 'vethwepl895', fault: 'off-bridge' } }),
+      ]),
+    },
+  ),
+  'container-detached': onPath({}, { containers: containersOf([], { detached: [container('web')] }) }),
+  'container-name-lost': onPath(
+    {},
+    { containers: containersOf([container('web', { dnsNames: [], removedDnsNames: ['web.weave.local'] })]) },
+  ),
+  'traffic-blocked': afterTest(failing('none', address(1))),
+  'traffic-lossy': afterTest(failing('lossy', address(1))),
+  'traffic-large-packets': afterTest(failing('no-large', address(1), address(2))),
+  'traffic-tcp-blocked': afterTest(failing('no-tcp', address(1))),
+  'dns-fails': afterTest(undefined, { [address(1)]: { dns: 'silent' } }),
   'other-cluster: two hosts of the config': view(
     hosts(
       5,
@@ -684,7 +735,15 @@ describe('findings', () => {
     });
     expect(
       [
-        ...new Set([...shown, 'removed-came-back', 'not-uniform', 'setup-unclear', 'unsupported-setup']),
+        ...new Set([
+          ...shown,
+          'removed-came-back',
+          'not-uniform',
+          'setup-unclear',
+          'unsupported-setup',
+          'range-pending',
+          'settings-pending',
+        ]),
       ].sort(),
     ).toEqual(ids.filter((id) => id !== 'id').sort());
   });

@@ -20,6 +20,7 @@ import type {
   ChangeState,
   HumanEvent,
 } from '../../source/session/change/model.ts';
+import { trafficTestOf } from './containers.ts';
 import { down } from './host-mesh.ts';
 import { modelOf } from './models.ts';
 import { addStage, five, playAdd, playRemove, removeStage, type Stage, six } from './recorded-changes.ts';
@@ -179,7 +180,12 @@ export function playChange(
     pass: (seconds = 1) => {
       for (let second = 0; second < seconds; second += 1) {
         now += 1_000;
-        tell({ kind: 'context', context: lookAt(stage, now) });
+        const step = procedure.steps(run.saved)[run.at];
+        const test = step?.traffic && (stage.traffic ?? trafficTestOf(step.traffic.hosts));
+        tell({
+          kind: 'context',
+          context: { ...lookAt(stage, now), ...(test && { traffic: { step: step.id, at: now, test } }) },
+        });
       }
     },
     ends: (outcome = done) => {

@@ -1,4 +1,5 @@
 import type { RunEffect } from '../../source/change/engine/run.ts';
+import type { TrafficTest } from '../../source/cluster/traffic/traffic-test.ts';
 import type { PeerReport } from '../../source/weave/peer-report.ts';
 import {
   factsOf,
@@ -21,6 +22,8 @@ export type Stage = {
   reports: Record<string, Look>;
   outside?: Record<string, PeerReport | null>;
   readings: Map<string, Inspection>;
+  /** What each traffic test finds. By default all works. */
+  traffic?: TrafficTest;
 };
 
 export const five = ['h1', 'h2', 'h3', 'h4', 'h5'];

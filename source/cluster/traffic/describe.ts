@@ -49,7 +49,7 @@ export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: Tr
   const [median, longest] = [times[times.length >> 1], times.at(-1)];
   const [failed, unknown] = [count(isFailure), count((result) => result === 'unknown')];
   return [
-    `${count((result) => result === 'ok')} of ${plural(pairs.length, 'direction')} between ${plural(hosts.length, 'host')} work`,
+    `${count((result) => result === 'ok')} of ${plural(pairs.length, 'direction')} between ${plural(new Set(pairs.map(({ from }) => from)).size || hosts.length, 'host')} work`,
     failed > 0 ? `, ${failed} fail` : '',
     unknown > 0 ? `, ${unknown} not known` : '',
     isSample ? ' (a sample)' : '',

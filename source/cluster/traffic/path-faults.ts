@@ -49,6 +49,7 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Peers) => b
     bridge.known && (bridge.value.state !== 'up' || routerLinkFaults.length > 0),
   firewall: ({ firewall }) =>
     firewall?.known === true && (firewall.value.kind === 'policy' || firewall.value.kind === 'rule'),
+  lookups: ({ droppedLookups }) => droppedLookups !== undefined,
   conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
   mtu: (path, view) =>
     groupByMtu(view)

@@ -81,6 +81,8 @@ export const testTraffic = async (
       dns: 'unknown',
     }),
     ...(filtered.includes(id) && { notTested: DROPS_TEST }),
+    // The test looks up its name from the host, which the firewall may treat better than a container.
+    ...(hostsWithFault(after, 'lookups').some((path) => path.id === id) && { dns: 'silent' }),
     faults: faulty.flatMap(({ fault, ids }) => (ids.includes(id) ? fault : [])),
   });
   return {

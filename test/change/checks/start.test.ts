@@ -270,16 +270,3 @@ it('names the ways out for legacy iptables', () => {
     'Use weave 2.8.10, or switch the host to iptables-nft and reboot it first.',
   );
 });
-
-it.each([
-  [1, '1 container on h2 will lose the weave network: c1. Move them first.'],
-  [
-    50_000,
-    '50,000 containers on h2 will lose the weave network: c1 c2 c3 c4 c5 and 49,995 more. Move them first. weave ps there lists all.',
-  ],
-])('the warning of %i containers begins with their number', (attachedCount, expected) => {
-  const attached = known(Array.from({ length: Math.min(50, attachedCount) }, (_, n) => `c${n + 1}`));
-  expect(said(changeOf('remove-peer', five, 'h2'), 'containers', { h2: { attached, attachedCount } })).toBe(
-    expected,
-  );
-});

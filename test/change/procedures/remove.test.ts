@@ -3,6 +3,7 @@ import { type CheckRecord, runChecks } from '../../../source/change/checks/check
 import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import { connectTargetsForPeer } from '../../../source/change/steps/peer-lists.ts';
+import { container, containersOf } from '../../support/containers.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
 import {
   blindTo,
@@ -76,12 +77,12 @@ describe('before a peer is removed', () => {
     [
       'a container is still attached',
       'warn containers',
-      { hosts: { h3: { ...sixLines.h3, attached: { known: true, value: ['web'] } } } },
+      { hosts: { h3: { ...sixLines.h3, containers: containersOf([container('web')]) } } },
     ],
     [
       'the attached containers are unknown',
       'warn containers',
-      { hosts: { h3: { ...sixLines.h3, attached: unknown } } },
+      { hosts: { h3: { ...sixLines.h3, containers: unknown } } },
     ],
     ['the unit has Restart=always', '', h3({ unit: unitOf({ restart: 'always' }) })],
     ['the state of the unit is unknown', 'unknown restart-policy', h3({ unit: unknown })],

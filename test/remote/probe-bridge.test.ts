@@ -1,0 +1,352 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { readHostFacts } from '../../source/host/read-host-facts.ts';
+import { type ProbeOptions, readHostCommand } from '../../source/remote/read-host.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
+import { stubHost } from '../support/stub-host.ts';
+
+const prints = (...lines: string[]) => `cat <<'E'\n${lines.join('\n')}\nE`;
+const id = (digit: string) => digit.repeat(64);
+const short = (digit: string) => digit.repeat(12);
+
+const link = (name: string, { up = true, master = 'master weave ', mtu = 65_535 } = {}) =>
+  `4: ${name}: <BROADCAST,MULTICAST${up ? ',UP,LOWER_UP' : ''}> mtu ${mtu} qdisc noqueue ${master}state UP mode DEFAULT \\    link/ether 12:e0:96:5c:ff:26`;
+const BRIDGE = link('weave', { master: '' });
+const ROUTER = [link('vethwe-pcap@vethwe-bridge', { master: '' }), link('vethwe-bridge@vethwe-pcap')];
+
+/** What /proc has of a container with an address on docker0, and 10.32.0.1/12 on weave. */
+const processFiles = (pid: number, cgroup: string, mask = '0000200A\t00000000\t0001\t0\t0\t0\t0000F0FF') => ({
+  [`proc/${pid}/cgroup`]: `1:name=systemd:/\n${cgroup}\n`,
+  [`proc/${pid}/net/route`]: `Iface\tDestination\neth0\t000011AC\t00000000\t0001\t0\t0\t0\t0000FFFF\nethwe\t${mask}\nethwe\t000000E0\t00000000\t0001\t0\t0\t0\t000000F0\n`,
+  [`proc/${pid}/net/fib_trie`]: ['Main:', 'Local:']
+    .map(
+      (table) =>
+        `${table}\n${['10.32.0.1', '127.0.0.1', '172.17.0.2'].map((one) => `   |-- ${one}\n      /32 host LOCAL\n`).join('')}   |-- 10.47.255.255\n      /32 link BROADCAST\n`,
+    )
+    .join(''),
+});
+
+type Given = {
+  links?: string[];
+  running?: string[];
+  names?: string[];
+  allocated?: string;
+  rules?: string[];
+  policy?: string;
+  docker?: string;
+  files?: Record<string, string>;
+  stubs?: Record<string, string>;
+  options?: ProbeOptions;
+};
+
+const read = ({
+  links = [BRIDGE, ...ROUTER],
+  running = [],
+  names = [],
+  allocated = '{}',
+  rules = [],
+  policy = 'DROP',
+  ...given
+}: Given) => {
+  const host = stubHost({
+    id: 'echo 0',
+    systemctl: `[ "$*" != 'show -p UnitPath' ] || echo UnitPath={}/etc/systemd/system`,
+    ip: prints(...links),
+    curl: `case $* in */ip) echo '${allocated}' ;; *) ${prints(...names)}\n;; esac`,
+    'iptables-save': prints('*filter', `:FORWARD ${policy} [0:0]`, ...rules, 'COMMIT'),
+    docker: `case $* in\n${given.docker ?? ''}\n*'json .State'*) ${prints('{"Status":"running","Running":true} null', '- --ipalloc-range', '- 10.32.0.0/12', '- --dns-listen-address', '- 172.17.0.1:53')}\n;;\n'ps --format'*) ${prints(...running)}\n;; esac`,
+    ...given.stubs,
+  });
+  onTestFinished(host.remove);
+  const files = {
+    'proc/1/cgroup': '0::/init.scope\n',
+    'proc/sys/net/bridge/bridge-nf-call-iptables': '1\n',
+    ...given.files,
+  };
+  for (const [name, text] of Object.entries(files)) host.write(name, text, 0o755);
+  const peer = inventoryPeer({ environmentFile: `${host.folder}/env`, weave: `${host.folder}/weave` });
+  const { stdout } = host.run(readHostCommand(peer, 's', given.options));
+  const answer = readHostFacts(stdout);
+  if (answer.kind !== 'facts') throw new Error(answer.why);
+  const { path, containers } = answer.facts;
+  return { path, containers, list: containers?.known ? containers.value : null, stdout };
+};
+
+describe('the bridge', () => {
+  it.each([
+    ['is up', [BRIDGE, ...ROUTER], { state: 'up', mtu: 65_535 }, []],
+    [
+      'is down',
+      [link('weave', { up: false, master: '', mtu: 1376 }), ...ROUTER],
+      { state: 'down', mtu: 1376 },
+      [],
+    ],
+    ['is missing', [link('lo', { master: '' })], { state: 'missing' }, []],
+    [
+      'has lost the router',
+      [BRIDGE, link('vethwe-bridge@if3', { master: '' })],
+      { state: 'up', mtu: 65_535 },
+      [{ link: 'vethwe-bridge', fault: 'off-bridge' }],
+    ],
+    [
+      'has no link to the router',
+      [BRIDGE],
+      { state: 'up', mtu: 65_535 },
+      [{ link: 'vethwe-bridge', fault: 'missing' }],
+    ],
+    [
+      'leads to a fast datapath that is down',
+      [
+        BRIDGE,
+        link('vethwe-bridge@vethwe-datapath'),
+        link('vethwe-datapath@vethwe-bridge', { master: 'master datapath ' }),
+        link('datapath', { up: false, master: '' }),
+      ],
+      { state: 'up', mtu: 65_535 },
+      [{ link: 'datapath', fault: 'down' }],
+    ],
+  ])('%s', (_, links, bridge, routerLinkFaults) => {
+    expect(read({ links }).path).toMatchObject({ bridge: { value: bridge }, routerLinkFaults });
+  });
+
+  it('is not known if ip fails', () => {
+    expect(read({ stubs: { ip: 'exit 1' } }).path?.bridge.known).toBe(false);
+  });
+
+  it('comes with the size of the conntrack table', () => {
+    const files = {
+      'proc/sys/net/netfilter/nf_conntrack_count': '250000\n',
+      'proc/sys/net/netfilter/nf_conntrack_max': '262144\n',
+    };
+    expect(read({ files }).path?.conntrack).toEqual({ count: 250_000, max: 262_144 });
+  });
+});
+
+describe('the firewall', () => {
+  const WEAVE = '-A FORWARD -i weave -o weave -j ACCEPT';
+  const user = (...rules: string[]) => [
+    '-A FORWARD -j DOCKER-USER',
+    WEAVE,
+    ...rules.map((rule) => `-A DOCKER-USER ${rule}`),
+  ];
+  const dropsAt = (chain: string, position: number, target = 'DROP') => ({
+    kind: 'rule',
+    chain,
+    position,
+    target,
+  });
+  const accepts = { kind: 'accepts' };
+
+  it.each([
+    ["has weave's rule", ['-A FORWARD -i docker0 -o weave -j DROP', WEAVE], accepts],
+    ['was flushed', [], { kind: 'policy' }],
+    [
+      'rejects first',
+      ['-A FORWARD -j REJECT --reject-with icmp-port-unreachable', WEAVE],
+      dropsAt('FORWARD', 1, 'REJECT'),
+    ],
+    ['rejects last', [WEAVE, '-A FORWARD -j REJECT'], accepts],
+    [
+      'drops in DOCKER-USER',
+      user('-m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT', '-j DROP'),
+      dropsAt('DOCKER-USER', 2),
+    ],
+    ['returns before it drops', user('-i weave -j RETURN', '-j DROP'), accepts],
+    ['may return before it drops', user('-p tcp -j RETURN', '-j DROP'), accepts],
+    ['drops from another interface', user('-i eth+ -j DROP'), accepts],
+    ['drops from a wildcard that fits', user('-i wea+ -j DROP'), dropsAt('DOCKER-USER', 1)],
+    ['drops from all but another interface', user('! -i eth0 -j DROP'), dropsAt('DOCKER-USER', 1)],
+    ["drops weave's range", user('-s 10.0.0.0/8 -j DROP'), dropsAt('DOCKER-USER', 1)],
+    ['drops one container', user('-s 10.32.0.7/32 -j DROP'), accepts],
+    ['drops invalid packets', user('-m conntrack --ctstate INVALID -j DROP'), accepts],
+    ['accepts only some ports', user('-p tcp -m tcp --dport 80 -j ACCEPT', '-j DROP'), { kind: 'depends' }],
+    [
+      'has a comment that looks like a rule',
+      user('-m comment --comment "-i eth0 \\" -j ACCEPT" -j DROP'),
+      dropsAt('DOCKER-USER', 1),
+    ],
+    [
+      'logs, and then drops in another chain',
+      [...user('-j LOG', '-g SITE'), '-A SITE -j DROP'],
+      dropsAt('SITE', 1),
+    ],
+  ])('%s', (_, rules, verdict) => {
+    expect(read({ rules }).path).toMatchObject({ firewall: { value: verdict }, firewallDropsTest: false });
+  });
+
+  it('needs no rule if the policy accepts', () => {
+    expect(read({ policy: 'ACCEPT' }).path?.firewall).toEqual({ known: true, value: accepts });
+  });
+
+  it('does not matter if bridged packets bypass iptables', () => {
+    const files = { 'proc/sys/net/bridge/bridge-nf-call-iptables': '0\n' };
+    expect(read({ files }).path?.firewall).toEqual({ known: true, value: accepts });
+  });
+
+  it('tells if it drops only the addresses of the test', () => {
+    expect(read({ rules: user('! -s 10.32.0.0/12 -j DROP') }).path).toMatchObject({
+      firewall: { value: accepts },
+      firewallDropsTest: true,
+    });
+  });
+
+  it.each([
+    ['without root', { id: 'echo 1000' }, 'that needs root'],
+    ['if iptables-save fails', { 'iptables-save': 'exit 1' }, 'iptables-save failed'],
+  ])('is not known %s', (_, stubs, because) => {
+    expect(read({ stubs }).path?.firewall).toEqual({ known: false, because });
+  });
+
+  const DNS = '-A INPUT -i docker0 -p udp -m udp --dport 53 -j ACCEPT';
+  const SSH = '-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT';
+  it.each([
+    ["has weave's rule", [':INPUT DROP [0:0]', SSH, DNS], false],
+    ['was reloaded without it', [':INPUT DROP [0:0]', SSH, '-A INPUT -i lo -j ACCEPT'], true],
+    ['drops the port first', ['-A INPUT -p udp -m udp --dport 53 -j DROP', DNS], true],
+    ['accepts some sources', [':INPUT DROP [0:0]', '-A INPUT -s 172.16.0.0/12 -j ACCEPT'], false],
+    [
+      'drops another port',
+      ['-A INPUT -d 172.17.0.1/32 -i docker0 -p udp -m udp --dport 6783 -j DROP'],
+      false,
+    ],
+  ])('drops lookups or not: INPUT %s', (_, rules, isDropped) => {
+    expect(read({ rules }).path?.droppedLookups).toEqual(
+      isDropped ? { link: 'docker0', port: '53' } : undefined,
+    );
+  });
+
+  it('keeps its rules on the host', () => {
+    expect(read({ rules: user('-m comment --comment "ticket 4711" -j DROP') }).stdout).not.toContain('4711');
+  });
+});
+
+describe('the containers', () => {
+  const links = [BRIDGE, ...ROUTER, link('vethwepl895@if11')];
+  const web = `${short('a')} web "/w/w nginx -g 'daem…" Up 2 hours`;
+  const files = processFiles(895, `0::/system.slice/docker-${id('a')}.scope`);
+
+  it('have their address from /proc, and their names from weaveDNS', () => {
+    const names = [`${id('a')} 0 web.weave.local.`, `${id('a')} 1735000000 old.weave.local.`];
+    expect(read({ links, files, names, running: [web, `${short('b')} other "sh" Up 1 hour`] }).list).toEqual({
+      attached: [
+        {
+          id: short('a'),
+          name: 'web',
+          method: 'proxy',
+          brokenLink: null,
+          restartPolicy: null,
+          addresses: ['10.32.0.1/12'],
+          dnsNames: ['web.weave.local'],
+          removedDnsNames: ['old.weave.local'],
+        },
+      ],
+      detached: [],
+      otherIds: [short('b')],
+      stoppedIds: [],
+    });
+  });
+
+  it.each<[string, Given, object]>([
+    ['were attached by hand', { running: [`${short('a')} web "nginx" Up 2 hours`] }, { method: 'attach' }],
+    ['have legacy links', { running: [web.replace('web', 'app/db,web')] }, { name: 'web' }],
+    [
+      'have control groups of version 1',
+      { files: processFiles(895, `4:memory:/docker/${id('a')}`) },
+      { name: 'web' },
+    ],
+    [
+      'run on a big-endian processor',
+      { files: processFiles(895, `0::/docker/${id('a')}`, '0A200000\t00000000\t0001\t0\t0\t0\tFFF00000') },
+      { addresses: ['10.32.0.1/12'] },
+    ],
+    [
+      'have lost the bridge',
+      { links: [BRIDGE, link('vethwepl895@if11', { master: '' })] },
+      { brokenLink: { name: 'vethwepl895', fault: 'off-bridge' } },
+    ],
+    [
+      'have no known names while weave is silent',
+      { stubs: { curl: 'exit 7' } },
+      { dnsNames: null, addresses: ['10.32.0.1/12'] },
+    ],
+    [
+      'have a name that is not safe in a shell',
+      { running: [web.replace('web', 'a;reboot')] },
+      { name: short('a') },
+    ],
+    [
+      'use the plugin',
+      {
+        links: [BRIDGE, link('vethwl4d1387e7a@if21')],
+        docker: `'network inspect'*) echo ${id('a')} 4d1387e7a5f0 10.32.0.4/12 ;;`,
+      },
+      { method: 'plugin', brokenLink: null, addresses: ['10.32.0.4/12'] },
+    ],
+  ])('%s', (_, given, expected) => {
+    expect(read({ links, files, running: [web], ...given }).list?.attached).toMatchObject([expected]);
+  });
+
+  it.each([
+    ['was restarted by Docker', '"nginx" Up 1 second', 'eth0: 1', 1],
+    ['is just being attached by the proxy', '"/w/w nginx" Up 1 second', 'eth0: 1', 0],
+    ['has got its link meanwhile', '"nginx" Up 2 hours', 'ethwe: 1', 0],
+    ['has stopped meanwhile', '"nginx" Up 2 hours', null, 0],
+  ])('count as detached or not: one %s', (_, rest, devices, count) => {
+    const { list } = read({
+      running: [`${short('a')} web ${rest}`],
+      allocated: `{"owned":[{"containerid":"${id('a')}","addrs":["10.32.0.3/12"]}]}`,
+      docker: `*State.Pid*) echo ${id('a')} ${devices === null ? 0 : 900} ;;`,
+      files: { 'proc/900/net/dev': devices ?? '' },
+    });
+    expect(list?.detached).toEqual(
+      [{ id: short('a'), name: 'web', addresses: ['10.32.0.3/12'] }].slice(0, count),
+    );
+  });
+
+  it('have their restart policy when a change asks', () => {
+    const docker = `'ps -aq') echo a b ;;\n*RestartPolicy.Name*) ${prints(`${id('a')} always`, `${id('b')} `)}\n;;`;
+    expect(read({ links, files, running: [web], docker, options: { attached: true } }).list).toMatchObject({
+      attached: [{ restartPolicy: 'always' }],
+      stoppedIds: [short('b')],
+    });
+  });
+
+  it('are not known if Docker does not list them', () => {
+    expect(read({ docker: `'ps --format'*) exit 1 ;;` }).containers?.known).toBe(false);
+  });
+
+  const weavePs = (ps: string, image: string, env = ''): Given => ({
+    docker: `images*) echo ${image} ;;`,
+    running: [web],
+    files: {
+      env,
+      weave: `#!/bin/sh\nSCRIPT_VERSION="2.8.1"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-weaveworks}\n${ps}\n`,
+    },
+    options: { attached: true },
+  });
+
+  it.each([
+    ['its own image', 'weaveworks/weaveexec:2.8.1', '', 1],
+    ['Red Hat’s name for it', 'docker.io/weaveworks/weaveexec:2.8.1', '', 1],
+    ['the image of the unit', 'site/weaveexec:2.8.1', 'DOCKERHUB_USER=docker.io/site', 1],
+    ['only the image of another owner', 'site/weaveexec:2.8.1', '', 0],
+    ['only the image of another version', 'weaveworks/weaveexec:2.8.1', 'WEAVE_VERSION=2.8', 0],
+    ['only the image of another registry', 'example.org/site/weaveexec:2.8.1', 'DOCKERHUB_USER=site', 0],
+  ])('include those of weave ps only if Docker pulls nothing: %s', (_, image, env, count) => {
+    const given = weavePs(`printf '${short('a')} 02:00:00:00:00:01 10.32.0.9/12\\r\\n'`, image, env);
+    expect(read(given).list?.attached.map(({ addresses }) => addresses)).toEqual(
+      [['10.32.0.9/12']].slice(0, count),
+    );
+  });
+
+  it('are counted, but not all listed, if a host has 50,000', () => {
+    const rows = (text: string) =>
+      `awk 'BEGIN { for (n = 1; n <= 50000; n++) printf "%012d ${text}\\n", n, n }'`;
+    const given = weavePs(rows('mac-%d 10.32.0.9/12'), 'weaveworks/weaveexec:2.8.1');
+    const { list, stdout } = read({
+      ...given,
+      docker: `${given.docker}\n'ps --format'*) ${rows('web-%d')} ;;`,
+    });
+    expect([list?.attached.length, list?.unlisted]).toEqual([1024, 48_976]);
+    expect(stdout.length).toBeLessThan(100_000);
+  });
+});
