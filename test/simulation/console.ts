@@ -1,5 +1,6 @@
 import type { Random } from '../../source/demo/world/random.ts';
 import type { World } from '../../source/demo/world/world.ts';
+import type { JournalEntry } from '../../source/journal/entry.ts';
 import { openChangeService } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
@@ -21,6 +22,7 @@ export const openConsole = (
   random: Random,
   routes: readonly Route[],
   tapOf: (host: Host) => Tap,
+  onEntry: (entry: JournalEntry) => void,
 ) => {
   const clock = new Process(world, random);
   const links = new Map(
@@ -52,7 +54,7 @@ export const openConsole = (
     change: ssh,
     stranger: notSimulated,
     resolveParams: notSimulated,
-    openJournal: () => ({ earlier: [], append: () => {}, close: () => {} }),
+    openJournal: () => ({ earlier: [], append: onEntry, close: () => {} }),
     who,
     host: 'desk',
     version: '0.0.0',

@@ -1,11 +1,36 @@
 import { hostPaths } from '../../source/demo/machine/files.ts';
+import type { Machine } from '../../source/demo/machine/machine.ts';
+import { trafficCures, trafficFaults } from '../../source/demo/traffic-faults.ts';
+import { runWorkload } from '../../source/demo/workload.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
+import { setUpPath } from '../../source/demo/world/path.ts';
 import type { Host } from './world/host.ts';
 
 export const reboot = ({ id, machine: { world, host } }: Host, lasts: number): void => {
   if (!host.up) return;
   world.powerOff(id);
   world.after(lasts, () => world.boot(id));
+};
+
+type Handwork = {
+  readonly possible: (machine: Machine) => boolean;
+  readonly run: (machine: Machine) => unknown;
+};
+
+/** A fault of the practice cluster that somebody mends after its time, unless a change or a boot has done that. */
+const forAWhile =
+  (fault: Handwork, cure: Handwork) =>
+  ({ machine }: Host, lasts: number): void => {
+    if (fault.possible(machine)) fault.run(machine);
+    machine.world.after(lasts, () => cure.possible(machine) && cure.run(machine));
+  };
+
+const repairPath: Handwork = {
+  possible: ({ host }) => host.up && host.weaver?.running === true,
+  run: ({ host }) => {
+    setUpPath(host, host.defaultMtu);
+    host.bridge = host.weaver?.name ?? null;
+  },
 };
 
 /** What can happen to one host. */
@@ -27,6 +52,11 @@ export const hostFaults = {
   },
   stall: (host, lasts) => host.stall.shut(lasts),
   allocate: ({ machine, weaver }) => weaver && allocate(machine.world, weaver),
+  containers: ({ machine: { world, host }, weaver }) => weaver && runWorkload(world, host, 4),
+  flush: forAWhile(trafficFaults.flush, repairPath),
+  'drop-rule': forAWhile(trafficFaults['drop-rule'], trafficCures['delete-rule']),
+  'bridge-down': forAWhile(trafficFaults['bridge-down'], trafficCures['bridge-up']),
+  'delete-bridge': forAWhile(trafficFaults['delete-bridge'], repairPath),
   drift: ({ machine: { files } }) => {
     for (const place of [hostPaths.environmentFile, hostPaths.unit]) {
       const text = files.read(place);

@@ -1,5 +1,5 @@
 import { seededRandom } from '../../source/demo/world/random.ts';
-import { lies, parseSchedule, type Schedule } from './schedule.ts';
+import { cutOffs, lies, parseSchedule, type Schedule } from './schedule.ts';
 
 /** When the first console opens, in seconds. Weave has noticed by then what broke at 0. */
 const EVENING = 70;
@@ -114,6 +114,15 @@ export const generate = (seed: number): Schedule => {
     `${EVENING}s ${work('anna')}`,
     ...Array.from({ length: pick(1, 1, 2, 2, 3) }, () => pick(...incidents)(atCommand())).flat(),
     ...some(kind === 'remove-dead' ? 0.2 : 0, `300s reset cleo ${target}`),
+    ...some(0.2, `0s containers ${pick(target, 'all')}`),
+    ...some(
+      0.25,
+      `${pick('0s', soon(), atCommand(), `sent:traffic#${1 + random.below(3 * peers)}`)} ${pick(...cutOffs)} ${peer()} ${pick(9, 90, 200)}s`,
+    ),
+    ...some(
+      0.1,
+      `${pick('sent', 'ran')}:traffic#${1 + random.below(3 * peers)} ${pick(consoleFault(), hostFault('receiver'))}`,
+    ),
   ];
   return parseSchedule(lines.join(';'));
 };

@@ -8,6 +8,7 @@ import { History } from './invariants/history.ts';
 import { watchLinks } from './invariants/links.ts';
 import { morning } from './invariants/morning.ts';
 import { oneOwner } from './invariants/owners.ts';
+import { watchTraffic } from './invariants/traffic.ts';
 import { verdictAgrees } from './invariants/verdict.ts';
 import { Log } from './log.ts';
 import { Person } from './person.ts';
@@ -33,7 +34,9 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
   const history = new History(hosts);
   const judgeCommand = commandJudge(hosts, history, log);
   const links = watchLinks(cluster, log);
+  const traffic = watchTraffic(cluster, history, log);
   const invariants = [
+    traffic.follow,
     links.follow,
     peersKept(hosts, history, log),
     onRecord(hosts, history, log),
@@ -77,6 +80,7 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
         }
       };
       reach('sent');
+      if (name === 'traffic' && person.turn) traffic.testBegins(person.turn.change);
       if (!isChange(command)) return { started: () => {}, ran: () => reach('ran'), answered: () => {} };
       if (person.turn === null) throw new Error(`${person.name} sent ${name} outside of a change.`);
       log.say(`${person.name} sends ${name} to ${host.id}`);
@@ -96,7 +100,7 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
           kind === 'lost' && log.count('commands', `lost ${hasRun ? 'after' : 'before'} their end`),
       };
     };
-  const site = { ...cluster, history, log, tap };
+  const site = { ...cluster, history, log, tap, onEntry: traffic.judge };
   const people = [...names, 'dora'].map(
     (name, at) => new Person(name, site, seededRandom(seed + (at + 1) * 2 ** 28)),
   );

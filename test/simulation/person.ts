@@ -1,11 +1,12 @@
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import type { Random } from '../../source/demo/world/random.ts';
+import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
 import { type Console, openConsole } from './console.ts';
 import { drive } from './drive.ts';
 import { reboot } from './faults.ts';
 import type { Turn } from './invariants/commands.ts';
-import type { History } from './invariants/history.ts';
+import type { Change, History } from './invariants/history.ts';
 import type { Log } from './log.ts';
 import type { Cluster } from './world/cluster.ts';
 import { Route } from './world/connection.ts';
@@ -16,6 +17,8 @@ export type Site = Cluster & {
   readonly history: History;
   readonly log: Log;
   readonly tap: (person: Person, host: Host) => Tap;
+  /** Is told of each entry in the log of a change. */
+  readonly onEntry: (change: Change, entry: JournalEntry) => void;
 };
 
 /** Resolves with what stood in the way, if anything. */
@@ -45,8 +48,15 @@ export class Person {
   async #do(job: Job): Promise<void> {
     this.#jobs.push(job);
     if (this.console !== null) return;
-    const { world, tap, log } = this.#site;
-    const console = openConsole(this.name, world, this.#random, this.routes, (host) => tap(this, host));
+    const { world, tap, log, onEntry } = this.#site;
+    const console = openConsole(
+      this.name,
+      world,
+      this.#random,
+      this.routes,
+      (host) => tap(this, host),
+      (entry) => this.turn && onEntry(this.turn.change, entry),
+    );
     this.console = console;
     for (let next = this.#jobs.shift(); next; next = this.#jobs.shift()) {
       this.obstacle = await next(console);

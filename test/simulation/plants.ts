@@ -48,6 +48,12 @@ export const plants = {
     wrong:
       "const open = collectFindings(view).filter(({ severity, id }) => severity !== 'info' && id !== 'link-missing');",
   },
+  // The end of a change keeps quiet about a fault that was there before it.
+  'quiet-end': {
+    file: 'source/change/steps/prove-traffic.ts',
+    right: 'test && describeTrafficFaults(test, context)',
+    wrong: '[]',
+  },
 } satisfies Record<string, Plant>;
 
 const editing = ({ file, right, wrong }: Edit): Plugin => {

@@ -13,14 +13,17 @@ export const changes = {
 export const lies = ['lie-stale', 'lie-garbage', 'lie-done', 'lie-peers', 'lie-unlocked'] as const;
 export type Lie = (typeof lies)[number];
 
+/** The faults that cut the containers of a host off, while its router stays linked. */
+export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as const;
+
 /** The verbs by what follows them. docs/simulation.md says what they do. */
 const forms = {
   'WHO HOSTS': ['add', 'remove', 'remove-dead', 'sync', 'restart', 'reset'],
   WHO: ['restart-all', 'resume', 'unlock', 'pause', 'crash'],
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
-  'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...lies],
-  HOSTS: ['die', 'drift', 'allocate'],
+  'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],
+  HOSTS: ['die', 'drift', 'allocate', 'containers'],
 } as const;
 
 export type Verb = (typeof forms)[keyof typeof forms][number];

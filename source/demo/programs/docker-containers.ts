@@ -12,7 +12,7 @@ const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT } = CONT
 type Listed = Pick<Container, 'id' | 'name' | 'restartPolicy' | 'pid'> & { readonly command: string };
 
 /** Returns all containers of a host, also weave's own, the newest first. */
-const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
+export const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
   const own = (index: number, name: string, command: string, pid: number | null): Listed => ({
     id: `${index}${host.machineId.slice(-11)}`.padEnd(64, 'e'),
     name,

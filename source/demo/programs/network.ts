@@ -8,7 +8,7 @@ import { failure, lines, result, type StandIn, unknownCall } from './command.ts'
 export const endpointId = ({ id }: Container): string => `${id.slice(7, 12)}${id.slice(0, 7)}${id.slice(12)}`;
 
 /** Returns the name of the host's end of a container's link. */
-const linkName = (container: Container): string =>
+export const linkName = (container: Container): string =>
   container.method === 'plugin' ? `vethwl${endpointId(container).slice(0, 7)}` : `vethwepl${container.pid}`;
 
 /** Returns the lines of `ip -o link show`. */

@@ -3,6 +3,7 @@ import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
+import { bridgeFields } from './bridge-script.ts';
 import { call, sha256 } from './programs.ts';
 
 const is = (field: string, text: string): string =>
@@ -73,7 +74,6 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): str
     out += is('iptables', 'iptables v1.8.9 (nf_tables)');
     out += flag('images-known', true) + is('image', `weave:${scriptVersion}\nweaveexec:${scriptVersion}`);
   }
-  if (deep.includes('attached')) out += flag('attached-known', true);
   for (let at = 0; at < asked.length; at += 3) {
     const [entry, address = '', port] = asked.slice(at);
     out += is('resolves', `yes ${entry}`);
@@ -111,6 +111,7 @@ export const hostScript = async (
         flag('left-bridge', !!host.bridge)
       : '',
     flag('routes-known', true) + is('route', (await call(machine, 'ip', 'route', 'list')).stdout),
+    ...bridgeFields(machine, questions[0]?.includes('attached') ?? false).map((line) => `= ${line}\n`),
     flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
     is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
     isDeep ? flag('running', isBusy) + inspect(machine, questions) : '',

@@ -1,6 +1,8 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { openTestEndpoint } from '../../../source/demo/machine/test-endpoint.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
+import { weaveIsNotRunning } from '../../../source/demo/programs/docker-containers.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { buildWeaveReport } from '../../../source/demo/world/report.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
@@ -20,9 +22,9 @@ export const unwrap = (command: Command) => {
   return { name: args[2] ?? '', args: args.slice(4), input: input.join('\n'), claim: { token, prefix } };
 };
 
-/** Whether it changes the cluster, and not just the lock. */
+/** Whether it changes the cluster, and not just the lock or the link of a traffic test. */
 export const isChange = ({ effect, name }: Command): boolean =>
-  effect === 'changes' && !name.startsWith('lock-');
+  effect === 'changes' && !name.startsWith('lock-') && name !== 'traffic';
 
 /** A host as SSH finds it: it runs the console's commands. */
 export class Host {
@@ -78,6 +80,45 @@ export class Host {
     return (
       this.weaver && this.#tell('report', JSON.stringify(buildWeaveReport(this.machine.world, this.weaver)))
     );
+  }
+
+  /** Runs this host's end of a traffic test. Its input goes to `write`, and `end` ends that. */
+  runEndpoint({ args }: Command, say: (line: string) => void, exit: (ended: Result) => void) {
+    const { machine } = this;
+    const [link = '', address = ''] = args.slice(4);
+    let isAlive = true;
+    let cancelTimeout = () => {};
+    const stop = (ended = result(0)) => {
+      if (isAlive) exit(ended);
+      isAlive = false;
+      cancelTimeout();
+    };
+    const awaitLine = () => {
+      cancelTimeout();
+      if (isAlive) cancelTimeout = machine.world.after(20_000, stop);
+    };
+    const opened =
+      this.weaver && !this.#lies('lie-done') && openTestEndpoint(machine, link, address, () => isAlive);
+    if (opened) say(typeof opened === 'string' ? opened : 'up tcp');
+    if (!opened || typeof opened === 'string') {
+      stop(opened === null ? weaveIsNotRunning(machine) : result(0));
+      return null;
+    }
+    awaitLine();
+    let queue = Promise.resolve();
+    const read = async (line: string) => {
+      cancelTimeout();
+      const answer = await opened.answer(line);
+      if (!opened.isThere()) return stop(result(137));
+      for (const one of answer) say(one);
+      awaitLine();
+    };
+    return {
+      write: (text: string) => {
+        for (const line of text.split('\n').slice(0, -1)) queue = queue.then(() => read(line));
+      },
+      end: () => void queue.then(() => stop()),
+    };
   }
 
   /** `onStart`: a command that changes the cluster is past its fence. */

@@ -108,8 +108,34 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
     return outcome;
   }
 
-  /** The lease: the only command that keeps running. */
+  /** Two commands keep running: the end of a traffic test, and the lease. */
   open(command: Command, onLine: (line: string) => void): LiveChannel {
+    return command.name === 'traffic'
+      ? this.#openEndpoint(command, onLine)
+      : this.#openLease(command, onLine);
+  }
+
+  #openEndpoint(command: Command, onLine: (line: string) => void): LiveChannel {
+    const { host } = this.#route;
+    const channel = { write: (_: string) => {}, end: () => {} };
+    const tap = this.#tap(command);
+    const ended = this.#request(null, (connection, answer) => {
+      let endpoint: ReturnType<typeof host.runEndpoint> = null;
+      // The input waits behind a slow sudo, too.
+      const onHost = (work: () => void) =>
+        connection.toHost(() => host.stall.pass(() => connection.hasHost && work()));
+      channel.write = (text) => onHost(() => endpoint?.write(text));
+      channel.end = () => onHost(() => endpoint?.end());
+      onHost(() => {
+        endpoint = host.runEndpoint(command, (line) => connection.toConsole(() => onLine(line)), answer);
+        connection.onHostEnd.add(() => endpoint?.end());
+        tap.ran(result(0));
+      });
+    });
+    return { ...channel, ended };
+  }
+
+  #openLease(command: Command, onLine: (line: string) => void): LiveChannel {
     const { lock, machine } = this.#route.host;
     const { world } = machine;
     const channel = { write: (_: string) => {}, end: () => {} };

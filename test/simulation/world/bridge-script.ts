@@ -1,0 +1,56 @@
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { listContainers } from '../../../source/demo/programs/docker-containers.ts';
+import { linkName } from '../../../source/demo/programs/network.ts';
+import type { Container } from '../../../source/demo/world/containers.ts';
+import { type Host, runningWeaver } from '../../../source/demo/world/host.ts';
+
+const list = (items: readonly string[]): string => items.join() || '-';
+const shortId = ({ id }: { readonly id: string }): string => id.slice(0, 12);
+
+const firewall = ({ path: { blockingRule: rule, hasWeaveRules } }: Host): string => {
+  if (rule) return `rule ${rule.chain} ${rule.position} ${rule.target}`;
+  return hasWeaveRules ? 'accepts' : 'policy';
+};
+
+/** Returns the lines that `probe/bridge.sh` prints, without their `= `. `withDetails`: a change asks. */
+export const bridgeFields = (machine: Machine, withDetails: boolean): readonly string[] => {
+  const { host } = machine;
+  const { bridge, path, containers } = host;
+  const weaver = runningWeaver(host);
+  const answers = weaver?.hung === false;
+  const attached = containers.filter(({ link }) => link !== null).toReversed();
+  const unlinked = containers.filter(
+    ({ link, pid, addresses, method }) => answers && !link && pid && addresses[0] && method !== 'plugin',
+  );
+  const others = listContainers(machine).filter(({ id }) => attached.every((one) => one.id !== id));
+  const ids = (field: string, some: typeof others) =>
+    some.length > 0 ? [[field, ...some.map(shortId)].join(' ')] : [];
+  const describe = (one: Container) =>
+    [
+      `attached-container ${shortId(one)} ${one.name} ${one.method}`,
+      one.link === 'ok' ? 'ok' : `${one.link}:${linkName(one)}`,
+      withDetails ? one.restartPolicy : '?',
+      list(one.addresses),
+      answers ? `${list(one.dnsNames)} ${list(one.removedDnsNames)}` : '? -',
+    ].join(' ');
+  return [
+    ...(weaver ? [`firewall ${firewall(host)}`] : []),
+    ...(bridge === null && path.hasRouterLink ? ['router-link vethwe-bridge off-bridge'] : []),
+    `bridge ${bridge === null ? 'missing' : `${path.isBridgeUp ? 'up' : 'down'} ${path.mtu}`}`,
+    `conntrack ${path.conntrack.count} ${path.conntrack.max}`,
+    'containers-known yes',
+    ...attached.map(describe),
+    ...unlinked.flatMap((one) => [
+      `unlinked-container ${shortId(one)} ${one.name} ${list(one.addresses)}`,
+      `unlinked-confirmed ${one.id}`,
+    ]),
+    ...ids(
+      'other-containers',
+      others.filter(({ pid }) => pid !== null),
+    ),
+    ...ids(
+      'stopped-containers',
+      others.filter(({ pid }) => withDetails && pid === null),
+    ),
+  ];
+};
