@@ -93,60 +93,59 @@ const steady = (text: string, root: string): string =>
     .replace(/\b[0-9a-f]{64}\b/g, 'DIGEST');
 
 describe('plans', () => {
-  it.each(scenarioNames.filter((name) => !['big', 'slow-links', 'old-weave'].includes(name)))(
-    '%s',
-    async (scenario: ScenarioName) => {
-      // Its time goes slowly, so that a busy machine sees the links in the same state as a quick one.
-      // With seed 7 it depends on the order of the targets which clone is forgotten.
-      demo = await startDemo({ scenario, seed: scenario === 'clones' ? 8 : 7, speed: 0.2 });
-      const { inventory } = await loadCluster({ config: demo.configFile, color: false });
-      const { parts, read } = await connect(inventory);
-      const view = await pollOnce(inventory, parts.pollerOf, parts.clock, '127.77.0.16');
-      const shells = new Map(inventory.hosts.map(({ address }) => [address, readingOnce(read(address))]));
-      const shell = (host: string) => shells.get(host) ?? read(host);
-      const lines = await Promise.all(
-        plans
-          .filter(
-            ([, target]) => target === null || inventory.hosts.some(({ address }) => address === target),
-          )
-          .map(async ([kind, target]) => {
-            const how = {
-              kind,
-              word: target,
-              args: procedures[kind].params?.example,
-              read: shell,
-              clock: parts.clock,
-            };
-            // As `create` with their names: the spares stay what they are.
-            const five = { ...inventory, hosts: inventory.hosts.slice(0, 5) };
-            const given = kind === 'bootstrap' ? five : inventory;
-            const title = `${kind} ${target ?? ''}`.trimEnd();
-            const planned = await preparePlan(given, view, how).catch((error: UsageProblem) => error);
-            if (planned instanceof UsageProblem) return `${title}\n  impossible\n`;
-            const { procedure, context } = planned;
-            const noted = { ...context, saved: plannedState(procedure, context) };
-            const steps = procedure.steps(noted.saved).flatMap((step) => stepLines(step, noted));
-            return [title, ...steps, ''].join('\n');
-          }),
-      );
-      // A finding offers its suggested change exactly if the plan lets it through.
-      for (const { title, suggestedChange, fix } of collectFindings(view)) {
-        if (suggestedChange === undefined) continue;
-        const word =
-          suggestedChange.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : suggestedChange.target;
-        const { procedure, context } = await preparePlan(inventory, view, {
-          kind: suggestedChange.kind,
-          word,
-          read: shell,
-          clock: parts.clock,
-        });
-        expect
-          .soft(fix, title)
-          .toEqual(isPlanBlocked(procedure, { ...context, now: view.at }) ? undefined : suggestedChange);
-      }
-      await parts.close();
-      const root = demo.configFile.replace(/\/config\.json$/, '');
-      await expect(steady(lines.join('\n'), root)).toMatchFileSnapshot(`../golden/plans/${scenario}.txt`);
-    },
-  );
+  it.each(
+    scenarioNames.filter(
+      (name) => !['big', 'slow-links', 'old-weave', 'containers', 'cut-off'].includes(name),
+    ),
+  )('%s', async (scenario: ScenarioName) => {
+    // Its time goes slowly, so that a busy machine sees the links in the same state as a quick one.
+    // With seed 7 it depends on the order of the targets which clone is forgotten.
+    demo = await startDemo({ scenario, seed: scenario === 'clones' ? 8 : 7, speed: 0.2 });
+    const { inventory } = await loadCluster({ config: demo.configFile, color: false });
+    const { parts, read } = await connect(inventory);
+    const view = await pollOnce(inventory, parts.pollerOf, parts.clock, '127.77.0.16');
+    const shells = new Map(inventory.hosts.map(({ address }) => [address, readingOnce(read(address))]));
+    const shell = (host: string) => shells.get(host) ?? read(host);
+    const lines = await Promise.all(
+      plans
+        .filter(([, target]) => target === null || inventory.hosts.some(({ address }) => address === target))
+        .map(async ([kind, target]) => {
+          const how = {
+            kind,
+            word: target,
+            args: procedures[kind].params?.example,
+            read: shell,
+            clock: parts.clock,
+          };
+          // As `create` with their names: the spares stay what they are.
+          const five = { ...inventory, hosts: inventory.hosts.slice(0, 5) };
+          const given = kind === 'bootstrap' ? five : inventory;
+          const title = `${kind} ${target ?? ''}`.trimEnd();
+          const planned = await preparePlan(given, view, how).catch((error: UsageProblem) => error);
+          if (planned instanceof UsageProblem) return `${title}\n  impossible\n`;
+          const { procedure, context } = planned;
+          const noted = { ...context, saved: plannedState(procedure, context) };
+          const steps = procedure.steps(noted.saved).flatMap((step) => stepLines(step, noted));
+          return [title, ...steps, ''].join('\n');
+        }),
+    );
+    // A finding offers its suggested change exactly if the plan lets it through.
+    for (const { title, suggestedChange, fix } of collectFindings(view)) {
+      if (suggestedChange === undefined) continue;
+      const word =
+        suggestedChange.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : suggestedChange.target;
+      const { procedure, context } = await preparePlan(inventory, view, {
+        kind: suggestedChange.kind,
+        word,
+        read: shell,
+        clock: parts.clock,
+      });
+      expect
+        .soft(fix, title)
+        .toEqual(isPlanBlocked(procedure, { ...context, now: view.at }) ? undefined : suggestedChange);
+    }
+    await parts.close();
+    const root = demo.configFile.replace(/\/config\.json$/, '');
+    await expect(steady(lines.join('\n'), root)).toMatchFileSnapshot(`../golden/plans/${scenario}.txt`);
+  });
 });

@@ -8,6 +8,8 @@ import { startRehearsal } from '../../source/cli/rehearsal-cluster.ts';
 import { replaySnapshot } from '../../source/cli/replay.ts';
 import { resolveParams } from '../../source/cli/resolve-params.ts';
 import { takeSnapshot } from '../../source/cli/snapshot.ts';
+import type { ClusterView } from '../../source/cluster/cluster-view.ts';
+import { currentFacts } from '../../source/cluster/traffic/path-faults.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import { collectFindings } from '../../source/findings/index.ts';
@@ -45,6 +47,43 @@ it.each([
   expect(
     unlike.filter((line) => scenario !== 'returned-peer' || !/: (links|state (ready|degraded))/.test(line)),
   ).toEqual([]);
+});
+
+it.each([
+  ['firewalls', ['flush h1', 'drop-rule h2'], ['forward-blocked', 'forward-blocked']],
+  ['bridges', ['bridge-down h1', 'delete-bridge h2'], ['bridge-broken', 'bridge-broken']],
+  ['a full conntrack table', ['fill-conntrack h1'], ['conntrack-full']],
+  ['containers off the bridge', ['delete-bridge h2', 'stop h2', 'start h2'], ['container-off-bridge']],
+  [
+    'lost links and names',
+    ['restart-attached h1', 'remove-name h2'],
+    ['container-detached', 'container-name-lost'],
+  ],
+  ['another MTU', ['mtu h3', 'bring-back h3'], ['list-drift', 'mtu-differs']],
+])('copies the containers, and %s', async (_, faults, findings) => {
+  const demo = await startDemo({ scenario: 'containers', peers: 3, seed: 7 });
+  for (const fault of faults) {
+    await demo.stage.complete(demo.faults.run(fault));
+    await demo.stage.pass(60_000);
+  }
+  const snapshot = await takeSnapshot({ config: demo.configFile, color: false }).finally(demo.stop);
+  const { real, cluster } = await copyOf(snapshot);
+  const copy = await withPoll(cluster.inventory, (view) => view);
+  const traffic = ({ peers }: ClusterView) =>
+    JSON.stringify(
+      peers.map(({ host }) => {
+        const { path, containers } = currentFacts(host) ?? {};
+        return [path, containers?.known && [containers.value.attached, containers.value.detached]];
+      }),
+    ).replace(/vethwepl\d+/g, 'LINK');
+  expect(
+    collectFindings(real)
+      .map(({ id }) => id)
+      .toSorted(),
+  ).toEqual(findings);
+  expect(describeDifferences(real, copy)).toEqual([]);
+  expect(traffic(real)).toContain('cache-3.weave.local');
+  expect(traffic(copy)).toEqual(traffic(real));
 });
 
 it('copies names in PEERS, a range of its own, and which password differs', async () => {

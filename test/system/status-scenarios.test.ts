@@ -38,6 +38,17 @@ const missed = ['11 12 13 14'];
 const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
   healthy: { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
   'old-weave': { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
+  containers: { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
+  'cut-off': {
+    code: 3,
+    ipam: ready,
+    connected: 5,
+    groups: all,
+    states: five('ready ready'),
+    findings: ['critical forward-blocked: 12'],
+    fixes: ['restart-peer 12'],
+    named: ['Containers on h2 can’t reach other hosts'],
+  },
   'slow-links': {
     code: 0,
     ipam: ready,

@@ -6,8 +6,11 @@ import { startDemo } from '../../../source/demo/cluster.ts';
 import { type Release, releaseImages, releases } from '../../../source/demo/releases.ts';
 import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
+import { runWorkload } from '../../../source/demo/workload.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
+import { pathWithFormat } from '../../../source/remote/report.ts';
+import * as traffic from '../../../source/remote/traffic.ts';
 import * as unit from '../../../source/remote/unit.ts';
 import * as weave from '../../../source/remote/weave.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
@@ -29,6 +32,12 @@ const simulated = async (release: Release): Promise<Hosts> => {
       spawn('/bin/sh', ['-c', line], {
         env: loginEnvironment(demo.rootOf(address), 'root', process.env.PATH ?? ''),
       }),
+    byHand: (peer, work) => {
+      const { world, host } = demo.stage.machine(`${idOf(peer)}`);
+      if (work === 'run-containers') return runWorkload(world, host, 3);
+      return work === 'remove-containers' ? host.containers.splice(0) : demo.faults.run(`${work} ${host.id}`);
+    },
+    settle: () => demo.stage.machine('h1').sleep(6000),
     stopDocker: (peer) => demo.faults.run(`stop-docker ${idOf(peer)}`),
     installOldWeave: (peer) => writeFileSync(peer.weave, standInScript('weave', '2.8.1')),
   };
@@ -72,6 +81,8 @@ const helperFiles = ['assemble-script.ts', 'command.ts', 'quote.ts', 'shell-erro
 /** The functions of the other files that build no command. */
 const helpers: readonly unknown[] = [
   fenceRefusal,
+  pathWithFormat,
+  traffic.parseEndpointLine,
   unit.guideUnit,
   unit.unitName,
   unit.hasPlainUnitPaths,

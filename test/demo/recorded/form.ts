@@ -11,6 +11,7 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   // Of a container's state the demo has only what the console reads.
   [/,"(?:Paused|Restarting|OOMKilled|Dead|Error|StartedAt|FinishedAt)":[^,}]*/g, ''],
   [/\b(?:[0-9a-f]{2}:){5}[0-9a-f]{2}\b/g, 'NAME'],
+  [/\bvethwl[0-9a-f]+/g, 'vethwlENDPOINT'],
   [/\b[0-9a-f][0-9a-f-]{11,}\b/g, 'ID'],
   [/\b\d+(?:\.\d+){3}(?::\d+ *)?/g, 'ADDRESS'],
   [/(?<!exit code \d*|ExitCode":\d*|Status=\d*|^= (?:docker|script-version|systemd) .*)\d+/gm, '0'],

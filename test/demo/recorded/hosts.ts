@@ -6,11 +6,30 @@ import type { Release } from '../../../source/demo/releases.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { type Command, commandLine, revealInput } from '../../../source/remote/command.ts';
 
+/** What is done to a host by hand, as a shell line for a real one. The demo has a fault for each after the first two. */
+export const handwork = {
+  'run-containers': `image=$(docker inspect -f '{{.Config.Image}}' weave) && run='run -d --restart always --entrypoint sleep' &&
+    docker -H unix:///var/run/weave/weave.sock $run --name web-2 $image 9999 &&
+    docker $run --name db-2 -h db-2.weave.local $image 9999 && weave attach db-2 &&
+    docker $run --name cache-2 -h cache-2.weave.local --net weave $image 9999`,
+  'remove-containers': 'docker rm -f web-2 db-2 cache-2',
+  'remove-name': 'weave dns-remove web-2 -h web-2.weave.local',
+  'restart-attached': 'docker restart -t 0 db-2',
+  'drop-rule': 'iptables -I DOCKER-USER -j DROP',
+  'delete-rule': 'iptables -D DOCKER-USER -j DROP',
+  flush: 'iptables -F',
+  'bridge-down': 'ip link set weave down',
+  'delete-bridge': 'ip link del weave',
+} as const;
+
 /** Two hosts, real or simulated, with Docker and the weave script and nothing else. */
 export type Hosts = {
   readonly release: Release;
   readonly peers: readonly [HostConfig, HostConfig];
   shell(peer: HostConfig, line: string): ChildProcessWithoutNullStreams;
+  byHand(peer: HostConfig, work: keyof typeof handwork): unknown;
+  /** Lets weave finish what it does in the background. */
+  settle(): Promise<unknown>;
   stopDocker(peer: HostConfig): unknown;
   installOldWeave(peer: HostConfig): unknown;
 };
@@ -35,6 +54,12 @@ export const send = (hosts: Hosts, peer: HostConfig, command: Command) => {
   child.stdin.on('error', () => {}).write(revealInput(command));
   return {
     firstOutput: once(child.stdout, 'data'),
+    /** Writes to its input, and waits until its output has the line `last`. */
+    say: async (text: string, last: string): Promise<void> => {
+      const from = output.stdout.length;
+      child.stdin.write(text);
+      while (!output.stdout.includes(`${last}\n`, from)) await once(child.stdout, 'data');
+    },
     end: async (): Promise<Result> => {
       child.stdin.end();
       const [code] = await closed;

@@ -1,9 +1,10 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { releases } from '../../../source/demo/releases.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
-import { recordingFile } from './hosts.ts';
+import { handwork, recordingFile } from './hosts.ts';
 import { tour } from './tour.ts';
 
 const [version, first, second, ...sshOptions] = process.argv.slice(2);
@@ -31,6 +32,8 @@ const answers = await tour({
   release,
   peers,
   shell: (peer, line) => spawn('ssh', login(peer, line)),
+  byHand: (peer, work) => run(peer, handwork[work]),
+  settle: () => setTimeout(6000),
   stopDocker: (peer) => run(peer, 'systemctl stop docker.socket docker.service'),
   installOldWeave: (peer) => run(peer, `cp ${peer.weave}-2.8.1 ${peer.weave}`),
 });

@@ -21,6 +21,7 @@ import {
   thenRemoveTombstones,
   weaveRmpeer,
 } from '../../../source/remote/tombstones.ts';
+import { testAddress, trafficEndpointCommand } from '../../../source/remote/traffic.ts';
 import * as unit from '../../../source/remote/unit.ts';
 import * as upgrade from '../../../source/remote/upgrade.ts';
 import * as weave from '../../../source/remote/weave.ts';
@@ -137,6 +138,40 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   await ask('locked', a, removeRecord(a, { expected: { kind: 'own', ...claim }, note: '' }));
   answers['locked: lock-lease'] = await lease.end();
   await ask('not locked', a, readLockCommand(a), fenced);
+
+  const endpoint = (peer: HostConfig) => trafficEndpointCommand(peer, 0, peer === a ? 0 : 1);
+  const testTraffic = async (situation: string) => {
+    const [from, to] = [send(hosts, a, endpoint(a)), send(hosts, b, endpoint(b))];
+    await Promise.all([from.firstOutput, to.firstOutput]);
+    await from.say(`\ndns\ntest ${testAddress(0, 1)} ${testAddress(0, 2)}\n`, 'tested');
+    await ask('test runs', a, endpoint(a));
+    answers[`${situation}: traffic`] = await from.end();
+    await to.end();
+  };
+  const change = async (situation: string, ...commands: Command[]) => {
+    await ask(situation, b, ...commands);
+    await hosts.settle();
+    await ask(situation, b, inspect(b));
+  };
+  await hosts.byHand(b, 'run-containers');
+  await change('containers', readHostCommand(b));
+  await testTraffic('containers');
+  await change('containers, weave stopped', unit.unitStop(b), endpoint(b));
+  await change('containers, weave started', unit.unitStart(b));
+  for (const work of ['remove-name', 'restart-attached', 'drop-rule', 'delete-rule', 'flush'] as const) {
+    await hosts.byHand(b, work);
+    await ask(work, b, readHostCommand(b));
+  }
+  await testTraffic('flush');
+  await hosts.byHand(b, 'bridge-down');
+  await ask('bridge-down', b, readHostCommand(b));
+  await change('restart after faults', unit.unitStop(b), unit.unitStart(b));
+  await hosts.byHand(b, 'delete-bridge');
+  await change('delete-bridge', endpoint(b));
+  await change('new bridge', unit.unitStop(b), unit.unitStart(b));
+  await change('containers, weave reset', weave.weaveReset(b));
+  await change('containers, weave anew', unit.unitStop(b), unit.unitStart(b));
+  await hosts.byHand(b, 'remove-containers');
 
   await ask('running', b, unit.unitStop(b), weave.unitAndWeaveStop(b));
   await ask(
