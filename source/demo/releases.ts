@@ -27,6 +27,10 @@ export type System = {
   readonly dockerHint: string;
   /** The error of `docker load` for an archive that is cut off. */
   readonly archiveCut: string;
+  /** Whether the chain DOCKER-USER comes before weave's rules in FORWARD, so that a rule there can stop containers. */
+  readonly isUserChainFirst: boolean;
+  /** Docker's error for a command in a stopped container. */
+  notRunning(id: string): string;
   readonly systemd: number;
   /** How journalctl writes UTC. */
   readonly utcOffset: string;
@@ -46,6 +50,8 @@ export const systemByRelease: Readonly<Record<Release, System>> = {
     newestDockerApi: '1.41',
     dockerHint: ".\nSee 'docker run --help'.",
     archiveCut: 'Error processing tar file(exit status 1): unexpected EOF',
+    isUserChainFirst: true,
+    notRunning: (id) => `Container ${id} is not running`,
     systemd: 252,
     utcOffset: '+0000',
     noUnitFile: 'Unit file weave.service does not exist.',
@@ -61,6 +67,8 @@ export const systemByRelease: Readonly<Record<Release, System>> = {
     newestDockerApi: '1.51',
     dockerHint: "\n\nRun 'docker run --help' for more information",
     archiveCut: 'unexpected EOF',
+    isUserChainFirst: false,
+    notRunning: (id) => `container ${id} is not running`,
     systemd: 262,
     utcOffset: '+00:00',
     noUnitFile: 'Unit weave.service does not exist',

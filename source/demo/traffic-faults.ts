@@ -45,7 +45,8 @@ export const trafficFaults = {
   'drop-rule': {
     label: 'Add a DROP rule to DOCKER-USER on *',
     done: 'The firewall of * drops the packets of containers. A restart of weave does not change that.',
-    possible: (machine) => hasBridge(machine) && machine.host.path.blockingRule === null,
+    possible: (machine) =>
+      hasBridge(machine) && machine.system.isUserChainFirst && machine.host.path.blockingRule === null,
     run: ({ host }) => {
       host.path.blockingRule = { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' };
     },

@@ -107,7 +107,7 @@ it('lists the faults of traffic for one peer, and their cures wherever they help
   expect(listed()).toEqual(['bridge-down h2', 'bridge-up h4']);
 });
 
-it("frees the link of a test's end when its process is killed", async () => {
+it("frees the link of a test's end when its input ends", async () => {
   const demo = await startDemo({ scenario: 'healthy', peers: 1 });
   onTestFinished(demo.stop);
   const start = async () => {
@@ -115,13 +115,13 @@ it("frees the link of a test's end when its process is killed", async () => {
     if (peer === undefined) throw new Error('The demo has no host.');
     const line = commandLine(trafficEndpointCommand(peer, 0, 0), { sudo: false });
     const env = loginEnvironment(demo.rootOf(peer.address), 'root', process.env.PATH ?? '');
-    const child = spawn('/bin/sh', ['-c', line], { env, detached: true });
+    const child = spawn('/bin/sh', ['-c', line], { env });
     const closed = once(child, 'close');
     return { child, closed, said: `${await once(child.stdout, 'data')}` };
   };
   const first = await start();
   const second = await start();
-  process.kill(-Number(first.child.pid), 'SIGKILL');
+  first.child.stdin.end();
   await first.closed;
   const third = await start();
   third.child.stdin.end();

@@ -71,13 +71,13 @@ export const dockerNetwork: StandIn = ({ host }, args) => {
 };
 
 /** Builds the failure of `docker exec` in a weave that doesn't run. */
-export const weaveIsNotRunning = ({ host }: Machine): Result =>
-  failure(
+export const weaveIsNotRunning = (machine: Machine): Result => {
+  const id = listContainers(machine).find(({ name }) => name === 'weave')?.id;
+  return failure(
     1,
-    host.weaver === null
-      ? 'Error: No such container: weave'
-      : 'Error response from daemon: container weave is not running',
+    id ? `Error response from daemon: ${machine.system.notRunning(id)}` : 'Error: No such container: weave',
   );
+};
 
 const isAlive = (pid: number): boolean => {
   try {

@@ -1,7 +1,7 @@
 import type { Machine } from '../machine/machine.ts';
 import { apiTooOldError, dockerStoppedError, isFork } from '../releases.ts';
 import type { Container } from '../world/containers.ts';
-import { formatPeer, runningWeaver, type Weaver } from '../world/host.ts';
+import { formatPeer, type Host, runningWeaver, type Weaver } from '../world/host.ts';
 import { handOverAddresses, prime, takeOverAddresses } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';
 import { failure, lines, type Result, result, type StandIn, unknownCall } from './command.ts';
@@ -33,6 +33,18 @@ const resetRefused = failure(
   `unable to connect to docker: ${apiTooOldError('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOldError('1.18')}\n`,
 );
 
+/** Returns the warning of `weave reset` about containers of the plugin. */
+const pluginWarning = ({ containers }: Host): string => {
+  const left = containers.filter(({ method, link }) => method === 'plugin' && link !== null);
+  if (left.length === 0) return '';
+  return lines([
+    'WARNING: the following containers are still attached to network "weave":',
+    `  ${left.map(({ id }) => `${id.slice(0, 12)} `).join('')}`,
+    'Docker operations involving those containers may pause or fail',
+    'while Weave is not running',
+  ]);
+};
+
 const reset = async (machine: Machine, args: readonly string[]): Promise<Result> => {
   const { world, host } = machine;
   if (runningWeaver(host) === null) {
@@ -53,7 +65,7 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
   world.exit(host.id, 0);
   await machine.sleep(600);
   world.wipe(host.id);
-  return result(0);
+  return result(0, '', pluginWarning(host));
 };
 
 /** Formats a peer and its connections as `weave status peers` does. */

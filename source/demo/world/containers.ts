@@ -63,7 +63,7 @@ export const createContainer = (
 export const attachContainer = (world: Network, host: Host, container: Container): void => {
   const weaver = runningWeaver(host);
   if (weaver === null || host.bridge === null || container.pid === null) return;
-  if (container.addresses.length === 0) {
+  if (!container.addresses.some((one) => weaver.allocated.includes(addressNumber(one)))) {
     const address = allocate(world, weaver);
     if (address === null) return;
     container.addresses = [`${address}/${weaver.options.range.split('/')[1]}`];
@@ -122,11 +122,22 @@ export const rebootContainers = (host: Host): void => {
   }
 };
 
-/** Takes links, addresses and names from all containers, as `weave reset` does. They keep running. */
+/** Takes links, addresses and names from the containers, as `weave reset` does. Those of the plugin keep a useless link and address. */
 export const resetContainers = ({ containers }: Host): void => {
   for (const container of containers) {
-    Object.assign(container, { link: null, addresses: [], dnsNames: [], removedDnsNames: [] });
+    Object.assign(container, { dnsNames: [], removedDnsNames: [] });
+    if (container.method === 'plugin' && container.link !== null) container.link = 'off-bridge';
+    else Object.assign(container, { link: null, addresses: [] });
     if (container.method === 'proxy') container.lacksEntryPoint = true;
+  }
+};
+
+/** Names the containers anew, as weave does at its start. It finds those on its bridge, and those of its proxy. */
+export const registerNames = ({ containers }: Host): void => {
+  for (const container of containers.filter(({ link }) => link !== null)) {
+    const isFound = container.link !== 'off-bridge' || container.method === 'proxy';
+    container.dnsNames = isFound ? [...container.dnsNames, ...container.removedDnsNames] : [];
+    container.removedDnsNames = [];
   }
 };
 

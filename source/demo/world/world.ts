@@ -1,4 +1,10 @@
-import { attachContainer, awaitingProxy, rebootContainers, resetContainers } from './containers.ts';
+import {
+  attachContainer,
+  awaitingProxy,
+  rebootContainers,
+  registerNames,
+  resetContainers,
+} from './containers.ts';
 import {
   derivePeerName,
   type Host,
@@ -74,6 +80,7 @@ export class World extends Network {
     host.weaver = weaver;
     setUpPath(host, options.mtu ?? host.defaultMtu);
     host.bridge = name;
+    registerNames(host);
     host.volume = { name, ring: weaver.ring };
     this.log(weaver, `Our name is ${weaver.name}(${weaver.nickname})`);
     this.log(weaver, `Launch detected - using supplied peer list: [${weaver.direct.join(' ')}]`);

@@ -44,7 +44,7 @@ const simulated = async (release: Release): Promise<Hosts> => {
 };
 
 /** Fields of the probe that real hosts were not asked for yet, such as `kernel`. The comparison leaves them out. */
-const notRecordedYet: readonly string[] = ['container-arguments', 'container-debug'];
+const notRecordedYet: readonly string[] = [];
 
 const forms = (answers: Answers) =>
   Object.fromEntries(

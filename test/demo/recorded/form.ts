@@ -6,6 +6,9 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\/[^\s=]*\/hosts\/h\d/g, ''],
   [/^= (user|uid|tool|file-mode) .*/gm, '= $1'],
   [/^= root-folder .*\n/gm, ''],
+  // Docker's own bridges follow its containers, which the demo has only on weave.
+  [/^= route .* dev docker_gwbridge .*\n/gm, ''],
+  [/(?<=^= route .* dev docker0 .*?) *(?:linkdown *)?$/gm, ''],
   [/ \w+\[\d+\]: .*/g, ' PROGRAM[PID]: TEXT'],
   [/(lookup \S+ on) .*/g, '$1 SERVER'],
   // Of a container's state the demo has only what the console reads.

@@ -22,18 +22,36 @@ describe.each(releases)('what real hosts with weave %s answered', (release) => {
       'running: inspect',
       {
         container: { value: { status: 'running' } },
-        attached: { value: [] },
+        containers: { value: { attached: [] } },
         scriptVersion: { value: release },
       },
     ],
     [
       'weave stopped: inspect',
-      { container: { value: { status: 'exited', exitCode: 0 } }, attached: { value: [] } },
+      { container: { value: { status: 'exited', exitCode: 0 } }, containers: { value: { attached: [] } } },
     ],
     [
       'name does not resolve: probe',
       { unit: { value: { active: 'failed' } }, lastLine: expect.stringContaining('lookup nobody.invalid') },
     ],
+    [
+      'containers: inspect',
+      {
+        containers: {
+          value: {
+            attached: [
+              { method: 'plugin', restartPolicy: 'always', dnsNames: ['cache-2.weave.local'] },
+              { method: 'attach', brokenLink: null, addresses: [expect.stringMatching(/^10\..*\/12$/)] },
+              { method: 'proxy', name: 'web-2' },
+            ],
+          },
+        },
+      },
+    ],
+    ['restart-attached: probe', { containers: { value: { detached: [{ name: 'db-2' }] } } }],
+    ['flush: probe', { path: { firewall: { value: { kind: 'policy' } } } }],
+    ['bridge-down: probe', { path: { bridge: { value: { state: 'down' } } } }],
+    ['delete-bridge: inspect', { path: { bridge: { value: { state: 'missing' } } } }],
     ['docker stopped: inspect', { container: { known: false }, start: { docker: null, images: null } }],
   ])('is read: %s', (title, facts) => expect(factsOf(release, title)).toMatchObject(facts));
 
