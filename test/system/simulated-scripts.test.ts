@@ -61,7 +61,7 @@ const changeTour = async (by: 'script' | 'model') => {
   const seen: { name: string; code: number; facts: unknown; targets: unknown; ring: unknown }[] = [];
   const plain = (key: string, value: unknown) => {
     if (LOCAL.includes(key)) return undefined;
-    if (key === 'images') return (value as string[] | null)?.toSorted();
+    if (key === 'images' || key === 'stoppedIds') return (value as string[] | null)?.toSorted();
     // The model has its own digest of the unit's other lines.
     if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
     if (value instanceof Secret) return value.reveal();
