@@ -55,6 +55,11 @@ it.each([
     'exit code 65',
   ],
   [
+    'a change does not end as done while a linked peer was left out of its last traffic test',
+    'seed 231 peers 5; 0s drift h1; 70s sync anna h1; sent:write-environment#1 mute anna h4,h3 40s; 0s bridge-down h3 200s',
+    'The traffic of 10.0.0.3 10.0.0.4 is not known',
+  ],
+  [
     'the limit: a peer of a bare majority hides an unfinished change',
     'seed 10029 peers 3; 0s drift h1; 0s reboot h3 80s; 70s sync anna h1; sent:write-unit#1 lie-unlocked receiver 40s; sent:write-unit#1 pause sender; sent:write-unit#1+11s sync ben h1',
     'ben began align',

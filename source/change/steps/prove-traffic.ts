@@ -1,6 +1,8 @@
+import { listNames } from '../../base/text/formatting.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
+import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { readsOn, withReads } from '../checks/check.ts';
+import { type CheckContext, readsOn, withReads } from '../checks/check.ts';
 import {
   captureContainers,
   containersAreBack,
@@ -58,6 +60,20 @@ const afterStartStep = (
     safeToAbandon: next?.safeToAbandon && 'always',
   });
 
+/** Says which of these peers a test left out because they didn't answer, although other peers are linked to their weave. */
+const describeLeftOut = (
+  { hosts }: TrafficTest,
+  ids: readonly HostAddress[],
+  { view }: CheckContext,
+): readonly string[] => {
+  const leftOut = view.peers.filter(
+    ({ id, seenBy }) => ids.includes(id) && seenBy.length > 0 && hosts.every((host) => host.id !== id),
+  );
+  return leftOut.length > 0
+    ? [`The traffic of ${listNames(leftOut)} is not known: weave runs there, but did not answer the console.`]
+    : [];
+};
+
 /** Makes the final check test all traffic, and save what is still wrong then. */
 const withFinalTest = (final: Step, saved: SavedState, { after, resets }: TrafficScope): Step => {
   const waiting = after.filter((id) => expectsContainers(saved, id));
@@ -66,7 +82,7 @@ const withFinalTest = (final: Step, saved: SavedState, { after, resets }: Traffi
     const test = context.traffic?.test;
     return endState.write({
       trafficFaults: test && describeTrafficFaults(test, context),
-      untested: test && describeUntested(test),
+      untested: test && [...describeUntested(test), ...describeLeftOut(test, after, context)],
       lostContainers: waiting.flatMap((id) => describeLostContainers(context, id, resets)),
     });
   });

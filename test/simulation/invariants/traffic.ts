@@ -20,6 +20,7 @@ export const watchTraffic = ({ world, hosts }: Cluster, history: History, log: L
     judge: ({ id, kind }: Change, entry: JournalEntry): void => {
       if (entry.kind !== 'closed' || entry.how !== 'finished') return;
       if (entry.problems) log.count('changes with problems', entry.problems.kind);
+      for (const line of entry.problems?.lines ?? []) log.say(`${kind} leaves: ${line}`);
       const tested = lastTests.get(id) ?? Number.NEGATIVE_INFINITY;
       const cutOff = [...cutOffSince].flatMap(([host, since]) =>
         since < tested && history.members.has(host.address) ? host : [],
