@@ -1,4 +1,5 @@
 import type { Faults } from '../ports.ts';
+import type { Fault } from './fault.ts';
 import type { Machine } from './machine/machine.ts';
 import { systemByRelease } from './releases.ts';
 import type { SshServer } from './ssh-server.ts';
@@ -6,14 +7,6 @@ import type { Stage } from './stage.ts';
 import { trafficCures, trafficFaults } from './traffic-faults.ts';
 import { runningWeaver } from './world/host.ts';
 import { prime } from './world/ipam.ts';
-
-/** Something that a person can do to one demo host. `*` in the texts stands for the host. If `run` returns a text, it replaces `done`. */
-export type Fault = {
-  readonly label: string;
-  readonly done?: string;
-  readonly possible: (machine: Machine, server: SshServer) => boolean;
-  readonly run: (machine: Machine, server: SshServer) => unknown;
-};
 
 const isUp = (machine: Machine) => machine.host.up;
 const isRunning = (machine: Machine) => runningWeaver(machine.host) !== null;

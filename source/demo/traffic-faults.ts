@@ -1,9 +1,9 @@
-import type { Fault } from './faults.ts';
+import type { Fault } from './fault.ts';
 import { hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
-import { type Container, removeDnsNames, restartContainer, restoreContainers } from './world/containers.ts';
-import { type Host, runningWeaver } from './world/host.ts';
-import { deleteBridge, isConntrackFull, newPath } from './world/path.ts';
+import { removeDnsNames, restartContainer, restoreContainers } from './world/containers.ts';
+import { type Container, type Host, newPath, runningWeaver } from './world/host.ts';
+import { deleteBridge, isConntrackFull } from './world/path.ts';
 
 const hasBridge = ({ host }: Machine): boolean => runningWeaver(host) !== null && host.bridge !== null;
 

@@ -24,7 +24,7 @@ const processesWith = (variable: string): string[] =>
 const openDemo = (...args: readonly string[]) => {
   const { path, remove } = temporaryFolder();
   const env = { TMPDIR: path, HOME: '/dev/null/home' };
-  const screen = openScreen(['demo', ...args], { columns: 100, rows: 30 }, env);
+  const screen = openScreen(['demo', '--scenario', 'healthy', ...args], { columns: 100, rows: 30 }, env);
   onTestFinished(() => {
     screen.kill();
     remove();

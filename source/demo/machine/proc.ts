@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { addressNumber, type Container } from '../world/containers.ts';
-import type { Host } from '../world/host.ts';
+import { addressNumber } from '../world/containers.ts';
+import type { Container, Host } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
 
 /** Formats an address as `/proc/PID/net/route` does on a little-endian processor. */

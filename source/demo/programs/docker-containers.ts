@@ -1,7 +1,7 @@
 import { CONTAINER_QUERIES } from '../../remote/containers.ts';
 import type { Machine } from '../machine/machine.ts';
 import { openTestEndpoint, type TestEndpoint } from '../machine/test-endpoint.ts';
-import type { Container } from '../world/containers.ts';
+import type { Container } from '../world/host.ts';
 import { runningWeaver } from '../world/host.ts';
 import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 import { endpointId } from './network.ts';

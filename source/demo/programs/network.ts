@@ -1,7 +1,6 @@
 import { TEST_RANGE } from '../../remote/traffic.ts';
 import { endpointsOn } from '../machine/test-endpoint.ts';
-import type { Container } from '../world/containers.ts';
-import type { Host } from '../world/host.ts';
+import type { Container, Host } from '../world/host.ts';
 import { failure, lines, result, type StandIn, unknownCall } from './command.ts';
 
 /** Returns the id of the endpoint by which Docker links a container of the plugin. */

@@ -1,6 +1,6 @@
 import type { Machine } from '../machine/machine.ts';
 import { apiTooOldError, dockerStoppedError, isFork } from '../releases.ts';
-import type { Container } from '../world/containers.ts';
+import type { Container } from '../world/host.ts';
 import { formatPeer, type Host, runningWeaver, type Weaver } from '../world/host.ts';
 import { handOverAddresses, prime, takeOverAddresses } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';

@@ -1,27 +1,7 @@
-import type { AttachMethod } from '../../host/containers.ts';
-import { type Host, runningWeaver } from './host.ts';
+import { type Container, type Host, runningWeaver } from './host.ts';
 import { allocate } from './ipam.ts';
 import type { Network } from './network.ts';
 import { parseRange } from './ring.ts';
-
-/** A simulated container that uses the weave network, or once did. */
-export type Container = {
-  /** Docker's id: 64 hex digits. */
-  readonly id: string;
-  readonly name: string;
-  readonly method: AttachMethod;
-  readonly restartPolicy: string;
-  /** Its process, which is another one after each start; null while it is stopped. */
-  pid: number | null;
-  /** The host's end of its link; null if it has none. */
-  link: 'ok' | 'down' | 'off-bridge' | null;
-  /** The addresses that weave keeps for it, also while it has no link: `10.32.0.7/12`. */
-  addresses: readonly string[];
-  dnsNames: readonly string[];
-  removedDnsNames: readonly string[];
-  /** Whether a reset has deleted the entry point that weave's proxy gave it, so that it can't start again. */
-  lacksEntryPoint: boolean;
-};
 
 /** What `docker run` is told about a container. */
 export type ContainerSpec = Pick<Container, 'name' | 'method' | 'restartPolicy'>;

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Millis } from '../../base/time.ts';
+import type { FirewallVerdict, RouterLinkFault } from '../../host/bridge-facts.ts';
+import type { AttachMethod } from '../../host/containers.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
-import type { Container } from './containers.ts';
-import { newPath, type Path, SLEEVE_MTU } from './path.ts';
 import type { Random } from './random.ts';
 import type { Ring, Seed } from './ring.ts';
 
@@ -13,6 +13,57 @@ export type HostId = string;
 type Volume = { readonly name: PeerName; readonly ring: Ring };
 
 type LogLine = { readonly at: Millis; readonly from: string; readonly text: string };
+
+/** A simulated container that uses the weave network, or once did. */
+export type Container = {
+  /** Docker's id: 64 hex digits. */
+  readonly id: string;
+  readonly name: string;
+  readonly method: AttachMethod;
+  readonly restartPolicy: string;
+  /** Its process, which is another one after each start; null while it is stopped. */
+  pid: number | null;
+  /** The host's end of its link; null if it has none. */
+  link: 'ok' | 'down' | 'off-bridge' | null;
+  /** The addresses that weave keeps for it, also while it has no link: `10.32.0.7/12`. */
+  addresses: readonly string[];
+  dnsNames: readonly string[];
+  removedDnsNames: readonly string[];
+  /** Whether a reset has deleted the entry point that weave's proxy gave it, so that it can't start again. */
+  lacksEntryPoint: boolean;
+};
+
+/** The MTU that weave gives a bridge for sleeve. */
+const SLEEVE_MTU = 65_535;
+
+/** The path that the traffic of containers takes on a simulated host. It is in the kernel, so a boot makes it anew. */
+type Path = {
+  isBridgeUp: boolean;
+  /** The MTU of the bridge, which is set when weave makes it. */
+  mtu: number;
+  /** Whether weave has made the link from the bridge to the router. It outlasts a bridge that is deleted by hand. */
+  hasRouterLink: boolean;
+  routerLinkFaults: readonly RouterLinkFault[];
+  /** Whether weave's rules are in the chain FORWARD, whose policy is DROP. Each start of weave adds them. */
+  hasWeaveRules: boolean;
+  /** A rule of the site that stops containers before weave's rules. A restart of weave leaves it. */
+  blockingRule: Extract<FirewallVerdict, { kind: 'rule' }> | null;
+  /** Whether a rule drops the addresses of the traffic test, and no others. */
+  dropsTest: boolean;
+  conntrack: { readonly count: number; readonly max: number };
+};
+
+/** Returns the path of a host that has just booted. */
+export const newPath = (): Path => ({
+  isBridgeUp: true,
+  mtu: SLEEVE_MTU,
+  hasRouterLink: false,
+  routerLinkFaults: [],
+  hasWeaveRules: false,
+  blockingRule: null,
+  dropsTest: false,
+  conntrack: { count: 112, max: 262_144 },
+});
 
 /** A simulated host. Its files are real and belong to `Machine`. */
 export type Host = {

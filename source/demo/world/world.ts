@@ -11,6 +11,7 @@ import {
   type HostId,
   type LaunchOptions,
   newBootId,
+  newPath,
   runningWeaver,
   type Weaver,
 } from './host.ts';
@@ -18,7 +19,7 @@ import { prime, startGossip } from './ipam.ts';
 import { closeAllLinks, networkChanged, resumeLinks } from './links.ts';
 import { dialDueTargets } from './mesh.ts';
 import { Network } from './network.ts';
-import { newPath, setUpPath } from './path.ts';
+import { setUpPath } from './path.ts';
 import { emptyRing, parseRange } from './ring.ts';
 import { topologyChanged } from './topology.ts';
 

@@ -1,7 +1,7 @@
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { listContainers } from '../../../source/demo/programs/docker-containers.ts';
 import { linkName } from '../../../source/demo/programs/network.ts';
-import type { Container } from '../../../source/demo/world/containers.ts';
+import type { Container } from '../../../source/demo/world/host.ts';
 import { type Host, runningWeaver } from '../../../source/demo/world/host.ts';
 
 const list = (items: readonly string[]): string => items.join() || '-';
