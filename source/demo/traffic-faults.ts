@@ -1,9 +1,9 @@
-import type { Fault } from './faults.ts';
+import type { Fault } from './fault.ts';
 import { hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
-import { type Container, removeDnsNames, restartContainer, restoreContainers } from './world/containers.ts';
-import { type Host, runningWeaver } from './world/host.ts';
-import { deleteBridge, isConntrackFull, newPath } from './world/path.ts';
+import { removeDnsNames, restartContainer, restoreContainers } from './world/containers.ts';
+import { type Container, type Host, newPath, runningWeaver } from './world/host.ts';
+import { deleteBridge, isConntrackFull } from './world/path.ts';
 
 const hasBridge = ({ host }: Machine): boolean => runningWeaver(host) !== null && host.bridge !== null;
 
@@ -45,7 +45,8 @@ export const trafficFaults = {
   'drop-rule': {
     label: 'Add a DROP rule to DOCKER-USER on *',
     done: 'The firewall of * drops the packets of containers. A restart of weave does not change that.',
-    possible: (machine) => hasBridge(machine) && machine.host.path.blockingRule === null,
+    possible: (machine) =>
+      hasBridge(machine) && machine.system.isUserChainFirst && machine.host.path.blockingRule === null,
     run: ({ host }) => {
       host.path.blockingRule = { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' };
     },

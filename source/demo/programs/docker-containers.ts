@@ -1,7 +1,7 @@
 import { CONTAINER_QUERIES } from '../../remote/containers.ts';
 import type { Machine } from '../machine/machine.ts';
 import { openTestEndpoint, type TestEndpoint } from '../machine/test-endpoint.ts';
-import type { Container } from '../world/containers.ts';
+import type { Container } from '../world/host.ts';
 import { runningWeaver } from '../world/host.ts';
 import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 import { endpointId } from './network.ts';
@@ -12,7 +12,7 @@ const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT } = CONT
 type Listed = Pick<Container, 'id' | 'name' | 'restartPolicy' | 'pid'> & { readonly command: string };
 
 /** Returns all containers of a host, also weave's own, the newest first. */
-const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
+export const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
   const own = (index: number, name: string, command: string, pid: number | null): Listed => ({
     id: `${index}${host.machineId.slice(-11)}`.padEnd(64, 'e'),
     name,
@@ -71,13 +71,13 @@ export const dockerNetwork: StandIn = ({ host }, args) => {
 };
 
 /** Builds the failure of `docker exec` in a weave that doesn't run. */
-export const weaveIsNotRunning = ({ host }: Machine): Result =>
-  failure(
+export const weaveIsNotRunning = (machine: Machine): Result => {
+  const id = listContainers(machine).find(({ name }) => name === 'weave')?.id;
+  return failure(
     1,
-    host.weaver === null
-      ? 'Error: No such container: weave'
-      : 'Error response from daemon: container weave is not running',
+    id ? `Error response from daemon: ${machine.system.notRunning(id)}` : 'Error: No such container: weave',
   );
+};
 
 const isAlive = (pid: number): boolean => {
   try {

@@ -1,14 +1,13 @@
 import { TEST_RANGE } from '../../remote/traffic.ts';
 import { endpointsOn } from '../machine/test-endpoint.ts';
-import type { Container } from '../world/containers.ts';
-import type { Host } from '../world/host.ts';
+import type { Container, Host } from '../world/host.ts';
 import { failure, lines, result, type StandIn, unknownCall } from './command.ts';
 
 /** Returns the id of the endpoint by which Docker links a container of the plugin. */
 export const endpointId = ({ id }: Container): string => `${id.slice(7, 12)}${id.slice(0, 7)}${id.slice(12)}`;
 
 /** Returns the name of the host's end of a container's link. */
-const linkName = (container: Container): string =>
+export const linkName = (container: Container): string =>
   container.method === 'plugin' ? `vethwl${endpointId(container).slice(0, 7)}` : `vethwepl${container.pid}`;
 
 /** Returns the lines of `ip -o link show`. */

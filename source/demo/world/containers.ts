@@ -1,27 +1,7 @@
-import type { AttachMethod } from '../../host/containers.ts';
-import { type Host, runningWeaver } from './host.ts';
+import { type Container, type Host, runningWeaver } from './host.ts';
 import { allocate } from './ipam.ts';
 import type { Network } from './network.ts';
 import { parseRange } from './ring.ts';
-
-/** A simulated container that uses the weave network, or once did. */
-export type Container = {
-  /** Docker's id: 64 hex digits. */
-  readonly id: string;
-  readonly name: string;
-  readonly method: AttachMethod;
-  readonly restartPolicy: string;
-  /** Its process, which is another one after each start; null while it is stopped. */
-  pid: number | null;
-  /** The host's end of its link; null if it has none. */
-  link: 'ok' | 'down' | 'off-bridge' | null;
-  /** The addresses that weave keeps for it, also while it has no link: `10.32.0.7/12`. */
-  addresses: readonly string[];
-  dnsNames: readonly string[];
-  removedDnsNames: readonly string[];
-  /** Whether a reset has deleted the entry point that weave's proxy gave it, so that it can't start again. */
-  lacksEntryPoint: boolean;
-};
 
 /** What `docker run` is told about a container. */
 export type ContainerSpec = Pick<Container, 'name' | 'method' | 'restartPolicy'>;
@@ -63,7 +43,7 @@ export const createContainer = (
 export const attachContainer = (world: Network, host: Host, container: Container): void => {
   const weaver = runningWeaver(host);
   if (weaver === null || host.bridge === null || container.pid === null) return;
-  if (container.addresses.length === 0) {
+  if (!container.addresses.some((one) => weaver.allocated.includes(addressNumber(one)))) {
     const address = allocate(world, weaver);
     if (address === null) return;
     container.addresses = [`${address}/${weaver.options.range.split('/')[1]}`];
@@ -122,11 +102,22 @@ export const rebootContainers = (host: Host): void => {
   }
 };
 
-/** Takes links, addresses and names from all containers, as `weave reset` does. They keep running. */
+/** Takes links, addresses and names from the containers, as `weave reset` does. Those of the plugin keep a useless link and address. */
 export const resetContainers = ({ containers }: Host): void => {
   for (const container of containers) {
-    Object.assign(container, { link: null, addresses: [], dnsNames: [], removedDnsNames: [] });
+    Object.assign(container, { dnsNames: [], removedDnsNames: [] });
+    if (container.method === 'plugin' && container.link !== null) container.link = 'off-bridge';
+    else Object.assign(container, { link: null, addresses: [] });
     if (container.method === 'proxy') container.lacksEntryPoint = true;
+  }
+};
+
+/** Names the containers anew, as weave does at its start. It finds those on its bridge, and those of its proxy. */
+export const registerNames = ({ containers }: Host): void => {
+  for (const container of containers.filter(({ link }) => link !== null)) {
+    const isFound = container.link !== 'off-bridge' || container.method === 'proxy';
+    container.dnsNames = isFound ? [...container.dnsNames, ...container.removedDnsNames] : [];
+    container.removedDnsNames = [];
   }
 };
 

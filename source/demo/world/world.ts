@@ -1,10 +1,17 @@
-import { attachContainer, awaitingProxy, rebootContainers, resetContainers } from './containers.ts';
+import {
+  attachContainer,
+  awaitingProxy,
+  rebootContainers,
+  registerNames,
+  resetContainers,
+} from './containers.ts';
 import {
   derivePeerName,
   type Host,
   type HostId,
   type LaunchOptions,
   newBootId,
+  newPath,
   runningWeaver,
   type Weaver,
 } from './host.ts';
@@ -12,7 +19,7 @@ import { prime, startGossip } from './ipam.ts';
 import { closeAllLinks, networkChanged, resumeLinks } from './links.ts';
 import { dialDueTargets } from './mesh.ts';
 import { Network } from './network.ts';
-import { newPath, setUpPath } from './path.ts';
+import { setUpPath } from './path.ts';
 import { emptyRing, parseRange } from './ring.ts';
 import { topologyChanged } from './topology.ts';
 
@@ -74,6 +81,7 @@ export class World extends Network {
     host.weaver = weaver;
     setUpPath(host, options.mtu ?? host.defaultMtu);
     host.bridge = name;
+    registerNames(host);
     host.volume = { name, ring: weaver.ring };
     this.log(weaver, `Our name is ${weaver.name}(${weaver.nickname})`);
     this.log(weaver, `Launch detected - using supplied peer list: [${weaver.direct.join(' ')}]`);

@@ -6,11 +6,15 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\/[^\s=]*\/hosts\/h\d/g, ''],
   [/^= (user|uid|tool|file-mode) .*/gm, '= $1'],
   [/^= root-folder .*\n/gm, ''],
+  // Docker's own bridges follow its containers, which the demo has only on weave.
+  [/^= route .* dev docker_gwbridge .*\n/gm, ''],
+  [/(?<=^= route .* dev docker0 .*?) *(?:linkdown *)?$/gm, ''],
   [/ \w+\[\d+\]: .*/g, ' PROGRAM[PID]: TEXT'],
   [/(lookup \S+ on) .*/g, '$1 SERVER'],
   // Of a container's state the demo has only what the console reads.
   [/,"(?:Paused|Restarting|OOMKilled|Dead|Error|StartedAt|FinishedAt)":[^,}]*/g, ''],
   [/\b(?:[0-9a-f]{2}:){5}[0-9a-f]{2}\b/g, 'NAME'],
+  [/\bvethwl[0-9a-f]+/g, 'vethwlENDPOINT'],
   [/\b[0-9a-f][0-9a-f-]{11,}\b/g, 'ID'],
   [/\b\d+(?:\.\d+){3}(?::\d+ *)?/g, 'ADDRESS'],
   [/(?<!exit code \d*|ExitCode":\d*|Status=\d*|^= (?:docker|script-version|systemd) .*)\d+/gm, '0'],
