@@ -20,7 +20,7 @@ export const exitCode = {
 export const exitCodeHelp = `
 Exit codes:
   0  healthy, or done                 5  no peer answers
-  1  failed                           6  locked, or a change is unfinished
+  1  failed, or not found             6  locked, or a change is unfinished
   2  wrong options, config or login   7  stopped before the end
   3  there are findings,              8  result unknown
      or a check blocks the plan

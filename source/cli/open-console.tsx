@@ -1,12 +1,14 @@
 import { buildChangeRecord } from '../change/history/record.ts';
 import { systemClock } from '../disk/clock.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
+import { loadLastTraffic } from '../disk/last-traffic.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
 import { followLock } from '../session/change/lock-view.ts';
 import { pollHostOnce } from '../session/polling/poll-once.ts';
 import type { HostPoller } from '../session/polling/polling.ts';
 import { openSession } from '../session/session.ts';
+import { createTrafficTester } from '../session/traffic/test-traffic.ts';
 import { createQuestions } from '../ssh/login/questions.ts';
 import type { Opening } from '../ui/ui-state.ts';
 import type { Cluster } from './cluster.ts';
@@ -14,7 +16,7 @@ import { type Connections, connect } from './connect.ts';
 import { buildExitSummary, trackLastChange } from './exit-summary.ts';
 import { resolveTargetInConsole } from './find-host.ts';
 import { readLock } from './lock.ts';
-import { createChangeService } from './session.ts';
+import { createChangeService, createTrafficKeeper } from './session.ts';
 import { openShell } from './shell.ts';
 import { print, stopSignals, type Terminal, wrapForTerminal } from './terminal.ts';
 
@@ -90,7 +92,11 @@ export const openConsole = async (
   const { inventory, discover, save } = cluster;
   const questions = createQuestions();
   const connections = given ?? (await connect(inventory, questions));
-  const { parts } = connections;
+  // The traffic of a demo or a rehearsal says nothing about a real cluster, and a snapshot has its own test.
+  const isReal = resume !== null;
+  const parts = isReal
+    ? { ...connections.parts, lastTraffic: loadLastTraffic(inventory) }
+    : connections.parts;
   const session = openSession(
     discover === undefined
       ? parts
@@ -107,9 +113,15 @@ export const openConsole = async (
         hosts: now.hosts.map((one) => (one.address === peer.address ? peer : one)),
       });
     });
+  const keepTraffic = isReal ? createTrafficKeeper(session) : () => {};
+  const testTraffic = inventory.readOnly
+    ? null
+    : createTrafficTester(session, { ...connections, clock: parts.clock }, keepTraffic);
   const work = inventory.readOnly
     ? null
-    : trackLastChange(createChangeService(connections, session, cluster, resume ?? 'u on the grid'));
+    : trackLastChange(
+        createChangeService(connections, session, cluster, resume ?? 'u on the grid', keepTraffic),
+      );
   const watchLock = async () => {
     const now = session.snapshot();
     return followLock(session, await readLock(now.inventory, now.view, connections.read));
@@ -152,7 +164,9 @@ export const openConsole = async (
       },
       // In a ticket, a rehearsal must not pass for the real change.
       copy: (text) => copyToClipboard(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),
+      testTraffic,
       now: systemClock.now,
+      wall: parts.clock.wall,
       leave: leave.signal,
     });
   } finally {

@@ -5,6 +5,7 @@ import { configCommand } from './config.ts';
 import { openCluster, openNamed } from './default-command.ts';
 import { demoCommand } from './demo.ts';
 import { exitCode, exitCodeHelp } from './exit-code.ts';
+import { findCommand } from './find.ts';
 import { historyCommand } from './history.ts';
 import { lockCommands } from './lock.ts';
 import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
@@ -51,6 +52,7 @@ export const createProgram = (
   for (const add of [
     statusCommand,
     trafficCommand,
+    findCommand,
     changeCommands,
     planCommand,
     rehearseCommand,

@@ -1,3 +1,4 @@
+import { Option } from 'commander';
 import { systemClock } from '../disk/clock.ts';
 import { buildInventory } from '../disk/inventory.ts';
 import { restoreLockOutcome, restorePoll, restoreReading } from '../snapshot/answers.ts';
@@ -11,6 +12,10 @@ import type { Connections } from './connect.ts';
 export const refuseChange = (): never => {
   throw new RangeError('a snapshot is read-only');
 };
+
+/** Creates the option by which a command reads a snapshot in place of the hosts. */
+export const snapshotOption = (): Option =>
+  new Option('--snapshot <FILE>', 'of a snapshot; needs no host').conflicts(['watch', 'peers', 'cluster']);
 
 /** Returns connections whose hosts answer from a snapshot, while time stands still. There is no SSH behind them. */
 export const replaySnapshot = (snapshot: Snapshot): Connections => {
@@ -38,6 +43,7 @@ export const replaySnapshot = (snapshot: Snapshot): Connections => {
           log: async () => ({ kind: 'failed', why: 'A snapshot has no logs.' }),
         };
       },
+      lastTraffic: snapshot.traffic,
       retryNow: () => {},
       close: async () => {},
     },

@@ -1,7 +1,9 @@
 import packageJson from '../../package.json' with { type: 'json' };
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../disk/clock.ts';
 import { journalFolder, openJournal } from '../disk/journal.ts';
+import { saveLastTraffic } from '../disk/last-traffic.ts';
 import type { Inventory } from '../host/inventory.ts';
 import { wasRead } from '../host/peer-state.ts';
 import type { ChangeService } from '../session/change/model.ts';
@@ -40,15 +42,22 @@ export const withSession = async <T>(
   return work(session, connections).finally(session.stop);
 };
 
+/** Returns a function that keeps a traffic test on disk, as the last one of the session's cluster. */
+export const createTrafficKeeper =
+  (session: Session) =>
+  (test: TrafficTest): void =>
+    saveLastTraffic(session.snapshot().inventory, test);
+
 /**
  * Creates the service that plans and runs changes, with the real clock, lock client and log files. `resume`: what to
- * tell a person who wants to resume a change.
+ * tell a person who wants to resume a change. `onTrafficTested`: what becomes of the traffic tests of a change.
  */
 export const createChangeService = (
   { read, change }: Connections,
   session: Session,
   { hostAt, addHost }: Pick<Cluster, 'hostAt' | 'addHost'>,
   resume?: string,
+  onTrafficTested = createTrafficKeeper(session),
 ): ChangeService =>
   openChangeService({
     session,
@@ -62,5 +71,6 @@ export const createChangeService = (
     ...localIdentity(),
     version: packageJson.version,
     resume,
+    onTrafficTested,
     onAdded: addHost,
   });

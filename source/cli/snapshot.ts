@@ -7,6 +7,7 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { changeEvents } from '../change/describe/events.ts';
 import { buildChangeRecord } from '../change/history/record.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
+import { loadLastTraffic } from '../disk/last-traffic.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { readLockCommand } from '../remote/lock/read.ts';
@@ -14,7 +15,13 @@ import { quote } from '../remote/quote.ts';
 import { openSession } from '../session/session.ts';
 import { anonymizeSnapshot } from '../snapshot/anonymize.ts';
 import { storedFacts, storedLock, storedReport } from '../snapshot/answers.ts';
-import { SNAPSHOT_FORMAT, SNAPSHOT_SCHEMA, type Snapshot, type SnapshotHost } from '../snapshot/format.ts';
+import {
+  MOST_SNAPSHOT_PAIRS,
+  SNAPSHOT_FORMAT,
+  SNAPSHOT_SCHEMA,
+  type Snapshot,
+  type SnapshotHost,
+} from '../snapshot/format.ts';
 import { removeSecrets } from '../snapshot/remove-secrets.ts';
 import { loadCluster, withNamedTarget } from './choose-cluster.ts';
 import { type Connections, connect, printWaitNotice } from './connect.ts';
@@ -78,6 +85,7 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
   if (session) printWaitNotice(`Collecting events for ${seconds} s.`);
   await sleep(seconds * 1000);
   const recorded = Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections)));
+  const traffic = loadLastTraffic(inventory);
   return removeSecrets({
     format: SNAPSHOT_FORMAT,
     schema: SNAPSHOT_SCHEMA,
@@ -85,18 +93,23 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
     at: new Date(connections.parts.clock.wall()).toISOString(),
     cluster: inventory.cluster,
     events: [...(session?.snapshot().events ?? []), ...(change ? changeEvents(change) : [])],
+    ...(traffic && traffic.pairs.length <= MOST_SNAPSHOT_PAIRS && { traffic }),
     hosts: await recorded.finally(session?.stop ?? connections.parts.close),
   });
 };
 
 /** Returns the lines that tell a person what a snapshot contains, before it is written. */
-const describeContents = ({ cluster, hosts, events }: Snapshot, isAnonymous: boolean): readonly string[] => [
+const describeContents = (
+  { cluster, hosts, events, traffic }: Snapshot,
+  isAnonymous: boolean,
+): readonly string[] => [
   `${cluster}: ${hosts.filter(({ facts, report }) => 'lines' in facts || 'json' in report).length} of ${hosts.length} hosts answered. The snapshot has:`,
   "  weave's reports: peers, links, address range and shares",
   '  PEERS, settings and launch lines without secrets, unit states, versions and the lock',
+  `  the containers on weave with their names, ids, addresses and DNS names${traffic ? ', and the last traffic test' : ''}`,
   `  ${plural(events.length, 'event')}: the steps of your last change, and what --watch saw`,
   isAnonymous
-    ? '  other names and addresses in place of those of hosts, peers and people'
+    ? '  other names and addresses in place of those of hosts, peers and people, and other names and ids for containers'
     : '  names, addresses, routes, users, paths and errors (--anonymous hides these)',
   'It has no passwords, no keys and no digests of them.',
 ];

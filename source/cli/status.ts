@@ -1,17 +1,22 @@
 import { Option } from 'commander';
+import { upperFirst } from '../base/text/formatting.ts';
 import { addClusterOptions } from '../base/text/printed-commands.ts';
 import type { Clock } from '../base/time.ts';
 import { addPeer } from '../change/procedures/add.ts';
 import { runningChange } from '../change/procedures/index.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
+import { countContainers, formatKnownCount } from '../cluster/containers.ts';
 import {
   describeQuorum,
   describeRow,
   hostDisplayName,
   withHostNames,
 } from '../cluster/describe/peer-status.ts';
-import { describeUnchecked } from '../cluster/traffic/describe.ts';
+import { describeAddressUse, peerAddressUse } from '../cluster/ipam/address-use.ts';
+import { describeLastTest, describeUnchecked } from '../cluster/traffic/describe.ts';
+import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../disk/clock.ts';
+import { loadLastTraffic } from '../disk/last-traffic.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { type Finding, fixCommand, remedyLines } from '../findings/finding.ts';
 import { collectFindings, describeHealth } from '../findings/index.ts';
@@ -29,7 +34,7 @@ import { type Connections, connect, withPoll } from './connect.ts';
 import { statusExitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
-import { replaySnapshot } from './replay.ts';
+import { replaySnapshot, snapshotOption } from './replay.ts';
 import { createFirstReadCheck, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
 import { formatTable } from './text-table.ts';
@@ -49,13 +54,7 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
     .option('--watch', 'go on, and print what changes')
     .addOption(new Option('--json', 'as JSON (schema/status.schema.json)').conflicts('plain'))
     .option('--plain', 'as text (default)')
-    .addOption(
-      new Option('--snapshot <FILE>', 'of a snapshot; needs no host').conflicts([
-        'watch',
-        'peers',
-        'cluster',
-      ]),
-    )
+    .addOption(snapshotOption())
     .action((options: Options) => start(runStatus, options));
 };
 
@@ -87,7 +86,15 @@ export const findingLines = (finding: Finding, view: ClusterView, lock: LockView
   ].map((line) => addClusterOptions(line, view.naming));
 };
 
-const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
+/** All that `status` prints at one moment. */
+type Status = {
+  readonly view: ClusterView;
+  readonly lock: LockView;
+  readonly lastTraffic: TrafficTest | null;
+  readonly clock: Clock;
+};
+
+const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly string[] => [
   `${view.cluster}: ${describeHealth(view).text}`,
   describeQuorum(view).text,
   addClusterOptions(
@@ -96,19 +103,24 @@ const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
   ),
   '',
   ...formatTable([
-    ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION'],
+    ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION', 'CONTAINERS', 'USED', 'FREE'],
     ...view.peers.map((peer) => {
       const { name, address, state, links, share, files } = describeRow(view, peer);
-      return [name, address, state.text, links, share, files.text, peer.version ?? '-'];
+      const { used, free } = peerAddressUse(view, peer);
+      const counts = [countContainers(peer.host), used, free].map(formatKnownCount);
+      return [name, address, state.text, links, share, files.text, peer.version ?? '-', ...counts];
     }),
   ]),
+  '',
+  ...describeAddressUse(view),
+  `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.`,
   ...describeUnchecked(view).flatMap((text) => ['', withHostNames(view, text)]),
   ...collectFindings(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];
 
-const formatJson = (view: ClusterView, lock: LockView, clock: Clock, space?: number): string => {
+const formatJson = ({ view, lock, lastTraffic, clock }: Status, space?: number): string => {
   const at = new Date(clock.wall()).toISOString();
-  const document = statusDocument(view, { at, now: clock.now(), lock: lockDocument(lock) });
+  const document = statusDocument(view, { at, now: clock.now(), lock: lockDocument(lock), lastTraffic });
   return JSON.stringify(document, null, space);
 };
 
@@ -127,7 +139,9 @@ const printStatus = (connections: Connections, asJson: boolean): Promise<number>
     if (inventory.copy?.kind === 'snapshot' && !asJson) print(`Snapshot of ${inventory.copy.takenAt}`);
     const lock = await readLock(inventory, polled, read);
     const view = { ...polled, change: runningAdd(lock) };
-    print(...(asJson ? [formatJson(view, lock, clock, 2)] : statusPage(view, lock)));
+    const lastTraffic = inventory.copy ? (connections.parts.lastTraffic ?? null) : loadLastTraffic(inventory);
+    const status = { view, lock, lastTraffic, clock };
+    print(...(asJson ? [formatJson(status, 2)] : statusPage(status)));
     return statusExitCode(view, lockDocument(lock).state);
   });
 
@@ -135,7 +149,7 @@ const printStatus = (connections: Connections, asJson: boolean): Promise<number>
 const eventText = ({ wall, peer, text }: ClusterEvent): string =>
   `${new Date(wall).toISOString()} ${peer ?? 'cluster'}: ${text}`;
 
-/** How often `status --watch` reads the lock, in ms. */
+/** How often `status --watch` reads the lock and the last traffic test, in ms. */
 const lockInterval = 10_000;
 
 /**
@@ -146,6 +160,7 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
   const isRead = createFirstReadCheck();
   let lock: LockView | null = null;
   let lockReadAt = Number.NEGATIVE_INFINITY;
+  let lastTraffic: TrafficTest | null = null;
   let printedAt: number | null = null;
   let lastEvent = 0;
   const describeLock = (view: LockView) =>
@@ -155,6 +170,7 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
     if (printedAt === null && !isRead(view, now)) return;
     if (now - lockReadAt >= lockInterval) {
       lockReadAt = now;
+      if (asJson || printedAt === null) lastTraffic = loadLastTraffic(inventory);
       void readLock(inventory, view, read).then((next) => {
         if (lock !== null && !asJson && describeLock(next) !== describeLock(lock)) print(describeLock(next));
         lock = next;
@@ -163,8 +179,9 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
       });
     }
     if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
-    if (asJson) print(formatJson({ ...view, change: runningAdd(lock) }, lock, systemClock));
-    else if (printedAt === null) print(...statusPage({ ...view, change: runningAdd(lock) }, lock));
+    const status = { view: { ...view, change: runningAdd(lock) }, lock, lastTraffic, clock: systemClock };
+    if (asJson) print(formatJson(status));
+    else if (printedAt === null) print(...statusPage(status));
     else {
       const fresh = events.filter(({ at }) => at > lastEvent);
       print(...fresh.reverse().map(eventText));

@@ -9,6 +9,7 @@ import {
 } from '../cluster/traffic/describe.ts';
 import { MAX_HOSTS_FOR_ALL_PAIRS } from '../cluster/traffic/sample.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import { saveLastTraffic } from '../disk/last-traffic.ts';
 import { clusterTrafficVerdict, trafficDocument, trafficFindings } from '../findings/traffic-document.ts';
 import type { LockView } from '../session/change/lock-view.ts';
 import { testTraffic } from '../session/traffic/test-traffic.ts';
@@ -70,6 +71,7 @@ const runTraffic = async (options: Options): Promise<number> => {
     const cluster = { view, readAgain: async () => view };
     const ports = { ...connections, clock: connections.parts.clock };
     const test = await testTraffic(cluster, ports, { allPairs: options.allPairs });
+    saveLastTraffic(inventory, test);
     if (options.json) print(JSON.stringify(trafficDocument(view, test), null, 2));
     else print(...trafficPage(view, test, await readLock(inventory, view, read)));
     return EXIT_CODES[clusterTrafficVerdict(view, test)];

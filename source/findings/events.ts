@@ -16,6 +16,7 @@ import { withoutRetry } from '../host/connection-problem.ts';
 import { currentReport } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { type PeerState, stateFromReport, wasRead } from '../host/peer-state.ts';
+import { containerLosses } from './container-events.ts';
 import type { Finding } from './finding.ts';
 import { collectFindings, describeHealth, isBeingFixed, SEVERITY_RANK } from './index.ts';
 import { SYMPTOM_IDS } from './symptoms.ts';
@@ -35,13 +36,19 @@ const toViewChange = (peer: HostAddress | null, { tone, text }: StyledText): Vie
   text,
 });
 
-/** Returns the events between two views: first those of the cluster, then of its peers and links, then of the findings. */
+/** Returns the events between two views: first those of the cluster, then of its peers, containers and links, then of the findings. */
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const settled = previous.memory.settled ?? previous;
   return [
     ...clusterChanges(previous, next).map((text) => toViewChange(null, text)),
     ...memberChanges(previous, next),
     ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
+    ...containerLosses(previous, next).map(({ id, text }) =>
+      toViewChange(id, {
+        tone: id === next.change?.target ? 'info' : 'warning',
+        text: `${displayName(next, id)}: ${text}`,
+      }),
+    ),
     ...(next.memory.settled ? [] : [...linkChanges(settled, next), ...findingChanges(settled, next)]),
   ];
 }

@@ -1,23 +1,35 @@
 import type { Millis } from '../base/time.ts';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { countContainers } from '../cluster/containers.ts';
+import { addressUse, peerAddressUse } from '../cluster/ipam/address-use.ts';
 import { uncheckedPeers } from '../cluster/traffic/path-faults.ts';
+import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { currentHost } from '../host/host-state.ts';
 import type { Finding } from './finding.ts';
 import { collectFindings } from './index.ts';
 import type { StatusDocument } from './status-schema.ts';
 
 /** `at` is the current time in ISO 8601, and `now` the monotonic time from which ages are counted. */
-type StatusOptions = { readonly at: string; readonly now: Millis; readonly lock: StatusDocument['lock'] };
+type StatusOptions = {
+  readonly at: string;
+  readonly now: Millis;
+  readonly lock: StatusDocument['lock'];
+  readonly lastTraffic?: TrafficTest | null;
+};
 
 /** Makes the output of `status --json`. It has only what is known now, nothing from older reports. */
-export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptions): StatusDocument {
+export function statusDocument(
+  view: ClusterView,
+  { at, now, lock, lastTraffic }: StatusOptions,
+): StatusDocument {
   const { ipam, mesh } = view.quorum;
   const { configured, connected, majority, cliques } = mesh;
+  const use = addressUse(view);
   return {
     schema: 1,
     cluster: view.cluster,
     at,
-    peers: view.peers.map((peer) => peerDocument(peer, now)),
+    peers: view.peers.map((peer) => peerDocument(view, peer, now)),
     quorum: {
       ipam,
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
@@ -25,6 +37,14 @@ export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptio
     lock,
     notChecked: uncheckedPeers(view).map(({ id, because }) => ({ address: id, because })),
     findings: collectFindings(view).map(findingDocument),
+    ...(use && { addresses: { range: use.range, used: use.used, free: use.free, complete: use.isComplete } }),
+    ...(lastTraffic && {
+      traffic: {
+        at: new Date(lastTraffic.wall).toISOString(),
+        verdict: trafficVerdict(lastTraffic),
+        sample: lastTraffic.isSample,
+      },
+    }),
   };
 }
 
@@ -40,7 +60,7 @@ export const findingDocument = ({
   ...(finding.fix && { mend: finding.fix }),
 });
 
-function peerDocument(peer: PeerView, now: Millis): StatusDocument['peers'][number] {
+function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDocument['peers'][number] {
   const { poll, reading } = peer.host;
   const { facts, container, unit } = currentHost(peer.host);
   return {
@@ -62,5 +82,7 @@ function peerDocument(peer: PeerView, now: Millis): StatusDocument['peers'][numb
     ipam: peer.ipam,
     drift: [...peer.drift],
     seenBy: [...peer.seenBy],
+    containers: countContainers(peer.host),
+    addresses: peerAddressUse(view, peer),
   };
 }

@@ -51,6 +51,14 @@ const peer = z.object({
   }),
   drift: z.array(z.enum(driftRules.map(({ kind }) => kind))),
   seenBy: ids.describe('Peers whose own report knows this one'),
+  containers: count
+    .nullable()
+    .optional()
+    .describe('Running containers on the weave network; null where that is not known'),
+  addresses: z
+    .object({ used: count.nullable(), free: count.nullable() })
+    .optional()
+    .describe('Addresses in use on this peer, and free ones that it owns; null where that is not known'),
 });
 
 const fix = z
@@ -108,6 +116,25 @@ export const statusSchema = z
       .optional()
       .describe('Peers on which the firewall or the bridge could not be checked'),
     findings: z.array(findingSchema),
+    addresses: z
+      .object({
+        range: z.string(),
+        used: count,
+        free: count,
+        complete: z
+          .boolean()
+          .describe('False if not all peers answer: used is then a lower limit, and free an upper one'),
+      })
+      .optional()
+      .describe('Used and free addresses of the cluster; absent where they are not known'),
+    traffic: z
+      .object({
+        at: z.iso.datetime(),
+        verdict: z.enum(['ok', 'failed', 'unknown']),
+        sample: z.boolean().describe('Whether only some pairs were tested'),
+      })
+      .optional()
+      .describe('The last traffic test from this machine; absent if there is none. status never runs one'),
   })
   .meta({ title: 'weave-console status', description: 'What `weave-console status --json` prints' });
 

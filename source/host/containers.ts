@@ -33,6 +33,8 @@ export type HostContainers = {
   readonly detached: readonly Pick<Container, 'id' | 'name' | 'addresses'>[];
   /** The ids of all running containers that are not on the weave network. */
   readonly otherIds: readonly string[];
+  /** Those of `otherIds` for which weave still has an address, but which are not `detached`: they are just stopping. */
+  readonly stoppingIds?: readonly string[];
   /** The ids of the containers that exist, but don't run. They are read only for a change. */
   readonly stoppedIds: readonly string[];
 };
@@ -70,14 +72,16 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
     return why === undefined ? undefined : unknownFact(why);
   }
   const ids = (field: string) => (fields.first(field) ?? '').split(' ').filter(isId);
+  const isConfirmed = (id: string) => fields.all('unlinked-confirmed').some((whole) => whole.startsWith(id));
+  const unlinked = fields.all('unlinked-container').flatMap((line) => {
+    const [id = '', name = '', addresses = '-'] = line.split(' ');
+    return isId(id) ? { id, name: safeName(name, id), addresses: readAddresses(addresses) } : [];
+  });
   return knownFact({
     attached: fields.all('attached-container').flatMap(readContainer),
     unlisted: parseInteger(fields.first('unlisted-containers')) ?? undefined,
-    detached: fields.all('unlinked-container').flatMap((line) => {
-      const [id = '', name = '', addresses = '-'] = line.split(' ');
-      const isConfirmed = isId(id) && fields.all('unlinked-confirmed').some((whole) => whole.startsWith(id));
-      return isConfirmed ? { id, name: safeName(name, id), addresses: readAddresses(addresses) } : [];
-    }),
+    detached: unlinked.filter(({ id }) => isConfirmed(id)),
+    stoppingIds: unlinked.flatMap(({ id }) => (isConfirmed(id) ? [] : id)),
     otherIds: ids('other-containers'),
     stoppedIds: ids('stopped-containers'),
   });

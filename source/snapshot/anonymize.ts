@@ -6,6 +6,7 @@ import { displayPath } from '../host/files/unit-directives.ts';
 import { analyzeStartup } from '../host/startup/startup.ts';
 import { parseLockRecord, serializeRecord } from '../lock/record.ts';
 import { mayHoldPassword, parseLaunchArguments } from '../weave/launch-arguments.ts';
+import { anonymizeTraffic, createContainerAnonymizer } from './anonymize-containers.ts';
 import { restorePoll, restoreReading, rewriteFacts } from './answers.ts';
 import { configuredRanges, keepScriptDefaults, withoutFalseDifferences } from './comparable-launch.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
@@ -14,7 +15,8 @@ import type { Snapshot, SnapshotHost } from './format.ts';
 const NAMELESS = new Set(
   `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman container container-absent container-debug
   left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
-  running-password-digest systemd reclaimed-known tool clock-ms clock-s`.split(/\s+/),
+  running-password-digest systemd reclaimed-known tool clock-ms clock-s
+  bridge router-link conntrack containers-known firewall-drops-test`.split(/\s+/),
 );
 /** The words that are kept in events. All others are dropped, since events may name hosts that are gone, and quote people. */
 const EVENT_WORDS = new Set(
@@ -22,7 +24,8 @@ const EVENT_WORDS = new Set(
   differs disable disconnect mark removed that
   done down failed final finished forget from is its link linked links lock lost more needed no not of ok on passed paused
   peer peers pre-check prime quorum ready reclaim remove reset responding restart result resumed skipped solved split ssh
-  start started stop stopped sync the to unknown update upgrade was weave with`.split(/\s+/),
+  start started stop stopped sync the to unknown update upgrade was weave with
+  address containers dns name names their traffic`.split(/\s+/),
 );
 const PEER_NAME = /(?:[0-9a-f]{2}:){5}[0-9a-f]{2}/;
 const IS_PEER_NAME = new RegExp(`^${PEER_NAME.source}$`);
@@ -129,7 +132,12 @@ const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[
   );
 
 const createFactAnonymizer =
-  (alias: Alias, ranges: readonly string[], holders: readonly string[]) =>
+  (
+    alias: Alias,
+    ranges: readonly string[],
+    holders: readonly string[],
+    anonymizeContainers: ReturnType<typeof createContainerAnonymizer>,
+  ) =>
   (field: string, text: string, isKnown: boolean): string | null => {
     if (!isKnown) return text.replace(/\S*\/\S*/g, 'a file');
     const words = text.split(/\s+/);
@@ -169,7 +177,7 @@ const createFactAnonymizer =
             .find((word) => word.includes('/') && ranges.some((range) => rangesOverlap(word, range))) ?? null
         );
       default:
-        return NAMELESS.has(field) ? text : null;
+        return NAMELESS.has(field) ? text : anonymizeContainers(field, words);
     }
   };
 
@@ -199,6 +207,7 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
   const alias = createAlias(named);
   const polls = snapshot.hosts.map(restorePoll);
   const ranges = polls.flatMap((poll) => (poll.kind === 'report' && poll.report.ipam?.range) || []);
+  const containers = createContainerAnonymizer(alias, ranges);
   // Numbered first, so that hosts keep their order.
   const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));
   const hosts = renamed.map((host): SnapshotHost => {
@@ -247,5 +256,6 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
     ...event,
     text: event.text.replace(/[^\s(),]*[^\s(),.:;]/g, wordBy).replace(/…(?: …)+/g, '…'),
   }));
-  return { ...snapshot, cluster: 'anonymous', events, hosts };
+  const traffic = snapshot.traffic && anonymizeTraffic(alias, snapshot.traffic);
+  return { ...snapshot, cluster: 'anonymous', events, ...(traffic && { traffic }), hosts };
 };

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { MAX_LOCK_BYTES, MAX_PEER_ROWS, MAX_REPORT_BYTES } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
+import { dnsResults, pairResults, pathFaults, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { problemKinds } from '../host/connection-problem.ts';
 
 /** The value of the field `format`, which marks a file as a snapshot. */
@@ -11,6 +12,11 @@ export const SNAPSHOT_SCHEMA = 1;
 const MOST_LINES = 10_000;
 /** A limit above the largest real file. Parsing millions of brackets takes seconds and 700 MB. */
 const MOST_BRACKETS = 400_000;
+
+/** The most pairs of a stored traffic test: all those of 500 peers. */
+const MOST_PAIRS = 250_000;
+/** The most pairs of a test that a snapshot takes along. More would leave no room for the hosts. */
+export const MOST_SNAPSHOT_PAIRS = 40_000;
 
 const text = (most: number) => z.string().transform((raw) => clean(raw, most));
 /** A word that is safe in a shell. Advice on the screen names these values, and users paste advice into a shell. */
@@ -57,8 +63,38 @@ const host = z.lazy(() =>
   }),
 );
 
+const wall = z.number().min(0).max(8e15);
+
+/** The schema of a traffic test as it is stored: in a snapshot, and as the last test of a cluster. */
+export const storedTraffic: z.ZodType<TrafficTest> = z.lazy(() =>
+  z.object({
+    wall,
+    tookMs: z.int().nonnegative(),
+    isSample: z.boolean(),
+    withTcp: z.boolean(),
+    hosts: list(
+      z.object({
+        id: plain,
+        notTested: text(500).nullable(),
+        dns: z.enum(dnsResults),
+        faults: list(z.enum(pathFaults), pathFaults.length),
+      }),
+      MAX_PEER_ROWS,
+    ),
+    pairs: list(
+      z.object({
+        from: plain,
+        to: plain,
+        result: z.enum(pairResults),
+        rttMs: z.number().nonnegative().nullable(),
+      }),
+      MOST_PAIRS,
+    ),
+  }),
+);
+
 const event = z.object({
-  wall: z.number().min(0).max(8e15),
+  wall,
   severity: z.enum(['good', 'info', 'warning', 'critical']).catch('info'),
   text: text(500),
 });
@@ -72,6 +108,8 @@ const snapshot = z.lazy(() =>
     at: z.iso.datetime(),
     cluster: text(200),
     events: list(event, MOST_LINES).default([]),
+    /** The last traffic test from the machine that took the snapshot. The rest is of use without it. */
+    traffic: storedTraffic.optional().catch(undefined),
     hosts: list(host, MAX_PEER_ROWS).refine(
       (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,
     ),

@@ -38,6 +38,10 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
   const safeFact = (field: string, text: string): string => {
     // machine-id(5) calls it confidential.
     if (field === 'machine-id') return text.replace(/^[0-9a-f]{32}$/, serial);
+    // A whole id would pass for a digest.
+    if (field === 'unlinked-confirmed') return text.slice(0, 12);
+    // These have only names, and one such as `auth-token` is no label of a secret.
+    if (/^(?:attached-container|unlinked-container|firewall)$/.test(field)) return text;
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
     if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolved);
     // The host has cut these already, and more would cut the list of peers short.
@@ -69,5 +73,12 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     severity,
     text: safeText(text),
   }));
-  return { ...snapshot, events, hosts: snapshot.hosts.map(safeHost) };
+  const traffic = snapshot.traffic && {
+    ...snapshot.traffic,
+    hosts: snapshot.traffic.hosts.map((host) => ({
+      ...host,
+      notTested: host.notTested && safeText(host.notTested),
+    })),
+  };
+  return { ...snapshot, events, ...(traffic && { traffic }), hosts: snapshot.hosts.map(safeHost) };
 };

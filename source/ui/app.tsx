@@ -54,6 +54,10 @@ export type AppProps = ChangeSources & {
   readonly findTarget?: (kind: ChangeKind, word: string) => string;
   /** Opens a shell on this peer in the terminal. Resolves when it has ended, with an error message or null. */
   readonly shell: (peer: HostConfig) => Promise<string | null>;
+  /** Tests the traffic of the cluster; null in a read-only console. The result comes through the session. */
+  readonly testTraffic: (() => unknown) | null;
+  /** Returns the time in milliseconds since 1970. */
+  readonly wall: () => number;
   readonly onQuit: () => void;
   /** Sets up the terminal again, and draws the whole screen. */
   readonly repair: () => void;
@@ -77,7 +81,7 @@ const changeSnapshot = ({ change }: ChangeUiState) => change?.snapshot() ?? null
 
 /** The root component of the console. It reads the models, draws the current screen and handles the keys. */
 export function App(props: AppProps) {
-  const { session, options, faults, service, shownFrame, questions } = props;
+  const { session, options, faults, service, shownFrame, questions, testTraffic, wall } = props;
   const { columns, rows } = useWindowSize();
   const { state, current, set } = useLatest(initialStateAt(props.opening));
   const { at } = state;
@@ -108,9 +112,15 @@ export function App(props: AppProps) {
           };
           return {
             model,
+            wall: wall(),
             columns,
             height,
-            can: { change: service !== null, faults: faults !== null, save: canSave },
+            can: {
+              change: service !== null,
+              testTraffic: testTraffic !== null,
+              faults: faults !== null,
+              save: canSave,
+            },
             change,
             panel: change && describeChange(change.run, change.steps, change.now, about),
             lock,
@@ -119,7 +129,7 @@ export function App(props: AppProps) {
           };
         },
       ),
-    [columns, height, service, faults, canSave],
+    [columns, height, service, faults, canSave, testTraffic, wall],
   );
   /** Returns the context that would be drawn now. Keys act on this, not on the last rendered frame. */
   const currentContext = () =>
@@ -131,8 +141,10 @@ export function App(props: AppProps) {
     maintenance,
     shownFrame,
     state: current,
+    context: currentContext,
     drawing,
     update,
+    testTraffic,
     say: (text) => {
       const { model, change } = currentContext();
       update((state) => ({ ...state, notice: { text, at: model.now, during: changeStateKey(change) } }));

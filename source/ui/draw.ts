@@ -18,6 +18,7 @@ import { lockScreen } from './screens/lock.ts';
 import { menuScreen } from './screens/menu.ts';
 import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
+import { trafficScreen } from './screens/traffic.ts';
 import type { ScreenOf } from './ui-state.ts';
 
 /** Draws the current screen. It is a pure function of the context. */
@@ -35,6 +36,8 @@ export function draw(context: ScreenContext): Drawing {
       return addressesScreen(context);
     case 'findings':
       return findingsScreen(context);
+    case 'traffic':
+      return trafficScreen(context);
     case 'prime':
       return primeScreen(context, at);
     case 'config':

@@ -1,6 +1,8 @@
-import { formatTimeAgo } from '../base/text/formatting.ts';
+import { formatDuration, formatTimeAgo } from '../base/text/formatting.ts';
 import { width } from '../base/text/width.ts';
 import { describeQuorum } from '../cluster/describe/peer-status.ts';
+import { describeLastTest, describeTraffic, testAge } from '../cluster/traffic/describe.ts';
+import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { describeHealth } from '../findings/index.ts';
 import { formatLockOwner, hasKnownOwner, type LockView } from '../session/change/lock-view.ts';
 import { severityGlyph } from './canvas/glyphs.ts';
@@ -53,6 +55,16 @@ function holderPart(view: LockView | null): Part {
   }
 }
 
+/** Returns the part that says when traffic was last proved, what the last test found instead, or that a test runs. */
+function trafficPart({ model: { traffic }, wall }: ScreenContext): Part {
+  if (traffic.isRunning) return { tone: 'info', texts: ['testing traffic', 'testing'] };
+  const { tone, text } = describeLastTest(traffic.last, wall);
+  if (traffic.last === null) return { tone, texts: [text] };
+  const verdict = trafficVerdict(traffic.last);
+  const sign = verdict === 'unknown' ? '?' : severityGlyph[describeTraffic(verdict).tone];
+  return { tone, texts: [text, `traffic ${sign} ${formatDuration(testAge(traffic.last, wall))}`] };
+}
+
 /** Returns the age of the oldest poll. It turns red when one interval was missed and the next answer is late, too. */
 function dataAge({ model: { view, now, inventory } }: ScreenContext) {
   if (inventory.copy?.kind === 'snapshot') return span(inventory.copy.takenAt, 'strong');
@@ -64,7 +76,7 @@ function dataAge({ model: { view, now, inventory } }: ScreenContext) {
   return span(`updated ${formatTimeAgo(Math.max(1000, oldest))}`, late ? 'critical' : 'plain');
 }
 
-/** Draws the first line of every screen: the cluster's name, health and quorum, the lock, and the age of the data. */
+/** Draws the first line of every screen: the cluster's name, health and quorum, the lock, the last traffic test, and the age of the data. */
 export function header(context: ScreenContext): Line {
   const { inventory, view } = context.model;
   const isSnapshot = inventory.copy?.kind === 'snapshot';
@@ -99,9 +111,10 @@ export function header(context: ScreenContext): Line {
   let age = dataAge(context);
   const room = context.columns - lineWidth([name, age]) - 3;
   const shorter = parts.map(() => 0);
-  const left = (): Line =>
+  const left = (levels: readonly number[] = shorter, more: Line = []): Line =>
     parts
-      .map(({ tone, texts }, at) => span(texts[Math.min(shorter[at] ?? 0, texts.length - 1)] ?? '', tone))
+      .map(({ tone, texts }, at) => span(texts[Math.min(levels[at] ?? 0, texts.length - 1)] ?? '', tone))
+      .concat(more)
       .filter(({ text }) => text !== '')
       .flatMap((part, at) => [span(at === 0 ? ' ' : '   '), part]);
   const shorten = (from: number, rounds: readonly number[]): void => {
@@ -113,7 +126,20 @@ export function header(context: ScreenContext): Line {
   if (parts[0] === healthPart) shorten(1, [1, 2]);
   shorten(0, [1, 2, 3]);
   if (isSnapshot && lineWidth(left()) > room) age = { ...age, text: age.text.replace(/ .*/, '') };
-  const shown = cutLine([name, ...left()], context.columns - lineWidth([age]) - 2);
+  // Traffic gets the room that is left. For a test, the quorum gets shorter, and goes only if it is fine.
+  const { last, isRunning } = context.model.traffic;
+  const traffic = trafficPart(context);
+  const quorumLevels =
+    last === null && !isRunning ? [[0]] : quorum.tone === 'good' ? [[0, 1, 2], [3]] : [[0, 1, 2]];
+  const withTraffic = (text: string, level: number): Line =>
+    left(
+      shorter.map((own, at) => (parts[at] === quorumPart ? Math.max(own, level) : own)),
+      [span(text, traffic.tone)],
+    );
+  const fitting = (context.change?.run.ended === null ? [] : quorumLevels)
+    .flatMap((levels) => traffic.texts.flatMap((text) => levels.map((level) => withTraffic(text, level))))
+    .find((candidate) => lineWidth(candidate) <= room);
+  const shown = cutLine([name, ...(fitting ?? left())], context.columns - lineWidth([age]) - 2);
   const fill = ' '.repeat(Math.max(1, context.columns - 1 - lineWidth([...shown, age])));
   return [...shown, span(fill), age];
 }

@@ -10,12 +10,19 @@ import type { UiState } from './ui-state.ts';
 /** All the data that a screen is drawn from. */
 export type ScreenContext = {
   readonly model: Model;
+  /** The time in milliseconds since 1970; for a snapshot, when it was taken. */
+  readonly wall: number;
   /** The width of the terminal. */
   readonly columns: number;
   /** The lines to draw: one less than the terminal has, because a frame as tall as the screen flickers. */
   readonly height: number;
-  /** Whether this console may change the cluster, has a demo to break, and has a cluster to save. */
-  readonly can: { readonly change: boolean; readonly faults: boolean; readonly save: boolean };
+  /** Whether this console may change the cluster, may test its traffic, has a demo to break, and has a cluster to save. */
+  readonly can: {
+    readonly change: boolean;
+    readonly testTraffic: boolean;
+    readonly faults: boolean;
+    readonly save: boolean;
+  };
   /** The change in progress, a plan, or the change that ended last. */
   readonly change: ChangeState | null;
   /** The description of that change for its box: a question, a result, or what it waits for. */

@@ -6,6 +6,7 @@ import type { Dialog } from './dialogs.ts';
 /** A screen of the console, with its own state such as the scroll position. */
 export type Screen = { readonly scroll?: number } & (
   | { readonly screen: 'grid' | 'addresses' | 'findings' | 'config' | 'events' | 'help' | 'lock' | 'record' }
+  | { readonly screen: 'traffic' }
   /** Menus: all actions, faults for the demo, hosts to add, hosts whose config can be copied. */
   | { readonly screen: 'actions' | 'faults' | 'add' | 'sync' }
   /** The grid while its filter is typed; Esc brings `former` back. */
@@ -47,7 +48,7 @@ export type UiState = {
   readonly cursor: HostAddress | null;
   /** The first grid row that is drawn. */
   readonly top: number;
-  /** The text by which the grid filters its peers. */
+  /** The text by which the grid filters its peers, and finds containers. */
   readonly filter: string;
   readonly notice: Notice | null;
 };

@@ -9,7 +9,7 @@ import { facts, silent, traceReports, traceWatches } from './watches.ts';
 
 /** Monotonic ms, and the wall clock in ms since 1970, of every model. */
 export const NOW = 100_000;
-const WALL = new Date(2026, 10, 23, 3, 12, 0).getTime();
+export const WALL = new Date(2026, 10, 23, 3, 12, 0).getTime();
 
 /** What a console makes of these hosts, by the program's own rules. */
 export function modelOf(

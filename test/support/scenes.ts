@@ -7,6 +7,7 @@ import { changeStateKey as changeState } from '../../source/ui/drawing.ts';
 import { type LockInfo, unknownLock } from '../../source/ui/hooks/use-change.ts';
 import type { ScreenContext } from '../../source/ui/screen-context.ts';
 import { initialUiState, type Screen, type UiState } from '../../source/ui/ui-state.ts';
+import { WALL } from './models.ts';
 
 /** What is to be drawn, and on which screen. */
 export type Shown = {
@@ -38,9 +39,10 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
   const change = shown.change?.snapshot() ?? null;
   return {
     model: shown.model,
+    wall: WALL,
     columns,
     height: rows - 1,
-    can: { change: !shown.readOnly, faults: false, save: false },
+    can: { change: !shown.readOnly, testTraffic: !shown.readOnly, faults: false, save: false },
     change,
     earlier: shown.earlier ?? [],
     panel:

@@ -7,7 +7,7 @@ import type { Questions } from '../../source/ssh/login/questions.ts';
 import type { ChangeSources } from '../../source/ui/hooks/use-change.ts';
 import { runConsole } from '../../source/ui/run.tsx';
 import type { Opening } from '../../source/ui/ui-state.ts';
-import { sampleSession } from './models.ts';
+import { sampleSession, WALL } from './models.ts';
 
 /** A terminal's output end: everything written goes to the emulator and is kept. */
 class FakeOutput extends Writable {
@@ -86,6 +86,7 @@ export type OpenOptions = {
   readonly readLock?: ChangeService['lock'];
   readonly readLastRecord?: ChangeSources['readLastRecord'];
   readonly questions?: Questions | null;
+  readonly testTraffic?: (() => void) | null;
   readonly screenReader?: boolean;
   readonly opening?: Opening;
   /** What the terminal echoed before the console read keys. */
@@ -104,6 +105,7 @@ export function openScreen({
   readLock = service?.lock ?? (async () => ({ kind: 'free' })),
   readLastRecord,
   questions = null,
+  testTraffic = null,
   screenReader = false,
   opening,
   echoed = '',
@@ -128,6 +130,8 @@ export function openScreen({
     session,
     faults,
     now: () => time,
+    wall: () => WALL,
+    testTraffic,
     leave: leaving.signal,
     service,
     readLock,

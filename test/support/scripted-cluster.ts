@@ -81,9 +81,10 @@ export const primeScreenOf = (session: Session, id: HostAddress): (() => string)
     if (drawn?.of === model) return drawn.text;
     const context = {
       model,
+      wall: 0,
       columns: 119,
       height: 39,
-      can: { change: false, faults: false, save: false },
+      can: { change: false, testTraffic: false, faults: false, save: false },
       change: null,
       panel: null,
       earlier: [],

@@ -26,12 +26,15 @@ export const describeTraffic = (verdict: TrafficVerdict): StyledText => ({
   text: { ok: 'containers can talk', failed: 'traffic fails', unknown: 'traffic is not known' }[verdict],
 });
 
+/** Returns the time since a test ended. `wall` is the time now. */
+export const testAge = (test: TrafficTest, wall: number): number => wall - test.wall - test.tookMs;
+
 /** Returns when traffic was last proved, or what the last test found instead. `wall` is the time now. */
 export const describeLastTest = (test: TrafficTest | null, wall: number): StatusText => {
   if (test === null) return { tone: 'plain', text: 'traffic not tested' };
   const verdict = trafficVerdict(test);
   const word = { ok: 'proved', failed: 'failed', unknown: 'not proved' }[verdict];
-  const ago = formatTimeAgo(wall - test.wall - test.tookMs);
+  const ago = formatTimeAgo(testAge(test, wall));
   return {
     tone: verdict === 'ok' ? 'plain' : 'warning',
     text: `traffic ${word} ${ago}`,

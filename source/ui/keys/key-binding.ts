@@ -17,6 +17,10 @@ export type Ui = {
   readonly shownFrame: ShownFrame;
   /** Returns the newest UI state, also before React has rendered it. */
   readonly state: () => UiState;
+  /** Returns the data that the screen would be drawn from now. */
+  readonly context: () => ScreenContext;
+  /** Starts a traffic test; null in a read-only console. */
+  readonly testTraffic: (() => unknown) | null;
   /** Returns the screen as it would be drawn now. */
   readonly drawing: () => Drawing;
   /** Changes the UI state, and clears the notice. */
@@ -82,6 +86,7 @@ export const watchScreens: readonly ScreenName[] = [
   'links',
   'addresses',
   'findings',
+  'traffic',
   'prime',
   'config',
   'events',

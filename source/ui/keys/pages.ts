@@ -7,6 +7,7 @@ import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts'
 import type { ChangeState } from '../../session/change/model.ts';
 import { goHome, showChange, showScreen, toEnd } from '../ui-state.ts';
 import { browseScreens, fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
+import { trafficKey } from './traffic.ts';
 
 /** Returns a `run` that acts on the peer that is shown or under the cursor, if there is one. */
 const withPeer = (run: (ui: Ui, id: HostAddress) => void) => (ui: Ui) => {
@@ -42,7 +43,7 @@ const showLastChange = ({ maintenance, update }: Ui) => {
   else update((state, reach) => showChange(goHome(state, reach), reach));
 };
 
-/** The key bindings that change nothing in the cluster by themselves: open a screen, poll, copy, filter, open a shell. */
+/** The key bindings that change nothing in the cluster by themselves: open a screen, test traffic, poll, copy, filter, open a shell. */
 export const pageKeys: readonly KeyBinding[] = [
   {
     keys: ['P'],
@@ -77,6 +78,7 @@ export const pageKeys: readonly KeyBinding[] = [
     },
     run: showLastChange,
   },
+  trafficKey,
   {
     keys: ['m'],
     on: watchScreens,
@@ -138,7 +140,13 @@ export const pageKeys: readonly KeyBinding[] = [
     }),
   },
   { keys: ['c'], on: browseScreens, help: 'copy what is shown', run: copyShown },
-  { keys: ['/'], on: ['grid'], help: 'filter the peers', run: startFilter },
+  {
+    keys: ['/'],
+    on: ['grid'],
+    help: 'find a container, or filter the peers',
+    label: fixedLabel('find'),
+    run: startFilter,
+  },
   {
     keys: ['!'],
     on: [...watchScreens, 'change'],

@@ -169,7 +169,7 @@ const removableOldName = (view: ClusterView): string | null =>
 /** The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before removing it. */
 const specialKeys: readonly KeyBinding[] = [
   {
-    on: ['grid', 'peer', 'findings'],
+    on: ['grid', 'peer', 'findings', 'traffic'],
     help: 'reset a host that came back with old data',
     label: (where) => {
       const { view } = where.context.model;
@@ -190,14 +190,14 @@ const specialKeys: readonly KeyBinding[] = [
     run: goTo({ screen: 'add' }),
   },
   {
-    on: ['grid', 'peer', 'findings', 'prime'],
+    on: ['grid', 'peer', 'findings', 'traffic', 'prime'],
     help: 'restart a peer, or start a stopped one',
     label: (where) =>
       peerChangeLabel(selectedPeer(where)?.state === 'stopped' ? 'start' : 'restart', restartRefusals)(where),
     ...planKeyFields(restartPeer.kind),
   },
   {
-    on: ['grid', 'peer', 'findings'],
+    on: ['grid', 'peer', 'findings', 'traffic'],
     help: 'remove a dead peer',
     label: (where) => {
       if (removableOldName(where.context.model.view) !== null)
@@ -243,7 +243,7 @@ const specialKeys: readonly KeyBinding[] = [
     run: goTo({ screen: 'sync' }),
   },
   {
-    on: ['grid', 'findings'],
+    on: ['grid', 'findings', 'traffic'],
     help: 'adopt a cluster whose list of peers is in no file',
     label: (where) =>
       collectFindings(where.context.model.view).some(
@@ -311,7 +311,7 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
   };
   return {
     ...planKeyFields(kind),
-    on: key ? ['grid', 'findings'] : ['grid'],
+    on: key ? ['grid', 'findings', 'traffic'] : ['grid'],
     help: description,
     label: (where) => {
       if (scope !== 'cluster') return peerChangeLabel(command, unreachable)(where);

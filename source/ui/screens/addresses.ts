@@ -1,5 +1,8 @@
 import { formatCount, formatPercent } from '../../base/text/formatting.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { formatKnownCount } from '../../cluster/containers.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
+import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import type { OwnerShare, RingVersion } from '../../cluster/ipam/ring.ts';
 import { compareNumerically } from '../../host/release.ts';
 import { wrapWithLabel } from '../canvas/box.ts';
@@ -12,10 +15,18 @@ import { drawPage } from './page.ts';
 
 const ownerName = ({ nickname, name }: OwnerShare): string => nickname || name;
 
-/** Draws one line for each owner of addresses: its name, a bar, its share and its number of addresses. */
-const shareLines = (shares: readonly OwnerShare[], columns: number): readonly Line[] => {
+/** Draws one line for each owner of addresses: its name, a bar, its share, and how many it owns, uses and has free. */
+const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: number): readonly Line[] => {
+  const uses = new Map(view.peers.map((peer) => [peer.name, peerAddressUse(view, peer)]));
+  const count = (kind: 'used' | 'free'): Column<OwnerShare> => ({
+    cell: ({ name }) => `${formatKnownCount(uses.get(name)?.[kind] ?? null)} ${kind}`,
+    align: 'right',
+    padding: [2, 0],
+  });
+  const counts = [count('used'), count('free')];
+  const countsWidth = counts.reduce((sum, column) => sum + columnWidth(column, shares) + 2, 0);
   const name: Column<OwnerShare> = { cell: ownerName, minWidth: 4, maxWidth: 24, padding: [3, 2] };
-  const barWidth = Math.max(4, Math.min(40, columns - columnWidth(name, shares) - 32));
+  const barWidth = Math.max(4, Math.min(40, columns - columnWidth(name, shares) - countsWidth - 35));
   return drawRows<OwnerShare>(
     [
       name,
@@ -25,6 +36,7 @@ const shareLines = (shares: readonly OwnerShare[], columns: number): readonly Li
       },
       { cell: ({ share }) => formatPercent(share), minWidth: 4, align: 'right', padding: [2, 0] },
       { cell: ({ size }) => formatCount(size), minWidth: 9, align: 'right', padding: [2, 0] },
+      ...counts,
       { cell: ({ known }) => span(known ? '' : '  unreachable', 'critical') },
     ],
     shares.toSorted((a, b) => compareNumerically(ownerName(a), ownerName(b))),
@@ -46,7 +58,15 @@ export function addressesScreen(context: ScreenContext): Drawing {
     lines:
       rings.length === 0
         ? [line(' No addresses are allocated yet: run weave prime first.')]
-        : rings.flatMap((ring) => [...heading(ring), blank, ...shareLines(ring.shares, columns), blank]),
+        : [
+            ...describeAddressUse(model.view).flatMap((text) => wrapWithLabel(' ', text, columns - 1)),
+            ...rings.flatMap((ring) => [
+              ...heading(ring),
+              blank,
+              ...shareLines(model.view, ring.shares, columns),
+              blank,
+            ]),
+          ],
     name: 'the addresses',
   });
 }

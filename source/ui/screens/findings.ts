@@ -1,5 +1,6 @@
 import { formatDuration, plural } from '../../base/text/formatting.ts';
-import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { displayName, hostDisplayName, withHostNames } from '../../cluster/describe/peer-status.ts';
+import { describeUnchecked } from '../../cluster/traffic/describe.ts';
 import { type Finding, remedyLines } from '../../findings/finding.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -71,6 +72,10 @@ export function findingLines(
   ];
 }
 
+/** Draws the sentences that say on which peers the path of traffic is not checked. No finding can come from there. */
+export const uncheckedLines = ({ model: { view } }: ScreenContext, columns: number): readonly Line[] =>
+  describeUnchecked(view).flatMap((text) => wrapWithLabel(' ', withHostNames(view, text), columns));
+
 /** Formats the title of the screen: `FINDINGS: 2, and 1 note`. */
 const findingsTitle = (findings: readonly Finding[]): string => {
   const saved = findings.filter(({ severity }) => severity === 'info').length;
@@ -105,8 +110,8 @@ export function findingsScreen(context: ScreenContext): Drawing {
   ]);
   return drawPage(context, 'findings', {
     title: findingsTitle(findings),
-    lines:
-      findings.length === 0
+    lines: [
+      ...(findings.length === 0
         ? [
             line(
               context.model.view.peers.some(isBeingChecked)
@@ -114,7 +119,9 @@ export function findingsScreen(context: ScreenContext): Drawing {
                 : ' Nothing is wrong.',
             ),
           ]
-        : lines,
+        : lines),
+      ...uncheckedLines(context, context.columns - 1),
+    ],
     name: plural(findings.length, 'finding'),
     target,
   });

@@ -1,33 +1,51 @@
+import { memoize } from '../../base/memoize.ts';
 import { plural } from '../../base/text/formatting.ts';
 import { formatIsoMinute } from '../../change/describe/record.ts';
-import type { PeerView } from '../../cluster/cluster-view.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { type ContainerSearch, findContainers } from '../../cluster/containers.ts';
 import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeJoining, joiningHost } from '../../cluster/members/joining.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { hasKnownOwner, lockLine } from '../../session/change/lock-view.ts';
-import { drawBox, sideBySide, wideColumns } from '../canvas/box.ts';
+import { boxWidth, drawBox, sideBySide, wideColumns } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { blank, type Line, line, span } from '../canvas/spans.ts';
 import { bodyHeight, clipboardText, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import { changeRecords, type ScreenContext } from '../screen-context.ts';
 import { cursorIndex, windowTop } from '../ui-state.ts';
+import { searchLines } from './containers.ts';
 import { eventLine } from './events.ts';
-import { findingBox } from './findings.ts';
+import { findingBox, uncheckedLines } from './findings.ts';
 import { linkLegend, linkTable } from './links.ts';
 import { peerTable } from './peer-table.ts';
 
 /** The most peers for which the grid shows the table of links beside it, and keeps their order. */
 const smallClusterSize = 12;
+/** The lines that the grid needs to show both a finding and the result of a search. */
+const roomForBoxAndSearch = 30;
 
-/** Returns the peers that match the filter. In a long list, peers with a finding come first. */
-function shownPeers({ model: { view }, state: { filter } }: ScreenContext): readonly PeerView[] {
+/** Returns the peers whose address, name, state or drift has all words of the filter. */
+function matchingPeers({ model: { view }, state: { filter } }: ScreenContext): readonly PeerView[] {
   const words = filter.toLowerCase().split(' ');
-  const peers = view.peers.filter((peer) => {
+  return view.peers.filter((peer) => {
     if (filter === '') return true;
     const text = [peer.id, peer.nickname, peer.name, describePeer(peer, view).text, ...peer.drift].join(' ');
     return words.every((word) => text.toLowerCase().includes(word));
   });
+}
+
+/** Returns the peers on which a search has found containers. */
+const hostsOfMatches = memoize((search: ContainerSearch) => new Set(search.matches.map(({ host }) => host)));
+
+/** Returns the peers that match the filter, or else the hosts of the containers that do. In a long list, peers with a finding come first. */
+function shownPeers(
+  view: ClusterView,
+  matching: readonly PeerView[],
+  search: ContainerSearch,
+): readonly PeerView[] {
+  const peers =
+    matching.length > 0 ? matching : view.peers.filter(({ id }) => hostsOfMatches(search).has(id));
   if (peers.length <= smallClusterSize) return peers;
   const found = new Set(collectFindings(view).flatMap((finding) => finding.peers));
   return [...peers.filter(({ id }) => found.has(id)), ...peers.filter(({ id }) => !found.has(id))];
@@ -99,7 +117,11 @@ export function gridScreen(context: ScreenContext): Drawing {
   const { model, columns, state } = context;
   const { view } = model;
   const wide = columns >= wideColumns;
-  const peers = shownPeers(context);
+  const matching = matchingPeers(context);
+  const search = findContainers(view, state.filter);
+  const peers = shownPeers(view, matching, search);
+  // A filter that is about peers needs no word about containers that are not known.
+  const isSearch = search.query !== '' && (search.matches.length > 0 || matching.length === 0);
   const ids = peers.map(({ id }) => id);
   // Until a key is pressed, the cursor is on the peer with the worst problem. Of several, on the one with the fewest links.
   const linkCounts = new Map(view.peers.map(({ id, links }) => [id, links.established]));
@@ -118,29 +140,44 @@ export function gridScreen(context: ScreenContext): Drawing {
   const spares = spareHosts(context);
 
   const height = bodyHeight(context);
-  const found = findingBox(context, Math.max(5, height - 2 - Math.min(8, peers.length)), at?.id ?? null);
+  const boxRoom = Math.max(5, height - 2 - Math.min(8, peers.length));
+  // What a person looks for goes before the finding, which the header still names.
+  const found =
+    isSearch && matching.length === 0 && height < roomForBoxAndSearch
+      ? null
+      : findingBox(context, boxRoom, at?.id ?? null);
   const box = found === null ? [] : [...drawBox(found, columns), blank];
   const top = sideBySide(box, box.length > 0 ? links : [], columns);
   const joining = joiningLines(context);
+  const unchecked = isSearch ? [] : uncheckedLines(context, boxWidth(columns)).slice(0, 2);
   const left = height - 1 - top.length - table.header.length - joining.length;
   // A few lines are left for what is under the peers.
-  const page = Math.max(1, Math.min(peers.length, left, Math.max(3, left - Math.min(4, spares.length + 2))));
+  const spared =
+    isSearch && matching.length === 0
+      ? Math.ceil((left * 2) / 3)
+      : Math.min(4, spares.length + 2) + unchecked.length;
+  const page = Math.max(1, Math.min(peers.length, left, Math.max(3, left - spared)));
   const first = windowTop(state.top, cursor, page, peers.length);
   const shown = peers.slice(first, first + page);
   const more = peers.length - shown.length;
-  const none = state.filter === '' ? ' No peers are configured.' : ` No peer matches "${state.filter}".`;
+  const none =
+    state.filter === ''
+      ? ' No peers are configured.'
+      : ` No peer or ${search.unknown.length > 0 ? 'known ' : ''}container matches "${state.filter}".`;
   const rows: readonly Line[] = [
     ...table.header,
     ...shown.map((peer, index) => table.drawRow(peer, first + index === cursor)),
     ...(more > 0 ? [line(`   ${plural(more, 'more peer')}`)] : []),
     ...joining,
     ...(peers.length === 0 ? [line(none)] : []),
+    ...unchecked,
   ];
-  const events = recentEvents(context, Math.max(0, left - shown.length - (more > 0 ? 2 : 1)));
+  const rest = Math.max(0, left - Math.max(1, shown.length) - unchecked.length - (more > 0 ? 2 : 1));
+  const events = isSearch ? searchLines(view, search, boxWidth(columns), rest) : recentEvents(context, rest);
   const beside = box.length > 0 || links.length === 0 ? spares : [...links, blank, ...spares];
   const below = wide
     ? sideBySide([...rows, blank, ...events], beside, columns)
-    : [...rows, blank, ...spares, ...events];
+    : [...rows, blank, ...(isSearch ? [] : spares), ...events];
   const bar = state.at.screen === 'filter' ? filterBar(context) : keyBar(context, 'grid', at?.id ?? null);
   return fullScreen(context, [changeLine(context), ...top, ...below], bar, {
     page,

@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { countContainers, formatKnownCount } from '../../cluster/containers.ts';
 import { describeRow, type PeerRow } from '../../cluster/describe/peer-status.ts';
 import { wideColumns } from '../canvas/box.ts';
 import { severityGlyph, shareBar } from '../canvas/glyphs.ts';
@@ -7,12 +8,13 @@ import { type Line, span } from '../canvas/spans.ts';
 import { type Column, layOutTable } from '../canvas/table.ts';
 import type { ScreenContext } from '../screen-context.ts';
 
-/** The texts of a peer, and its share of the addresses from 0 to 1. */
-type Row = PeerRow & { readonly fraction: number };
+/** The texts of a peer, its share of the addresses from 0 to 1, and the number of its containers. */
+type Row = PeerRow & { readonly fraction: number; readonly containers: number | null };
 
 const toRow = (view: ClusterView, peer: PeerView): Row => ({
   ...describeRow(view, peer),
   fraction: peer.ipam.share ?? 0,
+  containers: countContainers(peer.host),
 });
 
 const allRows = memoize((view: ClusterView) => view.peers.map((peer) => toRow(view, peer)));
@@ -40,7 +42,8 @@ const wideLayout: readonly Column<Row>[] = [
   { title: 'links', cell: ({ links }) => links, width: 11 },
   { title: 'addresses', cell: ({ fraction }) => shareBar(fraction, 10), width: 10 },
   { cell: ({ share }) => share, width: 4, align: 'right', padding: [1, 3] },
-  { title: 'config', cell: ({ files }) => span(files.text, files.tone) },
+  { title: 'config', cell: ({ files }) => span(files.text, files.tone), minWidth: 6, padding: [0, 2] },
+  { title: 'containers', cell: ({ containers }) => formatKnownCount(containers) },
 ];
 
 /** Returns the columns for a narrow terminal. It shows no header, so the cells name themselves. */
@@ -51,7 +54,9 @@ const narrowLayout = (peerCount: number): readonly Column<Row>[] => [
     width: `links ${peerCount} of ${peerCount}`.length,
     padding: [0, 3],
   },
-  { cell: ({ share }) => `addresses ${share}` },
+  { cell: ({ share }) => `addresses ${share}`, padding: [0, 3] },
+  // The number comes first, because a long row is cut at its end.
+  { cell: ({ containers }) => `${formatKnownCount(containers)} container${containers === 1 ? '' : 's'}` },
 ];
 
 /** Lays out the table of peers on the grid. `header` has no lines in a narrow terminal. */

@@ -15,6 +15,7 @@ import { blank, fitText, hardWrap, indented, type Line, line, span } from '../ca
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
+import { containerSection } from './containers.ts';
 import { findingLines } from './findings.ts';
 import { linkSign } from './links.ts';
 import { drawPage } from './page.ts';
@@ -91,7 +92,7 @@ function logLines({ model, columns }: ScreenContext, id: HostAddress): readonly 
   return log.lines.flatMap((text) => hardWrap(text, columns - 3).map((part) => line(`   ${part}`)));
 }
 
-/** Draws the screen with all that is known of one peer: state, findings, weave, host, connections and log. */
+/** Draws the screen with all that is known of one peer: state, findings, weave, host, connections, containers and log. */
 export function peerScreen(context: ScreenContext, { id, scroll }: ScreenOf<'peer'>): Drawing {
   const { model, columns } = context;
   const { view } = model;
@@ -126,6 +127,8 @@ export function peerScreen(context: ScreenContext, { id, scroll }: ScreenOf<'pee
         peer.host.poll?.kind === 'report' ? 'CONNECTIONS' : 'CONNECTIONS in the last report, not now',
         connections.flatMap((one) => connectionLines(one, columns)),
       ),
+      blank,
+      ...containerSection(peer.host, columns),
       ...section('LOG', logLines(context, id)),
     ],
     scroll,

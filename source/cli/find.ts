@@ -1,0 +1,80 @@
+import { Option } from 'commander';
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import {
+  type ContainerSearch,
+  describeContainerRow,
+  describeSearchGaps,
+  findContainers,
+} from '../cluster/containers.ts';
+import { nameWithAddress } from '../cluster/describe/peer-status.ts';
+import { loadSnapshot } from '../disk/snapshot-file.ts';
+import { findDocument, searchResult } from '../findings/find-document.ts';
+import { isClusterName, loadCluster } from './choose-cluster.ts';
+import { connect, withPoll } from './connect.ts';
+import { openCluster } from './default-command.ts';
+import { exitCode } from './exit-code.ts';
+import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
+import { replaySnapshot, snapshotOption } from './replay.ts';
+import { print } from './terminal.ts';
+import { formatTable } from './text-table.ts';
+
+type Options = CommonOptions & { readonly json?: boolean; readonly snapshot?: string };
+
+/** Registers `find`, which says on which host a container runs. */
+export const findCommand = ({ program, start }: CommandLine): void => {
+  addCommonOptions(program.command('find'))
+    .description('say on which host a container runs')
+    .argument('[QUERY]', 'its address, name, DNS name or id, or a part of one')
+    .addOption(new Option('--json', 'as JSON (schema/find.schema.json)'))
+    .addOption(snapshotOption())
+    .action((query: string | undefined, options: Options) => start(runFind, { ...options, query }));
+};
+
+const findPage = (view: ClusterView, search: ContainerSearch): readonly string[] => {
+  const { query, matches, isExact, unknown } = search;
+  const gaps = describeSearchGaps(view, search);
+  if (matches.length === 0)
+    return [`No ${unknown.length > 0 ? 'known ' : ''}container matches "${query}".`, ...gaps];
+  const rows = matches.map(({ host, container }) => {
+    const { name, addresses, attached, dnsNames } = describeContainerRow(container);
+    return [nameWithAddress(view, host), name, container.id, addresses, attached, dnsNames];
+  });
+  const notes = [...(isExact ? [] : [`No container matches "${query}" exactly.`]), ...gaps];
+  return [
+    ...formatTable([['HOST', 'CONTAINER', 'ID', 'ADDRESS', 'ATTACHED', 'DNS NAMES'], ...rows]),
+    ...(notes.length > 0 ? ['', ...notes] : []),
+  ];
+};
+
+const EXIT_CODES = { found: exitCode.done, 'not-found': exitCode.failed, unknown: exitCode.resultUnknown };
+
+const runFind = async ({
+  query: typed,
+  ...options
+}: Options & { readonly query: string | undefined }): Promise<number> => {
+  const { json, snapshot } = options;
+  if (typed === undefined && !json && snapshot === undefined && isClusterName('find', options))
+    return openCluster({ ...options, cluster: 'find' });
+  const query = clean(typed ?? '', 300).trim();
+  if (query === '')
+    throw new UsageProblem(
+      'Name the address, name, DNS name or id of a container, as in: weave-console find 10.32.0.7',
+    );
+  const connections =
+    snapshot === undefined
+      ? await connect((await loadCluster(options)).inventory)
+      : replaySnapshot(loadSnapshot(snapshot));
+  const { inventory, clock } = connections.parts;
+  return withPoll(connections, (view) => {
+    const search = findContainers(view, query);
+    if (json)
+      print(JSON.stringify(findDocument(view, search, new Date(clock.wall()).toISOString()), null, 2));
+    else {
+      if (inventory.copy?.kind === 'snapshot') print(`Snapshot of ${inventory.copy.takenAt}`);
+      print(findPage(view, search).join('\n'));
+    }
+    return EXIT_CODES[searchResult(search)];
+  });
+};

@@ -1,0 +1,94 @@
+import { memoize } from '../../base/memoize.ts';
+import { formatCount } from '../../base/text/formatting.ts';
+import { ipv4Range, rangesOverlap } from '../../host/address.ts';
+import { currentReport } from '../../host/host-state.ts';
+import type { RingEntry } from '../../weave/peer-report.ts';
+import type { ClusterView, PeerView } from '../cluster-view.ts';
+import { nameWithAddress } from '../describe/peer-status.ts';
+import type { AddressSpace } from './ring.ts';
+
+/** Returns the entry of the ring whose range has this address, given as a number. The last range may wrap around. */
+const entryAt = ({ rings, rangeSize }: AddressSpace, address: number): RingEntry | undefined =>
+  rings[0]?.entries.find(({ token, size }) => {
+    const [first] = ipv4Range(token) ?? [];
+    return first !== undefined && rangeSize !== null && (address - first + rangeSize) % rangeSize < size;
+  });
+
+/** Returns the owners of the two addresses that weave never hands out: the network and the broadcast address. */
+const reservedOwners = memoize((space: AddressSpace) =>
+  (ipv4Range(space.range ?? '') ?? []).map((address) => entryAt(space, address)?.owner),
+);
+
+/** How many addresses are in use on a peer, and how many of its own it can still hand out. Null means not known. */
+export type PeerAddressUse = { readonly used: number | null; readonly free: number | null };
+
+/** Returns the used and free addresses of a peer. A peer without free ones gets more from the others. */
+export const peerAddressUse = ({ space }: ClusterView, { host, ipam, name }: PeerView): PeerAddressUse => {
+  const used = currentReport(host)?.ipam?.activeIps ?? null;
+  if (used === null || ipam.owned === null) return { used, free: null };
+  const reserved = reservedOwners(space).filter((owner) => owner === name).length;
+  return { used, free: Math.max(0, ipam.owned - used - reserved) };
+};
+
+/** The used and free addresses of a cluster. Unless `isComplete`, `used` is a lower limit and `free` an upper one. */
+export type AddressUse = {
+  readonly range: string;
+  readonly used: number;
+  readonly free: number;
+  readonly isComplete: boolean;
+};
+
+/** Returns the used and free addresses of the cluster; null if no peer tells, or if the peers are separate clusters. */
+export const addressUse = ({ peers, space, clusters }: ClusterView): AddressUse | null => {
+  const { range, rangeSize, rings } = space;
+  const telling = peers.flatMap(({ name, host }) => {
+    const used = currentReport(host)?.ipam?.activeIps;
+    return used === undefined ? [] : { name, used };
+  });
+  if (range === null || rangeSize === null || telling.length === 0 || clusters.length !== 1) return null;
+  const used = telling.reduce((sum, peer) => sum + peer.used, 0);
+  const names = new Set(telling.map(({ name }) => name));
+  return {
+    range,
+    used,
+    free: Math.max(0, rangeSize - reservedOwners(space).length - used),
+    isComplete:
+      telling.length === peers.length && (rings[0]?.shares ?? []).every(({ name }) => names.has(name)),
+  };
+};
+
+/** Returns the sentence with the used and free addresses of the cluster; none if they are not known. */
+export const describeAddressUse = (view: ClusterView): readonly string[] => {
+  const use = addressUse(view);
+  if (use === null) return [];
+  const [used, free] = [formatCount(use.used), formatCount(use.free)];
+  return [
+    use.isComplete
+      ? `Addresses in ${use.range}: ${used} used, ${free} free.`
+      : `Addresses in ${use.range}: at least ${used} used, at most ${free} free. Not all peers answer.`,
+  ];
+};
+
+/** The peer that owns an address. `id` is null if it is none of the members. */
+export type AddressOwner = { readonly id: string | null; readonly name: string; readonly nickname: string };
+
+/** Returns the peer whose range has this address, by the ring that most peers hold; null if there is none. */
+export const findAddressOwner = ({ space, peers }: ClusterView, address: string): AddressOwner | null => {
+  const [number] = ipv4Range(address) ?? [];
+  const entry =
+    number !== undefined && rangesOverlap(address, space.range ?? '') ? entryAt(space, number) : undefined;
+  if (entry === undefined) return null;
+  const { owner: name, nickname } = entry;
+  return { id: peers.find((peer) => peer.name === name)?.id ?? null, name, nickname };
+};
+
+/** Returns the sentence that says whose range has this address; none if that is not known. */
+export const describeAddressOwner = (view: ClusterView, address: string): readonly string[] => {
+  const { range } = view.space;
+  if (range !== null && !rangesOverlap(address, range))
+    return [`${address} is outside weave's range ${range}.`];
+  const owner = findAddressOwner(view, address);
+  if (owner === null) return [];
+  const who = owner.id === null ? owner.nickname || owner.name : nameWithAddress(view, owner.id);
+  return [`${address} is in a range that ${who} owns.`];
+};

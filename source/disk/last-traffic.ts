@@ -1,0 +1,78 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import * as z from 'zod';
+import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import type { Inventory } from '../host/inventory.ts';
+import { storedTraffic } from '../snapshot/format.ts';
+import { readBytes, writeAtomically } from './files.ts';
+import { journalFolder } from './journal.ts';
+
+/** The size limit of a file, which fits all pairs of 500 peers. */
+const MOST_BYTES = 32_000_000;
+/** How far the time of a test may be ahead of the clock, in ms. One from the future would stay "just now". */
+const CLOCK_TOLERANCE = 60_000;
+
+const storedFile = z.lazy(() =>
+  z.object({ schema: z.literal(1), routes: z.array(z.string()), test: storedTraffic }),
+);
+
+type Cluster = Pick<Inventory, 'cluster' | 'hosts'>;
+
+/** Returns the folder with the last traffic test of each cluster, beside the folder of the logs. */
+export const trafficFolder = (): string => join(dirname(journalFolder()), 'traffic');
+
+const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+
+/** Returns how SSH reaches each host. Clusters may have the same name, and behind two jump hosts even the same addresses. */
+const sshRoutes = ({ hosts }: Cluster): readonly string[] =>
+  hosts
+    .filter(({ unresolved }) => unresolved === undefined)
+    .map((peer) => [...peer.jump, peer].map(({ host, port }) => `${host}:${port}`).join(' '))
+    .sort();
+
+/** Whether more than half of `routes` are among `others`. A cluster stays the same while a few hosts come and go. */
+const areMostAmong = (routes: readonly string[], others: readonly string[]): boolean =>
+  routes.filter((route) => others.includes(route)).length * 2 > routes.length;
+
+/** Returns the result of `work`, or undefined if it throws. The last test is a convenience, which must never stop a command. */
+const attempt = <T>(work: () => T): T | undefined => {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+};
+
+/** Reads the valid files of all clusters with this name. */
+const readFiles = (folder: string, { cluster }: Cluster) =>
+  (attempt(() => readdirSync(folder)) ?? [])
+    .filter((name) => name.endsWith('.json') && name.startsWith(`${digest(cluster)}-`))
+    .flatMap((name) => {
+      const path = join(folder, name);
+      const stored = attempt(() => storedFile.parse(JSON.parse(readBytes(path, MOST_BYTES).toString())));
+      return stored ? { ...stored, path } : [];
+    });
+
+/** Returns the last traffic test of a cluster from this machine; null if there is none, or it can't be read. Never throws. */
+export const loadLastTraffic = (cluster: Cluster, folder?: string): TrafficTest | null =>
+  attempt(
+    () =>
+      readFiles(folder ?? trafficFolder(), cluster)
+        .filter(({ routes }) => areMostAmong(sshRoutes(cluster), routes))
+        .map(({ test }) => test)
+        .filter(({ wall }) => wall < Date.now() + CLOCK_TOLERANCE)
+        .sort((a, b) => b.wall - a.wall)[0],
+  ) ?? null;
+
+/** Keeps a test as the last one of its cluster, atomically and with mode 0600, if that is possible. Never throws. */
+export const saveLastTraffic = (cluster: Cluster, test: TrafficTest, given?: string): void =>
+  attempt(() => {
+    const folder = given ?? trafficFolder();
+    const routes = sshRoutes(cluster);
+    const path = join(folder, `${digest(cluster.cluster)}-${digest(routes.join())}.json`);
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    writeAtomically(path, `${JSON.stringify({ schema: 1, routes, test })}\n`);
+    for (const older of readFiles(folder, cluster))
+      if (older.path !== path && areMostAmong(older.routes, routes)) rmSync(older.path);
+  });

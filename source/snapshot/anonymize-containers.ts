@@ -1,0 +1,66 @@
+import { createNumbering } from '../base/text/numbering.ts';
+import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import { rangesOverlap } from '../host/address.ts';
+
+type Alias = (word: string) => string;
+
+/** The chains of iptables, Docker and weave, which say nothing about a site. */
+const USUAL_CHAIN =
+  /^(?:FORWARD|DOCKER(?:-USER|-FORWARD|-ISOLATION(?:-STAGE-[12])?)?|WEAVE(?:-EXPOSE|-NPC)?)$/;
+/** The words of the probe about how a container is attached and restarted. */
+const STATE_WORD =
+  /^(?:proxy|attach|plugin|ok|no|always|unless-stopped|on-failure|(?:down|off-bridge):vethw\w{1,10})$/;
+
+/**
+ * Returns a function that anonymises a line of the probe about containers or the firewall, and returns null for any other
+ * field. Addresses stay if they are in one of weave's `ranges`, so that their owner can still be found.
+ */
+export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[]) => {
+  const numberOf = createNumbering();
+  const id: Alias = (word) => `c${numberOf(word.slice(0, 12)).toString(16).padStart(11, '0')}`;
+  const state: Alias = (word) => (STATE_WORD.test(word) ? word : '?');
+  const each =
+    (replace: Alias): Alias =>
+    (list) =>
+      list === '-' || list === '?' ? list : list.split(',').map(replace).join(',');
+  const addresses = each((word) =>
+    ranges.some((range) => rangesOverlap(word.replace(/\/\d{1,2}$/, ''), range))
+      ? word
+      : word.replace(/^.*?(?=(?:\/\d{1,2})?$)/s, alias),
+  );
+  const dnsNames = each((word) => word.replace(/^.*?(?=(?:\.weave\.local)?$)/s, alias));
+  const columns = (words: readonly string[], replacers: readonly Alias[]): string =>
+    replacers.flatMap((replace, at) => (words[at] === undefined ? [] : replace(words[at]))).join(' ');
+
+  return (field: string, words: readonly string[]): string | null => {
+    switch (field) {
+      case 'attached-container':
+        return columns(words, [id, alias, state, state, state, addresses, dnsNames, dnsNames]);
+      case 'unlinked-container':
+        return columns(words, [id, alias, addresses]);
+      case 'unlinked-confirmed':
+      case 'other-containers':
+      case 'stopped-containers':
+        return words.map(id).join(' ');
+      case 'firewall':
+        return words.map((word, at) => (at === 1 && !USUAL_CHAIN.test(word) ? alias(word) : word)).join(' ');
+      default:
+        return null;
+    }
+  };
+};
+
+/** The reasons for not testing a host that quote nothing from it. */
+const NAMELESS_REASON = /^(?:weave (?:is stopped|does not answer) there|it has no bridge "weave")$/;
+
+/** Replaces the hosts of a traffic test with their pseudonyms, and drops the reasons that may name a host. */
+export const anonymizeTraffic = (alias: Alias, test: TrafficTest): TrafficTest => ({
+  ...test,
+  hosts: test.hosts.map(({ id, notTested, ...host }) => ({
+    ...host,
+    id: alias(id),
+    notTested:
+      notTested === null || NAMELESS_REASON.test(notTested) ? notTested : 'its end of the test did not run',
+  })),
+  pairs: test.pairs.map((pair) => ({ ...pair, from: alias(pair.from), to: alias(pair.to) })),
+});

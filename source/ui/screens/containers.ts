@@ -1,0 +1,103 @@
+import { memoize } from '../../base/memoize.ts';
+import { endSentence, formatCount, plural } from '../../base/text/formatting.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import {
+  type ContainerSearch,
+  currentContainers,
+  describeContainerRow,
+  describeSearchGaps,
+  type ListedContainer,
+  listContainers,
+} from '../../cluster/containers.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
+import type { HostContainers } from '../../host/containers.ts';
+import type { HostState } from '../../host/host-state.ts';
+import { wrapWithLabel } from '../canvas/box.ts';
+import { type Line, line, lineWidth, span } from '../canvas/spans.ts';
+import { type Column, drawTable, layOutTable } from '../canvas/table.ts';
+
+type Row = ReturnType<typeof describeContainerRow> & { readonly isCutOff: boolean; readonly host?: string };
+
+const toRow = (container: ListedContainer): Row => ({
+  ...describeContainerRow(container),
+  isCutOff: container.isCutOff,
+});
+
+/** Returns the columns of a table of containers, without the DNS names. `indent` is the space before the first. */
+const containerColumns = (indent: number, maxName: number): readonly Column<Row>[] => [
+  { title: 'container', cell: ({ name }) => name, minWidth: 9, maxWidth: maxName, padding: [indent, 2] },
+  { title: 'address', cell: ({ addresses }) => addresses, minWidth: 7, maxWidth: 37, padding: [0, 2] },
+  {
+    title: 'attached',
+    cell: ({ attached, isCutOff }) => span(attached, isCutOff ? 'critical' : 'plain'),
+    minWidth: 8,
+    padding: [0, 2],
+  },
+];
+const dnsColumn: Column<Row> = { title: 'DNS names', cell: ({ dnsNames }) => dnsNames };
+
+/** Draws the containers of a host. DNS names that don't fit into a row get lines of their own, so that none is cut. */
+const containerTable = memoize((containers: HostContainers, columns: number): readonly Line[] => {
+  const rows = listContainers(containers).map(toRow);
+  if (rows.length === 0) return [];
+  const { header, drawRow } = layOutTable(
+    [...containerColumns(3, Math.max(20, columns - 52)), dnsColumn],
+    rows,
+  );
+  return [
+    header,
+    ...rows.flatMap((row) =>
+      lineWidth(drawRow(row)) <= columns
+        ? [drawRow(row)]
+        : [
+            drawRow({ ...row, dnsNames: '' }),
+            ...wrapWithLabel('     ', row.dnsNames.replaceAll(',', ' '), columns),
+          ],
+    ),
+  ];
+});
+
+/** Draws the containers of a host under their title. If they are not known now, it shows those of the last reading. */
+export function containerSection(host: HostState, columns: number): readonly Line[] {
+  const now = currentContainers(host);
+  if (now.known)
+    return [
+      line(` CONTAINERS: ${formatCount(now.value.attached.length)}`, 'strong'),
+      ...containerTable(now.value, columns),
+    ];
+  const last = host.lastReading?.facts.containers;
+  const former = last?.known ? containerTable(last.value, columns) : [];
+  return [
+    line(former.length > 0 ? ' CONTAINERS at the last reading, not now' : ' CONTAINERS', 'strong'),
+    ...wrapWithLabel('   ', endSentence(`not known: ${now.because}`), columns),
+    ...former,
+  ];
+}
+
+/** Draws the result of a search in at most `room` lines. Only the matches that fit are laid out. */
+export function searchLines(
+  view: ClusterView,
+  search: ContainerSearch,
+  columns: number,
+  room: number,
+): readonly Line[] {
+  const { matches, isExact } = search;
+  const gaps = describeSearchGaps(view, search).flatMap((text) => wrapWithLabel(' ', text, columns));
+  if (matches.length === 0) return gaps.slice(0, room);
+  const shown = matches.slice(0, Math.max(1, room - 2 - Math.min(2, gaps.length)));
+  const rows = shown.map(({ host, container }) => ({ ...toRow(container), host: displayName(view, host) }));
+  const hostColumn: Column<Row> = {
+    title: 'host',
+    cell: ({ host = '' }) => host,
+    minWidth: 4,
+    maxWidth: 24,
+    padding: [3, 2],
+  };
+  const [header = [], ...table] = drawTable([hostColumn, ...containerColumns(0, 28), dnsColumn], rows);
+  const title = [
+    span(` ${plural(matches.length, 'container matches', 'containers match')}`, 'strong'),
+    span(isExact ? '' : ' in part'),
+    span(shown.length < matches.length ? `, ${shown.length} shown` : ''),
+  ];
+  return [title, ...(room > 2 ? [header] : []), ...table, ...gaps].slice(0, room);
+}

@@ -1,0 +1,91 @@
+import { memoize } from '../../base/memoize.ts';
+import { formatTimeAgo } from '../../base/text/formatting.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { hostDisplayName, type StyledText, withHostNames } from '../../cluster/describe/peer-status.ts';
+import {
+  describeTraffic,
+  describeUnchecked,
+  describeUntested,
+  summarizeTraffic,
+  testAge,
+  trafficTable,
+} from '../../cluster/traffic/describe.ts';
+import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
+import { clusterTrafficVerdict, trafficFindings } from '../../findings/traffic-document.ts';
+import { wrapWithLabel } from '../canvas/box.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { blank, indented, type Line, line, span } from '../canvas/spans.ts';
+import { type Column, drawRows } from '../canvas/table.ts';
+import type { Drawing } from '../drawing.ts';
+import { findFixKey } from '../keys/index.ts';
+import { whyNoTrafficTest } from '../keys/traffic.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { findingLines } from './findings.ts';
+import { drawPage } from './page.ts';
+
+/** Draws the matrix of a test and its legend. `names` has the display name of each of its hosts, one a line. */
+const matrixLines = memoize((test: TrafficTest, names: string, columns: number): readonly Line[] => {
+  const nameOf = new Map(names.split('\n').map((name, at) => [test.hosts[at]?.id, name]));
+  const { rows, legend } = trafficTable(test, (id) => nameOf.get(id) ?? id, columns - 1);
+  const layout = (rows[0] ?? []).map(
+    (_, at): Column<readonly StyledText[]> => ({
+      cell: (row) => span(row[at]?.text ?? '', row === rows[0] ? 'strong' : row[at]?.tone),
+      padding: [at === 0 ? 1 : 2, 0],
+    }),
+  );
+  return [...drawRows(layout, rows), ...wrapWithLabel(' ', legend, columns)];
+});
+
+/** The findings and the verdict of a test. For one from an earlier console they take a pass of their own over the view. */
+const assess = memoize((view: ClusterView, test: TrafficTest) => ({
+  findings: trafficFindings(view, test),
+  verdict: describeTraffic(clusterTrafficVerdict(view, test)),
+}));
+
+/** Draws the screen with the last traffic test: its verdict, the findings with their cures, the matrix, and what is not known. */
+export function trafficScreen(context: ScreenContext): Drawing {
+  const { model, columns, wall } = context;
+  const { view } = model;
+  const { last, isRunning } = model.traffic;
+  const sentences = (texts: readonly string[]) =>
+    texts.flatMap((text) => [blank, ...wrapWithLabel(' ', withHostNames(view, text), columns - 1)]);
+  const running = isRunning
+    ? [line(` ${severityGlyph.info} Sending test packets between the hosts.`, 'info')]
+    : [];
+  const page = { title: 'TRAFFIC', name: 'the traffic test' };
+  if (last === null) {
+    const none = `Traffic was not tested yet. ${whyNoTrafficTest(context) ?? 't tests it.'}`;
+    const first = isRunning ? running : wrapWithLabel(' ', none, columns - 1);
+    return drawPage(context, 'traffic', {
+      ...page,
+      lines: [...first, ...sentences(describeUnchecked(view))],
+    });
+  }
+  const { findings, verdict } = assess(view, last);
+  const target =
+    findings.map((finding) => findFixKey(context, finding)?.target ?? null).find((id) => id !== null) ?? null;
+  const names = last.hosts.map(({ id }) => hostDisplayName(view, id)).join('\n');
+  const matrix = [blank, ...matrixLines(last, names, columns)];
+  const advice = [
+    ...findings.flatMap((finding) => [
+      blank,
+      ...findingLines(context, finding, columns - 2, target).map(indented),
+    ]),
+    ...sentences([...describeUntested(last), ...describeUnchecked(view)]),
+  ];
+  // A long matrix must not push the cure off the screen.
+  const isMatrixFirst = matrix.length <= context.height / 2;
+  return drawPage(context, 'traffic', {
+    ...page,
+    lines: [
+      ...running,
+      [
+        span(` ${severityGlyph[verdict.tone]} ${verdict.text}`, verdict.tone),
+        span(`, tested ${formatTimeAgo(testAge(last, wall))}`),
+      ],
+      ...wrapWithLabel(' ', summarizeTraffic(last), columns - 1),
+      ...(isMatrixFirst ? [...matrix, ...advice] : [...advice, ...matrix]),
+    ],
+    target,
+  });
+}
