@@ -5,7 +5,7 @@ import type { Clock } from '../base/time.ts';
 import { addPeer } from '../change/procedures/add.ts';
 import { runningChange } from '../change/procedures/index.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
-import { countContainers, formatKnownCount } from '../cluster/containers.ts';
+import { currentContainerCount, formatKnownCount } from '../cluster/containers.ts';
 import {
   describeQuorum,
   describeRow,
@@ -107,7 +107,7 @@ const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly string
     ...view.peers.map((peer) => {
       const { name, address, state, links, share, files } = describeRow(view, peer);
       const { used, free } = peerAddressUse(view, peer);
-      const counts = [countContainers(peer.host), used, free].map(formatKnownCount);
+      const counts = [currentContainerCount(peer.host), used, free].map(formatKnownCount);
       return [name, address, state.text, links, share, files.text, peer.version ?? '-', ...counts];
     }),
   ]),

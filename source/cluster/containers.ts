@@ -3,7 +3,12 @@ import { memoize } from '../base/memoize.ts';
 import { endSentence, formatCount, listNames } from '../base/text/formatting.ts';
 import { isIpv4 } from '../host/address.ts';
 import { withoutRetry } from '../host/connection-problem.ts';
-import type { AttachMethod, Container, HostContainers } from '../host/containers.ts';
+import {
+  type AttachMethod,
+  type Container,
+  countContainers,
+  type HostContainers,
+} from '../host/containers.ts';
 import { currentReading, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { type Known, unknownFact } from '../host/probe-fields.ts';
@@ -21,9 +26,9 @@ export const currentContainers = (host: HostState): Known<HostContainers> => {
 };
 
 /** Returns how many containers a host has on the weave network; null if that is not known. */
-export const countContainers = (host: HostState): number | null => {
+export const currentContainerCount = (host: HostState): number | null => {
   const containers = currentContainers(host);
-  return containers.known ? containers.value.attached.length : null;
+  return containers.known ? countContainers(containers.value) : null;
 };
 
 /** Formats a count for a table, with `?` if it is not known. */
@@ -59,7 +64,7 @@ const normalizeQuery = (query: string): string => {
   return isIpv4(withoutPrefix(word)) ? withoutPrefix(word) : word.replace(/^\/(?=.)|(?<=[a-z])\.$/g, '');
 };
 
-/** Returns the containers of a host that match a normalised query exactly, and those that match it in part. */
+/** Returns the containers of a host that match a normalised query exactly, those that match it in part, and why there may be more. */
 const matchOnHost = memoize((containers: HostContainers, word: string) => {
   const [exact, partial]: [ListedContainer[], ListedContainer[]] = [[], []];
   // 10.32.0.7 is no part of 10.32.0.70.
@@ -83,7 +88,8 @@ const matchOnHost = memoize((containers: HostContainers, word: string) => {
       partial.push(container);
   }
   const lacksNames = !isAddress && containers.attached.some(({ dnsNames }) => dnsNames === null);
-  return { exact, partial, lacksNames };
+  const gap = containers.unlisted ? 'the host has too many to list them all' : null;
+  return { exact, partial, because: gap ?? (lacksNames ? 'weave does not tell their DNS names' : null) };
 });
 
 /** A container, and the peer on which it runs. */
@@ -111,8 +117,7 @@ export const findContainers = memoize(
     const hosts = (word === '' ? [] : peers).map(({ id, host }) => {
       const containers = currentContainers(host);
       if (!containers.known) return { id, exact: [], partial: [], because: containers.because };
-      const { lacksNames, ...found } = matchOnHost(containers.value, word);
-      return { id, ...found, because: lacksNames ? 'weave does not tell their DNS names' : null };
+      return { id, ...matchOnHost(containers.value, word) };
     });
     const isExact = hosts.some(({ exact }) => exact.length > 0);
     return {
@@ -135,7 +140,7 @@ export const describeSearchGaps = (
   ...(address !== null && matches.length === 0 ? describeAddressOwner(view, address) : []),
   ...groupsBy(unknown, ({ because }) => because).map((same) =>
     endSentence(
-      `The containers on ${listNames(same.map(({ id }) => displayName(view, id)))} are not known: ${same[0].because}`,
+      `The containers on ${listNames(same.map(({ id }) => displayName(view, id)))} could not be searched: ${same[0].because}`,
     ),
   ),
 ];

@@ -1,10 +1,9 @@
 import { listNames } from '../base/text/formatting.ts';
+import { addressUse } from '../cluster/ipam/address-use.ts';
 import { type FindingContext, findingAbout, membersWhere, type RawFinding } from './finding.ts';
 
 /** The share of the range from which it counts as nearly full. */
 const NEARLY_FULL = 0.9;
-/** The number of addresses that weave never hands out: the network address and the broadcast address. */
-const RESERVED = 2;
 
 const FREE_SOME =
   'Remove containers that are no longer needed. A larger --ipalloc-range needs a reset of all peers.';
@@ -14,11 +13,10 @@ const FREE_SOME =
  * limit, since peers that don't answer use some, too.
  */
 export const reportAddressShortage = (context: FindingContext): readonly RawFinding[] => {
-  const { reports, space, clusters } = context;
+  const { space } = context;
   const waiting = membersWhere(context, ({ ipam }) => ipam.phase === 'waiting-for-space');
-  const used = reports.reduce((sum, { report }) => sum + (report.ipam?.activeIps ?? 0), 0);
-  const usable = (space.rangeSize ?? 0) - RESERVED;
-  const isFull = clusters.length === 1 && usable > 0 && used >= usable * NEARLY_FULL;
+  const { used = 0, usable = 0 } = addressUse(context) ?? {};
+  const isFull = usable > 0 && used >= usable * NEARLY_FULL;
   const count = `${used} of ${usable} addresses in ${space.range} are in use.`;
   if (waiting.length > 0)
     return findingAbout(waiting, {

@@ -1,6 +1,6 @@
 import type { Millis } from '../base/time.ts';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
-import { countContainers } from '../cluster/containers.ts';
+import { currentContainerCount } from '../cluster/containers.ts';
 import { addressUse, peerAddressUse } from '../cluster/ipam/address-use.ts';
 import { uncheckedPeers } from '../cluster/traffic/path-faults.ts';
 import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-test.ts';
@@ -82,7 +82,7 @@ function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDoc
     ipam: peer.ipam,
     drift: [...peer.drift],
     seenBy: [...peer.seenBy],
-    containers: countContainers(peer.host),
+    containers: currentContainerCount(peer.host),
     addresses: peerAddressUse(view, peer),
   };
 }

@@ -44,6 +44,8 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
         return words.map(id).join(' ');
       case 'firewall':
         return words.map((word, at) => (at === 1 && !USUAL_CHAIN.test(word) ? alias(word) : word)).join(' ');
+      case 'firewall-drops-dns':
+        return words.map((word, at) => (at === 0 && word !== 'docker0' ? alias(word) : word)).join(' ');
       default:
         return null;
     }

@@ -34,7 +34,8 @@ export function keyBar(
     ]);
   const lacksLinks = context.model.view.missingLinks.length > 0;
   const isKept = (key: KeyName) =>
-    essentialKeys.includes(key) || (on === 'grid' && (key === 'q' || (key === 'm' && lacksLinks)));
+    essentialKeys.includes(key) ||
+    (on === 'grid' && (key === 'q' || key === 't' || (key === 'm' && lacksLinks)));
   while (lineWidth(bar()) > context.columns) {
     const [last] = [...shown].findLast(([, { keys }]) => !keys.some(isKept)) ?? [];
     if (last === undefined) break;

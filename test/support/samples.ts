@@ -10,6 +10,7 @@ import { event, modelOf, NOW, recorded } from './models.ts';
 import { lockRecord, type PlayedChange, playChange, procedureFor } from './played-change.ts';
 import { addStage, five, type Stage, six } from './recorded-changes.ts';
 import type { Shown } from './scenes.ts';
+import { cutOff, lastTest } from './traffic-samples.ts';
 import { facts, watch } from './watches.ts';
 import { factsOf, host, inspectionOf, tracedAll, unitOf } from './world.ts';
 
@@ -316,6 +317,13 @@ export const screens: Readonly<Record<string, () => Shown>> = {
   findings: () => ({ model: models.partition(), at: { screen: 'findings' } }),
   peer: () => ({ model: models.dead(), at: { screen: 'peer', id: host('h1') } }),
   'peer-down': () => ({ model: models.dead(), at: { screen: 'peer', id: host('h4') } }),
+  'grid-containers': () => ({ model: withContainers(lastTest()) }),
+  'grid-find': () => ({ model: withContainers(), at: { screen: 'filter', former: '' }, filter: 'api' }),
+  'grid-find-unused': () => ({ model: withContainers(), filter: '10.40.0.99' }),
+  'peer-containers': () => ({ model: withContainers(), at: { screen: 'peer', id: host('h1'), scroll: 99 } }),
+  traffic: () => ({ model: withContainers(lastTest()), at: { screen: 'traffic' } }),
+  'traffic-failed': () => ({ model: cutOff(), at: { screen: 'traffic' } }),
+  'traffic-read-only': () => ({ model: withContainers(), at: { screen: 'traffic' }, readOnly: true }),
   events: () => ({ model: models.dead(), at: { screen: 'events' } }),
   help: () => ({ model: models.healthy(), at: { screen: 'help' } }),
 };

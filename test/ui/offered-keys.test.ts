@@ -57,6 +57,8 @@ const press = (shown: Shown, label: string): readonly string[] => {
     },
     shownFrame,
     state: () => context.state,
+    context: () => context,
+    testTraffic: note('test'),
     drawing: () => drawing,
     update: (update) => {
       const next = update(context.state, drawing).at;

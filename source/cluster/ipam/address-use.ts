@@ -14,7 +14,10 @@ const entryAt = ({ rings, rangeSize }: AddressSpace, address: number): RingEntry
     return first !== undefined && rangeSize !== null && (address - first + rangeSize) % rangeSize < size;
   });
 
-/** Returns the owners of the two addresses that weave never hands out: the network and the broadcast address. */
+/** The number of addresses that weave never hands out: the network address and the broadcast address. */
+const RESERVED = 2;
+
+/** Returns the owners of the reserved addresses. */
 const reservedOwners = memoize((space: AddressSpace) =>
   (ipv4Range(space.range ?? '') ?? []).map((address) => entryAt(space, address)?.owner),
 );
@@ -33,6 +36,8 @@ export const peerAddressUse = ({ space }: ClusterView, { host, ipam, name }: Pee
 /** The used and free addresses of a cluster. Unless `isComplete`, `used` is a lower limit and `free` an upper one. */
 export type AddressUse = {
   readonly range: string;
+  /** The addresses that weave can hand out. */
+  readonly usable: number;
   readonly used: number;
   readonly free: number;
   readonly isComplete: boolean;
@@ -45,13 +50,15 @@ export const addressUse = ({ peers, space, clusters }: ClusterView): AddressUse 
     const used = currentReport(host)?.ipam?.activeIps;
     return used === undefined ? [] : { name, used };
   });
-  if (range === null || rangeSize === null || telling.length === 0 || clusters.length !== 1) return null;
+  if (range === null || rangeSize === null || telling.length === 0 || clusters.length > 1) return null;
   const used = telling.reduce((sum, peer) => sum + peer.used, 0);
   const names = new Set(telling.map(({ name }) => name));
+  const usable = rangeSize - RESERVED;
   return {
     range,
+    usable,
     used,
-    free: Math.max(0, rangeSize - reservedOwners(space).length - used),
+    free: Math.max(0, usable - used),
     isComplete:
       telling.length === peers.length && (rings[0]?.shares ?? []).every(({ name }) => names.has(name)),
   };
@@ -65,7 +72,7 @@ export const describeAddressUse = (view: ClusterView): readonly string[] => {
   return [
     use.isComplete
       ? `Addresses in ${use.range}: ${used} used, ${free} free.`
-      : `Addresses in ${use.range}: at least ${used} used, at most ${free} free. Not all peers answer.`,
+      : `Addresses in ${use.range}: at least ${used} used, at most ${free} free. Not all peers say how many they use.`,
   ];
 };
 

@@ -10,7 +10,7 @@ import {
   listContainers,
 } from '../../cluster/containers.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
-import type { HostContainers } from '../../host/containers.ts';
+import { countContainers, type HostContainers } from '../../host/containers.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { wrapWithLabel } from '../canvas/box.ts';
 import { type Line, line, lineWidth, span } from '../canvas/spans.ts';
@@ -62,8 +62,9 @@ export function containerSection(host: HostState, columns: number): readonly Lin
   const now = currentContainers(host);
   if (now.known)
     return [
-      line(` CONTAINERS: ${formatCount(now.value.attached.length)}`, 'strong'),
+      line(` CONTAINERS: ${formatCount(countContainers(now.value))}`, 'strong'),
       ...containerTable(now.value, columns),
+      ...(now.value.unlisted ? [line(`   ${formatCount(now.value.unlisted)} more are not listed.`)] : []),
     ];
   const last = host.lastReading?.facts.containers;
   const former = last?.known ? containerTable(last.value, columns) : [];

@@ -1,6 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { countContainers, formatKnownCount } from '../../cluster/containers.ts';
+import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
 import { describeRow, type PeerRow } from '../../cluster/describe/peer-status.ts';
 import { wideColumns } from '../canvas/box.ts';
 import { severityGlyph, shareBar } from '../canvas/glyphs.ts';
@@ -14,7 +14,7 @@ type Row = PeerRow & { readonly fraction: number; readonly containers: number | 
 const toRow = (view: ClusterView, peer: PeerView): Row => ({
   ...describeRow(view, peer),
   fraction: peer.ipam.share ?? 0,
-  containers: countContainers(peer.host),
+  containers: currentContainerCount(peer.host),
 });
 
 const allRows = memoize((view: ClusterView) => view.peers.map((peer) => toRow(view, peer)));

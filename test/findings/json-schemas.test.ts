@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import { findContainers } from '../../source/cluster/containers.ts';
+import { findDocument, findSchema } from '../../source/findings/find-document.ts';
+import { statusDocument } from '../../source/findings/status-document.ts';
+import { statusSchema } from '../../source/findings/status-schema.ts';
+import { trafficDocument, trafficSchema } from '../../source/findings/traffic-document.ts';
+import { violations } from '../support/json-schema.ts';
+import { freeLock } from '../support/lock-record.ts';
+import { withContainers, cutOff, lastTest } from '../support/traffic-samples.ts';
+
+const at = '2026-11-22T12:00:00.000Z';
+const { view, now } = withContainers();
+const failed = cutOff();
+const status = statusDocument(view, { at, now, lock: freeLock, lastTraffic: lastTest() });
+const jsonSchema = (schema: z.ZodType) => z.toJSONSchema(schema, { target: 'draft-2020-12', io: 'input' });
+
+it.each([
+  ['find', findSchema],
+  ['traffic', trafficSchema],
+])('%s has a JSON Schema in the package', async (name, schema) => {
+  await expect(`${JSON.stringify(jsonSchema(schema), null, 2)}\n`).toMatchFileSnapshot(
+    `../../schema/${name}.schema.json`,
+  );
+});
+
+it.each([
+  ['status with a last test', statusSchema, status],
+  ['find with a match', findSchema, findDocument(view, findContainers(view, '10.32.0.7'), at)],
+  ['find without one', findSchema, findDocument(view, findContainers(view, 'nothing'), at)],
+  ['traffic that fails', trafficSchema, trafficDocument(failed.view, failed.traffic.last ?? lastTest())],
+])('the output of %s keeps to its schema', (_, schema, document) => {
+  const printed: unknown = JSON.parse(JSON.stringify(document));
+  expect(violations(printed, jsonSchema(schema) as Parameters<typeof violations>[1], 'output')).toEqual([]);
+});
+
+it('status tells no containers from containers that are not known, and has the last test', () => {
+  expect(status.peers.map(({ containers }) => containers)).toEqual([4, 1, 0, 0, null]);
+  expect(status.traffic).toMatchObject({ verdict: 'ok', sample: false });
+});

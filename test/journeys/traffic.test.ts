@@ -1,0 +1,40 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { fits, keys } from '../support/journey.ts';
+import { temporaryFolder } from '../support/keys.ts';
+import { openScreen } from '../support/pty.ts';
+
+it('t finds the host that is cut off, / finds a container, and the demo keeps no test', async () => {
+  const state = temporaryFolder();
+  onTestFinished(state.remove);
+  const screen = openScreen(['demo', '--scenario', 'cut-off', '--speed', '20'], {
+    columns: 80,
+    rows: 24,
+    env: { XDG_STATE_HOME: state.path },
+  });
+  try {
+    await screen.until((text) => text.match(/ 4 containers/g)?.length === 5);
+    screen.type('t');
+    await screen.until(/✖ traffic fails[\s\S]*none[\s\S]*t test again/);
+    expect(screen.text()).toMatch(/Containers on h\d can't reach other hosts/);
+    expect(fits(screen)).toBe('fits');
+    screen.type(keys.esc);
+    await screen.until(/q quit/);
+    screen.type('/');
+    await screen.until(/Filter:/);
+    screen.type('weave.local');
+    await screen.until(/containers match in part/);
+    const [, host, address = ''] = /^ {3}(h\d) +\S+ +(10\.\S+)\/12 /m.exec(screen.text()) ?? [];
+    screen.type('\u0015');
+    await screen.until(/Filter: _/);
+    screen.type(address);
+    await screen.until(/1 container matches/);
+    screen.type(keys.enter);
+    await screen.until(new RegExp(`Enter ${host} details`));
+    expect(existsSync(join(state.path, 'weave-console', 'traffic'))).toBe(false);
+  } finally {
+    screen.type(keys.ctrlC);
+    expect(await screen.ended).toBe(0);
+  }
+});
