@@ -234,7 +234,10 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
               ...facts,
               lines: withoutFalseDifferences(
                 facts.lines,
-                rewriteFacts(facts.lines, createFactAnonymizer(keepScriptDefaults(alias), kept, holders, containers)),
+                rewriteFacts(
+                  facts.lines,
+                  createFactAnonymizer(keepScriptDefaults(alias), kept, holders, containers),
+                ),
               ),
             },
       lock:

@@ -7,7 +7,7 @@ import { statusSchema } from '../../source/findings/status-schema.ts';
 import { trafficDocument, trafficSchema } from '../../source/findings/traffic-document.ts';
 import { violations } from '../support/json-schema.ts';
 import { freeLock } from '../support/lock-record.ts';
-import { withContainers, cutOff, lastTest } from '../support/traffic-samples.ts';
+import { cutOff, lastTest, withContainers } from '../support/traffic-samples.ts';
 
 const at = '2026-11-22T12:00:00.000Z';
 const { view, now } = withContainers();

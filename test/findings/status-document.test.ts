@@ -56,6 +56,8 @@ it('has all that is known of a cluster', () => {
     version: '2.8.1',
     unit: { active: 'active', enabled: 'enabled' },
     container: 'running',
+    containers: null,
+    addresses: { used: 0, free: 262143 },
     links: { established: 4, expected: 4 },
     ipam: { phase: 'ready', quorum: null, known: null, owned: 262144, share: 0.25 },
     drift: [],

@@ -8,11 +8,14 @@ import { openScreen } from '../support/pty.ts';
 it('t finds the host that is cut off, / finds a container, and the demo keeps no test', async () => {
   const state = temporaryFolder();
   onTestFinished(state.remove);
-  const screen = openScreen(['demo', '--scenario', 'cut-off', '--speed', '20'], {
-    columns: 80,
-    rows: 24,
-    env: { XDG_STATE_HOME: state.path },
-  });
+  const screen = openScreen(
+    ['demo', '--scenario', 'cut-off', '--speed', '20'],
+    {
+      columns: 80,
+      rows: 24,
+    },
+    { XDG_STATE_HOME: state.path },
+  );
   try {
     await screen.until((text) => text.match(/ 4 containers/g)?.length === 5);
     screen.type('t');

@@ -10,7 +10,7 @@ import { event, modelOf, NOW, recorded } from './models.ts';
 import { lockRecord, type PlayedChange, playChange, procedureFor } from './played-change.ts';
 import { addStage, five, type Stage, six } from './recorded-changes.ts';
 import type { Shown } from './scenes.ts';
-import { cutOff, lastTest } from './traffic-samples.ts';
+import { cutOff, lastTest, withContainers } from './traffic-samples.ts';
 import { facts, watch } from './watches.ts';
 import { factsOf, host, inspectionOf, tracedAll, unitOf } from './world.ts';
 

@@ -1,4 +1,3 @@
-import { trafficTestOf } from './containers.ts';
 import { expect } from 'vitest';
 import { buildProcedure } from '../../source/change/build-procedure.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
@@ -9,6 +8,7 @@ import { type ChangeKind, procedures } from '../../source/change/procedures/inde
 import { storeUpgradeTarget } from '../../source/change/procedures/upgrade-params.ts';
 import type { SavedState } from '../../source/change/saved-state.ts';
 import type { PeerReport, RingEntry } from '../../source/weave/peer-report.ts';
+import { trafficTestOf } from './containers.ts';
 import {
   type Given,
   host,
@@ -76,7 +76,14 @@ export const issues = (
   context: CheckContext,
   saved: SavedState = context.saved,
   sent = false,
-): string => listed(runPreconditions(stepOf(procedure, id, saved), { traffic: { step: id, at: 0, test: trafficTestOf([host('h1')]) }, ...context, saved }, sent));
+): string =>
+  listed(
+    runPreconditions(
+      stepOf(procedure, id, saved),
+      { traffic: { step: id, at: 0, test: trafficTestOf([host('h1')]) }, ...context, saved },
+      sent,
+    ),
+  );
 
 /** What its result lacks. */
 export const missing = (

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Model } from '../../source/session/model.ts';
 import { whyNoTrafficTest } from '../../source/ui/keys/traffic.ts';
-import { failing } from '../support/containers.ts';
+import { container, containersOf, failing } from '../support/containers.ts';
+import { modelOf } from '../support/models.ts';
 import { changes, locks, models } from '../support/samples.ts';
 import { frame, plain, type Shown, screenContextFor } from '../support/scenes.ts';
 import { openScreen } from '../support/screen.ts';
-import { withContainers, lastTest } from '../support/traffic-samples.ts';
+import { hostsWith, lastTest, withContainers } from '../support/traffic-samples.ts';
 
 const running: Model = { ...withContainers(), traffic: { last: lastTest(), isRunning: true } };
 const linesOf = (shown: Shown, columns = 80) => frame(shown, columns, 24).map(plain);
@@ -16,7 +17,12 @@ describe('the header', () => {
     ['a test that passed', withContainers(lastTest()), 140, 'traffic proved 3 min ago'],
     ['a test that passed, in a narrow terminal', withContainers(lastTest()), 80, 'traffic ✔ 3 min'],
     ['a test that failed', withContainers(lastTest(failing('none'))), 140, 'traffic failed 3 min ago'],
-    ['a test without a result', withContainers(lastTest(failing('unknown'))), 140, 'traffic not proved 3 min ago'],
+    [
+      'a test without a result',
+      withContainers(lastTest(failing('unknown'))),
+      140,
+      'traffic not proved 3 min ago',
+    ],
     ['a test that runs', running, 80, 'testing'],
   ])('tells of %s', (_, model, columns, words) => {
     expect(linesOf({ model }, columns)[0]).toContain(words);
@@ -73,10 +79,12 @@ describe('the key t', () => {
 });
 
 it.each([
-  ['a container shows its host', 'postgres', ['h1']],
-  ['peers shows these peers, although containers match, too', '10.', ['h1', 'h2', 'h3', 'h4', 'h5']],
-  ['nothing shows no peer', 'nothing', []],
-])('a filter that matches %s', (_, filter, peers) => {
-  const rows = linesOf({ model: withContainers(), filter }).flatMap((text) => /✔ ready +(h\d)/.exec(text)?.[1] ?? []);
-  expect(rows).toEqual(peers);
+  ['a container shows its host', 'auth', ['h4'], true],
+  ['a peer shows only that peer, and lists the containers that match, too', 'h2', ['h2'], true],
+  ['nothing shows no peer', 'nothing', [], false],
+])('a filter that matches %s', (_, filter, peers, isListed) => {
+  const model = modelOf(hostsWith({ h4: { containers: containersOf([container('auth2')]) } }));
+  const lines = linesOf({ model, filter });
+  expect(lines.flatMap((text) => /✔ ready +(h\d)/.exec(text)?.[1] ?? [])).toEqual(peers);
+  expect(lines.some((text) => /h4 +auth2/.test(text))).toBe(isListed);
 });
