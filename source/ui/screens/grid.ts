@@ -163,7 +163,7 @@ export function gridScreen(context: ScreenContext): Drawing {
   const none =
     state.filter === ''
       ? ' No peers are configured.'
-      : ` No peer or ${search.unknown.length > 0 ? 'known ' : ''}container matches "${state.filter}".`;
+      : ` No peer matches "${state.filter}". No ${search.unknown.length > 0 ? 'known ' : ''}container does either.`;
   const rows: readonly Line[] = [
     ...table.header,
     ...shown.map((peer, index) => table.drawRow(peer, first + index === cursor)),
