@@ -24,7 +24,9 @@ describe('status of a running cluster', () => {
     expect(plain.stdout).toMatch(
       /^demo-partition: SPLIT: h1 h2 h3 \| h4 h5\nquorum ok: 3 of 5 peers linked, 3 needed\nlock free\n/,
     );
-    expect(plain.stdout).toMatch(/^h4 +127\.77\.0\.14 +degraded +1 of 4 +[\d.]+% +same +2\.8\.1 +\d+ +\d+ +[\d,]+$/m);
+    expect(plain.stdout).toMatch(
+      /^h4 +127\.77\.0\.14 +degraded +1 of 4 +[\d.]+% +same +2\.8\.1 +\d+ +\d+ +[\d,]+$/m,
+    );
     expect(plain.stdout).toMatch(/^[^\u0000-\u0009\u000b-\u001f\u007f-\u009f]*$/);
     expect((await runCli(status())).stdout).toBe(plain.stdout);
   });
