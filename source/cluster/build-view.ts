@@ -5,7 +5,13 @@ import type { HostAddress } from '../host/inventory.ts';
 import { stateFromReport, stateWithoutReport } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
 import { ipamStatus, type PeerName } from '../weave/peer-report.ts';
-import { type ClusterView, changesMembers, type PeerView, type RunningChange } from './cluster-view.ts';
+import {
+  allHosts,
+  type ClusterView,
+  changesMembers,
+  type PeerView,
+  type RunningChange,
+} from './cluster-view.ts';
 import { currentReports, type HostReport } from './ipam/owners.ts';
 import { ipamConsensus, meshMajority } from './ipam/quorum.ts';
 import { type RingVersion, readAddressSpace, separateClusters } from './ipam/ring.ts';
@@ -25,6 +31,7 @@ import { buildPeerDirectory, type PeerDirectory } from './members/peer-directory
 import { findRemovedPeers, findReturnedPeers } from './members/removed-peers.ts';
 import { findMissingLinks } from './missing-links.ts';
 import {
+  clockRule,
   consistencyRules,
   driftRules,
   passwordInUseRule,
@@ -99,8 +106,15 @@ export function buildView(
   const newcomers = findNewcomers(reports);
   const resultsOf = (rule: Rule) =>
     overruleNewcomers(rule.check(cluster, directory.ids), BY_ITSELF.includes(rule) ? [] : newcomers);
-  const results = new Map(rules.map((rule) => [rule.id, resultsOf(rule)]));
-  const missingInConfig = findUnconfiguredPeers(cluster, directory.ids);
+  // In a calm cluster only the clocks say anything new.
+  const calm =
+    previous && !change && !previous.change && haveSameAnswers(previous, members, outside)
+      ? previous
+      : undefined;
+  const results = new Map(
+    rules.map((rule) => [rule.id, (rule !== clockRule && calm?.results.get(rule.id)) || resultsOf(rule)]),
+  );
+  const missingInConfig = calm?.missingInConfig ?? findUnconfiguredPeers(cluster, directory.ids);
 
   const missingLinks = findMissingLinks(reports, reported, target);
   const peers = buildPeerViews(members, directory, reported, { results, clusters, missingLinks });
@@ -148,6 +162,27 @@ export function buildView(
     },
   };
 }
+
+/** Whether these members and other hosts are those of a view, each with the very report and facts that it had there. */
+const haveSameAnswers = (
+  view: ClusterView,
+  members: readonly HostState[],
+  outside: readonly HostState[],
+): boolean => {
+  const answers = (host: HostState) => [
+    host.peer,
+    currentReport(host),
+    host.lastReport?.report,
+    host.reading?.kind,
+    host.lastReading?.facts,
+  ];
+  const [before, now] = [allHosts(view).flatMap(answers), [...members, ...outside].flatMap(answers)];
+  return (
+    members.length === view.peers.length &&
+    before.length === now.length &&
+    before.every((one, at) => one === now[at])
+  );
+};
 
 /** Returns the earlier list if no report changed, so that what was cached for it stays valid. */
 const reuseIfUnchanged = (

@@ -22,10 +22,7 @@ const reportBrokenLinks = (
     because: broken.some(({ brokenLink }) => brokenLink?.fault === 'off-bridge')
       ? 'The link of such a container is not on the bridge "weave". That happens when the bridge is made anew.'
       : "The host's end of the link of such a container is down.",
-    ...adviceWithCommands(
-      'Link them again there. They keep running, with their addresses:',
-      broken.flatMap(relinkCommands),
-    ),
+    ...adviceWithCommands('Link them again there:', broken.flatMap(relinkCommands)),
   });
 };
 

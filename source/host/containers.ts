@@ -87,9 +87,16 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
   });
 };
 
-/** Returns the command that puts a broken link of a container back on the bridge. The container keeps running. */
-export const relinkCommands = ({ brokenLink }: Container): readonly string[] =>
-  brokenLink ? [`ip link set ${brokenLink.name} master weave up`] : [];
+/**
+ * Returns the command that mends the broken link of a container; none if it works. One of the plugin must be restarted: its link
+ * also outlives a reset of weave, which gives its address away.
+ */
+export const relinkCommands = ({ name, method, brokenLink }: Container): readonly string[] => {
+  if (brokenLink === null) return [];
+  return method === 'plugin' && brokenLink.fault === 'off-bridge'
+    ? [`docker restart ${name}`]
+    : [`ip link set ${brokenLink.name} master weave up`];
+};
 
 /** Parses `ID NAME METHOD ADDRESS,...`, as a change saves a container. A lock record is remote text, too. */
 export const parseSavedContainer = (line: string): Container | readonly [] => {

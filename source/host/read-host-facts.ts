@@ -31,7 +31,7 @@ import { readTombstone } from './tombstone.ts';
 import { readUpgradeFacts } from './upgrade-facts.ts';
 
 /** The facts of a host, or why the output has none. `began` is true if the probe ran, but its output was cut off. */
-type ReadHostFacts =
+export type ReadHostFacts =
   | { readonly kind: 'facts'; readonly facts: HostFacts }
   | { readonly kind: 'garbled'; readonly began: boolean; readonly why: string; readonly excerpt: string };
 
@@ -215,4 +215,33 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
   const unresolved = facts.file.unresolved.filter((name) => launchPeers(listed)?.includes(name));
   const isSame = unresolved.length === facts.file.unresolved.length;
   return { kind: 'facts', facts: isSame ? listed : { ...listed, file: { ...listed.file, unresolved } } };
+};
+
+const CLOCK_LINES = /^= clock-m?s .*$/gm;
+
+/** The lines that the probe prints in the background, and so in any order. */
+const UNORDERED_LINES = /^[=!] (?:docker|podman|firewall[a-z-]*|(?:un)?resolved) .*\n/gm;
+
+/** Returns the probe's output without what differs at every reading: the clock, the order of some lines, and a low conntrack count. */
+const steadyPart = (stdout: string): string =>
+  stdout
+    .replace(CLOCK_LINES, '')
+    .replace(/^= conntrack (\d+) (\d+)$/m, (line, count, max) => (count < max / 2 ? '' : line))
+    .replace(UNORDERED_LINES, '') + (stdout.match(UNORDERED_LINES) ?? []).sort().join('');
+
+/** Returns the time of the host from the probe's output. */
+export const readProbeClock = (stdout: string): Known<number> =>
+  readClock(new ProbeFields(stdout.match(CLOCK_LINES) ?? []));
+
+/**
+ * Returns a `readHostFacts` for one host that gives the same facts again while nothing but the time has changed there. All that
+ * was memoized for them then stays valid. Their `clock` is that of the first such reading.
+ */
+export const createFactsReader = (): typeof readHostFacts => {
+  let last: { readonly text: string; readonly read: ReadHostFacts } | null = null;
+  return (stdout, environmentFile) => {
+    const text = steadyPart(stdout);
+    if (last?.text !== text) last = { text, read: readHostFacts(stdout, environmentFile) };
+    return last.read;
+  };
 };

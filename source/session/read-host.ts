@@ -7,7 +7,7 @@ import { requireHost } from '../change/steps/step.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { HostReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../host/inventory.ts';
-import { readHostFacts } from '../host/read-host-facts.ts';
+import { readHostFacts, readProbeClock } from '../host/read-host-facts.ts';
 import type { RemoteShell } from '../ports.ts';
 import { type Command, succeeded } from '../remote/command.ts';
 import { readLogCommand } from '../remote/read-host.ts';
@@ -23,7 +23,10 @@ export const readHost = async (
   peer: HostConfig,
   command: Command<'reads'>,
   clock: Clock,
-  raw?: { facts: string },
+  {
+    raw,
+    parse = readHostFacts,
+  }: { readonly raw?: { facts: string }; readonly parse?: typeof readHostFacts } = {},
 ): Promise<HostReading> => {
   const outcome = await shell.read(command, { maxBytes: MAX_HOST_BYTES });
   const ended = clock.wall();
@@ -37,9 +40,9 @@ export const readHost = async (
   if (outcome.kind === 'killed')
     return problem('closed', `the command that reads the host was killed by ${clean(outcome.signal, 40)}.`);
   if (raw) raw.facts = outcome.stdout;
-  const read = readHostFacts(outcome.stdout, peer.environmentFile);
+  const read = parse(outcome.stdout, peer.environmentFile);
   if (read.kind === 'facts') {
-    const { clock: remote } = read.facts;
+    const remote = readProbeClock(outcome.stdout);
     // The clock is the last thing that the host reads.
     const skew = remote.known ? Math.round(remote.value - ended) : null;
     return { kind: 'facts', at, facts: read.facts, skew };

@@ -23,7 +23,7 @@ export type SessionParts = {
   /** Lets these hosts connect at once, although the last attempt failed a moment ago. */
   readonly retryNow: (ids?: readonly HostAddress[]) => void;
   readonly close: () => Promise<void>;
-  /** How often the facts of each host are read. The default is 5 polling intervals, and at least 15 s. */
+  /** How often the facts of each host are read. By default see `defaultReadInterval`. */
   readonly readInterval?: Millis;
   /** The last traffic test from before this session. It is shown with its age, and makes no findings. */
   readonly lastTraffic?: TrafficTest | null;
@@ -44,6 +44,13 @@ const maxFilesWait: Millis = 20_000;
 const maxReadWait: Millis = 10_000;
 const maxEvents = 500;
 const logLines = 40;
+
+/**
+ * Returns how often each host is read: every 15 s or 5 polls. In a large cluster it is up to 45 s, so that about three hosts are
+ * read in a second. A host whose weave stops or starts is read at once.
+ */
+const defaultReadInterval = ({ interval, hosts }: Inventory): Millis =>
+  Math.max(15_000, interval * 5, Math.min(45_000, hosts.length * 300));
 
 /**
  * Opens a session, which polls the hosts of the inventory until it is stopped and keeps the cluster view and
@@ -143,7 +150,7 @@ export const openSession = (parts: SessionParts): Session => {
     restsUntil = ended + Math.min(restFactor * (ended - started), tick);
   };
 
-  const readInterval = parts.readInterval ?? Math.max(15_000, inventory.interval * 5);
+  const readInterval = parts.readInterval ?? defaultReadInterval(inventory);
   let askedAt = Number.NEGATIVE_INFINITY;
   /**
    * Whether an answer needs no new view before the next tick: it is the same report again or a routine reading, and

@@ -20,6 +20,7 @@ const searches: Record<keyof typeof plants, readonly [invariant: string, seed: n
   'rmpeer-twice': ['rmpeer-once', 200],
   'short-list': ['peers-kept', 5],
   'green-header': ['verdict', 70],
+  'quiet-end': ['proved', 1],
 };
 
 const printedIn = (stdout: string): string => /--schedule '(.*)'$/m.exec(stdout)?.[1] ?? '';

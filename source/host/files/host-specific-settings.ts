@@ -36,4 +36,7 @@ export const asSetting = ({ option, value }: LaunchArgument): Setting => ({ name
 
 /** Returns the launch options in the value of a variable such as PEERS as written, without the host-specific ones. */
 export const sharedOptions = (list: string, isOwn: HostSpecificTest = isHostSpecific): string =>
-  joinArguments(parseLaunchOptions(list).filter((one) => !isOwn(asSetting(one))));
+  // Most lists have only peers, and may have hundreds.
+  /(?:^|[\s"'])-/.test(list)
+    ? joinArguments(parseLaunchOptions(list).filter((one) => !isOwn(asSetting(one))))
+    : '';

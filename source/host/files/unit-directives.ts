@@ -1,3 +1,4 @@
+import { memoize } from '../../base/memoize.ts';
 /** A line of a file on a host, counted from 1. */
 export type FileLocation = { readonly path: string; readonly line: number };
 
@@ -71,7 +72,7 @@ const shellWords = (text: string, offset: number): readonly Word[] =>
     .map((word) => ({ ...word, text: word.text.replaceAll('$$', () => '$').replace(/^"(.*)"$/, '$1') }));
 
 /** Returns the commands that a directive runs, each as its words. For `sh -c` these are the commands of its script. */
-export const parseCommands = ({ key, value }: Directive): readonly (readonly Word[])[] => {
+export const parseCommands = memoize(({ key, value }: Directive): readonly (readonly Word[])[] => {
   if (!/^Exec|^Script$/.test(key)) return [];
   const outer = key === 'Script' ? shellWords(value, 0) : splitUnitWords(value);
   const [program, flag, script] = outer;
@@ -85,7 +86,7 @@ export const parseCommands = ({ key, value }: Directive): readonly (readonly Wor
     else commands.at(-1)?.push(word);
   }
   return commands.filter(({ length }) => length > 0);
-};
+});
 
 /** A call of the weave script in a unit, such as `weave launch $PEERS`. */
 export type WeaveCall = {

@@ -2,6 +2,7 @@ import type { Clock, Millis } from '../../base/time.ts';
 import { withDetectedSetup } from '../../cluster/host-layout.ts';
 import type { PollResult } from '../../host/host-state.ts';
 import type { HostConfig } from '../../host/inventory.ts';
+import { createFactsReader } from '../../host/read-host-facts.ts';
 import type { PeerLink } from '../../ports.ts';
 import { readHostCommand } from '../../remote/read-host.ts';
 import { summaryPath } from '../../remote/report.ts';
@@ -56,6 +57,7 @@ export const createHostPoller = (
   let steady: SteadyReport | null = null;
   /** The host with the unit and script of its last reading. The next one need not search for them. */
   let detected = peer;
+  const parse = createFactsReader();
 
   /** Parses a report. An unchanged text gives the same object, so that all that was memoized for it stays valid. */
   const parseCached = (body: string) => {
@@ -145,7 +147,7 @@ export const createHostPoller = (
         peer,
         readHostCommand({ ...peer, unit: detected.unit }, salt()),
         clock,
-        raw,
+        { raw, parse },
       );
       if (reading.kind === 'facts') detected = withDetectedSetup(peer, reading.facts);
       return reading;
