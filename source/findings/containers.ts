@@ -1,18 +1,20 @@
+import { memoize } from '../base/memoize.ts';
 import { listNames, namesWithVerb } from '../base/text/formatting.ts';
 import { type TrafficPath, trafficPaths } from '../cluster/traffic/path-faults.ts';
 import type { Container, HostContainers } from '../host/containers.ts';
 import { relinkCommands } from '../host/containers.ts';
+import type { HostFacts } from '../host/host-facts.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
 import { adviceWithCommands, type FindingContext, findingAbout, type RawFinding } from './finding.ts';
+
+type Host = Pick<TrafficPath, 'id' | 'bridge'>;
 
 const names = (containers: readonly Pick<Container, 'name'>[]): readonly string[] =>
   containers.map(({ name }) => name);
 
 /** Reports containers whose link is down or not on the bridge. While the bridge itself is gone, that is the finding. */
-const reportBrokenLinks = (
-  { id, bridge }: TrafficPath,
-  { attached }: HostContainers,
-): readonly RawFinding[] => {
+const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers): readonly RawFinding[] => {
   const broken = attached.filter(({ brokenLink }) => brokenLink !== null);
   if (broken.length === 0 || !bridge.known || bridge.value.state === 'missing') return [];
   return findingAbout([id], {
@@ -26,7 +28,7 @@ const reportBrokenLinks = (
   });
 };
 
-const reportDetached = ({ id }: TrafficPath, { detached }: HostContainers): readonly RawFinding[] =>
+const reportDetached = ({ id }: Host, { detached }: HostContainers): readonly RawFinding[] =>
   findingAbout(detached.length > 0 ? [id] : [], {
     id: 'container-detached',
     title: `${listNames(names(detached))} on ${id} ${detached.length === 1 ? 'runs' : 'run'} without weave`,
@@ -39,7 +41,7 @@ const reportDetached = ({ id }: TrafficPath, { detached }: HostContainers): read
   });
 
 /** Notes containers whose last name was removed. That may be meant, as when one is taken out of a load-balanced name. */
-const reportLostNames = ({ id }: TrafficPath, { attached }: HostContainers): readonly RawFinding[] => {
+const reportLostNames = ({ id }: Host, { attached }: HostContainers): readonly RawFinding[] => {
   const nameless = attached.filter(
     ({ dnsNames, removedDnsNames }) => dnsNames?.length === 0 && removedDnsNames.length > 0,
   );
@@ -61,13 +63,15 @@ const reportLostNames = ({ id }: TrafficPath, { attached }: HostContainers): rea
   });
 };
 
+/** Returns the findings about the containers of one host. There may be hundreds, so they are looked at once for each reading. */
+const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress): readonly RawFinding[] =>
+  path && containers?.known
+    ? [reportBrokenLinks, reportDetached, reportLostNames].flatMap((report) =>
+        report({ ...path, id }, containers.value),
+      )
+    : [],
+);
+
 /** Reports running containers that have lost their link, their address or their name. */
 export const reportContainerFaults = (context: FindingContext): readonly RawFinding[] =>
-  trafficPaths(context).flatMap((path) => {
-    const { containers } = path.facts;
-    return containers?.known
-      ? [reportBrokenLinks, reportDetached, reportLostNames].flatMap((report) =>
-          report(path, containers.value),
-        )
-      : [];
-  });
+  trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id));

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_TOMBSTONES } from '../../source/base/limits.ts';
 import { HOST_BEGIN, HOST_END } from '../../source/host/probe-fields.ts';
-import { readHostFacts } from '../../source/host/read-host-facts.ts';
+import { createFactsReader, readHostFacts } from '../../source/host/read-host-facts.ts';
 import { noStartFacts, unasked } from '../support/watches.ts';
 
 const output = (...lines: string[]): string => `${[HOST_BEGIN, ...lines, HOST_END].join('\n')}\n`;
@@ -208,4 +208,21 @@ it('gives only printable text, whatever a host prints', () => {
       for (const text of textsIn(read)) expect(text).not.toMatch(unprintable);
     }),
   );
+});
+
+it.each([
+  ['the time', '= clock-ms 2000\n= conntrack 10 1000\n= docker 28 1.24\n= firewall accepts', true],
+  ['a few connections', '= clock-ms 1000\n= conntrack 90 1000\n= docker 28 1.24\n= firewall accepts', true],
+  [
+    'the order of lines from the background',
+    '= clock-ms 1000\n= conntrack 10 1000\n= firewall accepts\n= docker 28 1.24',
+    true,
+  ],
+  ['many connections', '= clock-ms 1000\n= conntrack 900 1000\n= docker 28 1.24\n= firewall accepts', false],
+  ['the firewall', '= clock-ms 1000\n= conntrack 10 1000\n= docker 28 1.24\n= firewall policy', false],
+])('gives the same facts again, or not, if only this has changed: %s', (_, second, isSame) => {
+  const reader = createFactsReader();
+  const parse = (lines: string) => reader(`weave-console-host 1\n${lines}\nweave-console-host 1 end\n`);
+  const first = parse('= clock-ms 1000\n= conntrack 10 1000\n= docker 28 1.24\n= firewall accepts');
+  expect(parse(second) === first).toBe(isSame);
 });

@@ -242,6 +242,7 @@ describe('the containers', () => {
       detached: [],
       otherIds: [short('b')],
       stoppedIds: [],
+      stoppingIds: [],
     });
   });
 

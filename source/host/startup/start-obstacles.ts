@@ -1,4 +1,5 @@
 import { groupsBy } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
 import { listNames } from '../../base/text/formatting.ts';
 import { rangesOverlap } from '../address.ts';
 import { describeHiddenNames } from '../files/redaction.ts';
@@ -204,7 +205,7 @@ export const DEFAULT_RANGE = '10.32.0.0/12';
  * Returns an obstacle if a route of the host overlaps weave's address range. `running` is the range that the cluster uses.
  * `weave launch` refuses an overlap with its default range, and only warns of one with a given range.
  */
-export const routeObstacle = (facts: HostFacts, running: string | null): Obstacle | null => {
+export const routeObstacle = memoize((facts: HostFacts, running: string | null): Obstacle | null => {
   const { routes, file, start } = facts;
   const option = launchOption(facts, 'ipalloc-range');
   const range = option ?? running ?? DEFAULT_RANGE;
@@ -216,7 +217,7 @@ export const routeObstacle = (facts: HostFacts, running: string | null): Obstacl
   return option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable'
     ? possibleObstacle((on) => `${overlap(on)} Traffic may go the wrong way.`, remedy)
     : fatalObstacle((on) => `${overlap(on)} Weave can't start there.`, remedy);
-};
+});
 
 /** Returns an obstacle if there are names in PEERS that don't resolve on a host. */
 export const nameObstacle = (unresolved: readonly string[]): Obstacle | null =>
