@@ -35,8 +35,11 @@ export const findCommand = ({ program, start }: CommandLine): void => {
 const findPage = (view: ClusterView, search: ContainerSearch): readonly string[] => {
   const { query, matches, isExact, unknown } = search;
   const gaps = describeSearchGaps(view, search);
+  const peers = view.peers.flatMap(({ id, nickname }) =>
+    id === query || nickname === query ? `${nameWithAddress(view, id)} is a peer.` : [],
+  );
   if (matches.length === 0)
-    return [`No ${unknown.length > 0 ? 'known ' : ''}container matches "${query}".`, ...gaps];
+    return [`No ${unknown.length > 0 ? 'known ' : ''}container matches "${query}".`, ...peers, ...gaps];
   const rows = matches.map(({ host, container }) => {
     const { name, addresses, attached, dnsNames } = describeContainerRow(container);
     return [nameWithAddress(view, host), name, container.id, addresses, attached, dnsNames];

@@ -15,6 +15,7 @@ import {
 import { describeAddressUse, peerAddressUse } from '../cluster/ipam/address-use.ts';
 import { describeLastTest, describeUnchecked } from '../cluster/traffic/describe.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadLastTraffic } from '../disk/last-traffic.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
@@ -94,8 +95,10 @@ type Status = {
   readonly clock: Clock;
 };
 
+const hasFailed = (test: TrafficTest | null): boolean => test !== null && trafficVerdict(test) === 'failed';
+
 const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly string[] => [
-  `${view.cluster}: ${describeHealth(view).text}`,
+  `${view.cluster}: ${describeHealth(view).text}${describeHealth(view).tone === 'good' && hasFailed(lastTraffic) ? ', but the last traffic test failed' : ''}`,
   describeQuorum(view).text,
   addClusterOptions(
     lockLine(lock, (id) => hostDisplayName(view, id)),
@@ -113,7 +116,7 @@ const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly string
   ]),
   '',
   ...describeAddressUse(view),
-  `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.`,
+  `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.${hasFailed(lastTraffic) ? addClusterOptions(' To test again: weave-console traffic', view.naming) : ''}`,
   ...describeUnchecked(view).flatMap((text) => ['', withHostNames(view, text)]),
   ...collectFindings(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];

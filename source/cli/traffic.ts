@@ -9,8 +9,9 @@ import {
 } from '../cluster/traffic/describe.ts';
 import { MAX_HOSTS_FOR_ALL_PAIRS } from '../cluster/traffic/sample.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { saveLastTraffic } from '../disk/last-traffic.ts';
-import { clusterTrafficVerdict, trafficDocument, trafficFindings } from '../findings/traffic-document.ts';
+import { trafficDocument, trafficFindings } from '../findings/traffic-document.ts';
 import type { LockView } from '../session/change/lock-view.ts';
 import { testTraffic } from '../session/traffic/test-traffic.ts';
 import { isClusterName, loadCluster } from './choose-cluster.ts';
@@ -45,7 +46,7 @@ const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): read
     process.stdout.columns || 120,
   );
   return [
-    `${view.cluster}: ${describeTraffic(clusterTrafficVerdict(view, test)).text}`,
+    `${view.cluster}: ${describeTraffic(trafficVerdict(test)).text}`,
     summarizeTraffic(test),
     '',
     ...formatTable(rows.map((row) => row.map(({ text }) => text))),
@@ -74,6 +75,6 @@ const runTraffic = async (options: Options): Promise<number> => {
     saveLastTraffic(inventory, test);
     if (options.json) print(JSON.stringify(trafficDocument(view, test), null, 2));
     else print(...trafficPage(view, test, await readLock(inventory, view, read)));
-    return EXIT_CODES[clusterTrafficVerdict(view, test)];
+    return EXIT_CODES[trafficVerdict(test)];
   });
 };

@@ -22,9 +22,9 @@ const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers): 
     severity: 'critical',
     title: `${listNames(names(broken))} on ${id} ${broken.length === 1 ? 'is' : 'are'} cut off from weave`,
     because: broken.some(({ brokenLink }) => brokenLink?.fault === 'off-bridge')
-      ? 'The link of such a container is not on the bridge "weave". That happens when the bridge is made anew.'
-      : "The host's end of the link of such a container is down.",
-    ...adviceWithCommands('Link them again there:', broken.flatMap(relinkCommands)),
+      ? `The container's link is not on the bridge "weave". That happens when the bridge is made anew.`
+      : "The host's end of the container's link is down.",
+    ...adviceWithCommands('To mend that, run there:', broken.flatMap(relinkCommands)),
   });
 };
 
@@ -33,9 +33,9 @@ const reportDetached = ({ id }: Host, { detached }: HostContainers): readonly Ra
     id: 'container-detached',
     title: `${listNames(names(detached))} on ${id} ${detached.length === 1 ? 'runs' : 'run'} without weave`,
     because:
-      'Weave still has an address for such a container, but its link is gone. Docker does not attach a container again when it restarts it.',
+      'Weave still has an address for the container, but its link is gone. Docker does not attach a container again when it restarts it.',
     ...adviceWithCommands(
-      'Attach them again there:',
+      'To mend that, run there:',
       detached.map(({ name, addresses }) => ['weave attach', ...addresses, name].join(' ')),
     ),
   });

@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { TrafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import {
   dnsResults,
   pairResults,
@@ -19,12 +18,6 @@ export const trafficFindings = (view: ClusterView, traffic: TrafficTest): readon
       id,
     ),
   );
-
-/** Returns the verdict of a test, which also fails if single containers are cut off: the test packets can't show that. */
-export const clusterTrafficVerdict = (view: ClusterView, test: TrafficTest): TrafficVerdict =>
-  trafficFindings(view, test).some(({ id }) => id === 'container-off-bridge' || id === 'container-detached')
-    ? 'failed'
-    : trafficVerdict(test);
 
 /** The schema of `traffic --json`, and the source of schema/traffic.schema.json. Fields may be added, but never removed. */
 export const trafficSchema = z
@@ -62,7 +55,7 @@ export const trafficDocument = (view: ClusterView, test: TrafficTest): z.infer<t
   cluster: view.cluster,
   at: new Date(test.wall).toISOString(),
   tookMs: test.tookMs,
-  verdict: clusterTrafficVerdict(view, test),
+  verdict: trafficVerdict(test),
   sample: test.isSample,
   tcp: test.withTcp,
   hosts: test.hosts.map(({ id, notTested, dns }) => ({

@@ -42,8 +42,8 @@ const diagnose = (
             `Open its TCP port and ${udp}.`,
           ]
         : [
-            'No test packet came back, although weave says that its links are up. Weave needs a minute to notice that UDP is lost.',
-            `Open ${udp}. If they are open, look for filters on the hosts: iptables-save, nft list ruleset, ebtables -L, tc qdisc.`,
+            'No test packet came back, although weave says that its links are up. Either a filter on a host drops the packets, or UDP between the hosts is lost, which weave notices only after a minute.',
+            `Look for the filter with iptables-save, nft list ruleset and ebtables -L. If there is none, open ${udp}.`,
           ];
     case 'lossy':
       return [

@@ -129,6 +129,8 @@ const closed = entrySchema('closed', {
   /** The command that continues it. */
   resume: text.optional(),
   remember: text.optional(),
+  /** Set if the final check has proved that containers can talk. */
+  proved: z.boolean().optional(),
   /** What is still wrong although all steps are over. `kind` is the worst of it, and an indented line is a command. */
   problems: z
     .object({ kind: z.enum(['traffic', 'containers', 'untested']), lines: z.array(text) })

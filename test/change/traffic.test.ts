@@ -79,6 +79,12 @@ describe('traffic', () => {
       trafficTestOf(ids, failing('none', H2, H5)),
       'block',
     ],
+    [
+      'has one container cut off, which only warns',
+      fine,
+      trafficTestOf(ids, undefined, { [H2]: { faults: ['containers'] } }),
+      'pass',
+    ],
     ['has lost DNS', fine, noDns, 'block'],
     ['lacks DNS as before', noDns, noDns, 'pass'],
     ['has lost the bridge', fine, noBridge, 'block'],
@@ -121,13 +127,13 @@ describe('containers', () => {
       'a restart of all',
       'restart-all',
       null,
-      "5 containers on h2 h4 will lose the weave network until weave is back, for about 10 s on each host: c n m p web. After a reboot 3 won't come back without help: n (restart policy no), m (attached by hand), p (needs the plugin).",
+      "5 containers on h2 h4 will lose the weave network until weave is back, for at least 10 s on each host: c n m p web. After a reboot 3 won't come back without help: n (restart policy no), m (attached by hand), p (on --net weave).",
     ],
     [
       'a restart of one',
       'restart-peer',
       'h4',
-      '1 container on h4 will lose the weave network until weave is back, for about 10 s: web. After a reboot all come back by themselves.',
+      '1 container on h4 will lose the weave network until weave is back, for at least 10 s: web. After a reboot all come back by themselves.',
     ],
     [
       'an upgrade',
@@ -139,7 +145,7 @@ describe('containers', () => {
       'a removal',
       'remove-peer',
       'h2',
-      "4 containers on h2 will lose the weave network: c n m p. Move them first. The reset deletes the entry point of weave's proxy, so 2 can never be restarted and must be created anew: c n.",
+      "4 containers on h2 will lose the weave network: c n m p. Move them first. What weave's proxy has started can't be restarted afterwards, and must be created anew: c n.",
     ],
   ])('get one warning before %s', (_, kind, target, expected) => {
     const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });

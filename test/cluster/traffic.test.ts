@@ -41,6 +41,7 @@ it.each<[string, TrafficTest, string]>([
   ['all works', trafficTestOf(five), 'ok'],
   ['weave runs without DNS', trafficTestOf(five, undefined, { h1: { dns: 'off' } }), 'ok'],
   ['a pair fails', trafficTestOf(five, failing('no-large', 'h4', 'h5')), 'failed'],
+  ['one container is cut off', trafficTestOf(five, undefined, { h1: { faults: ['containers'] } }), 'failed'],
   ['a lookup fails', trafficTestOf(five, undefined, { h1: { dns: 'silent' } }), 'failed'],
   [
     'an end did not come up',

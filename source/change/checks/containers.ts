@@ -31,7 +31,7 @@ export const attachedContainers = (context: CheckContext, id: HostAddress): read
 const whyLostByReboot = ({ method, restartPolicy }: Container): string | null => {
   if (method === 'attach') return 'attached by hand';
   // Docker gives up on it before systemd starts weave, which is the plugin.
-  if (method === 'plugin') return 'needs the plugin';
+  if (method === 'plugin') return 'on --net weave';
   if (restartPolicy === null) return 'restart policy not known';
   return restartPolicy === 'always' || restartPolicy === 'unless-stopped'
     ? null
@@ -97,7 +97,7 @@ export const warnOfContainerOutage = (
     ids,
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
     (containers, { loss, names }, hosts) => {
-      const outage = `${loss} until weave is back, for about 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
+      const outage = `${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
       if (!mayReboot) return outage;
       const lost = containers.flatMap((one) =>
         whyLostByReboot(one) ? `${one.name} (${whyLostByReboot(one)})` : [],
@@ -117,7 +117,7 @@ export const warnOfContainersAtReset = (id: HostAddress): Check =>
       const proxied = containers.flatMap(({ name, method }) => (method === 'proxy' ? name : []));
       const anew =
         proxied.length > 0
-          ? ` The reset deletes the entry point of weave's proxy, so ${formatCount(proxied.length)} can never be restarted and must be created anew: ${listSome(proxied)}.`
+          ? ` What weave's proxy has started can't be restarted afterwards, and must be created anew: ${listSome(proxied)}.`
           : '';
       return `${loss}: ${names}. Move them first.${anew}`;
     },

@@ -1,7 +1,8 @@
+import { listNames } from '../../base/text/formatting.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
 import { diagnoseBridge, diagnoseFirewall } from '../../cluster/traffic/diagnosis.ts';
 import { cutOffTitle, dnsFailureTitle, failureTitle, groupFailures } from '../../cluster/traffic/failures.ts';
-import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
+import { cutOffContainers, trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import {
   isCutOff,
   isDnsFailure,
@@ -11,6 +12,7 @@ import {
   type TrafficTest,
   trafficVerdict,
 } from '../../cluster/traffic/traffic-test.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import {
   type Check,
@@ -77,6 +79,17 @@ const withoutOldFaults = (test: TrafficTest, saved: SavedState): TrafficTest => 
   };
 };
 
+/** Returns the test without the faults of single containers on some hosts. The comparison of containers reports those. */
+export const withoutContainerFaults = (
+  test: TrafficTest,
+  isCompared: (id: HostAddress) => boolean,
+): TrafficTest => ({
+  ...test,
+  hosts: test.hosts.map((host) =>
+    isCompared(host.id) ? { ...host, faults: host.faults.filter((fault) => fault !== 'containers') } : host,
+  ),
+});
+
 /** Returns lines that describe each fault that a test has found. Where a host shows the cause, indented commands mend it. */
 export const describeTrafficFaults = (
   test: TrafficTest,
@@ -92,9 +105,18 @@ export const describeTrafficFaults = (
       ...commands.map((command) => `  ${command}`),
     ];
   });
+  const ofContainers = test.hosts.flatMap((host) => {
+    const path = trafficPaths(view).find(({ id }) => id === host.id);
+    const names =
+      path && host.faults.includes('containers') && !isCutOff(host) ? cutOffContainers(path.facts) : [];
+    return names.length > 0
+      ? `${listNames(names)} on ${host.id} ${names.length === 1 ? 'is' : 'are'} cut off from weave`
+      : [];
+  });
   const others = [
     ...groupFailures({ ...test, hosts: cutOff }).map(failureTitle),
     ...test.hosts.flatMap(({ id, dns }) => (isDnsFailure(dns) ? dnsFailureTitle([id]) : [])),
+    ...ofContainers,
   ];
   return [
     ...ofHosts,
@@ -138,7 +160,7 @@ export const trafficAsBefore: Check = trafficCheck(
   'traffic',
   'Containers can reach other hosts',
   (test, context) => {
-    const news = withoutOldFaults(test, context.saved);
+    const news = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
     const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
     if (faults.length > 0) return joinLines(faults);
     if (untested.length > 0) return inconclusive(untested.join(' '));

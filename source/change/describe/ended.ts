@@ -60,7 +60,11 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
     kind,
     title,
     [
-      problems ? line(`▲ ${said}`, { tone: 'warning' }) : isDone ? line(`✔ ${said}`, { tone: 'good' }) : said,
+      problems
+        ? line(`▲ ${said}`, { tone: 'warning' })
+        : isDone
+          ? line(`✔ ${said}${record.isProved ? ' Containers can talk.' : ''}`, { tone: 'good' })
+          : said,
       ...(problems
         ? ['', ...problems.lines.map((text) => (text.startsWith(' ') ? verbatimLine(text) : text))]
         : []),

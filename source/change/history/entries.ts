@@ -33,6 +33,7 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
     return {
       remember: procedure.afterwards,
       problems: remainingProblems(run),
+      proved: (endState.read(run.saved).trafficFaults && !remainingProblems(run)) || undefined,
       undo: procedure.undo,
       managed: context
         ? managedLines(

@@ -60,6 +60,8 @@ export type ChangeRecord = {
   readonly handover?: Handover;
   /** The command that resumes the change. */
   readonly resume?: string;
+  /** Whether its final check has proved that containers can talk. Earlier releases didn't test that. */
+  readonly isProved?: boolean;
   /** What is still wrong after its last step. An indented line is a command. */
   readonly problems?: { readonly kind: keyof typeof problemTexts; readonly lines: readonly string[] };
   /** What a person must still do or know afterwards. */
@@ -166,6 +168,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upperFirst(words),
     end,
     result: closed?.problems ? problemTexts[closed.problems.kind] : resultTexts[end],
+    isProved: closed?.proved,
     problems: closed?.problems && {
       ...closed.problems,
       lines: closed.problems.lines.map((text) => (text.startsWith(' ') ? text : say(text))),

@@ -15,6 +15,7 @@ import {
   describeTrafficFaults,
   trafficAsBefore,
   warnOfOldTrafficFaults,
+  withoutContainerFaults,
 } from '../checks/traffic.ts';
 import { endState, type SavedState } from '../saved-state.ts';
 import { checkStep, FINAL_CHECK_ID, type Step } from './step.ts';
@@ -79,11 +80,13 @@ const withFinalTest = (final: Step, saved: SavedState, { after, resets }: Traffi
   const waiting = after.filter((id) => expectsContainers(saved, id));
   const preconditions = [...final.preconditions, withReads(readsOn(waiting, 'attached'), trafficAsBefore)];
   return alsoSaving({ ...final, traffic: { hosts: after }, preconditions }, (context) => {
-    const test = context.traffic?.test;
+    const lostOn = (id: HostAddress) => describeLostContainers(context, id, resets);
+    const test =
+      context.traffic && withoutContainerFaults(context.traffic.test, (id) => lostOn(id).length > 0);
     return endState.write({
       trafficFaults: test && describeTrafficFaults(test, context),
       untested: test && [...describeUntested(test), ...describeLeftOut(test, after, context)],
-      lostContainers: waiting.flatMap((id) => describeLostContainers(context, id, resets)),
+      lostContainers: waiting.flatMap(lostOn),
     });
   });
 };

@@ -92,6 +92,7 @@ export const findAddressOwner = ({ space, peers }: ClusterView, address: string)
 /** Returns the sentence that says whose range has this address; none if that is not known. */
 export const describeAddressOwner = (view: ClusterView, address: string): readonly string[] => {
   const { range } = view.space;
+  if (ipv4Range(address) === null) return [`${address} is not an IP address.`];
   if (range !== null && !rangesOverlap(address, range))
     return [`${address} is outside weave's range ${range}.`];
   const owner = findAddressOwner(view, address);

@@ -50,9 +50,10 @@ export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: Tr
   const count = (is: (result: PairResult) => boolean) => pairs.filter(({ result }) => is(result)).length;
   const times = pairs.flatMap(({ rttMs }) => rttMs ?? []).sort((a, b) => a - b);
   const [median, longest] = [times[times.length >> 1], times.at(-1)];
+  const tested = new Set(pairs.map(({ from }) => from)).size;
   const [failed, unknown] = [count(isFailure), count((result) => result === 'unknown')];
   return [
-    `${count((result) => result === 'ok')} of ${plural(pairs.length, 'direction')} between ${plural(new Set(pairs.map(({ from }) => from)).size || hosts.length, 'host')} work`,
+    `${count((result) => result === 'ok')} of ${plural(pairs.length, 'direction')} between ${tested < hosts.length && tested > 0 ? `${tested} of ` : ''}${plural(hosts.length, 'host')} work`,
     failed > 0 ? `, ${failed} fail` : '',
     unknown > 0 ? `, ${unknown} not known` : '',
     isSample ? ' (a sample)' : '',
@@ -151,10 +152,17 @@ export const trafficTable = (
         text: pair.result === 'ok' && pair.rttMs !== null ? formatRtt(pair.rttMs) : CELLS[pair.result][0],
       };
     };
+    const passesAnyway = hosts.some(
+      ({ id, faults }) =>
+        faults.includes('firewall') && bySource.get(id)?.some(({ result }) => result === 'ok'),
+    );
+    const unseen = passesAnyway
+      ? ' The test has other addresses than containers, so it passes a rule for their range.'
+      : '';
     const words = usedResults.filter(isFailure).map((result) => ` ${CELLS[result][0]}: ${CELLS[result][2]}.`);
     return {
       rows: table(names, (own, id) => inOrder(own).map((pair, at) => cell(pair, id, hosts[at]?.id ?? id))),
-      legend: `A number is the round trip time in ms.${words.join('')}`,
+      legend: `A number is the round trip time in ms.${words.join('')}${hosts.some(({ id }) => isUntested(id)) ? ' ?: not known.' : ''}${unseen}`,
     };
   }
   if (hosts.length <= room && !test.isSample) {

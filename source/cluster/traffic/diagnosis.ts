@@ -55,7 +55,8 @@ export const diagnoseFirewall = ({ firewall }: TrafficPath): Diagnosis => {
     return {
       because:
         "Weave's rules are missing in the iptables chain FORWARD, whose policy is DROP. A reload of the firewall does that.",
-      advice: 'Restart weave there, which adds its rules again.',
+      advice:
+        "Restart weave there, which adds its rules again. Docker's own rules come back only when Docker restarts.",
       needsRestart: true,
     };
   const { chain, position, target } = verdict;

@@ -60,7 +60,7 @@ const coverEdges = (failure: TrafficFailure, edges: readonly Edge[]): readonly F
 
 /** Whether a fault of a host can be the cause of this failure. */
 const explains = (fault: PathFault, failure: TrafficFailure): boolean =>
-  fault === 'mtu' ? failure === 'no-large' : fault !== 'lookups';
+  fault === 'mtu' ? failure === 'no-large' : fault !== 'lookups' && fault !== 'containers';
 
 /**
  * Groups the failed pairs of a test by their likely cause: first the hosts that fail with all others, then single paths.

@@ -43,12 +43,21 @@ export const groupByMtu = memoize((view: Peers) =>
 /** The share of the connection tracking table from which it counts as nearly full. */
 const NEARLY_FULL = 0.9;
 
+/** Returns the names of the running containers of a host that have lost their link, or the bridge. */
+export const cutOffContainers = ({ containers }: HostFacts): readonly string[] =>
+  containers?.known
+    ? [...containers.value.attached.filter(({ brokenLink }) => brokenLink), ...containers.value.detached].map(
+        ({ name }) => name,
+      )
+    : [];
+
 /** The test for each kind of fault that a host shows without a traffic test. */
 const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Peers) => boolean>> = {
   bridge: ({ bridge, routerLinkFaults }) =>
     bridge.known && (bridge.value.state !== 'up' || routerLinkFaults.length > 0),
   firewall: ({ firewall }) =>
     firewall?.known === true && (firewall.value.kind === 'policy' || firewall.value.kind === 'rule'),
+  containers: ({ facts }) => cutOffContainers(facts).length > 0,
   lookups: ({ droppedLookups }) => droppedLookups !== undefined,
   conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
   mtu: (path, view) =>

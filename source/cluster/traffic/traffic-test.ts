@@ -16,8 +16,8 @@ export const dnsResults = ['ok', 'off', 'silent', 'wrong', 'unknown'] as const;
 /** The result of a lookup in weaveDNS on one host. */
 export type DnsResult = (typeof dnsResults)[number];
 
-/** The kinds of faults that a host shows without a traffic test. Each has a finding of its own. */
-export const pathFaults = ['bridge', 'firewall', 'lookups', 'conntrack', 'mtu'] as const;
+/** The kinds of faults that a host shows without a traffic test. Each has a finding of its own. `containers`: single ones have lost their link, which test packets can't show. */
+export const pathFaults = ['bridge', 'firewall', 'lookups', 'conntrack', 'mtu', 'containers'] as const;
 /** A fault on the path of traffic that a host shows at every reading. */
 export type PathFault = (typeof pathFaults)[number];
 
@@ -70,7 +70,8 @@ export type TrafficVerdict = 'ok' | 'failed' | 'unknown';
 /** Returns the overall result: `failed` if any pair, lookup or host has a fault, else `unknown` if anything wasn't tested. */
 export const trafficVerdict = memoize(({ hosts, pairs }: TrafficTest): TrafficVerdict => {
   if (pairs.some(({ result }) => isFailure(result))) return 'failed';
-  if (hosts.some((host) => isCutOff(host) || isDnsFailure(host.dns))) return 'failed';
+  if (hosts.some((host) => isCutOff(host) || host.faults.includes('containers') || isDnsFailure(host.dns)))
+    return 'failed';
   const isComplete =
     hosts.every(({ notTested, dns }) => notTested === null && dns !== 'unknown') &&
     pairs.every(({ result }) => result === 'ok');

@@ -11,7 +11,8 @@ import {
   trafficTable,
 } from '../../cluster/traffic/describe.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
-import { clusterTrafficVerdict, trafficFindings } from '../../findings/traffic-document.ts';
+import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { trafficFindings } from '../../findings/traffic-document.ts';
 import { wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { blank, indented, type Line, line, span } from '../canvas/spans.ts';
@@ -39,7 +40,7 @@ const matrixLines = memoize((test: TrafficTest, names: string, columns: number):
 /** The findings and the verdict of a test. For one from an earlier console they take a pass of their own over the view. */
 const assess = memoize((view: ClusterView, test: TrafficTest) => ({
   findings: trafficFindings(view, test),
-  verdict: describeTraffic(clusterTrafficVerdict(view, test)),
+  verdict: describeTraffic(trafficVerdict(test)),
 }));
 
 /** Draws the screen with the last traffic test: its verdict, the findings with their cures, the matrix, and what is not known. */
