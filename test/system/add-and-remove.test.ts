@@ -44,6 +44,8 @@ const changes = [
     already: ['prime'],
     journal: {
       preflight: checked,
+      traffic: checked,
+      [`traffic:${h4}`]: checked,
       'write-file': ran,
       unit: ran,
       launch: ran,
@@ -71,6 +73,7 @@ const changes = [
     already: [],
     journal: {
       preflight: checked,
+      traffic: checked,
       disable: ran,
       reset: ran,
       ...onEach('list', [h1, h3]),

@@ -26,7 +26,7 @@ const stub = (name: string, body: string) => {
 const stubs = (given: Record<string, string> = {}) => {
   const usual = {
     docker: `case "$1" in
-      ps) case "$*" in *ID*) printf 'c10123456789 web\\nc20123456789 $(reboot)\\n' ;; *) printf 'web\\nweave\\nweavedb\\n' ;; esac ;;
+      ps) printf 'web\\nweave\\nweavedb\\n' ;;
       images) echo mirror/weaveexec:2.8.1 ;;
       inspect) echo '{"Status":"running","ExitCode":0} {"Name":"no"}' ;;
     esac`,
@@ -39,7 +39,7 @@ const stubs = (given: Record<string, string> = {}) => {
   for (const [name, body] of Object.entries({ ...usual, ...given })) stub(name, body);
   writeFileSync(
     at('weave'),
-    `#!/bin/sh\nSCRIPT_VERSION="2.8.1"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-mirror}\n[ "$1" = ps ] && printf "WARNING: no swap\\r\\nweave:expose 12:e0\\nc10123456789 12:e1 10.32.0.1/12\\nc90123456789 12:e2\\n"\n`,
+    `#!/bin/sh\nSCRIPT_VERSION="2.8.1"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-mirror}\n`,
     { mode: 0o755 },
   );
 };
@@ -69,12 +69,11 @@ describe('the reading of a host', () => {
   it('tells all that a procedure asks', () => {
     stubs();
     const text = '# note\nWEAVE_PASSWORD="hunter2"\nPEERS="10.0.0.1 10.0.0.2"\nWEAVE_MTU=1400';
-    const it = inspected(text, { attached: true });
+    const it = inspected(text);
     expect(it).toMatchObject({
       scriptVersion: { known: true, value: '2.8.1' },
       leftovers: { container: true, volume: true, bridge: true },
       routes: { known: true, value: ['10.77.0.0/24', '10.40.0.0/16'] },
-      attached: { known: true, value: ['web', 'c90123456789'] },
       file: {
         path: at('env'),
         state: 'there',
@@ -181,7 +180,7 @@ describe('the reading of a host', () => {
     });
     writeFileSync(at('weave'), `#!/bin/sh\nSCRIPT_VERSION=1\nprintf '%s' '${forged}'\n`, { mode: 0o755 });
     const text = `A="\n${forged}"\nPEERS=a\n`;
-    expect(inspected(text, { attached: true })).toMatchObject({
+    expect(inspected(text)).toMatchObject({
       leftovers: { container: true },
       file: { digest: createHash('sha256').update(text).digest('hex'), peers: ['a'] },
       routes: { known: true, value: [] },

@@ -114,7 +114,7 @@ describe('restarting all peers', () => {
       pausesAt: 'all-there',
     });
     expect(done.how).toBe('paused');
-    expect(done.last.run.phases[4]?.phase).toBe('blocked');
+    expect(done.last.run.phases[done.last.steps.findIndex(({ id }) => id === next)]?.phase).toBe('blocked');
     expect(site.done).toEqual(stopAndStart(h1));
   });
 });

@@ -20,7 +20,7 @@ describe('syncing the config', () => {
     const done = await run(openConsole(), sync);
     expect(done).toMatchObject({ how: 'finished', uncertain: [], retried: [] });
     const ran = done.last.steps.map(({ id }) => id).filter((id) => !done.already.includes(id));
-    expect(ran).toEqual(['preflight', `file:${h3}`, `unit:${h4}`, `enable:${h2}`, 'summary']);
+    expect(ran).toEqual(['preflight', 'traffic', `file:${h3}`, `unit:${h4}`, `enable:${h2}`, 'summary']);
     expect(site.done).toEqual([`${h2} systemctl enable -- weave.service`]);
     expect(processes()).toEqual(before);
     await expectSynced(site, five, { files: [h3], units: [h4] });

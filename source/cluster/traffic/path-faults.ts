@@ -51,10 +51,17 @@ export const cutOffContainers = ({ containers }: HostFacts): readonly string[] =
       )
     : [];
 
+const runsInContainer = ({ container }: HostFacts): boolean =>
+  container.known && container.value.status === 'running';
+
 /** The test for each kind of fault that a host shows without a traffic test. */
 const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Peers) => boolean>> = {
-  bridge: ({ bridge, routerLinkFaults }) =>
-    bridge.known && (bridge.value.state !== 'up' || routerLinkFaults.length > 0),
+  bridge: ({ bridge, routerLinkFaults, facts }) => {
+    if (!bridge.known) return false;
+    // Without any trace of weave, this login may be in another network namespace than the router.
+    const isGone = bridge.value.state === 'missing' && runsInContainer(facts);
+    return isGone || bridge.value.state === 'down' || routerLinkFaults.length > 0;
+  },
   firewall: ({ firewall }) =>
     firewall?.known === true && (firewall.value.kind === 'policy' || firewall.value.kind === 'rule'),
   containers: ({ facts }) => cutOffContainers(facts).length > 0,
@@ -82,6 +89,12 @@ export const uncheckedPeers = memoize(
       if (reading.kind === 'none')
         return reading.why.kind === 'no-shell' ? { id, because: "this account can't run commands" } : [];
       const { bridge, firewall } = reading.facts.path ?? {};
+      const { container, setup } = reading.facts;
+      if (
+        firewall === null &&
+        (!container.known || setup?.platform === 'kubernetes' || setup?.platform === 'plugin')
+      )
+        return { id, because: "weave's container was not found" };
       const unknown = [firewall ?? undefined, bridge].find((fact) => fact?.known === false);
       return unknown?.known === false ? { id, because: unknown.because } : [];
     }),
