@@ -8,6 +8,7 @@ import { followLock } from '../session/change/lock-view.ts';
 import { pollHostOnce } from '../session/polling/poll-once.ts';
 import type { HostPoller } from '../session/polling/polling.ts';
 import { openSession } from '../session/session.ts';
+import type { TrafficTester } from '../session/traffic/test-traffic.ts';
 import { createTrafficTester } from '../session/traffic/test-traffic.ts';
 import { createQuestions } from '../ssh/login/questions.ts';
 import type { Opening } from '../ui/ui-state.ts';
@@ -114,9 +115,15 @@ export const openConsole = async (
       });
     });
   const keepTraffic = isReal ? createTrafficKeeper(session) : () => {};
-  const testTraffic = inventory.readOnly
+  const tester = inventory.readOnly
     ? null
     : createTrafficTester(session, { ...connections, clock: parts.clock }, keepTraffic);
+  const testTraffic: TrafficTester | null =
+    tester &&
+    ((request) => {
+      questions.allowSudo();
+      return tester(request);
+    });
   const work = inventory.readOnly
     ? null
     : trackLastChange(

@@ -26,6 +26,8 @@ export type ConnectionProblem = {
   readonly unasked?: true;
   /** Set if nothing has failed yet, and the login only waits: for ssh_config to be read, for the host, or for the user. */
   readonly waitsFor?: 'ssh_config' | 'host' | 'person';
+  /** Set while the question for sudo's password is open. */
+  readonly waitsForSudo?: true;
   /** Advice for the user, where the usual advice for this kind would mislead. */
   readonly help?: string;
 };

@@ -36,7 +36,10 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
   const problem = (text: string): ConnectionProblem =>
     createProblem('no-shell', `sudo on ${where} ${text} Nothing was run.`);
   const unusable = (stderr: string) => problem(`can't be used: ${explainAccountError(stderr)}.`);
-  const waits = problem('wants a password and waits for your answer.');
+  const waits: ConnectionProblem = {
+    ...problem('wants a password and waits for your answer.'),
+    waitsForSudo: true,
+  };
   let known: SudoAccess | null = null;
   let finding: Promise<SudoAccess> | null = null;
 

@@ -155,9 +155,11 @@ it('leaves TCP out everywhere if one end cannot test it', async () => {
   expect([test.withTcp, events.filter((event) => event.endsWith('skip-tcp')).length]).toEqual([false, 3]);
 });
 
-it('makes the console ask for the password that sudo wants', async () => {
-  const { events } = await run({ [B]: { first: () => ({ stderr: 'sudo: a password is required\n' }) } });
-  expect(events).toContain(`${B} asked for root`);
+it('asks for the password that sudo wants, and then tests', async () => {
+  const first = (attempt: number) =>
+    attempt === 1 ? { stderr: 'sudo: a password is required\n' } : 'up tcp';
+  const { events, verdict } = await run({ [B]: { first } });
+  expect([verdict, events.includes(`${B} asked for root`)]).toEqual(['ok', true]);
 });
 
 it('takes the cause of a failure from a new reading', async () => {

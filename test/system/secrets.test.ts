@@ -245,7 +245,8 @@ describe('secrets of every kind', () => {
     const [h1 = '', h2 = '', h3 = ''] = hosts;
     for (const machine of at.demo.stage.peers) {
       machine.files.write('etc/sysconfig/weave', `PEERS="${h1} ${h2} ${h3}"\n${others}`, 0o600);
-      machine.files.write(unitPlace, unit);
+      // The reset makes a new bridge, whose MTU must not differ from that of the others.
+      machine.files.write(unitPlace, unit.replace(' WEAVE_MTU=1350', ''));
     }
     await change({ kind: 'wipe-peer', target: h3, reason: 'T-6' });
     expect(fileOn(at, h3, 'etc/sysconfig/weave')).toContain('pw-ostrich');

@@ -17,7 +17,7 @@ it('knows what a person is needed for', () => {
     'wait',
     'decide: Reset weave on h3?',
     'failed: Add h6 to PEERS on h1',
-    'done: Add h6: done.',
+    'done: Add h6: done. Containers can talk.',
     null,
   ]);
   expect([models.priming(), models.healthy()].map(onPrime)).toEqual(['wait', 'prime: done']);

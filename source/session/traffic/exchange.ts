@@ -8,7 +8,7 @@ import {
 } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
-import { reads } from '../../remote/command.ts';
+import { reads, succeeded } from '../../remote/command.ts';
 import { TEST_SUBNETS, testAddress, trafficEndpointCommand } from '../../remote/traffic.ts';
 import { type Endpoint, type EndpointStart, openEndpoint } from './endpoint.ts';
 
@@ -34,11 +34,26 @@ type End = {
 /** How long the endpoints may take to start. All start at once, so a large cluster gets more time. */
 const startTimeout = (hosts: number): Millis => 10_000 + hosts * 100;
 
-/** Starts an endpoint on every host, and waits for all. If another test has the subnet on any host, all move to another one. */
-const startEndpoints = async (
-  hosts: readonly HostConfig[],
-  { change, clock }: TrafficPorts,
-): Promise<readonly End[]> => {
+/** How long a test waits for a person to type sudo's password, and how often it checks. */
+const passwordTimeout: Millis = 60_000;
+const passwordInterval: Millis = 500;
+
+/** Makes the console ask for sudo's password, which it does only for a command that reads. Resolves with whether sudo works now. */
+const askForRoot = async (id: HostAddress, { read, clock }: TrafficPorts): Promise<boolean> => {
+  for (const began = clock.now(); clock.now() - began < passwordTimeout; ) {
+    const outcome = await read(id).read(reads('sudo', 'true', [], 10_000));
+    if (outcome.kind !== 'unsent' || !outcome.why.waitsForSudo) return succeeded(outcome);
+    await new Promise<void>((resolve) => clock.after(passwordInterval, resolve));
+  }
+  return false;
+};
+
+/**
+ * Starts an endpoint on every host, and waits for all. They all start again if another test has the subnet on any host, or once
+ * sudo has its password.
+ */
+const startEndpoints = async (hosts: readonly HostConfig[], ports: TrafficPorts): Promise<readonly End[]> => {
+  const { change, clock } = ports;
   for (let attempt = 1; ; attempt += 1) {
     const subnet = Math.floor(clock.random() * TEST_SUBNETS);
     const ends = await Promise.all(
@@ -53,16 +68,19 @@ const startEndpoints = async (
         };
       }),
     );
-    if (attempt === TEST_SUBNETS || ends.every(({ start }) => start.kind !== 'taken')) return ends;
+    const refused =
+      attempt === 1 ? ends.filter(({ start }) => start.kind === 'failed' && start.wantsPassword) : [];
+    const hasRootNow = (await Promise.all(refused.map(({ id }) => askForRoot(id, ports)))).includes(true);
+    const isTaken = attempt < TEST_SUBNETS && ends.some(({ start }) => start.kind === 'taken');
+    if (!hasRootNow && !isTaken) return ends;
     await Promise.all(ends.map(({ endpoint }) => endpoint.close()));
   }
 };
 
-/** Returns why an endpoint didn't start. If sudo wants a password, a command that only reads makes the console ask for it. */
-const whyNotStarted = async ({ id, start }: End, { read }: TrafficPorts): Promise<string> => {
-  if (start.kind !== 'failed') return 'too many other tests run there';
-  if (start.wantsPassword) await read(id).read(reads('sudo', 'true', [], 10_000));
-  return start.because;
+/** Returns why an endpoint was not there for the whole test. */
+const whyNotTested = ({ start }: End): string => {
+  if (start.kind === 'failed') return start.because;
+  return start.kind === 'up' ? 'its end of the test broke off' : 'too many other tests run there';
 };
 
 /**
@@ -121,15 +139,13 @@ export const exchangePackets = async (
     );
   await Promise.all(ends.map(({ endpoint }) => endpoint.close()));
 
-  const describeEnd = async (end: End): Promise<Exchange['hosts'][number]> => {
-    if (alive.has(end.id)) return { id: end.id, notTested: null, dns: end.endpoint.dns() };
-    const notTested =
-      end.start.kind === 'up' ? 'its end of the test broke off' : await whyNotStarted(end, ports);
-    return { id: end.id, notTested, dns: 'unknown' };
-  };
+  const describeEnd = (end: End): Exchange['hosts'][number] =>
+    alive.has(end.id)
+      ? { id: end.id, notTested: null, dns: end.endpoint.dns() }
+      : { id: end.id, notTested: whyNotTested(end), dns: 'unknown' };
   return {
     withTcp,
-    hosts: await Promise.all(ends.map(describeEnd)),
+    hosts: ends.map(describeEnd),
     pairs: pairs.map(([from, to]) => ({ from, to, ...resultOf(from, to) })),
   };
 };

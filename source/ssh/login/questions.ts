@@ -36,7 +36,8 @@ export interface Questions {
   /** Resolves when no host asks any more, with the number of turns so far. */
   answered(): Promise<number>;
   /**
-   * Allows questions for sudo's password, once the user opens a plan or the lock. Until then only `"sudo": "prompt"` asks.
+   * Allows questions for sudo's password, once the user opens a plan or the lock, or tests traffic. Until then only
+   * `"sudo": "prompt"` asks.
    */
   allowSudo(): void;
   isSudoAllowed(): boolean;
