@@ -353,7 +353,11 @@ esac`,
 
   it('reads only the routes while weave runs', () => {
     expect(read({ stubs: stubs(others) })).toMatchObject({ ...notAsked, routes: { known: true } });
-    expect(log('docker').map((call) => call.split(' ')[0]).sort()).toEqual(['inspect', 'ps', 'version']);
+    expect(
+      log('docker')
+        .map((call) => call.split(' ')[0])
+        .sort(),
+    ).toEqual(['inspect', 'ps', 'version']);
   });
 });
 

@@ -38,7 +38,9 @@ const currentStepPanel = (before: Run, steps: readonly Step[], now: Millis, tick
       ? 'Checking whether this is possible. Nothing is changed.'
       : run.at === 0
         ? 'Checking all hosts once more before the first step.'
-        : step.traffic ? 'Testing with real packets whether containers can reach other hosts.' : `Checking before the next step: ${lowerFirst(stage?.title ?? step.title)}`;
+        : step.traffic
+          ? 'Testing with real packets whether containers can reach other hosts.'
+          : `Checking before the next step: ${lowerFirst(stage?.title ?? step.title)}`;
     return panel('busy', 'checking', [text], [leave]);
   };
   switch (phase.phase) {
