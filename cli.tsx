@@ -16,7 +16,7 @@ if (major < 22) {
   process.exitCode = 2;
 } else {
   // The bundle has the remote scripts embedded; from source they are loaded from their files.
-  if (import.meta.url?.endsWith('.tsx')) await import('./scripts/text-imports.ts');
+  if (import.meta.url?.endsWith('.tsx')) await import('./source/cli/text-imports.ts');
   const { main } = await import('./source/cli/main.ts');
   const code = await main(process.argv.slice(2));
   // Output is flushed by now. A change that was left under way has timers that nobody ends: they must not keep the terminal.

@@ -1,5 +1,5 @@
 // Scripts are imported `with { type: 'text' }`. esbuild knows that, and vitest.config.ts has a plugin. Node.js needs
-// `--experimental-import-text`, or scripts/text-imports.ts, which cli.tsx loads.
+// `--experimental-import-text`, or source/cli/text-imports.ts, which cli.tsx loads.
 
 declare module '*.sh' {
   const text: string;

@@ -24,8 +24,8 @@ beforeAll(async () => {
 });
 afterAll(() => weave.close());
 
-/** Names what holds the password or the code of `ops`: a process of this machine, or what a lock writes down. */
-const findSecrets = `grep -rlsaE 'typed-otte[r]|1234567[8]' /proc/[0-9]*/cmdline /proc/[0-9]*/environ "$2" "$3"`;
+/** Names what holds the password or the code of `ops`: a process of this machine, or what a lock writes down. The probe lists hex digits. */
+const findSecrets = `grep -rlsaE 'typed-otte[r]|1234567[8]([^9]|$)' /proc/[0-9]*/cmdline /proc/[0-9]*/environ "$2" "$3"`;
 
 /** What a change needs of a host: its lock, weave's report, facts, and a command under that lock. */
 const maintain = async (peer: HostConfig, parts: Parameters<typeof fleetOf>[1] = {}) => {
