@@ -117,6 +117,7 @@ const mask = (line: string): string =>
     .replace(/\d\d:\d\d\b/g, '03:02')
     .replace(/(?<=Who {11})\S+ */, (who) => 'anna@laptop'.padEnd(who.length))
     .replace(/(?<=When {10})\d.* UTC */, (when) => '2026-11-23, 03:02:07 to 03:02:23 UTC'.padEnd(when.length))
+    .replace(/(?<=traffic proved )(?:just now|\d+s ago) */, (age) => '1s ago'.padEnd(age.length))
     .replace(/ +\d+s ┃/, (age) => '2s ┃'.padStart(age.length))
     .replace(/(127\.77\.\d+\.\d+:)\d{5}\b/g, '$122022')
     .replace(/weave-demo-\w{6}/g, 'weave-demo-000000')
