@@ -115,7 +115,7 @@ export const hostState = defineState({
 /** What the final check leaves to a person, as lines for the end of the change. An indented line is a command. */
 export const endState = defineState({
   trafficFaults: listField('end-traffic'),
-  /** Why the traffic of some hosts is not known. */
+  /** Why the traffic or the containers of some hosts are not known. */
   untested: listField('end-untested'),
   lostContainers: listField('end-containers'),
 });

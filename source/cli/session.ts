@@ -42,7 +42,7 @@ export const withSession = async <T>(
   return work(session, connections).finally(session.stop);
 };
 
-/** Returns a function that keeps a traffic test on disk, as the last one of the session's cluster. */
+/** Returns a function that saves a traffic test on disk, as the last one of the session's cluster. */
 export const createTrafficKeeper =
   (session: Session) =>
   (test: TrafficTest): void =>

@@ -163,7 +163,7 @@ export function buildView(
   };
 }
 
-/** Whether these members and other hosts are those of a view, each with the very report and facts that it had there. */
+/** Whether the hosts, their reports and their facts are the same objects as in an earlier view. */
 const haveSameAnswers = (
   view: ClusterView,
   members: readonly HostState[],

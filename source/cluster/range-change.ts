@@ -3,7 +3,7 @@ import { isSameRange } from '../host/address.ts';
 import type { Host } from '../host/host-state.ts';
 import { nextRange } from '../host/startup/next-launch.ts';
 
-/** Another IP range in the files of a host than the one in use. `next` is empty if the files turn address allocation off. */
+/** A difference between the IP range in use and the one in a host's config files. `next` is empty if they turn address allocation off. */
 export type RangeChange = { readonly inUse: string; readonly next: string };
 
 /** Returns the IP range that most of these peers report; null if none reports one. */
@@ -26,7 +26,7 @@ export const findRangeChange = (
   return accepted.some((range) => isSameRange(range, next)) ? null : { inUse, next };
 };
 
-/** Returns the sentence that says what the files of the hosts `on` ask for, and what is in use. */
+/** Describes a change of the IP range in one sentence: the range in the config files, and the one in use. `on` names the hosts. */
 export const describeRangeChange = ({ inUse, next }: RangeChange, on: string): string =>
   `The files on ${on} give weave ${next === '' ? 'no IP range' : `the IP range ${next}`}, but the cluster runs with ${inUse}.`;
 

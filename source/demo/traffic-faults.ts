@@ -18,7 +18,7 @@ const neighbourOf = ({ world, host }: Machine): Host | undefined => {
   return hosts.length > 1 ? hosts[(hosts.indexOf(host) + 1) % hosts.length] : undefined;
 };
 
-/** Returns the later hosts with which a host loses large packets, so that each pair has one cure in the menu. */
+/** Returns the hosts further down the list with which a host loses large packets, so that the menu has each pair once. */
 const blackHolesOf = ({ world, host }: Machine): readonly Host[] => {
   const hosts = [...world.hosts.values()];
   return hosts.slice(hosts.indexOf(host)).filter(({ id }) => world.losesLargePackets(host.id, id));

@@ -24,7 +24,7 @@ export const trafficFolder = (): string => join(dirname(journalFolder()), 'traff
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
-/** Returns how SSH reaches each host. Clusters may have the same name, and behind two jump hosts even the same addresses. */
+/** Returns the SSH route to each host. The routes identify a cluster, because two clusters may share a name and even addresses. */
 const sshRoutes = ({ hosts }: Cluster): readonly string[] =>
   hosts
     .filter(({ unresolved }) => unresolved === undefined)

@@ -1,5 +1,6 @@
 import { memoize } from '../base/memoize.ts';
 import { listNames, namesWithVerb } from '../base/text/formatting.ts';
+import { cutOffContainersTitle } from '../cluster/traffic/failures.ts';
 import { type TrafficPath, trafficPaths } from '../cluster/traffic/path-faults.ts';
 import type { Container, HostContainers } from '../host/containers.ts';
 import { relinkCommands } from '../host/containers.ts';
@@ -20,7 +21,7 @@ const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers): 
   return findingAbout([id], {
     id: 'container-off-bridge',
     severity: 'critical',
-    title: `${listNames(names(broken))} on ${id} ${broken.length === 1 ? 'is' : 'are'} cut off from weave`,
+    title: cutOffContainersTitle(names(broken), id),
     because: broken.some(({ brokenLink }) => brokenLink?.fault === 'off-bridge')
       ? `The container's link is not on the bridge "weave". That happens when the bridge is made anew.`
       : "The host's end of the container's link is down.",

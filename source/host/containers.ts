@@ -88,8 +88,8 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
 };
 
 /**
- * Returns the command that mends the broken link of a container; none if it works. One of the plugin must be restarted: its link
- * also outlives a reset of weave, which gives its address away.
+ * Returns the command that mends the broken link of a container; none if it works. A container of weave's Docker plugin
+ * is restarted instead, because after a reset its old address may belong to another container.
  */
 export const relinkCommands = ({ name, method, brokenLink }: Container): readonly string[] => {
   if (brokenLink === null) return [];

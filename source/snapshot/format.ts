@@ -108,7 +108,7 @@ const snapshot = z.lazy(() =>
     at: z.iso.datetime(),
     cluster: text(200),
     events: list(event, MOST_LINES).default([]),
-    /** The last traffic test from the machine that took the snapshot. The rest is of use without it. */
+    /** The last traffic test from the machine that took the snapshot. If it is invalid, the snapshot opens without it. */
     traffic: storedTraffic.optional().catch(undefined),
     hosts: list(host, MAX_PEER_ROWS).refine(
       (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,

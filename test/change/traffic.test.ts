@@ -85,6 +85,18 @@ describe('traffic', () => {
       trafficTestOf(ids, undefined, { [H2]: { faults: ['containers'] } }),
       'pass',
     ],
+    [
+      'fails, and only had a nearly full conntrack table before',
+      trafficTestOf(ids, undefined, { [H2]: { faults: ['conntrack'] } }),
+      cutOff,
+      'block',
+    ],
+    [
+      'loses large packets, and only had another MTU before',
+      trafficTestOf(ids, undefined, { [H2]: { faults: ['mtu'] } }),
+      small,
+      'block',
+    ],
     ['has lost DNS', fine, noDns, 'block'],
     ['lacks DNS as before', noDns, noDns, 'pass'],
     ['has lost the bridge', fine, noBridge, 'block'],
@@ -200,13 +212,28 @@ describe('containers', () => {
     );
   });
 
-  it('are not known if their list did not fit into the lock record', () => {
-    const saved = Object.fromEntries(
-      Object.entries(captured([c, n])).filter(([key]) => key !== `attached:${H2}`),
+  it.each([
+    [
+      'their list did not fit into the lock record',
+      Object.fromEntries(Object.entries(captured([c, n])).filter(([key]) => key !== `attached:${H2}`)),
+    ],
+    [
+      'Docker did not list them at the stop',
+      stepOf(restart, 'stop').saveState?.(
+        healthy({ hosts: { h2: { containers: { known: false, because: 'no answer' } } } }),
+      ) ?? {},
+    ],
+  ])('stay not known up to the end if %s', (_, before) => {
+    const doubt = 'Whether the containers on h2 came back is not known. Check with weave ps there.';
+    expect(said(`traffic:${H2}`, 'containers-back', afterStart(before, on([])))).toBe(`warn: ${doubt}`);
+    const saved = {
+      ...before,
+      ...stepOf(restart, `traffic:${H2}`, before).saveState?.(afterStart(before, on([]))),
+    };
+    const { untested, lostContainers } = endState.read(
+      stepOf(restart, 'summary', saved).saveState?.(afterStart(saved, on([]))) ?? {},
     );
-    expect(said(`traffic:${H2}`, 'containers-back', afterStart(saved, on([])))).toMatch(
-      /^warn: h2 had 2 containers/,
-    );
+    expect([untested?.map(named), lostContainers]).toEqual([[doubt], []]);
   });
 
   it('are named at the end, unless somebody has brought them back meanwhile', () => {

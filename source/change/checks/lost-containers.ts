@@ -12,8 +12,13 @@ import { type Check, type CheckContext, check, readsOn, warn, withReads } from '
 import { attachedContainers } from './containers.ts';
 import { checkHostFacts, lookUpHost } from './host-lookup.ts';
 
-/** The containers that a host must have again. Their number is saved, too, because a lock record drops a list that is too long. */
+/**
+ * The containers that a host must have again after weave's start. A `count` without a `list` means that the list is not known:
+ * Docker didn't answer at the stop, or the list was too long for the lock record.
+ */
 const containerState = defineState({ list: listField('attached'), count: numberField('attached-count') });
+
+const UNKNOWN_COUNT = -1;
 
 type SavedContainer = Pick<Container, 'id' | 'name' | 'method' | 'addresses'>;
 
@@ -28,18 +33,20 @@ const save = (containers: readonly SavedContainer[], id: HostAddress): SavedStat
 
 /** Returns the containers that a host has now as saved state, to compare them after weave has started there again. */
 export const captureContainers = (context: CheckContext, id: HostAddress): SavedState => {
+  if (lookUpHost(context, id).facts?.containers?.known === false)
+    return containerState.write({ count: UNKNOWN_COUNT }, id);
   const containers = attachedContainers(context, id);
   return containers.length > 0 ? save(containers, id) : {};
 };
 
 /** Whether the change waits for containers on this host. */
 export const expectsContainers = (saved: SavedState, id: HostAddress): boolean =>
-  (containerState.read(saved, id).count ?? 0) > 0;
+  (containerState.read(saved, id).count ?? 0) !== 0;
 
 /** A container from before that is not on the weave network now. Without `commands` it must be created anew. */
 type LostContainer = SavedContainer & { readonly state: string; readonly commands: readonly string[] };
 
-/** Returns what became of a container and what brings it back; null if it is there. A new one with its name counts as it. */
+/** Returns what became of a container and what brings it back; null if it is there. A new container of the same name replaces it. */
 const findLoss = (
   before: SavedContainer,
   now: HostContainers,
@@ -70,16 +77,17 @@ const findLoss = (
   return lost(state, ...(isRunning || wasReset ? [`docker network connect weave ${name}`] : []), ...start);
 };
 
-/** Returns the containers from before that a host lacks now; null if its containers are not known. */
+/** Returns the containers from before that a host lacks now; null if either list is not known. */
 const lostContainers = (
   context: CheckContext,
   id: HostAddress,
   wasReset: boolean,
 ): readonly LostContainer[] | null => {
   const { facts, report } = lookUpHost(context, id);
-  if (!facts?.containers?.known) return null;
+  const { list } = containerState.read(context.saved, id);
+  if (list === undefined || !facts?.containers?.known) return null;
   const { value: now } = facts.containers;
-  return (containerState.read(context.saved, id).list ?? [])
+  return list
     .flatMap(parseSavedContainer)
     .flatMap((before) => findLoss(before, now, report?.ipam?.defaultSubnet ?? '', wasReset) ?? []);
 };
@@ -93,16 +101,19 @@ export const keepLostContainers = (context: CheckContext, id: HostAddress, wasRe
 const headline = (lost: readonly LostContainer[], id: HostAddress): string =>
   `${plural(lost.length, 'container')} on ${id} did not come back`;
 
-/** Returns the lines that name each lost container of a host, with the commands that bring it back, indented. */
+/** Returns a sentence if the containers of a host can't be compared with those from before; otherwise none. */
+export const describeUncomparedContainers = (context: CheckContext, id: HostAddress): readonly string[] =>
+  expectsContainers(context.saved, id) && lostContainers(context, id, false) === null
+    ? [`Whether the containers on ${id} came back is not known. Check with weave ps there.`]
+    : [];
+
+/** Returns a line for each lost container of a host. The commands that bring it back follow on indented lines. */
 export const describeLostContainers = (
   context: CheckContext,
   id: HostAddress,
   wasReset: boolean,
 ): readonly string[] => {
-  if (!expectsContainers(context.saved, id)) return [];
-  const lost = lostContainers(context, id, wasReset);
-  if (lost === null)
-    return [`Whether the containers on ${id} came back is not known. Check with weave ps there.`];
+  const lost = lostContainers(context, id, wasReset) ?? [];
   const lines = lost.flatMap(({ name, state, commands }) => [
     `${name} ${state}${commands.length > 0 ? `. On ${id}:` : '.'}`,
     ...commands.map((command) => `  ${command}`),
@@ -118,16 +129,11 @@ export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: 
   withReads(
     expectsContainers(saved, id) ? readsOn([id], 'attached') : [],
     check('containers-back', `No container on ${id} is missing`, (context) => {
-      const { list, count = 0 } = containerState.read(context.saved, id);
-      if (count === 0) return null;
-      if (list === undefined)
-        return warn(
-          `${id} had ${plural(count, 'container')}, whose list did not fit into the lock record. Check with weave ps there.`,
-        );
+      if (!expectsContainers(context.saved, id)) return null;
       return checkHostFacts(context, id, () => {
-        const lost = lostContainers(context, id, wasReset);
-        if (lost === null)
-          return warn(`Whether the containers on ${id} came back is not known. Check with weave ps there.`);
+        const [doubt] = describeUncomparedContainers(context, id);
+        if (doubt !== undefined) return warn(doubt);
+        const lost = lostContainers(context, id, wasReset) ?? [];
         if (lost.length === 0) return null;
         const some = lost
           .slice(0, DESCRIBED)

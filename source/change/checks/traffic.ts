@@ -1,7 +1,12 @@
-import { listNames } from '../../base/text/formatting.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
 import { diagnoseBridge, diagnoseFirewall } from '../../cluster/traffic/diagnosis.ts';
-import { cutOffTitle, dnsFailureTitle, failureTitle, groupFailures } from '../../cluster/traffic/failures.ts';
+import {
+  cutOffContainersTitle,
+  cutOffTitle,
+  dnsFailureTitle,
+  failureTitle,
+  groupFailures,
+} from '../../cluster/traffic/failures.ts';
 import { cutOffContainers, trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import {
   isCutOff,
@@ -31,22 +36,21 @@ import {
  */
 const baselineState = defineState({ faults: listField('traffic') });
 
+/** Groups the failed pairs between hosts that aren't cut off. A full conntrack table or another MTU counts only where packets were lost. */
+const failedPaths = (test: TrafficTest) => groupFailures({ ...test, hosts: test.hosts.filter(isCutOff) });
+
 /** Returns the faults of the test before a change as saved state. */
 export const captureBaseline = ({ traffic }: CheckContext): SavedState => {
   if (!traffic) return {};
   const { test } = traffic;
   const ofHost = (host: TestedHost): readonly string[] => [
-    ...(isCutOff(host) || host.faults.includes('conntrack')
-      ? ['none']
-      : host.faults.includes('mtu')
-        ? ['no-large']
-        : []),
+    ...(isCutOff(host) ? ['none'] : []),
     ...(isDnsFailure(host.dns) ? ['dns'] : []),
     ...(isUnproved(host) ? ['unknown'] : []),
   ];
   const faults = [
     ...test.hosts.flatMap((host) => ofHost(host).map((result) => `${host.id} * ${result}`)),
-    ...groupFailures(test).flatMap(({ hosts, partners, failure }) =>
+    ...failedPaths(test).flatMap(({ hosts, partners, failure }) =>
       hosts.flatMap((id) => (partners ?? ['*']).map((partner) => `${id} ${partner} ${failure}`)),
     ),
   ];
@@ -105,16 +109,14 @@ export const describeTrafficFaults = (
       ...commands.map((command) => `  ${command}`),
     ];
   });
-  const ofContainers = test.hosts.flatMap((host) => {
-    const path = trafficPaths(view).find(({ id }) => id === host.id);
-    const names =
-      path && host.faults.includes('containers') && !isCutOff(host) ? cutOffContainers(path.facts) : [];
-    return names.length > 0
-      ? `${listNames(names)} on ${host.id} ${names.length === 1 ? 'is' : 'are'} cut off from weave`
-      : [];
-  });
+  const ofContainers = test.hosts
+    .filter((host) => host.faults.includes('containers') && !isCutOff(host))
+    .map(({ id }) => {
+      const path = trafficPaths(view).find((one) => one.id === id);
+      return cutOffContainersTitle(path ? cutOffContainers(path.facts) : [], id);
+    });
   const others = [
-    ...groupFailures({ ...test, hosts: cutOff }).map(failureTitle),
+    ...failedPaths(test).map(failureTitle),
     ...test.hosts.flatMap(({ id, dns }) => (isDnsFailure(dns) ? dnsFailureTitle([id]) : [])),
     ...ofContainers,
   ];

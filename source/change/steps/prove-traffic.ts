@@ -7,6 +7,7 @@ import {
   captureContainers,
   containersAreBack,
   describeLostContainers,
+  describeUncomparedContainers,
   expectsContainers,
   keepLostContainers,
 } from '../checks/lost-containers.ts';
@@ -42,7 +43,7 @@ const baselineStep = ({ before }: TrafficScope): Step =>
     saveState: captureBaseline,
   });
 
-/** Returns the step that follows a start of weave on `id`. A pause there is as safe as one before the `next` step. */
+/** Returns the step that tests a peer after weave has started there. A pause at it frees the lock if one at the `next` step would. */
 const afterStartStep = (
   id: HostAddress,
   start: Step,
@@ -85,7 +86,11 @@ const withFinalTest = (final: Step, saved: SavedState, { after, resets }: Traffi
       context.traffic && withoutContainerFaults(context.traffic.test, (id) => lostOn(id).length > 0);
     return endState.write({
       trafficFaults: test && describeTrafficFaults(test, context),
-      untested: test && [...describeUntested(test), ...describeLeftOut(test, after, context)],
+      untested: test && [
+        ...describeUntested(test),
+        ...describeLeftOut(test, after, context),
+        ...waiting.flatMap((id) => describeUncomparedContainers(context, id)),
+      ],
       lostContainers: waiting.flatMap(lostOn),
     });
   });

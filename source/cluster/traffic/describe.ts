@@ -42,7 +42,7 @@ export const describeLastTest = (test: TrafficTest | null, wall: number): Status
   };
 };
 
-/** Formats a round trip time in ms with two or three digits: `0.4`, `12`. */
+/** Formats a round trip time in ms, with a decimal only below 10: `0.4`, `12`. */
 const formatRtt = (ms: number): string => (ms < 9.95 ? Math.max(0.1, ms).toFixed(1) : String(Math.round(ms)));
 
 /** Returns one sentence with the numbers of a test. */

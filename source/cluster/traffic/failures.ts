@@ -18,7 +18,7 @@ export type FailureGroup = {
   readonly partners: readonly HostAddress[] | null;
 };
 
-/** The worse result of both directions between two hosts. */
+/** Two hosts, and the worse result of the two directions between them. */
 type Edge = { readonly ends: readonly [HostAddress, HostAddress]; readonly result: TestedPair['result'] };
 
 const toEdges = (pairs: readonly TestedPair[]): readonly Edge[] =>
@@ -42,7 +42,7 @@ const edgesByHost = (edges: readonly Edge[]) =>
 
 const otherEnd = ({ ends: [a, b] }: Edge, id: HostAddress): HostAddress => (a === id ? b : a);
 
-/** Covers edges with the same failure by few groups: the host with the most edges first. Hosts with the same partners share one. */
+/** Groups pairs with the same failure around the hosts that most of them involve. Hosts that fail with the same partners form one group. */
 const coverEdges = (failure: TrafficFailure, edges: readonly Edge[]): readonly FailureGroup[] => {
   const stars: { id: HostAddress; partners: readonly HostAddress[] }[] = [];
   for (let left = edges; left.length > 0; ) {
@@ -113,3 +113,7 @@ export const failureTitle = ({ failure, hosts, partners }: FailureGroup): string
 /** Returns the headline for hosts whose weaveDNS doesn't work. */
 export const dnsFailureTitle = (hosts: Parameters<typeof cutOffTitle>[0]): string =>
   `Containers on ${listNames(hosts)} can't look up names`;
+
+/** Returns the headline for single containers of a host that are cut off. `names` is empty if they are not known. */
+export const cutOffContainersTitle = (names: readonly string[], host: HostAddress): string =>
+  `${listNames(names) || 'Some containers'} on ${host} ${names.length === 1 ? 'is' : 'are'} cut off from weave`;

@@ -43,7 +43,7 @@ export const groupByMtu = memoize((view: Peers) =>
 /** The share of the connection tracking table from which it counts as nearly full. */
 const NEARLY_FULL = 0.9;
 
-/** Returns the names of the running containers of a host that have lost their link, or the bridge. */
+/** Returns the names of a host's running containers whose link to the bridge is gone, down or unplugged. */
 export const cutOffContainers = ({ containers }: HostFacts): readonly string[] =>
   containers?.known
     ? [...containers.value.attached.filter(({ brokenLink }) => brokenLink), ...containers.value.detached].map(

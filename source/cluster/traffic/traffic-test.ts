@@ -16,7 +16,7 @@ export const dnsResults = ['ok', 'off', 'silent', 'wrong', 'unknown'] as const;
 /** The result of a lookup in weaveDNS on one host. */
 export type DnsResult = (typeof dnsResults)[number];
 
-/** The kinds of faults that a host shows without a traffic test. Each has a finding of its own. `containers`: single ones have lost their link, which test packets can't show. */
+/** The kinds of faults that a host shows without a traffic test. `containers` means that single containers have lost their link. */
 export const pathFaults = ['bridge', 'firewall', 'lookups', 'conntrack', 'mtu', 'containers'] as const;
 /** A fault on the path of traffic that a host shows at every reading. */
 export type PathFault = (typeof pathFaults)[number];

@@ -6,7 +6,7 @@ import type { Machine } from './machine.ts';
 export type TestEndpoint = {
   readonly link: string;
   readonly address: string;
-  /** It ends with its process, and with the container of the weave in which it runs. */
+  /** Whether it still runs. It ends when its process does, or when weave's container stops. */
   readonly isThere: () => boolean;
   /** Returns the lines that answer a line of input. */
   readonly answer: (line: string) => Promise<readonly string[]>;

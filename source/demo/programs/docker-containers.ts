@@ -11,7 +11,7 @@ const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT } = CONT
 /** A container as Docker lists it. */
 type Listed = Pick<Container, 'id' | 'name' | 'restartPolicy' | 'pid'> & { readonly command: string };
 
-/** Returns all containers of a host, also weave's own, the newest first. */
+/** Returns all containers of a host, including weave's own, newest first as `docker ps` lists them. */
 export const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
   const own = (index: number, name: string, command: string, pid: number | null): Listed => ({
     id: `${index}${host.machineId.slice(-11)}`.padEnd(64, 'e'),

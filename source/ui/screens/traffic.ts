@@ -37,7 +37,7 @@ const matrixLines = memoize((test: TrafficTest, names: string, columns: number):
   return [...drawRows(layout, rows), ...wrapWithLabel(' ', legend, columns)];
 });
 
-/** The findings and the verdict of a test. For one from an earlier console they take a pass of their own over the view. */
+/** The findings and the verdict of a test. They are cached, because a stored test needs all findings to be collected again. */
 const assess = memoize((view: ClusterView, test: TrafficTest) => ({
   findings: trafficFindings(view, test),
   verdict: describeTraffic(trafficVerdict(test)),
