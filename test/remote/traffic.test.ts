@@ -79,12 +79,12 @@ describe('an endpoint', needs('bash'), () => {
     return { lines: stdout.trimEnd().split('\n'), calls: calls.trimEnd().split('\n') };
   };
 
-  it('makes one link without a route, and deletes it when its input ends', () => {
+  it('makes one link without a route, whose index no container has, and deletes it when its input ends', () => {
     expect(run('')).toEqual({
       lines: ['up tcp'],
       calls: [
         '-o link show weave',
-        'link add eth0 mtu 65535 type veth peer name vethwctest2 mtu 65535 netns 1',
+        'link add eth0 index 2000000000 mtu 65535 type veth peer name vethwctest2 mtu 65535 netns 1',
         'link set vethwctest2 master weave up',
         'addr add 169.254.72.1/22 dev eth0',
         'link set eth0 up',

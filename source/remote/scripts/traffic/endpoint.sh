@@ -64,7 +64,9 @@ mtu=${mtu%% *}
 # A bridge for sleeve has the largest MTU there is, and weave learns that of the path.
 large=$((mtu == 65535 ? 1500 : mtu))
 
-if ! error=$(ip link add eth0 mtu "$mtu" type veth peer name "$link" mtu "$mtu" netns 1 2>&1); then
+# Weave recognises a container's link by the index of the far end of a bridge port. In a new namespace that index would be 2, and
+# `weave ps` would take the second interface of every container for a weave link. So this end gets an index that none has.
+if ! error=$(ip link add eth0 index 2000000000 mtu "$mtu" type veth peer name "$link" mtu "$mtu" netns 1 2>&1); then
   case $error in *'File exists'*) echo taken; exit 0 ;; esac
   echo "$error" >&2
   exit 1
