@@ -38,14 +38,14 @@ export type FileMode = '600' | '640' | '644';
 
 /**
  * Builds the command that replaces an environment file, if its sha256 is still `base` (or `missing`).
- * `id` is the id of the change, and names the backup. `mode` is for a new file.
+ * `id` is the id of the change, and names the backup. `mode` is for a new file; `private` also gives an existing one mode 600.
  */
 export const writeEnvironmentFile = (
   { environmentFile: path }: WithFile,
   base: string,
   id: string,
   text: Secret,
-  mode: FileMode = '600',
+  mode: FileMode | 'private' = '600',
 ): Command<'changes'> =>
   editCommand('write-environment', scripts.fileWrite, [path, requireChangeId(id), mode], base, text);
 

@@ -461,3 +461,25 @@ describe('writing the unit', () => {
     expect([readFileSync(packaged, 'utf8'), existsSync(at('asked'))]).toEqual(['old\n', false]);
   });
 });
+
+describe('a file that gets a secret', () => {
+  it.each([
+    ['with a new content', NEW],
+    ['with the same content', OLD],
+  ])('gets mode 600 %s, and keeps its owner', (_, text) => {
+    writeFileSync(at(), OLD, { mode: 0o644 });
+    if (root) chownSync(at(), NOBODY, NOBODY);
+    const { uid } = statSync(at());
+    expect(run(writeEnvironmentFile(peer(), digest(OLD), 'r1', new Secret(text), 'private')).status).toBe(0);
+    expect([statSync(at()).mode & 0o777, statSync(at()).uid, readFileSync(at(), 'utf8')]).toEqual([
+      0o600,
+      uid,
+      text,
+    ]);
+  });
+
+  it('is created with mode 600', () => {
+    expect(run(writeEnvironmentFile(peer(), 'missing', 'r1', new Secret(NEW), 'private')).status).toBe(0);
+    expect(statSync(at()).mode & 0o777).toBe(0o600);
+  });
+});

@@ -35,6 +35,8 @@ type FileEditOptions = {
   readonly path?: string;
   /** Returns the new text of the file, or null if it is not known. */
   readonly text: (context: CheckContext) => string | null;
+  /** Returns whether the file gets mode 600 even if it exists with another, because a secret is written into it. */
+  readonly isPrivate?: (file: WrittenFile) => boolean;
   /** Returns the model of the new file: the facts whose unit says which variables go to weave, and the file whose mode to use. */
   readonly like?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
@@ -46,7 +48,7 @@ type FileEditOptions = {
 export const environmentFileEdit = (
   run: string,
   id: HostAddress,
-  { path, text: buildText, like }: FileEditOptions,
+  { path, text: buildText, like, isPrivate }: FileEditOptions,
 ) => {
   const currentFile = (context: CheckContext) => {
     const { facts } = lookUpHost(context, id);
@@ -73,7 +75,7 @@ export const environmentFileEdit = (
       own.digest ?? 'missing',
       run,
       newFile.text,
-      mode,
+      isPrivate?.(newFile) ? 'private' : mode,
     );
   };
   const predict: Step['predict'] = (facts, context) => {

@@ -1,5 +1,7 @@
 # Adds `write_file` to lib/edit.sh, which describes the output and the exit codes.
 #
+# With `private` as $mode, the file gets mode 600 even if it exists, and keeps only its owner.
+#
 # Input: after the line of lib/edit.sh, the number of bytes on one line, then the new content.
 
 . ./lib/edit.sh
@@ -21,7 +23,11 @@ create_new() {
   rm -f -- "$new" 2>/dev/null
   (set -C; : >"$new") 2>/dev/null || refuse 67 read-only "No file can be made in $dir by this user."
   if [ "$base" = missing ]; then
-    chmod "$mode" -- "$new" || refuse 67 read-only "The mode of a new file in $dir can't be set."
+    [ "$mode" = private ] || chmod "$mode" -- "$new" || refuse 67 read-only "The mode of a new file in $dir can't be set."
+  elif [ "$mode" = private ]; then
+    # Whoever opened a copy with the old mode could still read the new content, so none is made.
+    owner=$(attributes "$real" | { read -r _ u g; printf %s "$u:$g"; })
+    chown -- "$owner" "$new" && chmod 600 -- "$new" || refuse 67 read-only "The owner of $real could not be kept."
   else
     copy_to "$new" || refuse 68 no-space "A copy of $real could not be written to $dir: is the disk full?"
     has_attributes "$new" || refuse 67 read-only "Mode and owner of $real could not be kept."
@@ -33,7 +39,7 @@ swap_in_new() {
   sync -- "$new" 2>/dev/null || sync
   is_unchanged || refuse 65 changed "$file was changed by somebody else a moment ago: look again."
   want=$(digest <"$new")
-  if [ "$want" = "$base" ]; then rm -f -- "$new"; reply "done"; return; fi
+  if [ "$want" = "$base" ] && has_attributes "$new"; then rm -f -- "$new"; reply "done"; return; fi
 
   # A backup from an earlier step of this change stays: it has the original.
   made=
