@@ -92,7 +92,8 @@ export const buildProcedure = (
   };
   const { hosts = members, ...checklist } = build();
   const initialState = spec.params ? stored.saved : {};
-  const scope = trafficScope(spec, hostAddresses(members), checklist.target ?? null);
+  const whole = trafficScope(spec, hostAddresses(members), checklist.target ?? null);
+  const scope = { ...whole, before: whole.before.filter((host) => !checklist.resetHosts?.includes(host)) };
   const proved: Checklist['steps'] = (saved) =>
     spec.testsNoTraffic ? checklist.steps(saved) : withTrafficTests(checklist.steps(saved), saved, scope);
   // There may be hundreds of steps, and every update of the run asks for them.

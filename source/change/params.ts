@@ -75,12 +75,16 @@ export type ParamsSpec<Params> = {
     findHost: (word: string) => Promise<unknown>,
   ) => Promise<void>;
   readonly resolve: (args: Arguments, lookups: Lookups) => StoredParams | Promise<StoredParams>;
+  /** Resolves the arguments that a finding suggests from the view alone, so that the finding can try the pre-check. */
+  readonly resolveFromView?: (args: Arguments, view: ClusterView) => StoredParams;
   /** Returns the parameters, or undefined if a lock record doesn't have valid ones. */
   readonly restore: (stored: StoredParams) => Params | undefined;
   /** Returns the arguments that would start the same change again. */
   readonly toArguments: (saved: SavedState) => Arguments;
   /** The question that the console asks for the arguments. By default it asks for the required ones. */
   readonly prompt?: {
+    /** Whether to ask at all. By default the console always asks. */
+    readonly isNeeded?: (view: ClusterView) => boolean;
     readonly about: (view: ClusterView) => readonly string[];
     readonly label: string;
     readonly toArguments: (answer: string) => Arguments;

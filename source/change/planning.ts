@@ -2,6 +2,7 @@ import { majorityOf } from '../base/majority.ts';
 import { memoize } from '../base/memoize.ts';
 import { listNames } from '../base/text/formatting.ts';
 import { addClusterOptions } from '../base/text/printed-commands.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName, nameWithAddress } from '../cluster/describe/peer-status.ts';
 import { withDetectedSetups } from '../cluster/host-layout.ts';
@@ -12,7 +13,7 @@ import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
 import { buildProcedure } from './build-procedure.ts';
 import { type CheckContext, runChecks } from './checks/check.ts';
-import type { StoredParams } from './params.ts';
+import type { Arguments, StoredParams } from './params.ts';
 import type { Procedure } from './procedure.ts';
 import { type ChangeKind, procedures, targetsOldName } from './procedures/index.ts';
 
@@ -136,11 +137,19 @@ export const preCheckBlockReason = (
   view: ClusterView,
   kind: ChangeKind,
   target: HostAddress | null,
+  args: Arguments = {},
 ): string | null => {
   const hosts = allHosts(view).map(({ peer }) => peer);
   const spec = procedures[kind];
   const id = target ?? (spec.scope === 'cluster' ? null : spec.defaultTarget?.(view)) ?? null;
-  const plan = planChange(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
+  let params: StoredParams | undefined;
+  try {
+    params = spec.params?.resolveFromView?.(args, view);
+  } catch (error) {
+    if (error instanceof UsageProblem) return error.message;
+    throw error;
+  }
+  const plan = planChange(kind, id, { inventory: { cluster: view.cluster, hosts }, view }, params);
   if (typeof plan === 'string') return plan;
   const [first] = plan.steps(plan.initialState);
   const results = runChecks(first?.preconditions.filter((one) => !one.onlyInPlan) ?? [], polledContext(view));

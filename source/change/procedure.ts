@@ -40,6 +40,8 @@ export type Checklist = {
   readonly target?: HostAddress | null;
   /** The hosts that the change may read and change. By default these are the members and the target. */
   readonly hosts?: readonly HostConfig[];
+  /** The hosts whose weave data it deletes, if that is not the target. They have no traffic to compare with. */
+  readonly resetHosts?: readonly HostAddress[];
   /** Set if the change never leaves anything half done, so that a pause leaves nothing to resume. */
   readonly needsNoResume?: true;
 };

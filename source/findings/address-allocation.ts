@@ -6,7 +6,6 @@ import { configuredConsensus, findWrongQuorum } from '../cluster/ipam/election.t
 import { groupByOwnership } from '../cluster/ipam/owners.ts';
 import { isProvenConflict, type RingConflict } from '../cluster/ipam/ring-conflicts.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import type { PeerRef } from '../weave/peer-report.ts';
 import {
   excerpt,
   type FindingContext,
@@ -15,7 +14,6 @@ import {
   inConfigOrder,
   membersWhere,
   type RawFinding,
-  STARTED_APART,
   suggestChange,
 } from './finding.ts';
 
@@ -81,78 +79,6 @@ const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] 
   const minority = minorityAbout(context, token);
   const linked = context.quorum.mesh.cliques.find((group) => group.includes(old)) ?? [];
   return !lasts && !minority.includes(old) && minority.some((id) => linked.includes(id));
-};
-
-/** One of two clusters that were seeded apart. `text` names its peers. */
-type Side = { readonly peers: readonly HostAddress[]; readonly text: string };
-
-const findSides = (context: FindingContext): readonly Side[] => {
-  const { clusters } = context;
-  if (clusters.length < 2) return sidesByRefusal(context);
-  const holders = clusters.map((rings) => rings.flatMap(({ observers }) => observers));
-  return holders.map((own) => {
-    const rivals = holders.flatMap((other) => (other === own ? [] : other));
-    // A silent peer belongs to the side that sees it, unless both do.
-    const silent = context.quorum.mesh.cliques
-      .filter((group) => group.some((id) => own.includes(id)) && !group.some((id) => rivals.includes(id)))
-      .flatMap((group) => group.filter((id) => !findMember(context, id)?.report));
-    const peers = inConfigOrder(context, [...own, ...silent]);
-    return { peers, text: listNames(peers) };
-  });
-};
-
-/**
- * Returns the peers that held the other cluster's first election: the `received` list in weave's error
- * `IP allocation was seeded by different peers`. Returns null for any other text.
- */
-export function readSeeds(info: string): readonly PeerRef[] | null {
-  const list = /\(received: \[([^\]]*)\], ours: /.exec(info)?.[1];
-  if (list === undefined) return null;
-  return [...list.matchAll(/([^\s()]+)\(([^()]*)\)/g)].map(([, name = '', nickname = '']) => ({
-    name,
-    nickname,
-  }));
-}
-
-/** Finds both sides if only one of them reports: weave names the other side when it refuses a link. */
-const sidesByRefusal = (context: FindingContext): readonly Side[] => {
-  const { directory, faults } = context;
-  const refusals = faults.filter(({ fault }) => fault === 'seeded-apart');
-  const from = refusals[0]?.from;
-  if (from === undefined) return [];
-  const own = refusals.filter((one) => one.from === from);
-  const seeds = own.map(({ info }) => readSeeds(info)).find((found) => found !== null) ?? [];
-  const others = [...seeds.map(directory.byRef), ...own.map(({ to }) => to)];
-  const peers = inConfigOrder(context, others).filter((id) => id !== from);
-  const linked = context.quorum.mesh.cliques.find((group) => group.includes(from)) ?? [from];
-  const side = linked.filter((id) => !peers.includes(id));
-  const text =
-    peers.length > 0 ? listNames(peers) : seeds.map(({ name, nickname }) => nickname || name).join(' ');
-  return [
-    { peers: side, text: listNames(side) },
-    { peers, text },
-  ];
-};
-
-/** Reports that there are two clusters, because a peer was started with a wrong PEERS and made one of its own. */
-export const reportSeededApart = (context: FindingContext): RawFinding | [] => {
-  const [kept, ...others] = findSides(context).toSorted((a, b) => b.peers.length - a.peers.length);
-  if (kept === undefined || others.length === 0) return [];
-  const lone = others.map(({ text }) => text).join(' ');
-  const hasMajority = kept.peers.length >= context.quorum.mesh.majority;
-  const culprits = others.flatMap(({ peers }) => peers);
-  return {
-    id: 'seeded-apart',
-    severity: 'critical',
-    peers: [...kept.peers, ...culprits],
-    culprits,
-    title: `2 clusters: ${kept.text} | ${lone}`,
-    because: STARTED_APART,
-    remedy: hasMajority
-      ? `Keep ${kept.text}. Correct PEERS on ${lone}, then reset weave there.`
-      : 'Choose the side to keep. On the other one correct PEERS, then reset weave.',
-    suggestedChange: hasMajority ? suggestChange(resetPeer.kind, others[0]?.peers[0]) : undefined,
-  };
 };
 
 /**

@@ -1,6 +1,7 @@
 import { clean } from '../base/text/clean.ts';
 import { adoptCluster } from '../change/procedures/adopt.ts';
 import { createCluster } from '../change/procedures/create.ts';
+import { healSplit } from '../change/procedures/heal.ts';
 import { procedures } from '../change/procedures/index.ts';
 import { primePeer } from '../change/procedures/prime.ts';
 import { removeDeadPeer } from '../change/procedures/remove-dead.ts';
@@ -26,6 +27,7 @@ export const fixKinds = [
   syncConfig.kind,
   resetPeer.kind,
   adoptCluster.kind,
+  healSplit.kind,
 ] as const;
 
 /**

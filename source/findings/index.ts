@@ -18,7 +18,7 @@ import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
-import { reportAddressConflicts, reportNotPrimed, reportSeededApart } from './address-allocation.ts';
+import { reportAddressConflicts, reportNotPrimed } from './address-allocation.ts';
 import { reportAddressShortage } from './address-shortage.ts';
 import { reportBlockedUdp } from './blocked-udp.ts';
 import { LINK_FINDING_IDS, reportRefusedLinks, reportTcpFailures } from './broken-links.ts';
@@ -46,6 +46,7 @@ import {
   reportUnlistedHosts,
 } from './non-members.ts';
 import { reportPendingRange, reportPendingSettings } from './pending-settings.ts';
+import { reportSeededApart } from './split.ts';
 import { reportStartObstacles } from './start-failures.ts';
 import { withSymptoms } from './symptoms.ts';
 import { reportTrafficFailures } from './traffic.ts';

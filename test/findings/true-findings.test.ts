@@ -44,7 +44,7 @@ describe('a host in another cluster', () => {
   });
 });
 
-it.each(ids(4))('offers to reset a peer that made a cluster of its own, after %s was removed', (gone) => {
+it.each(ids(4))('offers to heal a peer that made a cluster of its own, after %s was removed', (gone) => {
   const bench = new WatchedBench(5).create(ids(4), ids(5).map(host).join(' '));
   const rest = ids(4).filter((id) => id !== gone);
   bench.world.wipe(gone);
@@ -54,11 +54,9 @@ it.each(ids(4))('offers to reset a peer that made a cluster of its own, after %s
   bench.world.cut(rest, ['h5']);
   bench.create(['h5']).world.heal();
   bench.pass(600);
-  expect(collectFindings(bench.view())[0]?.blocked).toContain('PEERS on h5 names no other peer');
-  bench.lists.set('h5', [...rest, 'h5'].map(host).join(' '));
   expect(collectFindings(bench.view())[0]).toMatchObject({
     title: `2 clusters: ${rest.join(' ')} | h5`,
-    fix: { kind: 'wipe-peer', target: host('h5') },
+    fix: { kind: 'heal-split', target: null },
   });
 });
 

@@ -4,6 +4,7 @@ import { type CheckContext, type CheckRecord, runChecks } from '../../source/cha
 import { runPreconditions } from '../../source/change/engine/evaluate-step.ts';
 import type { Lookups, StoredParams } from '../../source/change/params.ts';
 import type { Procedure } from '../../source/change/procedure.ts';
+import { storeSides } from '../../source/change/procedures/heal-params.ts';
 import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
 import { storeUpgradeTarget } from '../../source/change/procedures/upgrade-params.ts';
 import type { SavedState } from '../../source/change/saved-state.ts';
@@ -132,6 +133,8 @@ const anUpgrade = storeUpgradeTarget({
 /** Parameters for a procedure. Only an upgrade needs to look something up; the others get their declared example. */
 export const exampleParams = (kind: ChangeKind) => {
   const { params, command } = procedures[kind];
+  if (kind === 'heal-split')
+    return { params: storeSides({ keep: host('h1'), reset: ['h4', 'h5'].map(host) }) };
   return {
     params:
       command === 'upgrade'

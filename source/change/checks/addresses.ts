@@ -60,7 +60,7 @@ export const sameRing = (
   reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
     const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
     if (refusing.length > 0 && !byTokens)
-      return `${namesWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first: weave-console reset HOST.`;
+      return `${namesWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Heal the split first: weave-console heal.`;
     const { sides, without } = groupByOwnership(reports);
     if (sides.length === 0)
       return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';

@@ -108,11 +108,11 @@ export const warnOfContainerOutage = (
     },
   );
 
-/** Warns of the containers that lose the weave network when weave is reset on this host. */
-export const warnOfContainersAtReset = (id: HostAddress): Check =>
+/** Warns of the containers that lose the weave network when weave is reset on these hosts. */
+export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =>
   containerWarning(
-    [id],
-    () => [id],
+    ids,
+    () => ids,
     (containers, { loss, names }) => {
       const proxied = containers.flatMap(({ name, method }) => (method === 'proxy' ? name : []));
       const anew =

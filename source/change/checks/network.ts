@@ -1,6 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listNames } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { listEntryFor } from '../../cluster/members/list-entries.ts';
 import { findWeavePort, firewallPorts, portAfterCopy } from '../../cluster/weave-port.ts';
 import { isIpv4, parseHostPort } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -127,6 +128,41 @@ export const portsOpen = (
       return mergeIssues([
         ...groupProbesByFailure(wrong).map((probes) => failedProbesIssue(context, probes)),
         ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
+      ]);
+    }),
+  );
+
+/**
+ * Checks that each of `hosts` can connect to weave's port on those of `peers` whose weave answers. `entryOf` returns the
+ * address to try for a peer, by default its entry in PEERS.
+ */
+export const reachesRunningPeers = (
+  hosts: readonly HostAddress[],
+  peers: readonly HostAddress[],
+  entryOf = (view: ClusterView | undefined, id: HostAddress) => (view ? listEntryFor(view, id) : id),
+): Check =>
+  withReads(
+    hosts.map((host) => ({
+      host,
+      entries: (view) => new Map(peers.map((id) => [entryOf(view, id), findWeavePort(view, id)])),
+    })),
+    check('ports', `Weave's port on ${listNames(peers)} can be reached`, (context) => {
+      const running = peers.filter((id) => lookUpHost(context, id).report !== null);
+      const failed = running.flatMap((to): readonly PortProbe[] => {
+        const entry = entryOf(context.view, to);
+        const { port } = parseHostPort(entry, findWeavePort(context.view, to));
+        return readableHosts(context, hosts)
+          .map((on) => ({
+            on,
+            to,
+            port,
+            reach: lookUpHost(context, on).facts?.reaches.get(entry) ?? 'unknown',
+          }))
+          .filter(({ reach }) => reach !== 'open');
+      });
+      return mergeIssues([
+        ...groupProbesByFailure(failed).map((probes) => failedProbesIssue(context, probes)),
+        ...failed.map(({ reach, port }) => (reach === 'unknown' ? null : `Open ${firewallPorts(port)}.`)),
       ]);
     }),
   );

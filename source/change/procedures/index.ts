@@ -5,6 +5,7 @@ import type { ProcedureSpec } from '../procedure.ts';
 import { addPeer } from './add.ts';
 import { adoptCluster } from './adopt.ts';
 import { createCluster } from './create.ts';
+import { healSplit } from './heal.ts';
 import { primePeer } from './prime.ts';
 import { removePeer } from './remove.ts';
 import { removeDeadPeer } from './remove-dead.ts';
@@ -26,6 +27,7 @@ const declaredProcedures = [
   syncConfig,
   adoptCluster,
   resetPeer,
+  healSplit,
   upgradeWeave,
   rollBackUpgrade,
 ] as const;

@@ -1,8 +1,7 @@
 import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
-import { unitName } from '../../remote/unit.ts';
-import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, isPeerName, weaveWipe } from '../../remote/weave.ts';
+import { isPeerName } from '../../remote/weave.ts';
 import { captureBeforeRestart, clusterSettled, ownersReachable, sameRing } from '../checks/addresses.ts';
 import { mandatory, onlyInPlan } from '../checks/check.ts';
 import { warnOfContainersAtReset } from '../checks/containers.ts';
@@ -41,9 +40,9 @@ import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
-import { joinChecks, startAndRejoinStep, startWeaveFields, stopStep } from '../steps/restart.ts';
+import { joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
+import { joinChecks, stopStep } from '../steps/restart.ts';
 import {
-  cannotUndo,
   commandAction,
   finalCheck,
   hostAddresses,
@@ -120,31 +119,18 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         ],
       }),
       ...(member ? [] : [disable]),
-      step({
-        id: 'wipe',
-        title: `Reset weave on ${id}`,
-        why: 'Its weave data is deleted, and no other peer is touched. Its containers lose the weave network.',
-        on: id,
+      wipeStep(target, {
         preconditions: [
           ...othersAreSound,
           noAddressesOrphaned(stale),
-          // A running weave would hand its wrong data to the others.
           mandatory(weaveStopped(id)),
           ...(member ? [] : [unitDisabled(id)]),
-          lockHeldOn(id),
         ],
-        action: commandAction(() => weaveWipe(target), [EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART]),
-        postconditions: [weaveFullyRemoved(id)],
-        timeout: 60_000,
         confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },
-        undo: cannotUndo(),
       }),
       member
-        ? startAndRejoinStep(restart, {
+        ? joinAfterWipeStep(restart, {
             preconditions: [...othersAreSound, weaveFullyRemoved(id), ...joinChecks(restart)],
-            postconditions: [unitRuns(id), linkedWithAllPeers(id, others), sameOwners, peerNamesUnique(all)],
-            action: startWeaveFields(target).action,
-            undo: `systemctl disable --now ${unitName(target.unit)} on ${id}.`,
             title: `Start weave on ${id}: it joins again`,
             why: `${id} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
           })

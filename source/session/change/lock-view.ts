@@ -1,3 +1,4 @@
+import { healSplit } from '../../change/procedures/heal.ts';
 import { describeChangeKind, isChangeKind, runningChange } from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
@@ -177,7 +178,11 @@ export const adviceGivenLock = (
         peers.some((peer) => step !== null && isPerPeerStepId(step.id, peer))
       : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).includes(target);
   // Most changes write PEERS on all peers.
-  const isAffected = suggestedChange?.kind === syncConfig.kind || isAboutItsHost;
+  const isAffected =
+    suggestedChange?.kind === syncConfig.kind ||
+    isAboutItsHost ||
+    // A heal stops a whole side, and none of it may start in between.
+    (record.procedure === healSplit.kind && (suggestedChange !== undefined || id === 'seeded-apart'));
   if (!isAffected) return remedy;
   return lock?.kind === 'held'
     ? `${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`

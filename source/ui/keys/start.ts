@@ -292,6 +292,7 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
   const askThenStart = (ui: Ui, { about, label, toArguments }: NonNullable<typeof prompt>) => {
     const { cursor } = ui.drawing();
     const { view } = ui.session.snapshot();
+    if (prompt?.isNeeded?.(view) === false) return void openChangePlan(ui, kind, cursor);
     ui.ask({
       about: [
         ...about(view),

@@ -1,0 +1,166 @@
+import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { findSides } from '../../cluster/ipam/sides.ts';
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import { clusterSettled, ownersReachable, sameRing } from '../checks/addresses.ts';
+import { combineChecks, mandatory, onlyInPlan } from '../checks/check.ts';
+import { warnOfContainersAtReset } from '../checks/containers.ts';
+import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
+import { canRunAsRoot, dockerRuns, hostsReachable, weaveFullyRemoved } from '../checks/hosts.ts';
+import { noPartition, stoppedPeerGoneFromMesh } from '../checks/links.ts';
+import { reachesRunningPeers } from '../checks/network.ts';
+import { peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers } from '../checks/peers.ts';
+import { checkRule } from '../checks/reports.ts';
+import { lockHeldOn, managedBySystemd, unitRuns, weaveStopped } from '../checks/service.ts';
+import {
+  keptSideHasAddresses,
+  noStrangerOnResetSide,
+  oldDataGone,
+  sideStopped,
+  sidesAsPlanned,
+  unlessJoined,
+  warnIfLargerSideIsReset,
+} from '../checks/sides.ts';
+import { willStart, willStillStart } from '../checks/start.ts';
+import { peersComeFromFile } from '../checks/startup.ts';
+import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
+import { changeState } from '../saved-state.ts';
+import { completePeerListStep } from '../steps/correct-peer-lists.ts';
+import { joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
+import { joinChecks, stopStep } from '../steps/restart.ts';
+import { checkStep, finalCheck, hostAddresses, perPeerFields, preCheck, requireHost } from '../steps/step.ts';
+import { type HealParams, healParams } from './heal-params.ts';
+
+/**
+ * Builds the steps of `heal`: complete PEERS, stop the whole side, reset each of its peers, and start one after the other.
+ * A peer that comes back empty takes the first address data that it meets, so none starts while old data is left.
+ */
+const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput<HealParams>): Checklist => {
+  const { reset } = params;
+  const side = reset.map((id) => requireHost([...members, ...knownHosts], id));
+  const staying = members.filter(({ address }) => !reset.includes(address));
+  const kept = hostAddresses(staying);
+  const all = [...kept, ...reset];
+  const split = { kept, reset };
+  const names = listNames(reset);
+  const keptIsSound = [
+    keptSideHasAddresses(split),
+    mandatory(sameRing(kept, { byTokens: true })),
+    noPartition(kept),
+  ];
+  const canJoin = (peer: HostConfig) =>
+    joinChecks({ peer, others: kept, absent: reset.filter((id) => id !== peer.address) });
+  return {
+    title: `Heal the split: reset ${names}`,
+    about: [`The side of ${listNames(kept)} is kept, and its weave keeps running.`],
+    hosts: [...staying, ...side],
+    resetHosts: reset,
+    steps: (saved) => [
+      preCheck({
+        why: `The kept side must agree, and ${names} must be able to join it.`,
+        preconditions: [
+          sidesAsPlanned(split),
+          ...keptIsSound,
+          noStrangerOnResetSide(split),
+          warnIfLargerSideIsReset(split),
+          ...warnOfAbsentPeers(kept, () => 'It is left alone. If it has the old data, heal again later.'),
+          mandatory(hostsReachable(reset)),
+          ...canRunAsRoot(...reset).filter((one) => one.onlyInPlan),
+          onlyInPlan(dockerRuns(...reset)),
+          combineChecks('under-unit', `The unit runs weave on ${names}`, reset.map(managedBySystemd)),
+          peersComeFromFile(reset, { isComplete: false }),
+          ...willStart(reset),
+          onlyInPlan(reachesRunningPeers(reset, kept)),
+          peerNamesUnique(all),
+          ...sameNetworkSettings(kept),
+          checkRule(passwordRule, all),
+          warnOfContainersAtReset(...reset),
+        ],
+        saveState: (context) =>
+          changeState.write({
+            absentPeers: findSilentPeers(context, kept),
+            confirmWord: confirmationName(context, reset[0] ?? ''),
+          }),
+      }),
+      ...side.map((peer) => completePeerListStep(run, peer, all)),
+      ...staying.map((peer) => completePeerListStep(run, peer, all, 'it only dials fewer peers')),
+      checkStep({
+        id: 'give-up-side',
+        title: `Confirm the reset of ${names}`,
+        why: 'The next steps stop weave there, delete its data, and start it again.',
+        preconditions: keptIsSound,
+        confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? reset[0] ?? '' },
+        action: {
+          kind: 'human',
+          instruction: `Check that you can do without the containers on ${names}. They lose their weave addresses for good.`,
+          when: `${namesWithVerb(reset, 'is', 'are')} the side to reset`,
+        },
+      }),
+      ...side.map((peer) => {
+        const id = peer.address;
+        return stopStep(
+          { peer, others: kept },
+          {
+            ...perPeerFields('stop', id, (who) => `Stop weave on ${who}`),
+            why: 'The whole side stops first, so that none of it can hand the old data back.',
+            preconditions: [
+              ...keptIsSound,
+              noStrangerOnResetSide(split),
+              managedBySystemd(id),
+              ...canJoin(peer),
+              ...willStillStart(id),
+              lockHeldOn(id),
+            ],
+            postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, kept)].map((one) =>
+              unlessJoined(id, split, one),
+            ),
+          },
+        );
+      }),
+      ...side.map((peer, at) =>
+        wipeStep(peer, {
+          ...perPeerFields('wipe', peer.address, (who) => `Reset weave on ${who}`),
+          preconditions: [...keptIsSound, sideStopped(reset.slice(at), split)],
+          postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
+        }),
+      ),
+      ...side.map((peer, at) =>
+        joinAfterWipeStep(
+          { peer, others: [...kept, ...reset.slice(0, at)] },
+          {
+            ...perPeerFields('start', peer.address, (who) => `Start weave on ${who}`),
+            why: 'It joins the kept side, and gets the address data from there.',
+            preconditions: [...keptIsSound, oldDataGone(reset.slice(at), split), ...canJoin(peer)],
+            // The final check tests the traffic and lists the containers of the whole side at once.
+            weave: undefined,
+          },
+        ),
+      ),
+      finalCheck({
+        preconditions: [
+          combineChecks(
+            'unit-runs',
+            `Weave runs on ${names}`,
+            reset.map((id) => unitRuns(id)),
+          ),
+          ...clusterSettled(all, sameRing(all, { byTokens: true })),
+          ownersReachable(all),
+        ],
+      }),
+    ],
+  };
+};
+
+/** Heals a cluster whose peers were seeded apart: one side is kept, and all others are reset and join it. */
+export const healSplit = defineProcedure({
+  kind: 'heal-split',
+  command: 'heal',
+  description: 'heal a split: reset the smaller side, and join it again',
+  phrase: () => 'heal the split',
+  scope: 'cluster',
+  key: { name: 'H', isOffered: (view) => findSides(view).length > 0 },
+  effect: 'resets',
+  yieldsToCluster: true,
+  params: healParams,
+  build: buildChecklist,
+});

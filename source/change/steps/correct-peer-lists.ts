@@ -1,0 +1,76 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { listEntryFor } from '../../cluster/members/list-entries.ts';
+import { withPeerList } from '../../host/files/environment-edit.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { fileUnchangedCodes } from '../../remote/edit-file.ts';
+import { type CheckContext, predictable } from '../checks/check.ts';
+import { hostCheck, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
+import { hostPeerList, peerListEditable } from '../checks/peer-lists.ts';
+import { changeState, type SavedState } from '../saved-state.ts';
+import { environmentFileEdit } from './files.ts';
+import { commandAction, perPeerFields, type Step, step } from './step.ts';
+
+/** Returns the entries that a list should have. A list that is correct must come back unchanged. */
+type Correction = (context: CheckContext, list: readonly string[]) => readonly string[];
+
+/** Returns the step that corrects PEERS on one peer. It has nothing to do if the list is correct. */
+export const correctPeerListStep = (
+  run: string,
+  peer: HostConfig,
+  correct: Correction,
+  given: Partial<Step>,
+): Step => {
+  const on = peer.address;
+  const { command, diff, predict, undo } = environmentFileEdit(run, on, {
+    text: (context) => {
+      const file = lookUpHost(context, on).facts?.file;
+      const text = file?.content?.reveal();
+      if (!file || text === undefined) return null;
+      const wanted = correct(context, file.peers ?? []);
+      return wanted.join() === file.peers?.join() ? text : withPeerList(text, wanted, file.variable);
+    },
+  });
+  const isCorrect = hostCheck(on, `listed:${on}`, `PEERS on ${on} is as it should be`, (_, context) => {
+    const list = hostPeerList(context, on) ?? [];
+    const wanted = correct(context, list);
+    return wanted.join() === list.join()
+      ? null
+      : `PEERS on ${on} is ${listNames(list) || 'not set'}. It should be ${listNames(wanted)}.`;
+  });
+  return step({
+    ...perPeerFields('list', on, (who) => `Correct PEERS on ${who}`),
+    why: 'Nothing restarts. Weave reads the file at its next start.',
+    file: peer.environmentFile,
+    diff,
+    predict,
+    autoSkipReason: (saved: SavedState) =>
+      changeState.read(saved).absentPeers?.includes(on) ? `${on} is away` : null,
+    preconditions: [...canRunAsRoot(on), peerListEditable(on)],
+    action: commandAction(command, fileUnchangedCodes),
+    postconditions: [predictable(isCorrect)],
+    undo,
+    ...given,
+  });
+};
+
+/** Returns the step that adds to PEERS on one peer those of `members` that it lacks. `optional` says what a skip means. */
+export const completePeerListStep = (
+  run: string,
+  peer: HostConfig,
+  members: readonly HostAddress[],
+  optional?: string,
+): Step =>
+  correctPeerListStep(
+    run,
+    peer,
+    (context, list) => {
+      const listed = resolvePeerList(context, list);
+      const missing = members.filter((id) => !listed.includes(id));
+      // Weave needs no entry for the host itself.
+      return missing.every((id) => id === peer.address)
+        ? list
+        : [...list, ...missing.map((id) => listEntryFor(context.view, id))];
+    },
+    { optional },
+  );

@@ -1,0 +1,50 @@
+import type { HostConfig } from '../../host/inventory.ts';
+import { unitName } from '../../remote/unit.ts';
+import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, weaveWipe } from '../../remote/weave.ts';
+import { sameRing } from '../checks/addresses.ts';
+import { weaveFullyRemoved } from '../checks/hosts.ts';
+import { linkedWithAllPeers } from '../checks/links.ts';
+import { peerNamesUnique } from '../checks/peers.ts';
+import { lockHeldOn, unitRuns } from '../checks/service.ts';
+import { type Restart, startAndRejoinStep, startWeaveFields } from './restart.ts';
+import { cannotUndo, commandAction, type Step, step } from './step.ts';
+
+type Given = Pick<Step, 'preconditions'> & Partial<Step>;
+
+/**
+ * Returns the step that deletes weave's data on a host. Its `preconditions` must prove that weave is stopped there: a running
+ * one would hand its wrong data to the others.
+ */
+export const wipeStep = (host: HostConfig, { preconditions, ...given }: Given): Step => {
+  const id = host.address;
+  return step({
+    id: 'wipe',
+    title: `Reset weave on ${id}`,
+    why: 'Its weave data is deleted, and no other peer is touched. Its containers lose the weave network.',
+    on: id,
+    preconditions: [...preconditions, lockHeldOn(id)],
+    action: commandAction(() => weaveWipe(host), [EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART]),
+    postconditions: [weaveFullyRemoved(id)],
+    timeout: 60_000,
+    undo: cannotUndo(),
+    ...given,
+  });
+};
+
+/** Returns the step that starts a peer without data, and verifies that it has got the address data of the others. */
+export const joinAfterWipeStep = (restart: Restart, given: Given): Step => {
+  const { peer, others } = restart;
+  const id = peer.address;
+  const all = [...others, id];
+  return startAndRejoinStep(restart, {
+    postconditions: [
+      unitRuns(id),
+      linkedWithAllPeers(id, others),
+      sameRing(all, { byTokens: true }),
+      peerNamesUnique(all),
+    ],
+    action: startWeaveFields(peer).action,
+    undo: `systemctl disable --now ${unitName(peer.unit)} on ${id}.`,
+    ...given,
+  });
+};

@@ -1,0 +1,77 @@
+import { largestFirst } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { type PeerName, ringEntries } from '../../weave/peer-report.ts';
+import type { ClusterView, PeerView } from '../cluster-view.ts';
+import { groupByOwnership, type HostReport } from './owners.ts';
+
+/** The members of one of the clusters that were seeded apart, in the order of the config. */
+export type Side = readonly HostAddress[];
+
+type SplitView = Pick<ClusterView, 'peers' | 'reports' | 'faults' | 'quorum'>;
+
+const ownerNames = (reports: readonly HostReport[]): ReadonlySet<PeerName> =>
+  new Set(reports.flatMap(({ report }) => ringEntries(report).map(({ owner }) => owner)));
+
+const shareAnOwner = (a: readonly HostReport[], b: readonly HostReport[]): boolean => {
+  const theirs = ownerNames(b);
+  return [...ownerNames(a)].some((name) => theirs.has(name));
+};
+
+/**
+ * Groups the reports by the election that their ring comes from. Rings of one election share an owner. So does the ring of
+ * a peer that lost its data and started alone, but weave refuses the links to that one.
+ */
+const groupByElection = ({ reports, faults }: SplitView): readonly (readonly HostReport[])[] => {
+  const refusals = faults.filter(({ fault }) => fault === 'seeded-apart');
+  const belongTogether = (a: readonly HostReport[], b: readonly HostReport[]): boolean =>
+    shareAnOwner(a, b) &&
+    !refusals.some(({ from, to }) => [a, b].every((side) => side.some(({ id }) => id === from || id === to)));
+  const groups: HostReport[][] = [];
+  for (const agreeing of groupByOwnership(reports).sides) {
+    const own = groups.find((group) => belongTogether(group, agreeing));
+    if (own) own.push(...agreeing);
+    else groups.push([...agreeing]);
+  }
+  return groups;
+};
+
+/** Returns the side of a peer without a report: the only one that sees it or, if weave is stopped there, has it as an owner. */
+const sideOfSilentPeer = (
+  { seenBy, state, name }: PeerView,
+  groups: readonly (readonly HostReport[])[],
+): readonly HostReport[] | undefined => {
+  const [only, ...more] = groups.filter((group) =>
+    state === 'stopped'
+      ? name !== null && ownerNames(group).has(name)
+      : group.some(({ id }) => seenBy.includes(id)),
+  );
+  return more.length === 0 ? only : undefined;
+};
+
+/**
+ * Returns the sides of a cluster whose peers were seeded apart, largest first. It is empty without such a split, and if
+ * only one side answers. A network partition is no such split.
+ */
+export const findSides = memoize((view: SplitView): readonly Side[] => {
+  const groups = view.quorum.ipam.phase === 'split' ? groupByElection(view) : [];
+  if (groups.length < 2) return [];
+  const sideOf = (peer: PeerView) =>
+    peer.reported === null
+      ? sideOfSilentPeer(peer, groups)
+      : groups.find((group) => group.some(({ id }) => id === peer.id));
+  const members = Map.groupBy(view.peers, sideOf);
+  return groups.map((group) => (members.get(group) ?? []).map(({ id }) => id)).sort(largestFirst);
+});
+
+/** Returns the side that is the largest even if all peers of no known side belong to the next one; null if none is. */
+export const findLargestSide = (view: SplitView): Side | null => {
+  const sides = findSides(view);
+  const [first, second] = sides;
+  const undecided = view.quorum.mesh.configured - sides.flat().length;
+  return first && second && first.length > second.length + undecided ? first : null;
+};
+
+/** Formats sides as `h1 h2 h3 | h4 h5`. */
+export const formatSides = (sides: readonly Side[]): string => sides.map(listNames).join(' | ');
