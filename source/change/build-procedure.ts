@@ -6,14 +6,14 @@ import type { PeerName } from '../weave/peer-report.ts';
 import { readsHosts } from './checks/check.ts';
 import type { StoredParams } from './params.ts';
 import type { Checklist, Procedure, ProcedureSpec } from './procedure.ts';
-import { createStepPlanner, laterStepsPass } from './steps/look-ahead.ts';
+import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import type { TrafficScope } from './steps/prove-traffic.ts';
 import { withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
 import { hostAddresses, requireHost } from './steps/step.ts';
 
-/** If steps write files, the pre-check also tries these steps, and tells of files that another tool writes. */
+/** If steps write files, the pre-check also tries these steps, and tells of their warnings and of files that another tool writes. */
 const withLookAhead =
   (stepsOf: Checklist['steps']): Checklist['steps'] =>
   (saved) => {
@@ -28,6 +28,7 @@ const withLookAhead =
         laterStepsPass(planned, first.preconditions),
         warnOfManagedFiles(planned),
       ],
+      laterWarnings: (context) => foreseeWarnings(planned, context),
       saveState: (context) => ({ ...first.saveState?.(context), ...captureManagedFiles(planned, context) }),
     };
     return [preCheck, ...rest];

@@ -52,7 +52,12 @@ const nextMove = (
         : ['A person has to decide that: run the same in a terminal.'];
       return {
         code: exitCode.failed,
-        lines: [...checks.map(({ because }) => formatForDisplay(run, because)), ...advice],
+        lines: [
+          ...checks
+            .flatMap(({ because, details = [] }) => [because, ...details])
+            .map((text) => (text.startsWith(' ') ? text : formatForDisplay(run, text))),
+          ...advice,
+        ],
       };
     }
     default:

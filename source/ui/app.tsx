@@ -22,6 +22,7 @@ import type { Ui } from './keys/key-binding.ts';
 import { openChangePlan } from './keys/start.ts';
 import { Menu } from './menu.tsx';
 import type { ScreenContext } from './screen-context.ts';
+import { fitsOnScreen } from './screens/change.ts';
 import { linesAboveMenu, menuItems, refreshLabels } from './screens/menu.ts';
 import type { ShownFrame } from './shown-frame.ts';
 import {
@@ -109,6 +110,7 @@ export function App(props: AppProps) {
             lock: lock.view,
             keepsLog: !model.inventory.copy,
             starting: planned === null ? null : lock.busy,
+            fits: fitsOnScreen(columns, height),
           };
           return {
             model,
@@ -186,7 +188,9 @@ export function App(props: AppProps) {
         return {
           lines: hasScreenReader ? screenReaderText(context) : drawn.lines.map(paint),
           confirmationId:
-            baseScreen === 'change' && change !== null && !drawn.cut ? pendingQuestionKey(change) : null,
+            baseScreen === 'change' && change !== null && !drawn.cut
+              ? pendingQuestionKey(change, context.panel)
+              : null,
           ask: at.screen === 'dialog' ? at.dialog : null,
           need: neededAttention(context),
           menu: items === null ? [] : refreshLabels(items, menuItems(at.screen, context, faults) ?? []),

@@ -26,7 +26,7 @@ const said = (step: string, check: string, context: CheckContext, procedure = re
     stepOf(procedure, step, context.saved).preconditions.filter(({ id }) => id === check),
     context,
   );
-  return named(`${result?.level}: ${result?.because}`);
+  return named([`${result?.level}: ${result?.because}`, ...(result?.details ?? [])].join('\n'));
 };
 
 it.each<[ChangeKind, string | null, string]>([
@@ -188,20 +188,30 @@ describe('containers', () => {
   it.each<[string, Container, ReturnType<typeof on>, string | null]>([
     ['is back', c, on([c]), null],
     ['was created anew', c, on([{ ...c, id: 'f'.repeat(12) }]), null],
-    ['is stopped', n, on([], { stoppedIds: [n.id] }), 'n is not running: docker start n.'],
-    ['runs without weave', m, on([], { otherIds: [m.id] }), 'm runs without weave: weave attach m.'],
+    ['is stopped', n, on([], { stoppedIds: [n.id] }), 'n is not running.\nRun on h2:\n  docker start n'],
+    [
+      'runs without weave',
+      m,
+      on([], { otherIds: [m.id] }),
+      'm runs without weave.\nRun on h2:\n  weave attach m',
+    ],
     [
       'had an address of its own',
       fixed,
       on([], { stoppedIds: [m.id] }),
-      'm is not running: docker start m; weave attach 10.2.1.1/24 m.',
+      'm is not running.\nRun on h2:\n  docker start m\n  weave attach 10.2.1.1/24 m',
     ],
-    ['missed the plugin', p, on([], { stoppedIds: [p.id] }), 'p is not running: docker start p.'],
+    [
+      'missed the plugin',
+      p,
+      on([], { stoppedIds: [p.id] }),
+      'p is not running.\nRun on h2:\n  docker start p',
+    ],
     [
       'has lost the bridge',
       c,
       on([offBridge]),
-      'c is cut off from the bridge: ip link set vethwepl9 master weave up.',
+      'c is cut off from the bridge.\nRun on h2:\n  ip link set vethwepl9 master weave up',
     ],
     ['is gone', c, on([]), 'c no longer exists.'],
   ])('are compared after a start: one %s', (_, before, now, expected) => {

@@ -6,6 +6,7 @@ import { draw } from '../../source/ui/draw.ts';
 import { changeStateKey as changeState } from '../../source/ui/drawing.ts';
 import { type LockInfo, unknownLock } from '../../source/ui/hooks/use-change.ts';
 import type { ScreenContext } from '../../source/ui/screen-context.ts';
+import { fitsOnScreen } from '../../source/ui/screens/change.ts';
 import { initialUiState, type Screen, type UiState } from '../../source/ui/ui-state.ts';
 import { WALL } from './models.ts';
 
@@ -51,6 +52,7 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
         : describeChange(change.run, change.steps, change.now, {
             ticket: shown.ticket ?? '',
             log: change.log,
+            fits: fitsOnScreen(columns, rows - 1),
           }),
     lock: { ...unknownLock, view: { kind: 'free' }, ...shown.lock },
     state: stateOf(shown),

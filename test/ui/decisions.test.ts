@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { describeChange } from '../../source/change/describe/describe.ts';
 import type { Dialog } from '../../source/ui/dialogs.ts';
 import type { Drawing } from '../../source/ui/drawing.ts';
 import { unknownLock } from '../../source/ui/hooks/use-change.ts';
@@ -23,6 +24,11 @@ const drawing: Drawing = {
   subject: null,
 };
 
+const panelOf = (change: PlayedChange) => {
+  const { run, steps, now } = change.snapshot();
+  return describeChange(run, steps, now);
+};
+
 /** The keys of a change without a terminal: a test says what is painted. `quiet`: how long a question must be shown, in ms. */
 const withKeys = (change: PlayedChange, quiet = 0) => {
   let now = 0;
@@ -36,6 +42,7 @@ const withKeys = (change: PlayedChange, quiet = 0) => {
     maintenance: { state: info, current: () => info },
     shownFrame,
     state: () => state,
+    context: () => ({ panel: panelOf(change) }),
     drawing: () => drawing,
     update: (next: Update) => {
       state = next(state, drawing);
@@ -55,7 +62,7 @@ const withKeys = (change: PlayedChange, quiet = 0) => {
     },
     paint: (shown: PlayedChange = change) => {
       const ask = state.at.screen === 'dialog' ? state.at.dialog : null;
-      shownFrame.drawn({ confirmationId: pendingQuestionKey(shown.snapshot()), ask });
+      shownFrame.drawn({ confirmationId: pendingQuestionKey(shown.snapshot(), panelOf(shown)), ask });
       shownFrame.written();
     },
     wait: (ms: number) => {

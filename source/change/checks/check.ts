@@ -30,6 +30,8 @@ type CheckResult = {
   readonly level: CheckLevel;
   /** The explanation for the user, which names the hosts. */
   readonly because: string;
+  /** Further lines that are shown under the explanation. One that begins with a space is a command that can be pasted. */
+  readonly details?: readonly string[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
   /** Set if the result is unknown only because the host has not been read yet. */
@@ -87,6 +89,15 @@ export const block = (because: string): CheckResult => ({ level: 'block', becaus
 export const inconclusive = (because: string): CheckResult => ({ level: 'unknown', because });
 /** Returns an unknown result whose only cause is that the host has not been read yet. */
 export const unreadResult = (because: string): CheckResult => ({ ...inconclusive(because), unread: true });
+
+/** Returns the result with the commands that mend it by hand on the host `on`, each on a line of its own. */
+export const withCommands = (result: CheckResult, on: string, commands: readonly string[]): CheckResult =>
+  commands.length === 0
+    ? result
+    : {
+        ...result,
+        details: [...(result.details ?? []), `Run on ${on}:`, ...commands.map((one) => `  ${one}`)],
+      };
 
 const asResult = (issue: Exclude<CheckIssue, null>): CheckResult =>
   typeof issue === 'string' ? block(issue) : issue;
@@ -166,7 +177,12 @@ export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null =
     sentences.length > mostSentences + 1
       ? [...sentences.slice(0, mostSentences), `${sentences.length - mostSentences} more like this.`]
       : sentences;
-  return { ...first, because: shown.join(' ') };
+  const details = [...new Set(wrong.flatMap((one) => one.details?.join('\n') ?? []))].slice(0, mostSentences);
+  return {
+    ...first,
+    because: shown.join(' '),
+    ...(details.length > 0 && { details: details.flatMap((lines) => lines.split('\n')) }),
+  };
 };
 
 /**

@@ -106,15 +106,17 @@ export const warnOfHiddenContent = (
   from: HostAddress,
   diff: (context: CheckContext) => FileDiff | null,
 ): Check =>
-  check('hidden', `All that comes from ${from} is shown`, (context) => {
-    const { hidden = [], runs = [], named } = diff(context) ?? {};
-    if (hidden.length + runs.length === 0) return null;
-    const sentences = [
-      ...(hidden.length === 0 ? [] : [`Copied from ${from} and not shown: ${hidden.join(', ')}.`]),
-      ...(runs.length === 0 ? [] : [`Runs other programs as root, as on ${from}: ${runs.join(', ')}.`]),
-    ];
-    return { ...warn(sentences.join(' ')), about: named };
-  });
+  predictable(
+    check('hidden', `All that comes from ${from} is shown`, (context) => {
+      const { hidden = [], runs = [], named } = diff(context) ?? {};
+      if (hidden.length + runs.length === 0) return null;
+      const sentences = [
+        ...(hidden.length === 0 ? [] : [`Copied from ${from} and not shown: ${hidden.join(', ')}.`]),
+        ...(runs.length === 0 ? [] : [`Runs other programs as root, as on ${from}: ${runs.join(', ')}.`]),
+      ];
+      return { ...warn(sentences.join(' ')), about: named };
+    }),
+  );
 
 /** Returns the names of the settings in an environment file that make weave listen on an address of its own host. */
 const hostSpecificListeners = (text = ''): readonly string[] =>
@@ -213,28 +215,32 @@ export const copiedSecretsStayPrivate = (
   path: string,
   written: WrittenFileLookup,
 ): Check =>
-  check(...FILE_MODE_CHECK, (context) => {
-    const copy = getCopy(context);
-    const [theirs, ours] = [copy && sourceFile(copy, path), findFile(copy?.ours, path)];
-    const hidden = (written(context)?.diff.hidden ?? []).filter(
-      (name) => (theirs && !isWorldReadable(theirs)) || ours?.settings[name] === undefined,
-    );
-    return exposedSecretsIssue(id, ours, hidden);
-  });
+  predictable(
+    check(...FILE_MODE_CHECK, (context) => {
+      const copy = getCopy(context);
+      const [theirs, ours] = [copy && sourceFile(copy, path), findFile(copy?.ours, path)];
+      const hidden = (written(context)?.diff.hidden ?? []).filter(
+        (name) => (theirs && !isWorldReadable(theirs)) || ours?.settings[name] === undefined,
+      );
+      return exposedSecretsIssue(id, ours, hidden);
+    }),
+  );
 
 /**
  * Returns a check that warns if a new secret, such as the password of the running weave, would be written into an
  * environment file that every user on the host can read.
  */
 export const passwordStaysPrivate = (id: HostAddress, written: WrittenFileLookup): Check =>
-  check(...FILE_MODE_CHECK, (context) => {
-    const file = lookUpHost(context, id).facts?.file;
-    return exposedSecretsIssue(
-      id,
-      file,
-      (written(context)?.diff.hidden ?? []).filter((name) => file?.settings[name] === undefined),
-    );
-  });
+  predictable(
+    check(...FILE_MODE_CHECK, (context) => {
+      const file = lookUpHost(context, id).facts?.file;
+      return exposedSecretsIssue(
+        id,
+        file,
+        (written(context)?.diff.hidden ?? []).filter((name) => file?.settings[name] === undefined),
+      );
+    }),
+  );
 
 /** Checks that the file `path` on the host now has the content that the diff showed. */
 export const fileWritten = (id: HostAddress, path: string, written: WrittenFileLookup): Check =>

@@ -8,7 +8,7 @@ import {
 } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
-import { type Check, type CheckContext, check, readsOn, warn, withReads } from './check.ts';
+import { type Check, type CheckContext, check, readsOn, warn, withCommands, withReads } from './check.ts';
 import { attachedContainers } from './containers.ts';
 import { checkHostFacts, lookUpHost } from './host-lookup.ts';
 
@@ -135,17 +135,14 @@ export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: 
         if (doubt !== undefined) return warn(doubt);
         const lost = lostContainers(context, id, wasReset) ?? [];
         if (lost.length === 0) return null;
-        const some = lost
-          .slice(0, DESCRIBED)
-          .map(
-            ({ name, state, commands }) =>
-              `${name} ${state}${commands.length > 0 ? `: ${commands.join('; ')}` : ''}.`,
-          );
+        const some = lost.slice(0, DESCRIBED);
+        const states = some.map(({ name, state }) => `${name} ${state}.`);
+        const commands = some.flatMap((one) => one.commands);
         const rest =
           lost.length > DESCRIBED
             ? ` The end of the change also has the commands for ${listNames(lost.slice(DESCRIBED).map(({ name }) => name))}.`
             : '';
-        return warn(`${headline(lost, id)}. ${some.join(' ')}${rest}`);
+        return withCommands(warn(`${headline(lost, id)}. ${states.join(' ')}${rest}`), id, commands);
       });
     }),
   );

@@ -211,17 +211,19 @@ export const fileRetired = (id: HostAddress, path: string): Check =>
  * its file by hand.
  */
 export const warnOfOutdatedPeerLists = (): Check =>
-  check('left-to-do', 'Nothing is left to do by hand', (context) => {
-    const open = acceptedAbsentPeers(context).filter(
-      (id) =>
-        !samePeers(
-          context,
-          id,
-          hostPeerList(context, id) ?? [],
-          changeState.read(context.saved).peerList ?? [],
-        ),
-    );
-    return open.length === 0
-      ? null
-      : warn(`Correct PEERS on ${listNames(open)} before weave starts there again.`);
-  });
+  predictable(
+    check('left-to-do', 'Nothing is left to do by hand', (context) => {
+      const open = acceptedAbsentPeers(context).filter(
+        (id) =>
+          !samePeers(
+            context,
+            id,
+            hostPeerList(context, id) ?? [],
+            changeState.read(context.saved).peerList ?? [],
+          ),
+      );
+      return open.length === 0
+        ? null
+        : warn(`Correct PEERS on ${listNames(open)} before weave starts there again.`);
+    }),
+  );

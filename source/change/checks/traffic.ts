@@ -20,6 +20,7 @@ import {
 import type { HostAddress } from '../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import {
+  block,
   type Check,
   type CheckContext,
   type CheckIssue,
@@ -28,6 +29,7 @@ import {
   pass,
   unreadResult,
   warn,
+  withCommands,
 } from './check.ts';
 
 /**
@@ -94,21 +96,26 @@ export const withoutContainerFaults = (
   ),
 });
 
+const MEND_IT = ' To mend it there:';
+
+/** Returns the hosts whose containers a test found cut off, each with the cause and the commands that mend it, if known. */
+const cutOffHosts = (test: TrafficTest, { view }: Pick<CheckContext, 'view'>) =>
+  test.hosts.filter(isCutOff).map(({ id, faults }) => {
+    const path = trafficPaths(view).find((one) => one.id === id);
+    const { because = '', commands = [] } =
+      (path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path)) ?? {};
+    return { id, because, commands };
+  });
+
 /** Returns lines that describe each fault that a test has found. Where a host shows the cause, indented commands mend it. */
 export const describeTrafficFaults = (
   test: TrafficTest,
   { view }: Pick<CheckContext, 'view'>,
 ): readonly string[] => {
-  const cutOff = test.hosts.filter(isCutOff);
-  const ofHosts = cutOff.flatMap(({ id, faults }) => {
-    const path = trafficPaths(view).find((one) => one.id === id);
-    const { because = '', commands = [] } =
-      (path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path)) ?? {};
-    return [
-      `${cutOffTitle([id])}. ${because}${commands.length > 0 ? ' To mend it there:' : ''}`.trim(),
-      ...commands.map((command) => `  ${command}`),
-    ];
-  });
+  const ofHosts = cutOffHosts(test, { view }).flatMap(({ id, because, commands }) => [
+    `${cutOffTitle([id])}. ${because}`.trim() + (commands.length > 0 ? MEND_IT : ''),
+    ...commands.map((command) => `  ${command}`),
+  ]);
   const ofContainers = test.hosts
     .filter((host) => host.faults.includes('containers') && !isCutOff(host))
     .map(({ id }) => {
@@ -128,9 +135,17 @@ export const describeTrafficFaults = (
   ];
 };
 
-/** Joins lines into the one sentence of a check. */
-const joinLines = (lines: readonly string[]): string =>
-  lines.join('\n').replace(/:\n +/g, ': ').replace(/\n +/g, '; ').replaceAll('\n', ' ');
+/** Returns a result with these lines as its sentence, and under it the commands that mend the faults of `test`. */
+const faultResult = (
+  level: typeof warn,
+  lines: readonly string[],
+  test: TrafficTest,
+  context: CheckContext,
+) =>
+  cutOffHosts(test, context).reduce(
+    (result, { id, commands }) => withCommands(result, id, commands),
+    level(lines.flatMap((line) => (line.startsWith(' ') ? [] : line.replace(MEND_IT, ''))).join(' ')),
+  );
 
 /** Creates a check of the step's traffic test. */
 const trafficCheck = (
@@ -150,10 +165,15 @@ export const warnOfOldTrafficFaults: Check = trafficCheck(
     if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
     const [faults, untested] = [describeTrafficFaults(test, context), describeUntested(test)];
     if (faults.length > 0)
-      return warn(joinLines(['Traffic fails already, before this change.', ...faults, ...untested]));
+      return faultResult(
+        warn,
+        ['Traffic fails already, before this change.', ...faults, ...untested],
+        test,
+        context,
+      );
     return untested.length === 0
       ? null
-      : warn(joinLines(["This change can't prove all traffic.", ...untested]));
+      : warn(["This change can't prove all traffic.", ...untested].join(' '));
   },
 );
 
@@ -164,7 +184,7 @@ export const trafficAsBefore: Check = trafficCheck(
   (test, context) => {
     const news = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
     const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
-    if (faults.length > 0) return joinLines(faults);
+    if (faults.length > 0) return faultResult(block, faults, news, context);
     if (untested.length > 0) return inconclusive(untested.join(' '));
     return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
   },

@@ -16,7 +16,12 @@ import { questionPanel } from './question.ts';
 import { formatForDisplay } from './titles.ts';
 
 /** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
-const currentStepPanel = (before: Run, steps: readonly Step[], now: Millis, ticket: string | null): Panel => {
+const currentStepPanel = (
+  before: Run,
+  steps: readonly Step[],
+  now: Millis,
+  { ticket = '', fits }: PanelOptions,
+): Panel => {
   const run = before.lock.kind === 'none' ? withPlannedState(before) : before;
   const step = steps[run.at];
   const phase = run.phases[run.at];
@@ -47,7 +52,7 @@ const currentStepPanel = (before: Run, steps: readonly Step[], now: Millis, tick
     case 'ready':
       return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
     case 'blocked':
-      return currentUnresolvedChecks(run).length === 0 ? checking() : blockedPanel(run, step, phase.checks);
+      return currentUnresolvedChecks(run).length === 0 ? checking() : blockedPanel(run, step, fits);
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':
@@ -73,6 +78,8 @@ type PanelOptions = {
   /** False for a copy of a cluster, as in a rehearsal, whose log is discarded. */
   keepsLog?: boolean;
   lock?: ObservedLock;
+  /** Whether a panel fits on the screen. Warnings that don't fit are shown after the others. */
+  fits?: (panel: Panel) => boolean;
 };
 
 /** Builds the panel that shows the state of a change or plan: its question, its progress, what blocks it, or its result. */
@@ -82,12 +89,12 @@ export const describeChange = (
   now: Millis,
   about: PanelOptions = {},
 ): Panel => {
-  const { ticket = '', starting = null, log = [], keepsLog = true, lock = null } = about;
+  const { starting = null, log = [], keepsLog = true, lock = null } = about;
   const record = run.ended && buildChangeRecord(log);
   if (record !== null) return endedPanel(reconcileWithLock(record, lock), keepsLog);
-  const shown = currentStepPanel(run, steps, now, ticket);
+  const shown = currentStepPanel(run, steps, now, about);
   // While a plan is being started, it offers no actions, so that it can't be confirmed twice.
-  const { kind, title, lines, actions, below }: Panel =
+  const { kind, title, lines, actions, below, accepts }: Panel =
     starting === null
       ? shown
       : { ...shown, kind: 'busy', lines: [...shown.lines.slice(0, -1), line(`${starting}…`)], actions: [] };
@@ -98,5 +105,6 @@ export const describeChange = (
     lines: linesWithHostNames(run, lines),
     actions: actions.map((one) => ({ ...one, does: say(one.does), label: say(one.label) })),
     below: below.map(say),
+    accepts,
   };
 };

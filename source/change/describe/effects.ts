@@ -15,6 +15,11 @@ import { hostName } from './titles.ts';
 /** Builds an indented panel line for a command or a line of a file: it is never wrapped, and keeps its addresses. */
 export const verbatimLine = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2, keep: true });
+
+/** Builds the panel lines for the details of a check's result. A command among them is kept as it is. */
+export const detailLines = (details: readonly string[] = []): readonly PanelLine[] =>
+  details.map((text) => (text.startsWith(' ') ? verbatimLine(text) : indentedLine(text)));
+
 const diffLine = (text: string): PanelLine =>
   verbatimLine(text, text.startsWith('+') ? 'good' : text.startsWith('-') ? 'warning' : 'plain');
 

@@ -1,4 +1,5 @@
 import type { StyledText } from '../../cluster/describe/peer-status.ts';
+import type { CheckRecord } from '../checks/check.ts';
 import type { Run } from '../engine/run.ts';
 import {
   canRollBack,
@@ -67,6 +68,8 @@ export type Panel = {
   readonly actions: readonly PanelAction[];
   /** Text for the line under the panel. */
   readonly below: readonly string[];
+  /** The warnings that the panel shows. Its `accept` action accepts these, and no others. */
+  readonly accepts?: readonly CheckRecord[];
 };
 
 /** Builds a panel. Strings among `lines` become plain lines. */

@@ -1,17 +1,17 @@
 import { plural } from '../../base/text/formatting.ts';
 import { width } from '../../base/text/width.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
-import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
-import { stepCommand } from '../engine/evaluate-step.ts';
+import type { CheckContext, CheckRecord } from '../checks/check.ts';
+import { runPreconditions, stepCommand } from '../engine/evaluate-step.ts';
 import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
 import { optionalReason, type Step } from '../steps/step.ts';
-import { countWarnings } from './blocked.ts';
-import { effectLines, hasKnownEffect, stripDemoFolder } from './effects.ts';
-import { cancelAction, line, type Panel, panel, panelAction } from './panel.ts';
+import { detailLines, effectLines, hasKnownEffect, stripDemoFolder } from './effects.ts';
+import { cancelAction, line, linesWithHostNames, type Panel, panel, panelAction } from './panel.ts';
 import { formatForDisplay, fullTitle } from './titles.ts';
+import { groupWarnings } from './warnings.ts';
 
 /** Names the files or the command of a stage. The first file has its full path, the others only their names. */
 const stageSummary = (run: Run, { steps }: Stage): string => {
@@ -54,7 +54,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
   const phase = run.phases[0];
   const checks = phase?.phase === 'ready' ? phase.checks : [];
   const passed = checks.filter(({ level }) => level === 'pass').length;
-  const accepted = countWarnings(run, checks);
+  const accepted = groupWarnings(run, checks).length;
   const overridden = checks.filter(({ level }) => level === 'block' || level === 'unknown').length;
   const facts = [
     `✔ ${passed} checks passed`,
@@ -103,23 +103,33 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
 };
 
 /** Lists the checks that block, are unknown or warn, and counts those that passed. */
-const checkSummaryLines = (checks: readonly CheckRecord[]): readonly string[] => {
+const checkSummaryLines = (run: Run, checks: readonly CheckRecord[]): readonly string[] => {
+  const resultLines = (sign: string, { because, details }: CheckRecord) => [
+    formatForDisplay(run, `${sign} ${because}`),
+    ...linesWithHostNames(run, detailLines(details)).map(({ text }) => `  ${text}`),
+  ];
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
-    [...new Set(checks.filter((one) => one.level === level).map(({ because }) => because))].map(
-      (because) => `${sign} ${because}`,
-    );
+    [
+      ...new Map(checks.filter((one) => one.level === level).map((one) => [one.because, one])).values(),
+    ].flatMap((one) => resultLines(sign, one));
   const passed = checks.filter(({ level }) => level === 'pass').length;
   return [
     ...sentences('block', '✖ blocked:'),
     ...sentences('unknown', '? not known:'),
-    ...sentences('warn', '▲ warning:'),
+    ...groupWarnings(run, checks).flatMap(({ shown, alsoOf }) => [
+      ...resultLines('▲ warning:', shown),
+      ...(alsoOf.length === 0 ? [] : [`  The same is true of ${alsoOf.join(' ')}.`]),
+    ]),
     `✔ ${passed === checks.length ? '' : `${passed} of `}${checks.length} checks passed`,
   ];
 };
 
 /** Runs the preconditions of the first step, without the state that this step saves: nobody has accepted that yet. */
 const runFirstPreconditions = (procedure: Procedure, context: CheckContext): readonly CheckRecord[] =>
-  runChecks(procedure.steps(procedure.initialState)[0]?.preconditions ?? [], context);
+  procedure
+    .steps(procedure.initialState)
+    .slice(0, 1)
+    .flatMap((first) => runPreconditions({ ...first, action: { kind: 'check-only' } }, context));
 
 /** Builds the run of a plan, with the saved state that its steps are expected to have. */
 const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
@@ -136,9 +146,7 @@ export const planPage = (procedure: Procedure, context: CheckContext): readonly 
     `${fullTitle(run)}?`,
     ...(procedure.about ?? []).map((line) => `  ${formatForDisplay(run, line)}`),
     '',
-    ...checkSummaryLines(runFirstPreconditions(procedure, context)).map((line) =>
-      formatForDisplay(run, line),
-    ),
+    ...checkSummaryLines(run, runFirstPreconditions(procedure, context)),
     '',
     ...stages.flatMap((stage) => [
       `${stageNumber(stages, stage) ?? ' '}  ${formatForDisplay(run, stage.title)}${stage.note && ` (${stage.note})`}`,

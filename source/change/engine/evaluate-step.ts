@@ -6,6 +6,7 @@ import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.
 import { isAlreadyDone, type Step } from '../steps/step.ts';
 import type { PhaseOf, Run } from './run.ts';
 import {
+  allSteps,
   areHostsReadSince,
   completeStep,
   currentStep,
@@ -38,6 +39,8 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
     sent ? [...step.preconditions, ...(step.retryChecks ?? [])] : step.preconditions,
     context,
   );
+  if (step.laterWarnings && checks.every(({ level }) => level === 'pass' || level === 'warn'))
+    return [...checks, ...step.laterWarnings(context)];
   if (step.action.kind !== 'command' || stepCommand(step, context) !== null) return checks;
   const because = `What is known of ${step.on} is not enough to make the command for it.`;
   return [
@@ -46,11 +49,16 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
   ];
 };
 
-/** Whether the operator has accepted this warning: the same sentence in this step, or the same bytes on any host. */
-const isAccepted = (run: Run, step: Step, { check, because, about }: CheckRecord): boolean =>
-  about === undefined
-    ? run.acknowledged.get(stepCheckKey(step, check)) === because
-    : run.accepted.some((one) => one.same(about));
+/**
+ * Whether the operator has accepted this warning: the same bytes on any host, or the same sentence in this step or in the
+ * pre-check. A mandatory check guards what can't be undone, so it warns again at its own step.
+ */
+const isAccepted = (run: Run, step: Step, { check, because, about, mandatory }: CheckRecord): boolean => {
+  if (about !== undefined) return run.accepted.some((one) => one.same(about));
+  const [own, first = step] = [stepCheckKey(step, check), allSteps(run)[0]];
+  const keys = mandatory ? [own] : [own, stepCheckKey(first, check), stepCheckKey(first, own)];
+  return keys.some((key) => run.acknowledged.get(key) === because);
+};
 
 /**
  * Whether the operator has overridden this result. An override also covers the same sentence in later steps, except in
@@ -155,8 +163,7 @@ const isCoveredByGroup = (
   run.confirmedGroup?.get(step.id)?.same(shown) === true &&
   step.action.kind === 'command' &&
   step.confirm.kind === 'key' &&
-  // Accepted bytes are the same on the next host. Any other warning is about this host.
-  checks.every((one) => one.level === 'pass' || (one.about !== undefined && isAccepted(run, step, one)));
+  checks.every((one) => one.level === 'pass' || (one.level === 'warn' && isAccepted(run, step, one)));
 
 /** Marks the current step as skipped, logs the reason, and moves on. */
 export const skipStep = (run: Run, step: Step, context: CheckContext, reason: string): RunUpdate =>

@@ -49,35 +49,46 @@ const splitIntoBatches = (steps: readonly Step[]): readonly (readonly Step[])[] 
   return batches;
 };
 
-/** Runs the checks that work on predicted facts, and returns the results that block or are unknown. */
+/** Runs the checks that work on predicted facts. */
 const runPredictableChecks = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
   runChecks(
     checks.filter((one) => one.predictable),
     context,
-  ).filter(({ level }) => level === 'block' || level === 'unknown');
+  );
+
+/** What the steps would meet: failed checks, and the warnings of their preconditions, each with the id of its step. */
+type Forecast = {
+  readonly refusals: readonly CheckRecord[];
+  readonly warnings: readonly (CheckRecord & { readonly step: string })[];
+};
 
 /**
- * Tries the steps on predicted facts, and returns the failed checks of the first failing step on each host, since later
+ * Tries the steps on predicted facts, as far as the first failing step on each host, since later
  * failures may follow from it. A host that can't be read is left to other checks.
  */
-const predictRefusals = (steps: readonly Step[], start: CheckContext): readonly CheckRecord[] => {
+const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): Forecast => {
   const found: CheckRecord[] = [];
-  const stuck = new Set<HostAddress | null>(acceptedAbsentPeers(start));
+  const warnings: Forecast['warnings'][number][] = [];
+  const stuck = new Set<HostAddress | null>();
+  const absent = acceptedAbsentPeers(start);
   const isOpen = ({ on }: Step) =>
     !stuck.has(on) && (on === null ? found.length === 0 : lookUpHost(start, on).facts !== null);
-  const passes = ({ on }: Step, refused: readonly CheckRecord[]): boolean => {
-    found.push(...refused);
+  const passes = ({ on }: Step, results: readonly CheckRecord[]): boolean => {
+    const refused = results.filter(({ level }) => level === 'block' || level === 'unknown');
+    // The steps of a peer that is away may be skipped, so they stop nothing.
+    if (!absent.includes(on ?? '')) found.push(...refused);
     if (refused.length > 0) stuck.add(on);
     return refused.length === 0;
   };
   let context = start;
   for (const batch of splitIntoBatches(steps)) {
-    const ready = batch.filter(
-      (step) =>
-        isOpen(step) &&
-        !(step.predict && isAlreadyDone(step, context)) &&
-        passes(step, runPredictableChecks(step.preconditions, context)),
-    );
+    const ready = batch.filter((step) => {
+      if (!isOpen(step) || (step.predict && isAlreadyDone(step, context))) return false;
+      const results = runPredictableChecks(step.preconditions, context);
+      if (step.autoSkipReason?.(context.saved) == null)
+        warnings.push(...results.flatMap((one) => (one.level === 'warn' ? { ...one, step: step.id } : [])));
+      return passes(step, results);
+    });
     const changed = new Map<HostAddress, HostFacts>();
     for (const step of ready) {
       const { on, predict, title } = step;
@@ -93,8 +104,8 @@ const predictRefusals = (steps: readonly Step[], start: CheckContext): readonly 
       if (step.on !== null && changed.has(step.on))
         passes(step, runPredictableChecks(step.postconditions, context));
   }
-  return found;
-};
+  return { refusals: found, warnings };
+});
 
 /**
  * A function that returns the steps after the pre-check, and the context with the state that the pre-check would save now.
@@ -124,8 +135,7 @@ export const createStepPlanner = (
 export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): Check =>
   onlyInPlan(
     check('later-steps', 'The later steps pass their checks on the files as planned', (now) => {
-      const { steps, context } = planned(now);
-      const found = predictRefusals(steps, context);
+      const found = tryAhead(planned(now)).refusals;
       if (found.length === 0) return null;
       const reported = runChecks(checks, now).filter(({ level }) => level === 'block' || level === 'unknown');
       if (reported.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
@@ -137,3 +147,18 @@ export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): 
       );
     }),
   );
+
+/**
+ * Returns the warnings that the steps after the pre-check would have on predicted facts, with `STEP/CHECK` as their
+ * check. Warnings about the same bytes are one. Those of mandatory checks are left to their steps.
+ */
+export const foreseeWarnings = (planned: StepPlanner, now: CheckContext): readonly CheckRecord[] => {
+  const { warnings } = tryAhead(planned(now));
+  return warnings
+    .filter(
+      (one) =>
+        !one.mandatory &&
+        (!one.about || warnings.find(({ about }) => one.about && about?.same(one.about)) === one),
+    )
+    .map(({ step, ...one }) => ({ ...one, check: `${step}/${one.check}` }));
+};

@@ -3,7 +3,7 @@ import type { FileDiff } from '../../host/files/file-diff.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { Command } from '../../remote/command.ts';
-import { allPass, type Check, type CheckContext, runChecks } from '../checks/check.ts';
+import { allPass, type Check, type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 
 /** What a step does: it runs one command on one host, asks the operator for manual work, or only runs checks. */
@@ -53,6 +53,8 @@ type StepBasics = {
   readonly group?: { readonly id: string; readonly title: (hosts: number) => string };
   /** The checks that must pass, or be accepted or overridden, before the step can be confirmed. */
   readonly preconditions: readonly Check[];
+  /** Returns the warnings that later steps will have, so that a person accepts them here. Only a pre-check has it. */
+  readonly laterWarnings?: (context: CheckContext) => readonly CheckRecord[];
   /** Further preconditions that apply if the command may have been sent before. */
   readonly retryChecks?: readonly Check[];
   /** How the operator confirms the step. */

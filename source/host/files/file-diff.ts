@@ -89,8 +89,10 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
       if (sign === '  ') return [];
       const shown = part?.shown ?? '';
       // The same blank on both sides would look as if nothing had changed.
-      const text =
-        sign === '+ ' && removed.has(shown) ? shown.replace(REDACTED, '(removed, another)') : shown;
+      const marked =
+        sign === '+ ' && removed.has(shown) ? shown.replace(REDACTED, '(hidden, another)') : shown;
+      // In a diff, "removed" would read as deleted.
+      const text = shown === part?.text ? shown : marked.replaceAll(REDACTED, '(hidden)');
       return text.split('\n').map((line) => `${sign}${visible(line)}`);
     }),
     whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),

@@ -1,4 +1,5 @@
 import { useEffect } from 'react';
+import { openWarningsText } from '../../change/describe/warnings.ts';
 import { changeStateKey } from '../drawing.ts';
 import type { Ui } from '../keys/key-binding.ts';
 import { closePlanForLock, isLockedOut } from '../keys/lock.ts';
@@ -7,7 +8,7 @@ import { goBack, type Screen, toTop } from '../ui-state.ts';
 
 /**
  * Keeps the screen in step with the change. It closes a plan when somebody else has the lock, scrolls to the top at each
- * new step or phase, and closes the quit dialog once the change has ended.
+ * new step, phase or warning, and closes the quit dialog once the change has ended.
  */
 export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['change']): void {
   const { maintenance, update } = ui;
@@ -18,7 +19,7 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
   useEffect(() => {
     if (mustClosePlan) closePlanForLock(ui);
   }, [mustClosePlan]);
-  const question = changeStateKey(change);
+  const question = `${changeStateKey(change)} ${change && openWarningsText(change.run)}`;
   // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
   useEffect(() => {
     const { at: now } = ui.state();

@@ -1,7 +1,7 @@
 import { upperFirst } from '../../base/text/formatting.ts';
-import { nextWarningGroup } from '../../change/describe/blocked.ts';
-import type { ChangeAction } from '../../change/describe/panel.ts';
+import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
 import { formatForDisplay } from '../../change/describe/titles.ts';
+import { openWarningsText } from '../../change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
 import { stepsSkippedTogether } from '../../change/engine/run-steps.ts';
 import { stepsTitle } from '../../change/engine/stages.ts';
@@ -30,9 +30,10 @@ export const pendingConfirmationId = ({ run }: ChangeState): number | null => {
  * Returns a string that identifies what a key would confirm or accept now, or null if nothing is asked. It includes the
  * run's id, because a plan and the change that starts from it use the same confirmation ids.
  */
-export const pendingQuestionKey = (model: ChangeState): string | null => {
-  const warnings = nextWarningGroup(model.run).map(({ because }) => because);
-  const answerable = warnings.length > 0 ? warnings.join('\n') : pendingConfirmationId(model);
+export const pendingQuestionKey = (model: ChangeState, panel: Panel | null): string | null => {
+  const answerable = panel?.accepts
+    ? `${panel.accepts.length} ${openWarningsText(model.run)}`
+    : pendingConfirmationId(model);
   return answerable === null ? null : `${model.run.id} ${answerable}`;
 };
 
@@ -47,7 +48,7 @@ type StepKeyContext = {
 /** Wraps a handler so that it runs only if the current question was on the screen, in full and for long enough. */
 const ifRead = (decide: (now: StepKeyContext) => void) => (now: StepKeyContext) => {
   const { ui, model } = now;
-  const answerable = pendingQuestionKey(model);
+  const answerable = pendingQuestionKey(model, ui.context().panel);
   if (ui.shownFrame.tooSoon) ui.say(tooSoonNotice);
   else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
   else if (answerable === null || answerable !== ui.shownFrame.shown.confirmationId)
@@ -172,8 +173,8 @@ const confirmOrStart = (now: StepKeyContext) => {
   );
 };
 
-const accept = ({ change, model }: StepKeyContext) => {
-  for (const { check } of nextWarningGroup(model.run)) change.send({ kind: 'acknowledged', check });
+const accept = ({ ui, change }: StepKeyContext) => {
+  for (const { check } of ui.context().panel?.accepts ?? []) change.send({ kind: 'acknowledged', check });
 };
 
 const showLog = ({ ui, step: { on } }: StepKeyContext) => {
@@ -211,7 +212,7 @@ export const changeKeys: readonly KeyBinding[] = [
     'only the first host, then ask again',
     withCurrentStep(ifRead((now) => confirm(now, false))),
   ),
-  panelActionKey('accept', 'a', 'accept the warning', withCurrentStep(ifRead(accept))),
+  panelActionKey('accept', 'a', 'accept the warnings in the box', withCurrentStep(ifRead(accept))),
   panelActionKey('override', 'o', 'override the failed check', withCurrentStep(override)),
   panelActionKey('log', 'o', 'after a failed start: the log', withCurrentStep(showLog)),
   panelActionKey('start', 'R', 'start a peer that prime waits for', withCurrentStep(startMissing)),

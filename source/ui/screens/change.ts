@@ -103,6 +103,15 @@ function linesBelowBox({ model: { view }, columns }: ScreenContext, run: Run, pa
 }
 
 /**
+ * Returns a function that tells whether a panel is wholly on a screen of this size. It leaves room for the header, the line
+ * above the box, a notice and the key bar.
+ */
+export const fitsOnScreen =
+  (columns: number, height: number) =>
+  (panel: Panel): boolean =>
+    drawBox(panelBox(panel, columns), columns).length <= height - 4;
+
+/**
  * Draws the screen of a change or plan: a box with what to decide or wait for, the checklist beside it, and the checks
  * below it if they were opened. `field`: the lines of an open dialog, which are drawn inside the box.
  */

@@ -282,6 +282,24 @@ describe('checks', () => {
     expect(d.phase()).toBe('blocked');
   });
 
+  it.each([
+    ['the same sentence', 'ready', 'One.', {}],
+    ['another sentence', 'blocked', 'Two.', {}],
+    ['the same sentence of a mandatory check', 'blocked', 'One.', { mandatory: true }],
+  ] as const)('that warned in the pre-check leave a later step with %s %s', (_, phase, later, more) => {
+    const saying = (because: string) => [
+      { id: 'risk', title: '', run: () => ({ level: 'warn', because }) as const, ...more },
+    ];
+    const d = start(
+      stepOf('a', { action: { kind: 'check-only' }, preconditions: saying('One.') }),
+      stepOf('b', { preconditions: saying(later) }),
+    );
+    d.see({ ...todo, 'b-after': 'block' });
+    d.tell({ kind: 'acknowledged', check: 'risk' });
+    d.see({ ...todo, 'b-after': 'block' });
+    expect(d.phase()).toBe(phase);
+  });
+
   it('that warn of bytes are accepted for exactly these, on the next host, too', () => {
     const about = (id: string, bytes: () => string) => {
       const run = () => ({ level: 'warn', because: 'Hidden.', about: new Secret(bytes()) }) as const;

@@ -327,7 +327,7 @@ describe('the environment file of the new peer', () => {
     const text = `${peersLine(...six)}\nWEAVE_PASSWORD="hunter2"\n`;
     expect(command?.input?.reveal()).toBe(`missing\n${text.length}\n${text}`);
     expect(command?.args).toEqual(['/etc/sysconfig/weave', 'r1', '600']);
-    expect(step.diff?.(world)?.lines).toEqual([`+ ${peersLine(...six)}`, '+ WEAVE_PASSWORD="(removed)"']);
+    expect(step.diff?.(world)?.lines).toEqual([`+ ${peersLine(...six)}`, '+ WEAVE_PASSWORD="(hidden)"']);
     expect(JSON.stringify([command, runPreconditions(step, world)])).not.toContain('hunter');
     expect(stepCommand(step, from([peersLine(...five), 'WEAVE_MTU=1400']))?.args.at(-1)).toBe('644');
   });

@@ -135,20 +135,24 @@ describe('the host that is right', () => {
     ['the peers encrypt but the source has no password', 'block encryption-kept', world({}, encrypted)],
     [
       'the peers encrypt and the password is in the source file',
-      '',
+      'warn file:h2/mode, warn file:h2/hidden, warn file:h3/mode, warn file:h4/mode, warn file:h5/mode',
       world({ h1: sets('WEAVE_PASSWORD=x') }, encrypted),
     ],
     [
       'the peers encrypt and the password is in the source unit',
-      '',
+      'warn unit:h2/hidden',
       world({ h1: unitWith('Environment=WEAVE_PASSWORD=x') }, encrypted),
     ],
     [
       'the source has a password but the peers do not encrypt',
-      'warn encryption-kept',
+      'warn encryption-kept, warn file:h2/mode, warn file:h2/hidden, warn file:h3/mode, warn file:h4/mode, warn file:h5/mode',
       world({ h1: sets('WEAVE_PASSWORD=x') }),
     ],
-    ['another host cannot be reached over SSH', 'warn reached:h5', world({ h5: notInspected('h5') })],
+    [
+      'another host cannot be reached over SSH',
+      'warn reached:h5, warn summary/left-to-do',
+      world({ h5: notInspected('h5') }),
+    ],
   ])('%s', (_, expected, given) => {
     expect(issues(sync, 'preflight', given)).toBe(expected);
   });
@@ -164,12 +168,12 @@ describe('the file of a host', () => {
     const step = stepOf(sync, id, given.saved);
     expect(step.diff?.(given)?.lines).toEqual([
       `- ${peersLine('h1', 'h2')}`,
-      '- # (removed)',
+      '- # (hidden)',
       '- WEAVE_MTU=1300',
-      '- WEAVE_PASSWORD="(removed)"',
+      '- WEAVE_PASSWORD="(hidden)"',
       `+ ${peersLine(...five)}`,
-      '+ # (removed, another)',
-      '+ WEAVE_PASSWORD="(removed, another)"',
+      '+ # (hidden, another)',
+      '+ WEAVE_PASSWORD="(hidden, another)"',
       '+ WEAVE_MTU=1400',
     ]);
     const text = right.file.content?.reveal() ?? '';

@@ -129,9 +129,9 @@ describe('a changed file', () => {
       lines: [
         '- PEERS=a',
         '+ PEERS=b',
-        '+ WEAVE_PASSWORD="(removed)"',
+        '+ WEAVE_PASSWORD="(hidden)"',
         '+ LD_PRELOAD=/x.so',
-        '+ (removed)',
+        '+ (hidden)',
         '+ (unparsable line)',
       ],
       hidden: ['WEAVE_PASSWORD', 'the variable in line 5', 'an unparsable line'],
