@@ -1,3 +1,4 @@
+import { resolveParams } from '../../source/cli/resolve-params.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { World } from '../../source/demo/world/world.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
@@ -13,23 +14,25 @@ import { Ssh, type Tap } from './world/ssh.ts';
 
 export type Console = ReturnType<typeof openConsole>;
 
-const notSimulated = () => Promise.reject(new Error('This is not simulated.'));
+type Parts = {
+  readonly who: string;
+  readonly world: World;
+  readonly random: Random;
+  readonly routes: readonly Route[];
+  /** The addresses in its config. */
+  readonly configured: readonly string[];
+  readonly tapOf: (host: Host) => Tap;
+  readonly onEntry: (entry: JournalEntry) => void;
+};
 
 /** The product's session, lock client and maintenance service on simulated ports. */
-export const openConsole = (
-  who: string,
-  world: World,
-  random: Random,
-  routes: readonly Route[],
-  tapOf: (host: Host) => Tap,
-  onEntry: (entry: JournalEntry) => void,
-) => {
+export const openConsole = ({ who, world, random, routes, configured, tapOf, onEntry }: Parts) => {
   const clock = new Process(world, random);
   const links = new Map(
     routes.map((route) => [route.host.address, new Ssh(route, clock, tapOf(route.host))]),
   );
   const ssh = (address: string) => links.get(address) as Ssh;
-  const hosts = [...links.keys()].map((address) => inventoryPeer({ address }));
+  const hosts = configured.map((address) => inventoryPeer({ address }));
   // Slow polling costs less, and gives the checks older facts.
   const interval = random.next() < 0.1 ? 2_000 : 10_000;
   const session = openSession({
@@ -52,8 +55,8 @@ export const openConsole = (
     lockClient: (ports) => createLockClient(ports, clock, newName),
     read: ssh,
     change: ssh,
-    stranger: notSimulated,
-    resolveParams: notSimulated,
+    stranger: async (address) => inventoryPeer({ address }),
+    resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read: ssh }),
     openJournal: () => ({ earlier: [], append: onEntry, close: () => {} }),
     who,
     host: 'desk',

@@ -13,6 +13,8 @@ type Parts = {
   readonly log: Log;
   /** How long the person looks at a step that doesn't move. */
   readonly patience: number;
+  /** Whether they skip an optional step that is stuck. */
+  readonly skips: boolean;
   readonly reboot: (address: string) => void;
 };
 
@@ -22,7 +24,7 @@ type Parts = {
  */
 export const drive = async (
   change: ActiveChange,
-  { turn, process, history, log, patience, reboot }: Parts,
+  { turn, process, history, log, patience, skips, reboot }: Parts,
 ): Promise<string | null> => {
   const accepted = new Set<string>();
   const retried = new Set<string>();
@@ -43,6 +45,8 @@ export const drive = async (
     [place, since] = [now, process.now()];
     log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${phase.why}` : ''}`);
     if (run.ended?.how === 'finished') history.finished(turn.change);
+    if (run.ended?.how === 'paused') history.paused(turn.change);
+    if (run.isGivenUp && turn.givesUp) history.end(turn.change.id);
     if (phase?.phase !== 'running' || !step || !run.context) return;
     turn.objections = runChecks(step.preconditions, run.context).flatMap(({ level, because }) =>
       level === 'pass' || (level === 'warn' && accepted.has(because)) ? [] : because,
@@ -57,11 +61,11 @@ export const drive = async (
     const waited = process.now() - since;
 
     if (phase.phase === 'ready') {
-      if (step.action.kind === 'human' && step.on !== null) {
+      if (step.action.kind === 'human' && step.id !== 'trial' && step.on !== null) {
         if (process.random() < 0.8) return skip();
         reboot(step.on);
       }
-      if (['reset', 'evidence'].includes(step.id)) history.removed.add(turn.change.target ?? '');
+      if (['reset', 'evidence'].includes(step.id)) history.removed.add(turn.change.wish.target ?? '');
       const group = process.random() < 0.8;
       turn.permits = steps
         .filter(
@@ -92,7 +96,7 @@ export const drive = async (
     }
     const why = () => `${place}: ${open.map(({ because }) => because).join(' ')}`;
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
-    if (!isUnderWay && waited > 3_000 && optionalReason(step, run.context) !== null) {
+    if (skips && !isUnderWay && waited > 3_000 && optionalReason(step, run.context) !== null) {
       log.count('people', 'skipped');
       log.say(`${turn.who} skips ${why()}`);
       return skip();

@@ -4,6 +4,7 @@ import { trafficCures, trafficFaults } from '../../source/demo/traffic-faults.ts
 import { runWorkload } from '../../source/demo/workload.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import { setUpPath } from '../../source/demo/world/path.ts';
+import { rewrite } from './world/files.ts';
 import type { Host } from './world/host.ts';
 
 export const reboot = ({ id, machine: { world, host } }: Host, lasts: number): void => {
@@ -51,6 +52,9 @@ export const hostFaults = {
     host.slowUntil = host.machine.world.now + lasts;
   },
   stall: (host, lasts) => host.stall.shut(lasts),
+  offline: ({ machine }) => {
+    machine.reachesRegistry = false;
+  },
   allocate: ({ machine, weaver }) => weaver && allocate(machine.world, weaver),
   containers: ({ machine: { world, host }, weaver }) => weaver && runWorkload(world, host, 4),
   flush: forAWhile(trafficFaults.flush, repairPath),
@@ -61,7 +65,7 @@ export const hostFaults = {
     for (const place of [hostPaths.environmentFile, hostPaths.unit]) {
       const text = files.read(place);
       if (text)
-        files.write(place, text.replace('CHECKPOINT_DISABLE=1\n', '').replace('Weave Network', 'Weave'));
+        rewrite(files, place, text.replace('CHECKPOINT_DISABLE=1\n', '').replace('Weave Network', 'Weave'));
     }
   },
 } satisfies Record<string, (host: Host, lasts: number) => unknown>;

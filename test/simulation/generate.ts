@@ -1,16 +1,37 @@
 import { seededRandom } from '../../source/demo/world/random.ts';
+import { clusterChanges } from './changes.ts';
 import { cutOffs, lies, parseSchedule, type Schedule } from './schedule.ts';
 
 /** When the first console opens, in seconds. Weave has noticed by then what broke at 0. */
 const EVENING = 70;
+
+/** How often each change is the one that a night is about. */
+const WEIGHTS = {
+  add: 6,
+  remove: 4,
+  'remove-dead': 6,
+  sync: 6,
+  restart: 4,
+  create: 3,
+  upgrade: 1,
+  'upgrade-from-file': 1,
+  'roll-back': 1,
+};
+type Kind = keyof typeof WEIGHTS;
 
 /** Most faults are tied to a command: at a random time they would nearly always hit a console that only waits. */
 export const generate = (seed: number): Schedule => {
   const random = seededRandom(seed);
   const pick = <T>(...items: readonly T[]): T => items[random.below(items.length)] as T;
   const some = (chance: number, ...lines: string[]) => (random.next() < chance ? lines : []);
-  const peers = pick(3, 3, 3, 3, 4, 4, 4, 5);
-  const spare = `h${peers + 1}`;
+  const kind = pick(
+    ...Object.entries(WEIGHTS).flatMap(([verb, weight]) => Array<Kind>(weight).fill(verb as Kind)),
+  );
+  const isOfAll = kind in clusterChanges;
+  const isNew = kind === 'create';
+  const peers = isOfAll ? pick(2, 3, 3, 3, 3, 4) : pick(3, 3, 3, 3, 4, 4, 4, 5);
+  const spares = isNew ? 0 : 1;
+  const spare = `h${peers + spares}`;
   const shuffled = () => random.shuffle(Array.from({ length: peers }, (_, at) => `h${at + 1}`));
   const [target, other] = shuffled();
   const peer = () => `h${1 + random.below(peers)}`;
@@ -18,7 +39,16 @@ export const generate = (seed: number): Schedule => {
   const soon = () => `${EVENING + pick(0, 0, 0.02, 0.3, 1, 3, 8, 15)}s`;
   const colleague = () => pick('ben', 'cleo');
 
+  const byRegistry = () => some(0.4, `0s offline ${pick(target, `${target},${other}`)}`);
+  const turn = ['unit-stop', 'script-swap', 'unit-start'];
   const plots = {
+    create: { before: [], commands: ['weave-prime', 'write-environment', 'unit-enable-now'] },
+    upgrade: { before: byRegistry(), commands: [...turn, 'images-pull', 'images-load'] },
+    'upgrade-from-file': { before: byRegistry(), commands: [...turn, 'script-place'] },
+    'roll-back': {
+      before: ['0s upgrade cleo', `ran:unit-start#${pick(1, 2)}+6s pause cleo`],
+      commands: turn,
+    },
     add: { before: [], commands: ['unit-enable-now', 'write-environment'] },
     remove: { before: [], commands: ['weave-reset', 'write-environment'] },
     'remove-dead': {
@@ -34,8 +64,7 @@ export const generate = (seed: number): Schedule => {
     sync: { before: [`0s drift ${target}`], commands: ['write-environment', 'write-unit'] },
     restart: { before: some(0.2, `0s kill ${target} 900s`), commands: ['unit-stop', 'unit-start'] },
   };
-  const kind = pick('add', 'add', 'remove', 'remove-dead', 'remove-dead', 'sync', 'sync', 'restart');
-  const work = (who: string) => `${kind} ${who} ${kind === 'add' ? spare : target}`;
+  const work = (who: string) => `${kind} ${who}${isOfAll ? '' : ` ${kind === 'add' ? spare : target}`}`;
   const otherWork = (who: string) =>
     pick(
       ...[`add ${who} ${spare}`, `sync ${who} ${peer()}`, work(who)].flatMap((line) => [line, line]),
@@ -76,6 +105,8 @@ export const generate = (seed: number): Schedule => {
       [`${when} ${otherWork(who)}`],
     );
 
+  const rollBack = (when: string) => [`${when}+2s give-up sender`, `${when}+2s roll-back sender`];
+
   const incidents: readonly ((when: string) => readonly string[])[] = [
     (when) => [`${when} ${pick('cut', 'cut', 'mute')} sender receiver ${pick('0s', time())}`],
     (when) => [`${when} ${hostFault(pick('receiver', peer()))}`],
@@ -108,12 +139,13 @@ export const generate = (seed: number): Schedule => {
     },
   ];
   const lines = [
-    `seed ${seed} peers ${peers}`,
+    `seed ${seed} peers ${peers} spares ${spares}${isNew ? ' new' : pick('', '', ' encrypted')}`,
     ...plots[kind].before,
     ...some(0.15, pick(`0s reboot ${other} ${pick(80, 900)}s`, `0s kill ${other} 900s`)),
     `${EVENING}s ${work('anna')}`,
     ...Array.from({ length: pick(1, 1, 2, 2, 3) }, () => pick(...incidents)(atCommand())).flat(),
     ...some(kind === 'remove-dead' ? 0.2 : 0, `300s reset cleo ${target}`),
+    ...some(kind.startsWith('upgrade') ? 0.3 : 0, ...rollBack(atCommand())),
     ...some(0.2, `0s containers ${pick(target, 'all')}`),
     ...some(
       0.25,

@@ -1,6 +1,7 @@
+import { changes } from './changes.ts';
 import { hostFaults } from './faults.ts';
 import type { Person } from './person.ts';
-import { changes, type Event, lies, type Verb } from './schedule.ts';
+import { type Event, lies, type Verb } from './schedule.ts';
 import type { Cluster } from './world/cluster.ts';
 import type { Host } from './world/host.ts';
 
@@ -23,6 +24,9 @@ export const happen = (
     case 'pause':
     case 'watch':
       person?.[verb](lasts);
+      break;
+    case 'give-up':
+      person?.giveUp();
       break;
     case 'crash':
       person?.quit();
@@ -48,7 +52,7 @@ export const happen = (
       break;
     }
     default:
-      if (isIn(changes, verb)) person?.begin(changes[verb], hosts[0]?.address ?? null);
+      if (isIn(changes, verb)) person?.begin(changes[verb](...hosts.map(({ address }) => address)));
       else if (isIn(hostFaults, verb)) for (const host of hosts) hostFaults[verb](host, lasts);
       else for (const host of hosts) host.lie(verb, lasts);
   }

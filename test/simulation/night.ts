@@ -1,13 +1,16 @@
 import { setImmediate } from 'node:timers/promises';
 import { seededRandom } from '../../source/demo/world/random.ts';
+import type { JournalEntry } from '../../source/journal/entry.ts';
 import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
 import { blinding, happen } from './happen.ts';
 import { commandJudge } from './invariants/commands.ts';
+import { demandComplete } from './invariants/complete.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
 import { watchLinks } from './invariants/links.ts';
 import { morning } from './invariants/morning.ts';
 import { oneOwner } from './invariants/owners.ts';
+import { watchSecrets } from './invariants/secrets.ts';
 import { watchTraffic } from './invariants/traffic.ts';
 import { verdictAgrees } from './invariants/verdict.ts';
 import { Log } from './log.ts';
@@ -26,16 +29,19 @@ const REST = 300_000;
 const settled = () => new Promise((resolve) => process.nextTick(resolve));
 
 /** Plays one schedule, and judges the world after every timer and every packet. */
-export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log> => {
-  const cluster = await startCluster(seed, peers);
+export const playNight = async (schedule: Schedule): Promise<Log> => {
+  const { seed, peers, traits, events } = schedule;
+  const cluster = await startCluster(schedule);
   const { world, hosts } = cluster;
   const dusk = world.now;
   const log = new Log(() => world.now - dusk);
-  const history = new History(hosts);
+  const history = new History(hosts.slice(0, peers));
   const judgeCommand = commandJudge(hosts, history, log);
   const links = watchLinks(cluster, log);
   const traffic = watchTraffic(cluster, history, log);
+  const secrets = watchSecrets(hosts, log);
   const invariants = [
+    secrets.follow,
     traffic.follow,
     links.follow,
     peersKept(hosts, history, log),
@@ -53,14 +59,12 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
         log.say(`* ${event.text}`);
         log.count('events', event.verb);
         if (blinding.includes(event.verb)) blindUntil = Math.max(blindUntil, world.now + event.lasts);
-        const isMeant = (host: Host) =>
-          event.hosts.some(
-            (word) => word === 'all' || host.id === (word === 'receiver' ? receiver?.id : word),
-          );
+        const hostsMeant = (word: string) =>
+          hosts.filter(({ id }) => word === 'all' || id === (word === 'receiver' ? receiver?.id : word));
         happen(
           event,
           people.find(({ name }) => name === event.who) ?? sender,
-          hosts.filter(isMeant),
+          event.hosts.flatMap(hostsMeant),
           cluster,
         );
       });
@@ -68,16 +72,33 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
   };
 
   const times = new Map<string, number>();
+  const pass = (trigger: string, person: Person, host?: Host): void => {
+    times.set(trigger, (times.get(trigger) ?? 0) + 1);
+    fire(`${trigger}#${times.get(trigger)}`, person, host);
+  };
+
+  const onEntry = (person: Person, entry: JournalEntry): void => {
+    secrets.logged(entry);
+    if (person.turn) traffic.judge(person.turn.change, entry);
+    if (entry.kind === 'arrived') {
+      log.say(`${person.name} comes to ${entry.step}`);
+      pass('seen:step', person);
+    }
+    if (entry.kind === 'intent')
+      pass(
+        'logged:change',
+        person,
+        hosts.find(({ address }) => address === entry.on),
+      );
+  };
+
   const tap =
     (person: Person, host: Host): Tap =>
     (command) => {
       const { name } = unwrap(command);
       const reach = (moment: 'sent' | 'ran') => {
-        for (const word of isChange(command) ? [name, 'change'] : [name]) {
-          const trigger = `${moment}:${word}`;
-          times.set(trigger, (times.get(trigger) ?? 0) + 1);
-          fire(`${trigger}#${times.get(trigger)}`, person, host);
-        }
+        for (const word of isChange(command) ? [name, 'change'] : [name])
+          pass(`${moment}:${word}`, person, host);
       };
       reach('sent');
       if (name === 'traffic' && person.turn) traffic.testBegins(person.turn.change);
@@ -100,7 +121,7 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
           kind === 'lost' && log.count('commands', `lost ${hasRun ? 'after' : 'before'} their end`),
       };
     };
-  const site = { ...cluster, history, log, tap, onEntry: traffic.judge };
+  const site = { ...cluster, history, log, isStrict: traits.includes('strict'), tap, onEntry };
   const people = [...names, 'dora'].map(
     (name, at) => new Person(name, site, seededRandom(seed + (at + 1) * 2 ** 28)),
   );
@@ -122,7 +143,8 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
     fire('start');
     await runUntilCalm(REST);
     isMorning = true;
-    await morning(people.at(-1) as Person, site, runUntilCalm);
+    await (site.isStrict ? demandComplete : morning)(people.at(-1) as Person, site, runUntilCalm);
+    secrets.judge();
   } catch (error) {
     onError(error);
   }

@@ -1,12 +1,13 @@
-import type { ChangeKind } from '../../source/change/procedures/index.ts';
+import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
+import type { Wish } from './changes.ts';
 import { type Console, openConsole } from './console.ts';
 import { drive } from './drive.ts';
 import { reboot } from './faults.ts';
 import type { Turn } from './invariants/commands.ts';
-import type { Change, History } from './invariants/history.ts';
+import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';
 import type { Cluster } from './world/cluster.ts';
 import { Route } from './world/connection.ts';
@@ -17,8 +18,10 @@ export type Site = Cluster & {
   readonly history: History;
   readonly log: Log;
   readonly tap: (person: Person, host: Host) => Tap;
+  /** In a strict night people are patient, skip nothing that is stuck, and have only the peers in their config. */
+  readonly isStrict: boolean;
   /** Is told of each entry in the log of a change. */
-  readonly onEntry: (change: Change, entry: JournalEntry) => void;
+  readonly onEntry: (person: Person, entry: JournalEntry) => void;
 };
 
 /** Resolves with what stood in the way, if anything. */
@@ -48,15 +51,16 @@ export class Person {
   async #do(job: Job): Promise<void> {
     this.#jobs.push(job);
     if (this.console !== null) return;
-    const { world, tap, log, onEntry } = this.#site;
-    const console = openConsole(
-      this.name,
+    const { world, hosts, history, isStrict, tap, log, onEntry } = this.#site;
+    const console = openConsole({
+      who: this.name,
       world,
-      this.#random,
-      this.routes,
-      (host) => tap(this, host),
-      (entry) => this.turn && onEntry(this.turn.change, entry),
-    );
+      random: this.#random,
+      routes: this.routes,
+      configured: isStrict ? [...history.members] : hosts.map(({ address }) => address),
+      tapOf: (host) => tap(this, host),
+      onEntry: (entry) => onEntry(this, entry),
+    });
     this.console = console;
     for (let next = this.#jobs.shift(); next; next = this.#jobs.shift()) {
       this.obstacle = await next(console);
@@ -66,16 +70,17 @@ export class Person {
   }
 
   async #drive(started: StartResult, { process, lockSession }: Console, how: string): Promise<string | null> {
-    const { history, log, hosts } = this.#site;
+    const { history, log, hosts, isStrict } = this.#site;
     log.count('people', started.ok ? how : 'refused');
     if (!started.ok) return started.why;
-    const { id, procedure } = started.maintenance.snapshot().run;
-    const { kind, target } = procedure;
+    const { run, reason } = started.maintenance.snapshot();
+    const { id } = run;
+    const { kind } = run.procedure;
     log.say(`${this.name} ${how} ${kind} ${id}`);
     this.#change = started.maintenance;
     this.turn = {
       who: this.name,
-      change: { id, kind, target },
+      change: { id, kind, wish: history.wishes.get(reason) as Wish },
       session: lockSession(),
       permits: [],
       objections: [],
@@ -85,15 +90,24 @@ export class Person {
       process,
       history,
       log,
-      patience: this.patience,
+      patience: isStrict ? 90_000 : this.patience,
+      skips: !isStrict,
       reboot: (address) => reboot(hosts.find((host) => host.address === address) as Host, 11_000),
     });
   }
 
-  begin(kind: ChangeKind, target: string | null): void {
+  begin(wish: Wish): void {
+    const { kind, target, args } = wish;
+    const reason = this.#site.history.asked(wish);
     void this.#do(async (console) => {
-      await console.service.prepare(target);
-      return this.#drive(await console.service.begin({ kind, target, reason: '' }), console, 'began');
+      const { service } = console;
+      await service.prepare(target);
+      const params = await service.resolveParams(kind, args).catch((error: unknown) => {
+        if (error instanceof UsageProblem) return error;
+        throw error;
+      });
+      if (params instanceof UsageProblem) return params.message;
+      return this.#drive(await service.begin({ kind, target, args, params, reason }), console, 'began');
     });
   }
 
@@ -128,6 +142,14 @@ export class Person {
 
   pause(): void {
     this.console?.process.run(() => this.#change?.send({ kind: 'pause' }));
+  }
+
+  /** Ends an upgrade where it is, if the console offers that. */
+  giveUp(): void {
+    this.console?.process.run(() => {
+      if (this.turn) this.turn.givesUp = true;
+      this.#change?.send({ kind: 'give-up' });
+    });
   }
 
   quit(): void {

@@ -1,14 +1,8 @@
+import { clusterChanges, hostChanges } from './changes.ts';
+
 export const people = ['anna', 'ben', 'cleo'] as const;
 
-export const changes = {
-  add: 'add-peer',
-  remove: 'remove-peer',
-  'remove-dead': 'reclaim-peer',
-  sync: 'align',
-  restart: 'restart-peer',
-  'restart-all': 'restart-all',
-  reset: 'wipe-peer',
-} as const;
+const keysOf = <T extends object>(table: T) => Object.keys(table) as (keyof T)[];
 
 export const lies = ['lie-stale', 'lie-garbage', 'lie-done', 'lie-peers', 'lie-unlocked'] as const;
 export type Lie = (typeof lies)[number];
@@ -18,12 +12,12 @@ export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as
 
 /** The verbs by what follows them. docs/simulation.md says what they do. */
 const forms = {
-  'WHO HOSTS': ['add', 'remove', 'remove-dead', 'sync', 'restart', 'reset'],
-  WHO: ['restart-all', 'resume', 'unlock', 'pause', 'crash'],
+  'WHO HOSTS': keysOf(hostChanges),
+  WHO: [...keysOf(clusterChanges), 'resume', 'unlock', 'pause', 'give-up', 'crash'],
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],
-  HOSTS: ['die', 'drift', 'allocate', 'containers'],
+  HOSTS: ['die', 'drift', 'allocate', 'containers', 'offline'],
 } as const;
 
 export type Verb = (typeof forms)[keyof typeof forms][number];
@@ -31,7 +25,7 @@ export const verbs: readonly Verb[] = Object.values(forms).flat();
 
 export type Event = {
   readonly text: string;
-  /** `start`, or a command: `sent:weave-rmpeer#1`, `ran:change#3`. */
+  /** `start`, a command or a step: `sent:weave-rmpeer#1`, `ran:change#3`, `seen:step#2`. */
   readonly trigger: string;
   readonly delay: number;
   readonly verb: Verb;
@@ -42,14 +36,28 @@ export type Event = {
   readonly lasts: number;
 };
 
-/** One night. `seed` decides what the events don't: names, latencies and the timers of weave. */
-export type Schedule = { readonly seed: number; readonly peers: number; readonly events: readonly Event[] };
+/** `new`: no host has weave yet. `encrypted`: the peers have a password. `strict`: it must end in a complete cluster. */
+const traits = ['new', 'encrypted', 'strict'] as const;
 
+/** How a night begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
+export type Setup = {
+  readonly seed: number;
+  readonly peers: number;
+  readonly spares: number;
+  readonly traits: readonly (typeof traits)[number][];
+};
+
+/** One night. */
+export type Schedule = Setup & { readonly events: readonly Event[] };
+
+const HEAD = new RegExp(
+  `^seed (\\d{1,10}) peers ([2-8])(?: spares ([0-3]))?((?: (?:${traits.join('|')}))*)$`,
+);
 const TIME = String.raw`\d{1,4}(?:\.\d{1,3})?s`;
-const WHEN = new RegExp(`^(?:((?:sent|ran):[a-z-]+#\\d+)(?:\\+|$))?(${TIME})?$`);
+const WHEN = new RegExp(`^(?:((?:logged|sent|ran|seen):[a-z-]+#\\d+)(?:\\+|$))?(${TIME})?$`);
 const millis = (time = '0s'): number => Math.round(Number.parseFloat(time) * 1000);
 
-const parseEvent = (text: string, peers: number): Event => {
+const parseEvent = (text: string, hostCount: number): Event => {
   const wrong = (why: string) => new RangeError(`"${text}": ${why}`);
   const [when = '', word, ...rest] = text.split(/\s+/);
   const [isTime, trigger = 'start', delay] = WHEN.exec(when) ?? [];
@@ -58,13 +66,13 @@ const parseEvent = (text: string, peers: number): Event => {
   const form = Object.entries(forms).find(([, all]) => all.some((one) => one === verb))?.[0];
   if (verb === undefined || form === undefined) throw wrong(`the verbs are ${verbs.join(', ')}`);
   const [sender, receiver] = trigger === 'start' ? ['', ''] : ['|sender', '|receiver'];
-  const host = `h[1-${peers + 1}]`;
+  const host = `h(?:${Array.from({ length: hostCount }, (_, at) => at + 1).join('|')})`;
   const pattern = form
     .replace('WHO', `(?<who>${people.join('|')}${sender})`)
     .replace('HOSTS', `(?<hosts>${host}(?:,${host})*|all${receiver})`)
     .replace('TIME', `(?<lasts>${TIME})`);
   const found = new RegExp(`^${pattern}$`).exec(rest.join(' '))?.groups;
-  if (!found) throw wrong(`${verb} takes ${form}. There are ${people.join(', ')} and h1 to h${peers + 1}`);
+  if (!found) throw wrong(`${verb} takes ${form}. There are ${people.join(', ')} and h1 to h${hostCount}`);
   const { who = '', hosts, lasts } = found;
   return {
     text,
@@ -80,16 +88,18 @@ const parseEvent = (text: string, peers: number): Event => {
 /** Throws a RangeError that names the wrong part. */
 export const parseSchedule = (text: string): Schedule => {
   const [head = '', ...events] = text.split(/[;\n]/).flatMap((part) => part.trim() || []);
-  const [, seed, peers] = /^seed (\d{1,10}) peers ([2-8])$/.exec(head) ?? [];
+  const [, seed, peers, spares = 1, words = ''] = HEAD.exec(head) ?? [];
   if (!seed) throw new RangeError(`"${head}": a schedule begins like "seed 7 peers 3", with 2 to 8 peers`);
   return {
     seed: Number(seed),
     peers: Number(peers),
-    events: events.map((one) => parseEvent(one, Number(peers))),
+    spares: Number(spares),
+    traits: traits.filter((one) => words.includes(one)),
+    events: events.map((one) => parseEvent(one, Number(peers) + Number(spares))),
   };
 };
 
-export const scheduleLines = ({ seed, peers, events }: Schedule): readonly string[] => [
-  `seed ${seed} peers ${peers}`,
+export const scheduleLines = ({ seed, peers, spares, traits, events }: Schedule): readonly string[] => [
+  [`seed ${seed} peers ${peers}`, ...(spares === 1 ? [] : [`spares ${spares}`]), ...traits].join(' '),
   ...events.map(({ text }) => text),
 ];

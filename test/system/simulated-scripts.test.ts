@@ -3,9 +3,12 @@ import { Secret } from '../../source/base/text/secret.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Result } from '../../source/demo/programs/command.ts';
+import { releaseImages } from '../../source/demo/releases.ts';
+import { standInScript } from '../../source/demo/sandbox/scripts.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
+import { downloadUrl } from '../../source/host/release.ts';
 import { type Command, revealInput } from '../../source/remote/command.ts';
 import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../source/remote/edit-file.ts';
 import { fence } from '../../source/remote/lock/fence.ts';
@@ -20,6 +23,7 @@ import {
   weaveRmpeer,
 } from '../../source/remote/tombstones.ts';
 import * as unit from '../../source/remote/unit.ts';
+import * as upgrade from '../../source/remote/upgrade.ts';
 import * as weave from '../../source/remote/weave.ts';
 import { createFleet } from '../../source/ssh/fleet.ts';
 import { changeScripts } from '../simulation/world/change-scripts.ts';
@@ -55,20 +59,40 @@ const openSite = async (by: 'script' | 'model') => {
   return { stage: demo.stage, peer, machine: model.machine, run, lease };
 };
 
+const upgradeTour = (peer: HostConfig): readonly Command[] => {
+  const script = standInScript('weave', '2.9.0');
+  const [digest, old] = [sha256(script), sha256(standInScript('weave', '2.8.1'))];
+  const [first = '', second = ''] = releaseImages('2.9.0');
+  const load = upgrade.loadImages(peer, { from: peer.address, command: upgrade.sendImages(peer, []) });
+  return [
+    upgrade.swapScript(peer, 'new', digest),
+    upgrade.placeScript(peer, digest, { input: new Secret(script.slice(0, -9)) }),
+    upgrade.placeScript(peer, digest, { input: new Secret(script) }),
+    upgrade.placeScript(peer, digest, { address: downloadUrl('2.9.0') }),
+    upgrade.pullImages(peer, ['nobody/weave:1']),
+    upgrade.pullImages(peer, [first]),
+    ...['layer\n', `${second} end\n`].map((archive) => ({ ...load, input: new Secret(archive) })),
+    unit.unitStop(peer),
+    upgrade.swapScript(peer, 'new', digest),
+    upgrade.swapScript(peer, 'new', digest),
+    upgrade.swapScript(peer, 'old', old),
+  ];
+};
+
 const changeTour = async (by: 'script' | 'model') => {
   const { stage, peer, machine, run } = await openSite(by);
   const { files, host } = machine;
   const seen: { name: string; code: number; facts: unknown; targets: unknown; ring: unknown }[] = [];
   const plain = (key: string, value: unknown) => {
     if (LOCAL.includes(key)) return undefined;
-    if (key === 'images' || key === 'stoppedIds') return (value as string[] | null)?.toSorted();
+    if (['images', 'stoppedIds'].includes(key) && Array.isArray(value)) return value.toSorted();
     // The model has its own digest of the unit's other lines.
     if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
     if (value instanceof Secret) return value.reveal();
     if (value instanceof Map) return Object.fromEntries(value);
     return typeof value === 'string' ? value.replaceAll(files.root, '') : value;
   };
-  const questions = { ask: stage.addresses, ports: true, starts: true, attached: true };
+  const questions = { ask: stage.addresses, ports: true, starts: true, attached: true, upgrade: true };
   const step = async (command: Command) => {
     const { code } = await run(command);
     const read = await Promise.all(
@@ -122,6 +146,9 @@ const changeTour = async (by: 'script' | 'model') => {
     writeUnit(peer, 'missing', 'one', new Secret(service)),
     unit.unitEnable(peer),
     unit.unitEnableNow(peer),
+    ...upgradeTour(peer),
+    writeEnvironmentFile(peer, sha256(file), 'two', new Secret(`${file}WEAVE_PASSWORD='a b'\n`), '600'),
+    unit.unitStart(peer),
   ])
     await step(command);
   return seen;

@@ -17,6 +17,8 @@ export type Turn = {
   permits: readonly Permit[];
   /** The checks of the running step that had neither passed nor been accepted when it started. */
   objections: readonly string[];
+  /** The person has asked to end the change as it is, to roll it back. */
+  givesUp?: boolean;
 };
 
 /** A peer may have dropped a lease unnoticed, but none keeps it longer after a heartbeat. */
@@ -61,6 +63,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
           log.violate('one-change', `${what} started while ${other.kind} ${other.id} was in flight.`);
         isFirst = !history.inFlight.has(change.id);
         history.started(change);
+        if (name.endsWith('-stop')) history.stopped.set(host, host.machine.host.weaver);
       },
       ran: ({ stdout, code }: Result) => {
         // The file stayed as it was, so nothing is half done.

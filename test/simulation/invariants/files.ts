@@ -1,17 +1,16 @@
-import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Log } from '../log.ts';
 import type { Host } from '../world/host.ts';
 import { type History, lockFileOn, named } from './history.ts';
 
-const fileOn = ({ machine }: Host) => machine.files.read(hostPaths.environmentFile);
-const listIn = (text: string | null | undefined) => /^PEERS="(.*)"$/m.exec(text ?? '')?.[1]?.split(' ');
+export const listIn = (text: string | null | undefined) =>
+  /^PEERS="(.*)"$/m.exec(text ?? '')?.[1]?.split(' ');
 
 /** PEERS never loses a peer that wasn't removed. A new file must name all peers. */
 export const peersKept = (hosts: readonly Host[], { members, removed }: History, log: Log) => {
-  const files = new Map(hosts.map((host) => [host, fileOn(host)]));
+  const files = new Map(hosts.map((host) => [host, host.environmentFile]));
   return (): void => {
     for (const host of hosts) {
-      const [before, now] = [files.get(host), fileOn(host)];
+      const [before, now] = [files.get(host), host.environmentFile];
       if (now === before) continue;
       files.set(host, now);
       if (now === null && removed.has(host.address)) continue;

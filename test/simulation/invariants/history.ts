@@ -1,12 +1,16 @@
 import { memoize } from '../../../source/base/memoize.ts';
+import type { Weaver } from '../../../source/demo/world/host.ts';
+import type { Wish } from '../changes.ts';
 import type { Host } from '../world/host.ts';
 
-export type Change = { readonly id: string; readonly kind: string; readonly target: string | null };
-
-const CHANGE_MEMBERS = ['add-peer', 'remove-peer', 'reclaim-peer'];
+export type Change = { readonly id: string; readonly kind: string; readonly wish: Wish };
 
 /** What people asked for and were told, and what has run. Nothing in it comes from the console's view. */
 export class History {
+  /** What people asked for, by the ticket that they gave as the reason. */
+  readonly wishes = new Map<string, Wish>();
+  /** The wishes whose change ended as done. */
+  readonly granted = new Set<Wish>();
   /** Changes of which a command has run, and that nobody has finished or given up. */
   readonly inFlight = new Map<string, Change>();
   readonly #ended = new Set<string>();
@@ -16,31 +20,50 @@ export class History {
   readonly halfway = new Set<string>();
   /** Hosts that a person has reset for a removal, or declared dead. */
   readonly removed = new Set<string>();
+  /** The hosts on which a change stopped weave, with that weave. */
+  readonly stopped = new Map<Host, Weaver | null>();
 
-  constructor(hosts: readonly Host[]) {
-    this.members = new Set(hosts.flatMap(({ weaver, address }) => (weaver ? address : [])));
+  constructor(peers: readonly Host[]) {
+    this.members = new Set(peers.map(({ address }) => address));
+  }
+
+  /** Returns the ticket for a wish. */
+  asked(wish: Wish): string {
+    const ticket = `ticket ${this.wishes.size + 1}`;
+    this.wishes.set(ticket, wish);
+    return ticket;
   }
 
   started(change: Change): void {
-    const { id, kind, target } = change;
-    if (this.#ended.has(id)) return;
-    this.inFlight.set(id, change);
-    if (target === null || !CHANGE_MEMBERS.includes(kind)) return;
-    this.members.delete(target);
-    this.halfway.add(target);
+    if (this.#ended.has(change.id)) return;
+    this.inFlight.set(change.id, change);
+    const { joining = [], leaving = [] } = change.wish;
+    for (const host of [...joining, ...leaving]) {
+      this.members.delete(host);
+      this.halfway.add(host);
+    }
   }
 
-  finished({ id, kind, target }: Change): void {
+  finished({ id, wish }: Change): void {
     this.end(id);
-    if (target === null || !CHANGE_MEMBERS.includes(kind)) return;
-    this.halfway.delete(target);
-    if (kind !== 'add-peer') return;
-    this.members.add(target);
-    this.removed.delete(target);
+    this.granted.add(wish);
+    const { joining = [], leaving = [] } = wish;
+    for (const host of [...joining, ...leaving]) this.halfway.delete(host);
+    for (const host of joining) {
+      this.members.add(host);
+      this.removed.delete(host);
+    }
+  }
+
+  /** A person has paused. An upgrade is then not half done, if every weave that it stopped was started again. */
+  paused({ id, wish }: Change): void {
+    const isBack = ([{ machine }, old]: [Host, Weaver | null]) =>
+      machine.host.weaver !== null && (machine.host.weaver !== old || old.running);
+    if (wish.mayRest && [...this.stopped].every(isBack)) this.end(id);
   }
 
   end(id: string): void {
-    this.inFlight.delete(id);
+    if (this.inFlight.delete(id)) this.stopped.clear();
     this.#ended.add(id);
   }
 

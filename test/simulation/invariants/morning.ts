@@ -1,21 +1,26 @@
 import type { Person, Site } from '../person.ts';
+import type { Host } from '../world/host.ts';
 import { type Change, lockFileOn } from './history.ts';
 import { FIRST_LOOK, troublesOf } from './owners.ts';
 
 /** Why a check should stop this change until somebody has repaired the cluster. Null if nothing should. */
-const needsRepair = ({ kind, target }: Change, { hosts, history }: Site): string | null => {
-  const others = hosts.filter(({ address }) => address !== target);
+const needsRepair = ({ kind, wish }: Change, { hosts, history }: Site): string | null => {
+  const { target, joining = [], leaving = [] } = wish;
+  const others = hosts.filter(({ address }) => ![target, ...joining, ...leaving].includes(address));
   const host = hosts.find(({ address }) => address === target);
+  // It is up to the change to start these.
+  const isDown = (one: Host) =>
+    kind === 'bootstrap' || history.stopped.has(one) ? !one.machine.host.up : !one.weaver;
   if (others.some(({ address }) => history.halfway.has(address)))
     return 'another change was unlocked halfway';
-  if (others.some(({ address, weaver }) => history.members.has(address) && !weaver)) return 'a peer is down';
+  if (others.some((one) => history.members.has(one.address) && isDown(one))) return 'a peer is down';
   if (others.some(({ address, weaver }) => history.removed.has(address) && weaver))
     return 'a dead peer is back';
   return kind === 'reclaim-peer' && host?.weaver ? 'a dead peer is back' : null;
 };
 
 /** What the console advises if a peer stopped before its reset was complete. */
-const startForReset = ({ kind, target }: Change, { hosts }: Site): void => {
+const startForReset = ({ kind, wish: { target } }: Change, { hosts }: Site): void => {
   const machine = hosts.find(({ address }) => address === target)?.machine;
   if (kind !== 'remove-peer' || !machine?.host.up) return;
   const stillOwns = troublesOf(hosts).some(({ supposed }) => supposed.includes(machine.host.address));

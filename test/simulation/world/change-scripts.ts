@@ -5,16 +5,16 @@ import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { editExit } from '../../../source/remote/edit-file.ts';
 import { EXIT_PEER_MAY_BE_ALIVE, EXIT_TOMBSTONE_CONFLICT } from '../../../source/remote/tombstones.ts';
 import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
-import { call, linesOf, sha256 } from './programs.ts';
-
-type Script = (machine: Machine, args: readonly string[], input: string) => Promise<Result> | Result;
+import { rewrite } from './files.ts';
+import { call, linesOf, type Script, sha256 } from './programs.ts';
+import { upgradeScripts } from './upgrade-scripts.ts';
 
 /** Without content in the input, the file goes. */
-const swapFile = ({ files }: Machine, path: string, input: string): Result => {
+const swapFile = ({ files }: Machine, path: string, input: string, mode?: string): Result => {
   const [base, size, ...content] = input.split('\n');
   const old = files.read(path);
   if (base !== (old === null ? 'missing' : sha256(old))) return result(editExit.changed);
-  if (size) files.write(path, content.join('\n'));
+  if (size) rewrite(files, path, content.join('\n'), mode);
   else files.remove(path);
   return result(0);
 };
@@ -56,8 +56,9 @@ const reset = async (machine: Machine, args: readonly string[]) => {
 
 /** What the scripts of `source/remote` do to a host, by the name of their command. */
 export const changeScripts: Readonly<Record<string, Script>> = {
-  'write-environment': (machine, [path = '', _id, _mode, ...marks], input) => {
-    const ended = swapFile(machine, path, input);
+  ...upgradeScripts,
+  'write-environment': (machine, [path = '', _id, mode, ...marks], input) => {
+    const ended = swapFile(machine, path, input, mode);
     return ended.code === 0 && marks.length > 0 ? unmark(machine, marks) : ended;
   },
   'retire-environment': (machine, [path = ''], input) => swapFile(machine, path, input),

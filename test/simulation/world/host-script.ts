@@ -4,7 +4,9 @@ import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
 import { bridgeFields } from './bridge-script.ts';
-import { call, sha256 } from './programs.ts';
+import { modeOf } from './files.ts';
+import { call, passwordIn, sha256 } from './programs.ts';
+import { upgradeFields } from './upgrade-scripts.ts';
 
 const is = (field: string, text: string): string =>
   `= ${field} ${text.trimEnd().replaceAll('\n', `\n= ${field} `)}\n`;
@@ -47,18 +49,30 @@ const unitFields = (machine: Machine, salt = ''): string => {
   ].join('');
 };
 
-const fileFields = ({ files }: Machine, path: string, isDeep: boolean): string => {
+const withoutPassword = (file: string, salt: string): string => {
+  const password = passwordIn(file);
+  if (password === null) return is('environment', file);
+  return (
+    (salt && is('environment-secret', `WEAVE_PASSWORD ${sha256(`${salt} ${password}`)}`)) +
+    is('environment', file.replace(/^WEAVE_PASSWORD=.*/m, 'WEAVE_PASSWORD=(removed)'))
+  );
+};
+
+const fileFields = ({ files }: Machine, path: string, salt: string, isDeep: boolean): string => {
   const file = files.read(path);
   let out = is('configured-file', path) + is('file', `environment ${path}`);
   if (isDeep) out += is('file-path', path) + flag('file-writable', true);
   if (isDeep && file !== null)
-    out += is('file-mode', '644') + is('file-digest', sha256(file)) + is('file-content', `${file}.`);
-  return out + (file === null ? '! environment missing\n' : is('environment', file)) + is('file', 'end');
+    out +=
+      is('file-mode', `${modeOf(files, path)}`) +
+      is('file-digest', sha256(file)) +
+      is('file-content', `${file}.`);
+  return out + (file === null ? '! environment missing\n' : withoutPassword(file, salt)) + is('file', 'end');
 };
 
 /** What only a change asks. */
 const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): string => {
-  const { files, system, scriptVersion } = machine;
+  const { files, system, scriptVersion, images } = machine;
   const unit = files.read(hostPaths.unit);
   const asked = rest.filter((word, at) => !word.startsWith('--') && !rest[at - 1]?.startsWith('--'));
   let out = flag('unit-reload', false);
@@ -71,9 +85,11 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): str
       is('unit-content', `${unit}.`);
   if (deep.includes('starts')) {
     out += is('systemd', `${system.systemd}`) + is('disk', '9000000 /var/lib/docker');
-    out += is('iptables', 'iptables v1.8.9 (nf_tables)');
-    out += flag('images-known', true) + is('image', `weave:${scriptVersion}\nweaveexec:${scriptVersion}`);
+    const pulled = [...images].flatMap((name) => /weave(?:exec)?:.*/.exec(name) ?? []);
+    const all = new Set([`weave:${scriptVersion}`, `weaveexec:${scriptVersion}`, ...pulled]);
+    out += flag('images-known', true) + is('image', [...all].join('\n'));
   }
+  if (/starts|upgrade/.test(deep)) out += is('iptables', 'iptables v1.8.9 (nf_tables)');
   for (let at = 0; at < asked.length; at += 3) {
     const [entry, address = '', port] = asked.slice(at);
     out += is('resolves', `yes ${entry}`);
@@ -82,27 +98,33 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): str
   return out;
 };
 
-/** Prints what `probe.sh` does, for root and a file without secrets or host names. `isBusy`: a fenced command runs. */
+/** Prints what `probe.sh` does, for root and a file without host names, whose only secret is WEAVE_PASSWORD. `isBusy`: a fenced command runs. */
 export const hostScript = async (
   machine: Machine,
   args: readonly string[],
   isBusy: boolean,
 ): Promise<string> => {
   const { host, files, world, system } = machine;
-  const [, path = '', script = '', , , , stateDir, salt, ...questions] = args;
+  const [, path = '', script = '', , , , stateDir, salt = '', ...questions] = args;
   const marks = files.read(`${stateDir}/reclaimed`);
   const [container, ...config] = (
     await call(machine, 'docker', 'inspect', '-f', CONTAINER_FORMAT)
   ).stdout.split('\n');
   const words = config.flatMap((line) => (line.startsWith('- ') ? line.slice(2) : []));
   const isDeep = questions.length > 0;
+  const password = runningWeaver(host)?.options.password;
+  const lines = [
+    ...bridgeFields(machine, questions[0]?.includes('attached') ?? false),
+    ...(questions[0]?.includes('upgrade') ? await upgradeFields(machine, script) : []),
+  ];
   return [
     `${HOST_BEGIN}\n`,
     is('hostname', host.name) + is('user', 'root') + is('uid', '0'),
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
-    unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, isDeep),
+    unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, isDeep),
     container ? is('container', container) : flag('container-absent', true),
     runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',
+    salt && password ? is('running-password-digest', sha256(`${salt} ${password}`)) : '',
     is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
       is('script-version', machine.scriptVersion),
     isDeep || !runningWeaver(host)
@@ -111,7 +133,7 @@ export const hostScript = async (
         flag('left-bridge', !!host.bridge)
       : '',
     flag('routes-known', true) + is('route', (await call(machine, 'ip', 'route', 'list')).stdout),
-    ...bridgeFields(machine, questions[0]?.includes('attached') ?? false).map((line) => `= ${line}\n`),
+    ...lines.map((line) => `= ${line}\n`),
     flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
     is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
     isDeep ? flag('running', isBusy) + inspect(machine, questions) : '',

@@ -13,6 +13,7 @@ import { changeScripts } from './change-scripts.ts';
 import { Gate } from './gate.ts';
 import { hostScript } from './host-script.ts';
 import { sha256 } from './programs.ts';
+import { senderScripts } from './upgrade-scripts.ts';
 
 /** A command without its fence. `claim`: what the fence compares, if it has one. */
 export const unwrap = (command: Command) => {
@@ -34,6 +35,8 @@ export class Host {
   readonly lock = new LockPeer();
   /** Commands that write wait here before they start, as behind a slow sudo. */
   readonly stall: Gate;
+  /** The arguments of all that it was told to run. Every user of a host can read them. */
+  readonly commandLines: Command['args'][] = [];
   slowUntil = 0;
   #lie = { kind: '', until: 0, told: new Map<string, string>() };
 
@@ -47,6 +50,10 @@ export class Host {
 
   get weaver() {
     return runningWeaver(this.machine.host);
+  }
+
+  get environmentFile(): string | null {
+    return this.machine.files.read(hostPaths.environmentFile);
   }
 
   get hidesLock(): boolean {
@@ -66,7 +73,7 @@ export class Host {
     if (this.#lies('lie-garbage')) return truth.slice(0, truth.length >> 1);
     if (this.#lies('lie-peers')) {
       const alone = (text: string) => text.replaceAll(/PEERS="[^"]*"/g, `PEERS="${this.address}"`);
-      const file = this.machine.files.read(hostPaths.environmentFile) ?? '';
+      const file = this.environmentFile ?? '';
       return alone(truth).replace(sha256(file), sha256(alone(file)));
     }
     if (!this.#lies('lie-stale')) return truth;
@@ -121,12 +128,13 @@ export class Host {
     };
   }
 
-  /** `onStart`: a command that changes the cluster is past its fence. */
-  async run(command: Command, onStart: () => void): Promise<Result> {
+  /** `onStart`: a command that changes the cluster is past its fence. `feed`: what follows its input. */
+  async run(command: Command, onStart: () => void, feed?: Promise<string>): Promise<Result> {
     const { machine, lock } = this;
     const { name, args } = command;
     const { now } = machine.world;
-    if (isChange(command)) return this.#lies('lie-done') ? result(0) : this.#change(command, onStart);
+    this.commandLines.push(args);
+    if (isChange(command)) return this.#lies('lie-done') ? result(0) : this.#change(command, onStart, feed);
     switch (name) {
       case 'probe':
       case 'inspect':
@@ -141,11 +149,11 @@ export class Host {
           this.#tell(name, (this.#lies('lie-unlocked') ? new LockPeer() : lock).answer(command, now)),
         );
       default:
-        return result(0, lock.answer(command, now));
+        return senderScripts[name]?.(machine, args, '') ?? result(0, lock.answer(command, now));
     }
   }
 
-  async #change(command: Command, onStart: () => void): Promise<Result> {
+  async #change(command: Command, onStart: () => void, feed?: Promise<string>): Promise<Result> {
     const { machine, lock } = this;
     const { name, args, input, claim } = unwrap(command);
     const script = changeScripts[name];
@@ -158,7 +166,7 @@ export class Host {
     }
     onStart();
     await machine.sleep(30);
-    const ended = await script(machine, args, input);
+    const ended = await script(machine, args, feed ? input + (await feed) : input);
     if (claim !== null) lock.running = null;
     return ended;
   }

@@ -2,6 +2,10 @@ import { hash } from 'node:crypto';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, unknownCall } from '../../../source/demo/programs/command.ts';
 import { standIns } from '../../../source/demo/sandbox/sandbox.ts';
+import { parseEnvironmentFile } from '../../../source/host/files/environment-file.ts';
+
+/** The model of a remote script. */
+export type Script = (machine: Machine, args: readonly string[], input: string) => Promise<Result> | Result;
 
 /** Runs `weave`, `systemctl` or `docker` of the practice cluster. */
 export const call = (machine: Machine, name: string, ...args: readonly string[]): Promise<Result> | Result =>
@@ -10,3 +14,9 @@ export const call = (machine: Machine, name: string, ...args: readonly string[])
 export const sha256 = (text: string): string => hash('sha256', text);
 
 export const linesOf = (text: string | null): string[] => (text ?? '').split('\n').filter(Boolean);
+
+/** Returns the password that an environment file sets, or null. */
+export const passwordIn = (file: string | null): string | null =>
+  (file?.includes('WEAVE_PASSWORD') &&
+    parseEnvironmentFile(file).entries.findLast(({ name }) => name === 'WEAVE_PASSWORD')?.value) ||
+  null;

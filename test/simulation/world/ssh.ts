@@ -1,6 +1,13 @@
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import type { ConnectionProblem } from '../../../source/host/connection-problem.ts';
-import type { ChangingShell, LiveChannel, RemoteShell, Tunnel, TunnelAnswer } from '../../../source/ports.ts';
+import type {
+  ChangingShell,
+  LiveChannel,
+  RemoteShell,
+  Sink,
+  Tunnel,
+  TunnelAnswer,
+} from '../../../source/ports.ts';
 import { type Command, type Outcome, revealInput } from '../../../source/remote/command.ts';
 import { LEASE_WORD } from '../../../source/remote/lock/files.ts';
 import { Connection, type Route } from './connection.ts';
@@ -23,6 +30,20 @@ const problem = (
 });
 
 const LOGIN_FAILS_AFTER = 1_000;
+
+/** Resolves with what reaches the host of a feed, when that ends or the connection does. */
+const carryFeed = (connection: Connection, produce: (write: Sink) => Promise<void>): Promise<string> =>
+  new Promise((resolve) => {
+    let text = '';
+    const end = () => connection.hasHost && resolve(text);
+    connection.onHostEnd.add(end);
+    void produce(async (bytes) => {
+      connection.toHost(() => {
+        text += Buffer.from(bytes).toString();
+      });
+      return connection.isOpen;
+    }).then(() => connection.toHost(end));
+  });
 
 /** Stands in for `source/ssh` between one console and one host. */
 export class Ssh implements RemoteShell, ChangingShell, Tunnel {
@@ -86,18 +107,24 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
     return { kind: 'failed', why: problem('timeout', route.works ? 'weave' : 'ssh') };
   }
 
-  read(command: Command): Promise<Outcome> {
-    return this.#request(command.timeout, (connection, answer) =>
+  async read(command: Command, { into }: Parameters<RemoteShell['read']>[1] = {}): Promise<Outcome> {
+    const outcome = await this.#request(command.timeout, (connection, answer) =>
       connection.toHost(() => this.#route.host.run(command, () => {}).then(answer)),
     );
+    if (into && outcome.kind === 'exited') await into(Buffer.from(outcome.stdout));
+    return outcome;
   }
 
-  async change(command: Command): Promise<Outcome> {
+  async change(
+    command: Command,
+    { moreInput }: Parameters<ChangingShell['change']>[1] = {},
+  ): Promise<Outcome> {
     const { host } = this.#route;
     let tap: ReturnType<Tap> | undefined;
     const outcome = await this.#request(command.timeout, (connection, answer) => {
+      const feed = moreInput && carryFeed(connection, moreInput);
       const run = async () => {
-        const ended = await host.run(command, () => tap?.started());
+        const ended = await host.run(command, () => tap?.started(), feed);
         answer(ended);
         tap?.ran(ended);
       };

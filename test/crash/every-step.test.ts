@@ -1,0 +1,70 @@
+import { beforeAll, expect, it } from 'vitest';
+import { withPlayers } from '../simulation/players.ts';
+import { parseSchedule } from '../simulation/schedule.ts';
+import type { Night, Player } from '../simulation/search.ts';
+
+let play: Player;
+beforeAll(async () => {
+  const [opened, over] = [Promise.withResolvers<Player>(), Promise.withResolvers<void>()];
+  const closed = withPlayers(1, undefined, ([player]) => {
+    opened.resolve(player as Player);
+    return over.promise;
+  });
+  closed.catch(opened.reject);
+  play = await opened.promise;
+  return () => {
+    over.resolve();
+    return closed;
+  };
+});
+
+/** A strict night ends in a complete, healthy cluster with the result of its last change, or in a violation. */
+const strictNight = (head: string, ...events: readonly string[]): string =>
+  [`seed 1 ${head} strict`, ...events].filter(Boolean).join('; ');
+
+/** The moments to kill a console at: each command when it is on record, sent and over, and each step without a command. */
+const momentsIn = ({ lines }: Night): readonly string[] => {
+  let [steps, commands] = [0, 0];
+  // The text from each arrival at a step to the next.
+  return lines
+    .join('\n')
+    .split(/(?= \w+ comes to )/)
+    .slice(1)
+    .flatMap((text) => {
+      steps += 1;
+      const sent = (text.match(/ \w+ sends /g) ?? []).map(() => ++commands);
+      if (!text.startsWith(' anna')) return [];
+      if (sent.length === 0) return `seen:step#${steps}+0.05s`;
+      return sent.flatMap((nth) => ['logged', 'sent', 'ran'].map((at) => `${at}:change#${nth}`));
+    });
+};
+
+type Case = readonly [name: string, head: string, before: string, change: string];
+
+it.each<Case>([
+  ['create', 'peers 3 spares 0 new', '', 'create anna'],
+  ['upgrade', 'peers 2 spares 0', '0s offline h2', 'upgrade anna'],
+  ['upgrade --back', 'peers 2 spares 0', '0s upgrade cleo', 'roll-back anna'],
+  ['add', 'peers 2', '', 'add anna h3'],
+])(
+  '%s ends complete if its console is killed in any step, and another resumes',
+  async (_, head, before, change) => {
+    const night = (...events: string[]) => strictNight(head, before, `90s ${change}`, ...events);
+    const faultless = await play(parseSchedule(night()));
+    expect(faultless.violation).toBeNull();
+    const moments = momentsIn(faultless);
+    expect(moments.length).toBeGreaterThan(4);
+
+    const firstCommand = moments.findIndex((moment) => moment.startsWith('logged:'));
+    const failures: string[] = [];
+    for (const moment of moments) {
+      // Before the first command there is nothing to resume, and the lock counts as free.
+      const sequel = moments.indexOf(moment) < firstCommand ? change.replace('anna', 'ben') : 'resume ben';
+      const schedule = night(`${moment} crash anna`, `${moment.split('+')[0]}+1s ${sequel}`);
+      const { violation, lines } = await play(parseSchedule(schedule));
+      const wasTakenOver = lines.some((line) => line.includes('ben sees finished'));
+      if (violation || !wasTakenOver) failures.push(`${schedule}\n${violation?.text ?? 'Nobody took over.'}`);
+    }
+    expect(failures).toEqual([]);
+  },
+);
