@@ -62,3 +62,16 @@ export const findMissingLink = (
   a: HostAddress,
   b: HostAddress,
 ): MissingLink | undefined => byEnds(links).get(`${a} ${b}`) ?? byEnds(links).get(`${b} ${a}`);
+
+/** Returns the one of these peers that has the fewest links, or the last of several. It loses least by a reset. */
+export const leastLinkedPeer = (
+  {
+    peers,
+  }: {
+    readonly peers: readonly { readonly id: HostAddress; readonly links: { readonly established: number } }[];
+  },
+  ids: readonly HostAddress[],
+): HostAddress => {
+  const linksOf = (id: HostAddress) => peers.find((peer) => peer.id === id)?.links.established ?? 0;
+  return ids.toReversed().sort((a, b) => linksOf(a) - linksOf(b))[0] ?? '';
+};

@@ -1,8 +1,15 @@
 import { listNames } from '../base/text/formatting.ts';
+import { leastLinkedPeer } from '../cluster/missing-links.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import { cloneAdvice, configuredPeerName, NEW_MACHINE_ID_COMMAND } from '../host/startup/startup-settings.ts';
+import { cloneAdvice } from '../host/startup/startup-settings.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import { type FindingContext, findMember, inConfigOrder, type RawFinding } from './finding.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  findMember,
+  inConfigOrder,
+  type RawFinding,
+} from './finding.ts';
 
 /** Finds the peer names that several hosts have, by their own reports or by a refused link. */
 const findCollisions = (context: FindingContext): ReadonlyMap<PeerName, readonly HostAddress[]> => {
@@ -43,24 +50,16 @@ export const reportNameCollisions = (context: FindingContext): readonly RawFindi
     const [first] = machines;
     const isClone =
       peers.length > 1 && first?.known && machines.every((one) => one?.known && one.value === first.value);
-    // The host with the fewest links loses least by a reset.
-    const linksOf = (id: HostAddress) => findMember(context, id)?.links.established ?? 0;
-    const [copy = ''] = peers.toReversed().sort((a, b) => linksOf(a) - linksOf(b));
+    const copy = leastLinkedPeer(context, peers);
     const { facts } = findMember(context, copy) ?? {};
-    const where = peers.length > 1 ? copy : 'the newer host';
+    const { advice, commands } = cloneAdvice(facts, peers.length > 1 ? copy : 'the newer host');
     return {
       id: 'name-collision',
       severity: 'critical',
       peers,
       title: `Same peer name: ${peers.length > 1 ? listNames(peers) : `${listNames(peers)} and another host`}`,
       because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave takes them for one peer (${name}).`,
-      remedy: cloneAdvice(facts, where),
-      ...(configuredPeerName(facts) === null && {
-        steps: [
-          `Stop weave on ${where}, run this there, then start it:`,
-          ...[...NEW_MACHINE_ID_COMMAND.split('; '), 'weave reset --force'].map((command) => `  ${command}`),
-        ],
-      }),
+      ...adviceWithCommands(`${advice} Run there:`, commands),
     };
   });
 

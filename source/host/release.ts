@@ -44,9 +44,12 @@ export const iptablesBackend = (version: string): 'nft' | 'legacy' =>
 export const downloadUrl = (version: string): string =>
   `https://github.com/${isOlderVersion(version, FORK_SINCE) ? 'weaveworks' : 'rajch'}/weave/releases/download/v${version}/weave`;
 
-/** Returns a line with the defaults in which releases differ: the newest Docker, the iptables backend and the image owner. */
+/** The newest release that is known to work. */
+export const NEWEST_VERSION = '2.9.0';
+
+/** Says in what releases differ: the newest Docker that they work with, the iptables backend and the image owner. */
 export const describeReleaseDefaults = ({ version, owner }: Release): string =>
-  `By default: Docker up to ${isOlderVersion(version, NEWER_API_SINCE) ? 24 : 28}, iptables ${iptablesBackend(version)}, images of ${owner}`;
+  `Weave ${version} works with Docker up to ${isOlderVersion(version, NEWER_API_SINCE) ? 24 : 28}. It uses iptables-${iptablesBackend(version)}, and images of ${owner}.`;
 
 /** Returns the progress of an upgrade, such as `3 of 5 peers on 2.9.0`; null unless the peers run exactly two versions. */
 export const upgradeProgress = (peers: readonly { readonly version: string | null }[]): string | null => {

@@ -219,10 +219,13 @@ describe('a single look', () => {
   it('names the clone with fewer links, and gives each command a line', () => {
     const [finding] = collectFindings(view(mesh(3, { 0: { name: name(2), connections: [] } })));
     expect(finding && remedyLines(finding, finding.remedy)).toEqual([
-      'Stop weave on a, run this there, then start it:',
+      'Give a a new machine-id, and reset it. Its containers lose the weave network. Run there:',
+      '  systemctl stop weave.service',
+      '  weave stop',
       expect.stringMatching(/^ {2}rm -f [^;]*$/),
       expect.stringMatching(/^ {2}tr [^;]*$/),
       '  weave reset --force',
+      '  systemctl start weave.service',
     ]);
   });
 });

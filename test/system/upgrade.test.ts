@@ -26,6 +26,9 @@ describe('an upgrade', () => {
     });
     await drive(change, { expects, onReady: (step) => step === 'trial' && change.send({ kind: 'pause' }) });
     expect(shown).toContain(`[${'#'.repeat(30)}] 3.0 of 3.0 MB`);
+    expect([...shown]).toContainEqual(
+      expect.stringMatching(/^h2 could not pull: Error response from daemon/),
+    );
     expect(versions(site)).toEqual(['2.9.0', '2.8.1']);
     expect((await anna.service.lock()).kind).toBe('free');
 

@@ -60,6 +60,13 @@ export const listNames = (hosts: readonly Named[]): string => {
     : `${ids.slice(0, MAX_LISTED - 1).join(' ')} and ${ids.length - MAX_LISTED + 1} more`;
 };
 
+/** Lists all names, as `h1-h5` if they are three or more of one word with numbers that count up. */
+export const formatNameRange = (names: readonly string[]): string => {
+  const [, word, from] = /^([a-z]+)(\d+)$/i.exec(names[0] ?? '') ?? [];
+  const isRange = names.length > 2 && names.every((name, index) => name === `${word}${Number(from) + index}`);
+  return isRange ? `${names[0]}-${names.at(-1)}` : names.join(' ');
+};
+
 /** Lists names, followed by the singular or plural form of a verb: `h1 answers`, `h1 h2 answer`. */
 export const namesWithVerb = (hosts: readonly Named[], one: string, many: string): string =>
   `${listNames(hosts)} ${hosts.length === 1 ? one : many}`;

@@ -196,51 +196,18 @@ const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
 
 const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
-/** Returns a warning if the `hidden` settings would be written to a file that every user can read. */
-const exposedSecretsIssue = (id: HostAddress, file: FileState | undefined, hidden: readonly string[]) =>
-  file && hidden.length > 0 && isWorldReadable(file)
-    ? warn(`Every user on ${id} can read ${file.path}, which gets ${hidden.join(', ')}. Run chmod 600 there.`)
-    : null;
-
-/** The id and title that the two checks of file permissions share. */
-const FILE_MODE_CHECK = ['mode', 'No password becomes readable for others'] as const;
-
 /**
- * Returns a check that warns if a copy would write a secret into a file that every user on the target can read. There is
- * no warning for a setting that the target has already, if the source's file is just as readable.
+ * Whether writing this file would put a secret into the file `own`, which every user on its host can read. A setting that
+ * `own` has already doesn't count, unless it is copied from a `source` that is private.
  */
-export const copiedSecretsStayPrivate = (
-  getCopy: CopyLookup,
-  id: HostAddress,
-  path: string,
-  written: WrittenFileLookup,
-): Check =>
-  predictable(
-    check(...FILE_MODE_CHECK, (context) => {
-      const copy = getCopy(context);
-      const [theirs, ours] = [copy && sourceFile(copy, path), findFile(copy?.ours, path)];
-      const hidden = (written(context)?.diff.hidden ?? []).filter(
-        (name) => (theirs && !isWorldReadable(theirs)) || ours?.settings[name] === undefined,
-      );
-      return exposedSecretsIssue(id, ours, hidden);
-    }),
-  );
-
-/**
- * Returns a check that warns if a new secret, such as the password of the running weave, would be written into an
- * environment file that every user on the host can read.
- */
-export const passwordStaysPrivate = (id: HostAddress, written: WrittenFileLookup): Check =>
-  predictable(
-    check(...FILE_MODE_CHECK, (context) => {
-      const file = lookUpHost(context, id).facts?.file;
-      return exposedSecretsIssue(
-        id,
-        file,
-        (written(context)?.diff.hidden ?? []).filter((name) => file?.settings[name] === undefined),
-      );
-    }),
-  );
+export const exposesSecret = (
+  { diff }: WrittenFile,
+  own: FileState | undefined,
+  source?: FileState,
+): boolean =>
+  own !== undefined &&
+  isWorldReadable(own) &&
+  diff.hidden.some((name) => (source && !isWorldReadable(source)) || own.settings[name] === undefined);
 
 /** Checks that the file `path` on the host now has the content that the diff showed. */
 export const fileWritten = (id: HostAddress, path: string, written: WrittenFileLookup): Check =>

@@ -5,7 +5,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import {
   configuredPeerName,
   hostSpecificSettings,
-  NEW_MACHINE_ID_COMMAND,
+  NEW_MACHINE_ID_COMMANDS,
 } from '../../host/startup/startup-settings.ts';
 import { explainShellError } from '../../remote/shell-errors.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
@@ -24,6 +24,7 @@ import {
   readsHosts,
   unreadResult,
   warn,
+  withCommands,
 } from './check.ts';
 import { checkHostFacts, lookUpHost, readableHosts, unreadableHostIssue, whyNotRead } from './host-lookup.ts';
 import type { PeerEntries } from './network.ts';
@@ -199,7 +200,11 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
           if (!own.known) return inconclusive(`The machine id of ${id} is not known: ${own.because}.`);
           if (!theirs?.machineId.known) return inconclusive(`The machine id of ${other} is not known.`);
           if (theirs.machineId.value === own.value)
-            return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID_COMMAND}`;
+            return withCommands(
+              block(`${id} is a clone of ${other}: same machine id. Give ${id} a new one first.`),
+              id,
+              NEW_MACHINE_ID_COMMANDS,
+            );
         }
         const namesakes = others.filter((other) => {
           const { report, lastFacts } = lookUpHost(context, other);

@@ -1,11 +1,13 @@
 import { majorityOf } from '../../base/majority.ts';
 import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
 import type { HostReport } from '../../cluster/ipam/owners.ts';
+import { leastLinkedPeer } from '../../cluster/missing-links.ts';
 import { encryptionRule, rangeRule, versionRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { cloneAdvice } from '../../host/startup/startup-settings.ts';
 import { hasFault, type PeerReport } from '../../weave/peer-report.ts';
 import {
+  block,
   type Check,
   type CheckContext,
   check,
@@ -14,6 +16,7 @@ import {
   pass,
   readsHosts,
   warn,
+  withCommands,
 } from './check.ts';
 import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from './host-lookup.ts';
 import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from './reports.ts';
@@ -67,8 +70,18 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
       return reports.filter(({ report }) => report[field] === twice);
     };
     const clones = twins('name');
-    if (clones[1])
-      return `${listNames(clones)} have the same peer name: one is a clone. ${cloneAdvice(lookUpHost(context, clones[1].id).lastFacts)}`;
+    if (clones.length > 1) {
+      const copy = leastLinkedPeer(
+        context.view,
+        clones.map(({ id }) => id),
+      );
+      const { advice, commands } = cloneAdvice(lookUpHost(context, copy).lastFacts, copy);
+      return withCommands(
+        block(`${listNames(clones)} have the same peer name: one is a clone. ${advice}`),
+        copy,
+        commands,
+      );
+    }
     const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
     if (refusing.length > 0)
       return `${namesWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;

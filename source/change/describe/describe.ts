@@ -104,7 +104,7 @@ export const describeChange = (
     title: say(title),
     lines: linesWithHostNames(run, lines),
     actions: actions.map((one) => ({ ...one, does: say(one.does), label: say(one.label) })),
-    below: below.map(say),
+    below: below.map((text) => (text.startsWith(' ') ? text : say(text))),
     accepts,
   };
 };

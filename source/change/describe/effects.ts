@@ -107,8 +107,8 @@ export const undoInstruction = ({ undo }: Step, context: CheckContext | null): s
   );
 
 /**
- * Returns sentences on how to undo the commands in `done`, the last one first, with one sentence for the same command on
- * several hosts. If a command can't be undone, returns only the sentence that says so.
+ * Returns lines on how to undo the commands in `done`, the last one first, with one text for the same command on
+ * several hosts. A line that begins with a space is a command. If a command can't be undone, returns only the sentence that says so.
  */
 export const undoSentences = (
   done: readonly { readonly on: HostAddress; readonly undo: string }[],
@@ -122,5 +122,6 @@ export const undoSentences = (
   );
   return [...bySentence]
     .map(([sentence, same]) => sentence.split('\0').join([...new Set(same.map(({ on }) => on))].join(' ')))
-    .reverse();
+    .reverse()
+    .flatMap((text) => text.split('\n'));
 };

@@ -1,6 +1,6 @@
 import type { ChangeRecord } from '../history/record.ts';
 import { verbatimLine } from './effects.ts';
-import { indentedLine, line, type Panel, panel, panelAction } from './panel.ts';
+import { indentedLine, line, type Panel, type PanelLine, panel, panelAction } from './panel.ts';
 import { formatLabeledValue, type LabeledValue, recordFacts } from './record.ts';
 
 /** The panel's kind, title and advice for each way in which a change can end. */
@@ -25,8 +25,8 @@ const endings: Readonly<
   open: ['warning', 'not finished'],
 };
 
-/** Returns the rows for a finished change: what was changed, what was skipped, and how to undo it. */
-const doneFacts = ({ steps, undo }: ChangeRecord): readonly LabeledValue[] => {
+/** Returns the rows for a finished change: what was changed, and what was skipped. */
+const doneFacts = ({ steps }: ChangeRecord): readonly LabeledValue[] => {
   const changed = steps.filter(({ hosts, confirmed, wasDone, wasSkipped }) =>
     wasDone ? hosts.length + confirmed.length > 0 : hosts.length > 0 && !wasSkipped,
   );
@@ -36,9 +36,15 @@ const doneFacts = ({ steps, undo }: ChangeRecord): readonly LabeledValue[] => {
   return [
     ['Changed', changed.map(({ title }) => title).join(', ') || 'nothing'],
     ['Skipped', leftOut.join(', ') || 'none'],
-    ...(undo.length > 0 ? [['Undo', undo.join(' ')] as const] : []),
   ];
 };
+
+/** Returns the row that says how to undo a change, with each command on a line of its own. */
+const undoLines = ({ undo }: ChangeRecord): readonly PanelLine[] =>
+  undo.map((text, index) => {
+    if (text.startsWith(' ')) return verbatimLine(text);
+    return index === 0 ? indentedLine(formatLabeledValue(['Undo', text])) : line(text, { indent: 16 });
+  });
 
 /**
  * Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change.
@@ -70,6 +76,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
         : []),
       '',
       ...facts.map((fact) => indentedLine(formatLabeledValue(fact))),
+      ...(isDone ? undoLines(record) : []),
       ...(advice === undefined ? [] : ['', advice]),
       ...(record.managed
         ? ['', `${record.managed.advice}:`, ...record.managed.lines.map((text) => verbatimLine(text))]

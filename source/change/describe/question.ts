@@ -1,4 +1,4 @@
-import { lowerFirst } from '../../base/text/formatting.ts';
+import { listNames, lowerFirst } from '../../base/text/formatting.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
@@ -36,6 +36,21 @@ export const buildConfirmation = (run: Run, step: Step, phase: Ready, isForAll: 
   };
 };
 
+/** Says why these steps are needed, if they stand in for steps that have failed. */
+const failureLines = (run: Run, steps: readonly Step[]): readonly string[] => {
+  const all = allSteps(run);
+  const failures = steps.flatMap(({ on, standsInFor }) => {
+    const phase = standsInFor && run.phases[all.findIndex(({ id }) => id === standsInFor.step)];
+    return phase?.phase === 'skipped' && phase.failure
+      ? { id: on ?? '', text: `could not ${standsInFor?.couldNot}: ${phase.failure}` }
+      : [];
+  });
+  return [...Map.groupBy(failures, ({ text }) => text)].flatMap(([text, same]) => [
+    `${listNames(same)} ${text}`,
+    '',
+  ]);
+};
+
 /** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const isTyped = step.confirm.kind === 'type';
@@ -50,7 +65,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   return panel(
     'decision',
     isTyped ? `your decision: ${weight}` : 'your decision',
-    [`${title}?`, '', ...effectLines(run, group), indentedLine(step.why)],
+    [`${title}?`, '', ...failureLines(run, group), ...effectLines(run, group), indentedLine(step.why)],
     [
       step.action.kind === 'human'
         ? panelAction('yes', step.action.when, step.action.when.replace(/:.*$/, ''))
@@ -60,6 +75,6 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
       ...skipAction(run, step, many),
       { ...leaveAction(run), does: '' },
     ],
-    isTyped ? [] : [`Undo: ${undo.join(' ')}`],
+    isTyped ? [] : undo.map((text, index) => (index === 0 ? `Undo: ${text}` : text)),
   );
 };

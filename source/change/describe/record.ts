@@ -1,5 +1,5 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
-import { formatDuration, plural } from '../../base/text/formatting.ts';
+import { formatDuration, formatNameRange, plural } from '../../base/text/formatting.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { buildChangeRecord, type ChangeRecord } from '../history/record.ts';
@@ -86,7 +86,23 @@ const verificationLines = ({ hosts, confirmed, verified }: RecordedStep): readon
   if (verified.length === 0) return sent;
   // A step that only checks also lists what was accepted or overridden.
   if (hosts.length + confirmed.length === 0) return [`Checks run: ${verified.length}`];
-  return [...sent, `Verified: ${verified.join('; ')}`];
+  const alike = hosts.map((host) =>
+    verified.flatMap((text) => {
+      const words = text.split(/([^\w.-]|\.(?!\w))/);
+      return words.includes(host) ? words.map((word) => (word === host ? 'each' : word)).join('') : [];
+    }),
+  );
+  const [first = []] = alike;
+  const isSameOnAll =
+    hosts.length > 1 &&
+    first.length * hosts.length === verified.length &&
+    alike.every((own) => own.join() === first.join());
+  return [
+    ...sent,
+    isSameOnAll
+      ? `Verified on ${formatNameRange(hosts)}: ${first.join('; ')}`
+      : `Verified: ${verified.join('; ')}`,
+  ];
 };
 
 /** Returns the lines that say what to put into the tool that manages the changed files; empty if no tool does. */
@@ -166,8 +182,8 @@ export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
   '',
   ...recordFacts(record).map(([name, value]) => `- **${name}:** ${markdownText(value)}`),
   ...(record.resume === undefined ? [] : [`- **Continue:** ${codeSpan(record.resume)}`]),
-  ...(record.undo.length === 0 ? [] : [`- **Undo:** ${markdownText(record.undo.join(' '))}`]),
   '',
+  ...(record.undo.length === 0 ? [] : markdownBlock('Undo', record.undo)),
   ...(record.problems ? markdownBlock('Still to do', record.problems.lines) : []),
   '| time | step | result |',
   '|---|---|---|',

@@ -166,12 +166,18 @@ const isCoveredByGroup = (
   checks.every((one) => one.level === 'pass' || (one.level === 'warn' && isAccepted(run, step, one)));
 
 /** Marks the current step as skipped, logs the reason, and moves on. */
-export const skipStep = (run: Run, step: Step, context: CheckContext, reason: string): RunUpdate =>
+export const skipStep = (
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  reason: string,
+  hasFailed = false,
+): RunUpdate =>
   completeStep(
     run,
     step,
     context,
-    { phase: 'skipped' },
+    { phase: 'skipped', ...(hasFailed && { failure: reason }) },
     { kind: 'skipped', step: step.id, check: '', reason },
   );
 

@@ -51,7 +51,8 @@ export type StepPhase =
   | (CheckedPhase<'failed'> & { readonly why: string; readonly changed: 'no' | 'maybe' })
   /** `already`: nothing had to run. `took`: from the command to its verified result. */
   | { readonly phase: 'done'; readonly already: boolean; readonly took?: Millis }
-  | { readonly phase: 'skipped' };
+  /** `failure`: the error of its command, if a later step does the work in another way. */
+  | { readonly phase: 'skipped'; readonly failure?: string };
 
 /** The variant of `StepPhase` with this name. */
 export type PhaseOf<Name extends StepPhase['phase']> = Extract<StepPhase, { phase: Name }>;

@@ -85,7 +85,7 @@ const applyOutcome = (before: Run, step: Step, outcome: Outcome, began: Millis, 
   const skipsAt =
     step.action.kind === 'command' && run.lock.kind === 'held' ? step.action.skipsAt : undefined;
   if (outcome.kind === 'exited' && outcome.code === skipsAt && run.context !== null)
-    return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed');
+    return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed', true);
   const isClean = succeeded(outcome);
   const nothing =
     isClean && step.action.kind === 'command' ? step.action.didNothing?.(outcome.stdout) : undefined;

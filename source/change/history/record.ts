@@ -183,7 +183,10 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
     accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
-    undo: closed?.undo === undefined ? [...undo, ...loggedUndoSentences(log).map(say)] : [say(closed.undo)],
+    undo:
+      closed?.undo === undefined
+        ? [...undo, ...loggedUndoSentences(log).map((text) => (text.startsWith(' ') ? text : say(text)))]
+        : [say(closed.undo)],
     handover: closed?.handover,
     resume: closed?.resume,
     remember: closed?.remember && say(closed.remember),

@@ -16,7 +16,7 @@ import {
   unitManagesWeave,
 } from '../checks/adoption.ts';
 import { type CheckContext, check, combineChecks, onlyInPlan, predictable } from '../checks/check.ts';
-import { canWriteCopiedFile, fileWritten, passwordStaysPrivate } from '../checks/copied-files.ts';
+import { canWriteCopiedFile, exposesSecret, fileWritten } from '../checks/copied-files.ts';
 import { lookUpHost, readableHosts, resolvePeerList } from '../checks/host-lookup.ts';
 import { canRunAsRoot, warnIfUnreachable } from '../checks/hosts.ts';
 import { noPartition } from '../checks/links.ts';
@@ -46,6 +46,7 @@ import {
   type Step,
   step,
 } from '../steps/step.ts';
+import { undoByCommands } from '../steps/undo.ts';
 import { unitFileEdit } from '../steps/unit.ts';
 
 /** One host to adopt, with the id of the run and the function that plans its new files. */
@@ -73,6 +74,7 @@ const listFileStep = (adopted: AdoptedHost): Step => {
   const { run, host, adoptionIn } = adopted;
   const { written, command, ...edit } = environmentFileEdit(run, host.address, {
     text: (context) => automaticAdoption(adoptionIn(context))?.environment ?? null,
+    isPrivate: (file, context) => exposesSecret(file, lookUpHost(context, host.address).facts?.file),
     like: (context) => {
       const after = automaticAdoption(adoptionIn(context))?.after;
       return after ? { facts: after } : null;
@@ -86,7 +88,6 @@ const listFileStep = (adopted: AdoptedHost): Step => {
     preconditions: [
       ...canRunAsRoot(host.address),
       canWriteCopiedFile(null, host.address, host.environmentFile),
-      passwordStaysPrivate(host.address, written),
     ],
     action: commandAction(command, fileUnchangedCodes),
     postconditions: [fileWritten(host.address, host.environmentFile, written)],
@@ -148,7 +149,7 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
           : []),
         ...(unit?.enabled === 'enabled' ? [] : [`systemctl disable ${unitName(host.unit)}`]),
       ];
-      return commands.length === 0 ? nothingToUndo() : `On ${id}: ${commands.join('; ')}.`;
+      return commands.length === 0 ? nothingToUndo() : undoByCommands(id, ...commands);
     },
   });
 };

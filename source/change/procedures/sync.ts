@@ -30,6 +30,7 @@ import {
   type Step,
   step,
 } from '../steps/step.ts';
+import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
 
 /** Builds the steps of `sync`: copy the target's environment files and unit to the other peers, and enable weave at boot. */
@@ -126,7 +127,7 @@ const enableUnitStep = (host: HostConfig, saved: SavedState): Step => {
     action: commandAction(() => unitEnable(host)),
     predict: (facts) => withUnitState(facts, { enabled: 'enabled' }),
     postconditions: [enabledAtBoot(id, { enabling: true })],
-    undo: `systemctl disable ${unitName(host.unit)} on ${id}.`,
+    undo: undoByCommands(id, `systemctl disable ${unitName(host.unit)}`),
   });
 };
 

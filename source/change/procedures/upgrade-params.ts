@@ -8,6 +8,7 @@ import {
   downloadUrl,
   isOlderVersion,
   isVersion,
+  NEWEST_VERSION,
   parseRelease,
   type Release,
   upgradeProgress,
@@ -176,19 +177,30 @@ const fromFileOrHost = async (word: string, lookups: Lookups): Promise<ReleaseSo
   return source;
 };
 
-/** Resolves `upgrade` without arguments: the release that a paused upgrade left on the peers. */
-const fromPausedUpgrade = async (lookups: Lookups): Promise<ReleaseSource> => {
+/** Returns the version that all peers run, if a newer one is known. */
+const outdatedVersion = ({ peers }: ClusterView): string | null => {
+  const [running, other] = new Set(peers.flatMap(({ version }) => version || []));
+  return running && !other && isOlderVersion(running, NEWEST_VERSION) ? running : null;
+};
+
+/**
+ * Resolves `upgrade` without arguments: the release that a paused upgrade left on the peers. If there is none, `orNewest`
+ * takes the newest known release, as the console's question has offered it.
+ */
+const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<ReleaseSource> => {
   const { peers } = lookups.view;
   const source = await fromHosts(
     peers.map(({ host }) => host.peer),
     nextRelease,
     lookups,
   );
-  if (!source || peers.every(({ version }) => version === source.release.version))
-    throw new UsageProblem(
-      'No new script waits on the peers. Name one: --from FILE, --from HOST or --download VERSION.',
-    );
-  return source;
+  if (source && peers.some(({ version }) => version !== source.release.version)) return source;
+  if (orNewest && outdatedVersion(lookups.view) !== null) return fromDownload(NEWEST_VERSION, lookups);
+  throw new UsageProblem(
+    orNewest
+      ? 'No upgrade is paused. Press U again, and type a version, file or host.'
+      : 'No new script waits on the peers. Name one: --from FILE, --from HOST or --download VERSION.',
+  );
 };
 
 /** Adds the peers that are down to the source, and returns the stored form of that target. */
@@ -230,7 +242,9 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
     if (download !== undefined)
       return storeSource(await fromDownload(parseVersion(download), lookups), lookups.view);
     return storeSource(
-      await (from === undefined ? fromPausedUpgrade(lookups) : fromFileOrHost(from, lookups)),
+      await (from === undefined
+        ? fromPausedUpgrade(lookups, args.orNewest === true)
+        : fromFileOrHost(from, lookups)),
       lookups.view,
     );
   },
@@ -240,18 +254,24 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
     return target?.source === 'download' ? { download: target.release.version } : { from: target?.from };
   },
   prompt: {
-    about: ({ peers }) => {
-      const progress = upgradeProgress(peers);
+    about: (view) => {
+      const [progress, outdated] = [upgradeProgress(view.peers), outdatedVersion(view)];
+      const running = [...new Set(view.peers.flatMap(({ version }) => version || []))].join(' and ');
       return [
-        'Upgrade to which weave? Type a version to download, such as 2.9.0, a file on this machine, or a host that has the script.',
-        `Enter alone goes on with a paused upgrade${progress === null ? '' : `: ${progress}`}.`,
+        `Upgrade to which weave?${running && ` The peers run ${running}.`}`,
+        outdated === null
+          ? `Enter alone goes on with a paused upgrade${progress === null ? '' : `: ${progress}`}.`
+          : `Enter alone plans the upgrade from ${outdated} to ${NEWEST_VERSION}, or goes on with a paused one.`,
+        'Or type a version to download, a file on this machine, or a host that has the script.',
       ];
     },
     label: 'Version, file or host',
     toArguments: (word) =>
       isVersion(word.replace(/^v/, '')) && !/^\d+(?:\.\d+){3}$/.test(word)
         ? { download: word }
-        : { from: word || undefined },
+        : word === ''
+          ? { orNewest: true }
+          : { from: word },
   },
 };
 

@@ -15,7 +15,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { copiedEnvironmentText, prepareConfigCopy, sourceFile } from '../checks/config-copy.ts';
 import {
   canWriteCopiedFile,
-  copiedSecretsStayPrivate,
+  exposesSecret,
   fileWritten,
   keepsOwnIdentity,
   warnOfHiddenContent,
@@ -25,6 +25,7 @@ import { canRunAsRoot } from '../checks/hosts.ts';
 import { fileRetired, peerListEditable } from '../checks/peer-lists.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { commandAction, perPeerFields, type Step, step } from './step.ts';
+import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';
 
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
 const BYTE_ORDER_MARK_PART: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
@@ -36,7 +37,7 @@ type FileEditOptions = {
   /** Returns the new text of the file, or null if it is not known. */
   readonly text: (context: CheckContext) => string | null;
   /** Returns whether the file gets mode 600 even if it exists with another, because a secret is written into it. */
-  readonly isPrivate?: (file: WrittenFile) => boolean;
+  readonly isPrivate?: (file: WrittenFile, context: CheckContext) => boolean;
   /** Returns the model of the new file: the facts whose unit says which variables go to weave, and the file whose mode to use. */
   readonly like?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
@@ -63,7 +64,11 @@ export const environmentFileEdit = (
       ...(hasByteOrderMark(own) ? [BYTE_ORDER_MARK_PART] : []),
       ...redactEnvironmentFile(own.content?.reveal() ?? '', passed),
     ];
-    return { text: new Secret(text), diff: fileDiff(before, redactEnvironmentFile(text, passed)) };
+    const file = { text: new Secret(text), diff: fileDiff(before, redactEnvironmentFile(text, passed)) };
+    const { lines } = file.diff;
+    return lines.length > 0 && own.mode && own.mode !== '600' && isPrivate?.(file, context)
+      ? { ...file, diff: { ...file.diff, lines: [...lines, `- (mode ${own.mode})`, '+ (mode 600)'] } }
+      : file;
   });
   const command = (context: CheckContext): Command<'changes'> | null => {
     const [newFile, own] = [written(context), currentFile(context)];
@@ -75,7 +80,7 @@ export const environmentFileEdit = (
       own.digest ?? 'missing',
       run,
       newFile.text,
-      isPrivate?.(newFile) ? 'private' : mode,
+      isPrivate?.(newFile, context) ? 'private' : mode,
     );
   };
   const predict: Step['predict'] = (facts, context) => {
@@ -84,10 +89,12 @@ export const environmentFileEdit = (
   };
   const undo = (context: CheckContext): string => {
     const own = currentFile(context);
-    const name = own?.path ?? path ?? 'the environment file';
-    return own?.state === 'missing'
-      ? `On ${id}, delete ${name}.`
-      : `On ${id}, copy ${name}.weave-console-${run} back.`;
+    const name = own?.path ?? path;
+    if (name === undefined) return `On ${id}, copy back the file whose name ends in .weave-console-${run}.`;
+    return undoByCommands(
+      id,
+      ...(own?.state === 'missing' ? [deleteFileCommand(name)] : restoreFileCommands(name, run)),
+    );
   };
   return { written, command, predict, undo, diff: (context: CheckContext) => written(context)?.diff ?? null };
 };
@@ -119,6 +126,10 @@ export const copyEnvironmentFileStep = (
       const copy = currentCopy(context);
       return copy && copiedEnvironmentText(copy, path, list?.(context) ?? null);
     },
+    isPrivate: (file, context) => {
+      const copy = currentCopy(context);
+      return copy !== null && exposesSecret(file, findFile(copy.ours, path), sourceFile(copy, path));
+    },
     like: (context) => {
       const copy = currentCopy(context);
       return copy && { facts: copy.theirs, file: sourceFile(copy, path) };
@@ -140,7 +151,6 @@ export const copyEnvironmentFileStep = (
       ...preconditions,
       ...sources.flatMap((source) => [
         keepsOwnIdentity(currentCopy, id, path, written),
-        copiedSecretsStayPrivate(currentCopy, id, path, written),
         warnOfHiddenContent(source, diff),
       ]),
     ],
@@ -191,7 +201,8 @@ export const retireEnvironmentFileStep = ({
       return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
     },
     postconditions: [fileRetired(id, target.environmentFile)],
-    undo: `On ${id}, rename it back from ${target.environmentFile}.weave-console-${run}.`,
+    undo: (context) =>
+      undoByCommands(id, ...restoreFileCommands(currentFile(context)?.path ?? target.environmentFile, run)),
   });
 };
 

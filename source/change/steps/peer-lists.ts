@@ -4,6 +4,7 @@ import { listValue } from '../../host/files/environment-file.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import { fileUnchangedCodes } from '../../remote/edit-file.ts';
+import { quote } from '../../remote/quote.ts';
 import { thenRemoveTombstones } from '../../remote/tombstones.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { parsePeers } from '../../weave/launch-arguments.ts';
@@ -20,6 +21,7 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
 import { environmentFileEdit } from './files.ts';
 import { commandAction, perPeerFields, type Step, step } from './step.ts';
+import { undoByCommands } from './undo.ts';
 
 /**
  * Returns the step that adds the target to PEERS on one peer, or removes it. Adding also deletes the target's tombstones
@@ -157,7 +159,7 @@ export const connectStep = (peer: HostConfig, address: HostAddress): Step =>
     preconditions: [weaveAnswers(peer.address)],
     action: commandAction(() => (isWeaveAddress(address) ? weaveConnect(peer, address) : null)),
     postconditions: [hasConnectTarget(peer.address, address)],
-    undo: `weave forget ${address} on ${peer.address}.`,
+    undo: undoByCommands(peer.address, `weave forget ${quote(address)}`),
   });
 
 /** Returns the step that runs `weave forget` on a peer, with its saved connection targets for the host `id`. */
@@ -173,7 +175,7 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
     preconditions: [weaveAnswers(on), addressesValid(strings)],
     action: commandAction(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
     postconditions: [peerForgotten(on, id, strings)],
-    undo: `weave connect ${strings.join(' ')} on ${on}.`,
+    undo: undoByCommands(on, `weave connect ${strings.map(quote).join(' ')}`),
   });
 };
 

@@ -89,6 +89,8 @@ type StepSkipping = {
   readonly optional?: string | ((context: CheckContext) => string | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
   readonly autoSkipReason?: (saved: SavedState) => string | null;
+  /** The step whose work this one does if that has failed, and what its hosts then `couldNot`, such as `pull`. */
+  readonly standsInFor?: { readonly step: string; readonly couldNot: string };
   /** The title of the whole change if this step has nothing to do, such as `Start h2` for a restart of a stopped peer. */
   readonly changeTitleIfIdle?: string;
   /**

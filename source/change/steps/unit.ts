@@ -16,6 +16,7 @@ import { canRunAsRoot } from '../checks/hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service.ts';
 import { copiedUnitIsPortable, newUnitWorks, unitReplaceable, unitWritten } from '../checks/unit-files.ts';
 import { commandAction, type Step, step } from './step.ts';
+import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';
 
 /** The new text of a systemd unit, or of one of its drop-ins or targets. */
 export type UnitChange = {
@@ -77,8 +78,8 @@ export const unitFileEdit = (
   const undo = (context: CheckContext): string => {
     const planned = edit(context);
     const path = planned?.part?.name ?? adminUnit;
-    const how = planned?.base === 'missing' ? `delete ${path}` : `copy ${path}.weave-console-${run} back`;
-    return `On ${id}, ${how}, then systemctl daemon-reload.`;
+    const how = planned?.base === 'missing' ? [deleteFileCommand(path)] : restoreFileCommands(path, run);
+    return undoByCommands(id, ...how, 'systemctl daemon-reload');
   };
   return {
     action: commandAction(command, fileUnchangedCodes),
@@ -199,7 +200,7 @@ export const disableUnitStep = (
         ? withUnitState(facts, { enabled: 'disabled' })
         : facts,
     postconditions: [unitDisabled(id, { orAway })],
-    undo: `systemctl enable ${unitName(target.unit)} on ${id}.`,
+    undo: undoByCommands(id, `systemctl enable ${unitName(target.unit)}`),
     ...given,
   });
 };

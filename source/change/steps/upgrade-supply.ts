@@ -135,6 +135,7 @@ const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: num
   };
   return step({
     ...supplyStepFields('copy', 'Copy missing images to', peer),
+    standsInFor: { step: `pull:${id}`, couldNot: 'pull' },
     why: 'They pass through this console, from a host that has them. Weave keeps running.',
     preconditions: [
       lockHeldOn(id),

@@ -173,20 +173,31 @@ type Facts = HostFacts | null | undefined;
 export const configuredPeerName = (facts: Facts): string | null => launchOption(facts, 'name');
 
 /**
- * The shell command that gives a host a new machine-id. `systemd-machine-id-setup` won't do: it keeps a valid id, and
+ * The shell commands that give a host a new machine-id. `systemd-machine-id-setup` won't do: it keeps a valid id, and
  * otherwise takes that of D-Bus, the VM or the container, which may bring the old id back. This needs no systemd, either.
  */
-export const NEW_MACHINE_ID_COMMAND =
-  'rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id';
+export const NEW_MACHINE_ID_COMMANDS = [
+  'rm -f /etc/machine-id /var/lib/dbus/machine-id',
+  'tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id',
+] as const;
 
 /**
  * Returns the advice for a host that has the same peer name as another. Weave must be stopped first: `weave reset` on a
  * running clone gives away the addresses of the original. The name comes back from the old bridge and volume, so `--force`
  * has to delete them.
  */
-export const cloneAdvice = (facts: Facts, where = 'the newer host'): string =>
-  `Stop weave on ${where}. ${
-    configuredPeerName(facts) === null
-      ? `Run there: ${NEW_MACHINE_ID_COMMAND};`
-      : 'Give it another --name, and run'
-  } weave reset --force. Then start it.`;
+export const cloneAdvice = (facts: Facts, where: string) => {
+  const isNamed = configuredPeerName(facts) !== null;
+  const unit = /^[\w@.:-]+$/.exec(facts?.setup?.unit ?? '')?.[0] ?? 'weave.service';
+  return {
+    advice: `Give ${where} ${isNamed ? 'another --name in its files, and then reset it' : 'a new machine-id, and reset it'}. Its containers lose the weave network.`,
+    commands: [
+      `systemctl stop ${unit}`,
+      // The unit doesn't stop a weave that was started by hand.
+      'weave stop',
+      ...(isNamed ? [] : NEW_MACHINE_ID_COMMANDS),
+      'weave reset --force',
+      `systemctl start ${unit}`,
+    ],
+  };
+};

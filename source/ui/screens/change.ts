@@ -16,7 +16,7 @@ import type { ChangeState } from '../../session/change/model.ts';
 import { alignLeftRight, boxWidth, drawBox, sideBySide, wideColumns, wrapWithLabel } from '../canvas/box.ts';
 import type { Tone } from '../canvas/palette.ts';
 import { panelBox } from '../canvas/panel-box.ts';
-import { blank, type Line, line, span } from '../canvas/spans.ts';
+import { blank, exactWrap, type Line, line, span } from '../canvas/spans.ts';
 import { bodyHeight, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import { currentDialog, type ScreenContext } from '../screen-context.ts';
@@ -98,7 +98,9 @@ function linesBelowBox({ model: { view }, columns }: ScreenContext, run: Run, pa
   return [
     ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${remedy}`, 'critical') : []),
     ...(passed > 0 ? [line(` ✔ ${plural(passed, 'check')} passed just now (v)`, 'good')] : []),
-    ...panel.below.flatMap((text) => say(text)),
+    ...panel.below.flatMap((text) =>
+      text.startsWith(' ') ? exactWrap(text, columns - 1).map((part) => line(` ${part}`)) : say(text),
+    ),
   ];
 }
 

@@ -131,7 +131,7 @@ it('tells a clone how to get a new machine-id, unless it has a name of its own',
   const { machineId } = factsOf('h1');
   bench.facts.set('h4', { machineId });
   expect(bench.plan('add-peer', 'h4')).toContain(
-    'rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id',
+    'rm -f /etc/machine-id /var/lib/dbus/machine-id\n    tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id',
   );
   bench.lists.set('h4', '--name 02:00:00:00:00:04');
   expect(bench.plan('add-peer', 'h4')).toMatch(PASSES);

@@ -213,7 +213,12 @@ describe('the files of a host', () => {
     const context = fresh({
       hosts: { h4: secret, h2: bare('h2', {}, file([peersLine('h2')], { mode: '644' })) },
     });
-    expect(issues(create, id, context, from)).toBe('warn mode, warn hidden');
+    expect(issues(create, id, context, from)).toBe('warn hidden');
+    expect(
+      stepOf(create, id, from)
+        .diff?.({ ...context, saved: from })
+        ?.lines.at(-1),
+    ).toBe('+ (mode 600)');
     for (const lost of [{ ...saved, template: ['10.9.9.9'] }, { away: [] }] as SavedState[]) {
       expect(issues(create, id, fresh(), lost)).toBe('unknown new-file, unknown command !');
       expect(missing(create, id, running(), lost)).not.toBe('');

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { undoInstruction } from '../../../source/change/describe/effects.ts';
 import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
 import { isAlreadyDone, optionalReason } from '../../../source/change/steps/step.ts';
@@ -135,7 +136,7 @@ describe('the host that is right', () => {
     ['the peers encrypt but the source has no password', 'block encryption-kept', world({}, encrypted)],
     [
       'the peers encrypt and the password is in the source file',
-      'warn file:h2/mode, warn file:h2/hidden, warn file:h3/mode, warn file:h4/mode, warn file:h5/mode',
+      'warn file:h2/hidden',
       world({ h1: sets('WEAVE_PASSWORD=x') }, encrypted),
     ],
     [
@@ -145,7 +146,7 @@ describe('the host that is right', () => {
     ],
     [
       'the source has a password but the peers do not encrypt',
-      'warn encryption-kept, warn file:h2/mode, warn file:h2/hidden, warn file:h3/mode, warn file:h4/mode, warn file:h5/mode',
+      'warn encryption-kept, warn file:h2/hidden',
       world({ h1: sets('WEAVE_PASSWORD=x') }),
     ],
     [
@@ -182,10 +183,25 @@ describe('the file of a host', () => {
     expect(JSON.stringify([runPreconditions(step, given), given.saved])).not.toContain('hunter');
   });
 
+  it('gets mode 600 if every user could read its new password, and the diff says so', () => {
+    const given = world({ h1: right });
+    const step = stepOf(sync, id, given.saved);
+    expect(step.diff?.(given)?.lines.slice(-2)).toEqual(['- (mode 644)', '+ (mode 600)']);
+    expect(stepCommand(step, given)?.args).toEqual(['/etc/sysconfig/weave', 'r1', 'private']);
+  });
+
+  it('is undone by commands that fit a terminal', () => {
+    expect(undoInstruction(stepOf(sync, id), world()).split('\n')).toEqual([
+      `On ${host('h3')}, as root:`,
+      '  cd /etc/sysconfig',
+      '  cp -p weave.weave-console-r1 weave',
+    ]);
+  });
+
   it.each<[string, string, Record<string, Given>]>([
     ['the copy replaces an existing password', 'warn hidden', { h1: right, h3: sets('WEAVE_PASSWORD=x') }],
     ['the source sets LD_PRELOAD', 'warn hidden', { h1: sets('LD_PRELOAD=/x.so') }],
-    ['the copy puts a password into a world-readable file', 'warn mode, warn hidden', { h1: right }],
+    ['the copy puts a password into a world-readable file', 'warn hidden', { h1: right }],
     ['the source sets its own peer name in PEERS', '', { h1: file(`PEERS="--name=aa ${ids.join(' ')}"`) }],
     [
       'the target sets its own nickname in another variable',

@@ -165,7 +165,7 @@ it.each([
   ['2.9.0', 'nft', 'warn iptables'],
 ])('weave %s uses iptables %s', (version, backend, onLegacyHost) => {
   const context = withH3({ start: { iptables: 'legacy' } });
-  expect(describeReleaseDefaults(release(version))).toContain(`iptables ${backend},`);
+  expect(describeReleaseDefaults(release(version))).toContain(`iptables-${backend},`);
   expect(issues(upgrade({ release: release(version) }), 'preflight', context)).toBe(onLegacyHost);
 });
 
