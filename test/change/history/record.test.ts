@@ -128,7 +128,8 @@ it('undoes a new file by deleting it, and a command that changed nothing not at 
   );
   expect(logged(changes.failed()).undo).toEqual([
     'On h6: systemctl disable weave.service, then weave reset.',
-    'On h6, delete /etc/sysconfig/weave.',
+    'On h6, as root:',
+    '  rm /etc/sysconfig/weave',
   ]);
 });
 
