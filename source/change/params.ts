@@ -3,7 +3,7 @@ import type { Secret } from '../base/text/secret.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { HostReading } from '../host/host-state.ts';
-import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
+import type { AddressChange, HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import type { Release } from '../host/release.ts';
 import type { Command } from '../remote/command.ts';
 import type { ProbeOptions } from '../remote/read-host.ts';
@@ -79,6 +79,8 @@ export type ParamsSpec<Params> = {
   readonly resolveFromView?: (args: Arguments, view: ClusterView) => StoredParams;
   /** Returns the parameters, or undefined if a lock record doesn't have valid ones. */
   readonly restore: (stored: StoredParams) => Params | undefined;
+  /** Returns the change of address that these parameters make. The console reaches the host at the new one from the plan on. */
+  readonly addressChange?: (stored: StoredParams) => AddressChange | undefined;
   /** Returns the arguments that would start the same change again. */
   readonly toArguments: (saved: SavedState) => Arguments;
   /** The question that the console asks for the arguments. By default it asks for the required ones. */

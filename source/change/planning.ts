@@ -13,7 +13,7 @@ import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
 import { buildProcedure } from './build-procedure.ts';
 import { type CheckContext, runChecks } from './checks/check.ts';
-import type { Arguments, StoredParams } from './params.ts';
+import { assignWords, type StoredParams } from './params.ts';
 import type { Procedure } from './procedure.ts';
 import { type ChangeKind, procedures, targetsOldName } from './procedures/index.ts';
 
@@ -137,14 +137,14 @@ export const preCheckBlockReason = (
   view: ClusterView,
   kind: ChangeKind,
   target: HostAddress | null,
-  args: Arguments = {},
+  words: readonly string[] = [],
 ): string | null => {
   const hosts = allHosts(view).map(({ peer }) => peer);
   const spec = procedures[kind];
   const id = target ?? (spec.scope === 'cluster' ? null : spec.defaultTarget?.(view)) ?? null;
   let params: StoredParams | undefined;
   try {
-    params = spec.params?.resolveFromView?.(args, view);
+    params = spec.params?.resolveFromView?.(assignWords(spec.params.args, words).args, view);
   } catch (error) {
     if (error instanceof UsageProblem) return error.message;
     throw error;

@@ -1,6 +1,6 @@
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { MemberSelection } from '../cluster/members/members.ts';
-import type { HostAddress, HostConfig } from '../host/inventory.ts';
+import type { AddressChange, HostAddress, HostConfig } from '../host/inventory.ts';
 import type { Command } from '../remote/command.ts';
 import type { PeerName } from '../weave/peer-report.ts';
 import type { ArgumentSpec, ParamsSpec } from './params.ts';
@@ -42,6 +42,8 @@ export type Checklist = {
   readonly hosts?: readonly HostConfig[];
   /** The hosts whose weave data it deletes, if that is not the target. They have no traffic to compare with. */
   readonly resetHosts?: readonly HostAddress[];
+  /** The address that the config here gets at the end. That is worth a run even if no peer needs a change. */
+  readonly addressChange?: AddressChange;
   /** Set if the change never leaves anything half done, so that a pause leaves nothing to resume. */
   readonly needsNoResume?: true;
 };

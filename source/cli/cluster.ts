@@ -4,10 +4,16 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type ListedMembers, listedMembers } from '../cluster/members/members.ts';
 import { type ClusterConfig, type HostEntry, isAddress } from '../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../disk/inventory.ts';
-import { addCluster, addHost } from '../disk/save-config.ts';
+import { addCluster, addHost, moveHost } from '../disk/save-config.ts';
 import { isLoopback } from '../host/address.ts';
 import type { HostState } from '../host/host-state.ts';
-import type { HostConfig, Inventory } from '../host/inventory.ts';
+import {
+  type AddressChange,
+  afterAddressChange,
+  type HostConfig,
+  type Inventory,
+  withNewAddress,
+} from '../host/inventory.ts';
 import { createSshConfig } from '../ssh/ssh-config.ts';
 import type { SshHostSettings } from '../ssh/ssh-settings.ts';
 import type { CommonOptions } from './options.ts';
@@ -20,6 +26,10 @@ export type Cluster = InventoryReading & {
   readonly hostAt: (address: string) => Promise<HostConfig>;
   /** Adds a new peer to the config. */
   readonly addHost: (address: string) => void;
+  /** Returns the config of a host at its new address. Its own settings stay, and ssh_config is asked anew. */
+  readonly movedHost: (change: AddressChange) => Promise<HostConfig>;
+  /** Gives a host its new address in the config. */
+  readonly moveHost: (change: AddressChange) => void;
   /** Returns the inventory of all peers that this host lists, or null. Set only if a single host was named. */
   readonly discover?: (host: HostState) => Promise<Inventory | null>;
   /** Saves the cluster in the config, and returns a message on how to open it. Set only if it is in no config. */
@@ -52,6 +62,17 @@ const hostAt = async (config: ClusterConfig, over: Overrides, address: string): 
   return hosts[0] as HostConfig;
 };
 
+const movedHost = async (
+  config: ClusterConfig,
+  over: Overrides,
+  change: AddressChange,
+): Promise<HostConfig> => {
+  const old =
+    config.hosts.find(({ address }) => address === change.from) ?? entryLikeFirstHost(config, change.from);
+  const { hosts } = await wholeInventory('', { ...config, hosts: [withNewAddress(old, change)] }, over);
+  return hosts[0] as HostConfig;
+};
+
 /** Builds the `Cluster` for an entry of the config file at `path`. */
 export const configuredCluster = async (
   path: string,
@@ -61,6 +82,8 @@ export const configuredCluster = async (
 ): Promise<Cluster> => ({
   ...(await readInventory(name, config, over, sshConfig)),
   hostAt: (address) => hostAt(config, over, address),
+  movedHost: (change) => movedHost(config, over, change),
+  moveHost: (change) => moveHost(path, name, change),
   addHost: (address) => addHost(path, name, entryLikeFirstHost(config, address)),
 });
 
@@ -131,6 +154,15 @@ export const clusterFromPeers = async (
       if (saved !== null) addHost(saved.path, saved.name, host);
       else if (config.hosts.every((one) => one.address !== address))
         config = { ...config, hosts: [...config.hosts, host] };
+    },
+    movedHost: (change) => movedHost(config, over, change),
+    moveHost: (change) => {
+      if (saved !== null) moveHost(saved.path, saved.name, change);
+      else
+        config = {
+          ...config,
+          hosts: afterAddressChange(config.hosts, change, (old) => withNewAddress(old, change)),
+        };
     },
     save: () => {
       const { interval: intervalMs, identity, naming: _, ...settings } = over;

@@ -3,7 +3,7 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { Clock } from '../base/time.ts';
 import type { CheckContext } from '../change/checks/check.ts';
 import { isPlanBlocked, planPage, planScripts } from '../change/describe/plan.ts';
-import type { Arguments } from '../change/params.ts';
+import type { Arguments, StoredParams } from '../change/params.ts';
 import { planChange } from '../change/planning.ts';
 import type { Procedure } from '../change/procedure.ts';
 import { type ChangeKind, changeKinds, procedures } from '../change/procedures/index.ts';
@@ -15,6 +15,7 @@ import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { RemoteShell } from '../ports.ts';
+import { addressChangeOf, withAddressChange } from '../session/change/address-change.ts';
 import { isLocked, lockLine } from '../session/change/lock-view.ts';
 import { createHostReader } from '../session/read-host.ts';
 import {
@@ -27,6 +28,7 @@ import {
   typedWords,
 } from './change-arguments.ts';
 import { clusterForChange, loadCluster } from './choose-cluster.ts';
+import type { Cluster } from './cluster.ts';
 import { withPoll } from './connect.ts';
 import { differencesSince } from './differences.ts';
 import { exitCode } from './exit-code.ts';
@@ -93,11 +95,11 @@ const runPlanCommand = async (
   const typed = { ...parsed, hosts };
   const { kind, args } = typed;
   const host = targetWord(typed, known.inventory);
-  const { inventory } = await clusterForChange(kind, hosts, known);
+  const { inventory, params } = await followMovedHost(kind, args, await clusterForChange(kind, hosts, known));
   const printPlan = async (view: ClusterView, read: PlanParts['read']) => {
     if (since) print(...(await differencesSince(since, view)), '');
     const lock = refuseNewerLock(await readLock(inventory, view, read));
-    const parts = { kind, word: host, args, read, clock: systemClock };
+    const parts = { kind, word: host, args, params, read, clock: systemClock };
     const { procedure, context } = await preparePlan(inventory, view, parts);
     const blocked = isPlanBlocked(procedure, context);
     const advice = blocked
@@ -117,6 +119,16 @@ const runPlanCommand = async (
   return withPoll(inventory, printPlan, host);
 };
 
+/** For a move, returns its parameters and the inventory with the host at its new address, where the plan must read it. */
+const followMovedHost = async (kind: ChangeKind, args: Arguments, { inventory, movedHost }: Cluster) => {
+  if (!procedures[kind].params?.addressChange) return { inventory };
+  const params = await withPoll(inventory, (view, read) =>
+    resolveParams(kind, args, { inventory, view, read }),
+  );
+  const change = addressChangeOf(kind, params);
+  return { params, inventory: change ? await withAddressChange(inventory, change, movedHost) : inventory };
+};
+
 /** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */
 const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => {
   const distance = ({ host, drift }: PeerView) =>
@@ -132,6 +144,8 @@ type PlanParts = {
   /** The target as it was typed. */
   readonly word: string | null;
   readonly args?: Arguments;
+  /** The parameters, if the arguments are resolved already. */
+  readonly params?: StoredParams;
   readonly read: (host: HostAddress) => RemoteShell;
   readonly clock: Clock;
 };
@@ -143,10 +157,10 @@ type PlanParts = {
 export const preparePlan = async (
   inventory: Inventory,
   view: ClusterView,
-  { kind, word, args, read, clock }: PlanParts,
+  { kind, word, args, params: given, read, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
   const target = word === null ? null : resolveTarget(kind, word, inventory, view);
-  const params = await resolveParams(kind, args, { inventory, view, read });
+  const params = given ?? (await resolveParams(kind, args, { inventory, view, read }));
   const procedure = planChange(kind, target, { inventory, view }, params);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
   const readOne = createHostReader(procedure, read, clock);

@@ -1,4 +1,5 @@
 import { UsageProblem } from '../base/text/usage-problem.ts';
+import { requireHost } from '../change/steps/step.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { startDemo } from '../demo/cluster.ts';
 import type { Inventory } from '../host/inventory.ts';
@@ -51,6 +52,10 @@ export const startRehearsal = async (
     ...practice,
     inventory,
     // Any other address would be a real one.
+    movedHost: async (change) => {
+      const old = requireHost(inventory.hosts, change.from);
+      return { ...old, address: change.to };
+    },
     hostAt: async (address) => {
       throw new UsageProblem(`This rehearsal has no such host. Start it with --spare ${address}`);
     },

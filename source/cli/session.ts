@@ -55,7 +55,7 @@ export const createTrafficKeeper =
 export const createChangeService = (
   { read, change }: Connections,
   session: Session,
-  { hostAt, addHost }: Pick<Cluster, 'hostAt' | 'addHost'>,
+  { hostAt, addHost, movedHost, moveHost }: Pick<Cluster, 'hostAt' | 'addHost' | 'movedHost' | 'moveHost'>,
   resume?: string,
   onTrafficTested = createTrafficKeeper(session),
 ): ChangeService =>
@@ -73,4 +73,6 @@ export const createChangeService = (
     resume,
     onTrafficTested,
     onAdded: addHost,
+    movedHost,
+    onMoved: moveHost,
   });

@@ -143,6 +143,8 @@ const runOpen = async ({ file, ...options }: CommonOptions & { readonly file: st
     whole: async () => inventory,
     hostAt: refuseChange,
     addHost: refuseChange,
+    movedHost: refuseChange,
+    moveHost: refuseChange,
   };
   return openConsole(cluster, terminal, { connections, resume: null });
 };

@@ -17,7 +17,7 @@ import type { ScenarioName } from './scenario-names.ts';
 import { setUpScenario } from './scenarios.ts';
 import { createHostShell } from './shell.ts';
 import { createSshServer, newKey, type SshServer } from './ssh-server.ts';
-import { loopbackAddress, Stage, startRealTimeClock } from './stage.ts';
+import { loopbackAddress, movedAddress, Stage, startRealTimeClock } from './stage.ts';
 import { seededRandom } from './world/random.ts';
 
 /** The options of `startDemo`. */
@@ -75,6 +75,9 @@ export type DemoCluster = {
  */
 const listenAddress = ({ host }: Machine): string =>
   process.platform === 'linux' ? loopbackAddress(host.id) : '127.0.0.1';
+
+/** Whether a scenario has moved a host. The config and known_hosts still have its old address, as they would in real life. */
+const hasMoved = ({ host }: Machine): boolean => host.address === movedAddress(host.id);
 
 /** Starts a simulated cluster behind real SSH servers on loopback. All its files are in one temporary folder. */
 export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
@@ -145,7 +148,8 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       knownHosts.set(machine, hostKey.public.split(' ').slice(0, 2).join(' '));
       const server = createSshServer({
         user,
-        listen: listenAddress(machine),
+        listen: () =>
+          hasMoved(machine) && process.platform === 'linux' ? host.address : listenAddress(machine),
         hostKey,
         clientKey,
         delay: () => stage.delays.get(host.id) ?? 0,
@@ -195,7 +199,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       identity,
     });
     const entry = (machine: Machine) => ({
-      address: copies.get(machine)?.address ?? machine.host.address,
+      address: copies.get(machine)?.address ?? loopbackAddress(machine.host.id),
       host: listenAddress(machine),
       port: ports.get(machine),
       weave: machine.files.path('bin/weave'),

@@ -9,6 +9,7 @@ export const scenarioNames = [
   'drift',
   'not-uniform',
   'seeded-apart',
+  'moved-host',
   'clones',
   'fresh-hosts',
   'returned-peer',

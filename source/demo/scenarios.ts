@@ -3,7 +3,7 @@ import { documentedUnit, hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import { systemByRelease } from './releases.ts';
 import { type ScenarioName, USUAL_CONTAINERS } from './scenario-names.ts';
-import type { Stage } from './stage.ts';
+import { movedAddress, type Stage } from './stage.ts';
 import { runWorkload } from './workload.ts';
 import { runningWeaver } from './world/host.ts';
 import { allocate, prime, takeOverAddresses } from './world/ipam.ts';
@@ -124,6 +124,10 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     await primeAndUse(stage, others);
     await stage.start(alone);
   },
+  'moved-host': after(({ world, peers }) => {
+    const { id } = last(peers).host;
+    if (peers.length > 1) world.move(id, movedAddress(id));
+  }),
   // Hosts with docker and the weave script, but without unit and environment file.
   'fresh-hosts': async () => {},
   'returned-peer': after(async (stage) => {

@@ -19,8 +19,8 @@ export const newKey = (comment: string): KeyPair => {
 
 type SshServerOptions = {
   readonly user: string;
-  /** The loopback address to listen on. */
-  readonly listen: string;
+  /** Returns the loopback address to listen on. */
+  readonly listen: () => string;
   readonly hostKey: KeyPair;
   readonly clientKey: KeyPair;
   /** One-way network delay. */
@@ -111,7 +111,7 @@ export const createSshServer = (options: SshServerOptions): SshServer => {
         });
         tcp = listener;
         listener.once('error', reject);
-        listener.listen(port, options.listen, () => {
+        listener.listen(port, options.listen(), () => {
           ({ port } = listener.address() as { port: number });
           resolve(port);
         });

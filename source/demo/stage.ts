@@ -14,6 +14,9 @@ export const loopbackAddress = (id: HostId): string => {
   return `127.77.${Math.floor(at / 250)}.${at % 250}`;
 };
 
+/** Returns the loopback address that host `hN` has after a move: `127.78.0.15` for `127.77.0.15`. */
+export const movedAddress = (id: HostId): string => loopbackAddress(id).replace('127.77.', '127.78.');
+
 /** The simulated hosts of a demo and their network, with the helpers by which scenarios install weave and let time pass. */
 export class Stage {
   readonly world: World;

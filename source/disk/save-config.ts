@@ -13,6 +13,7 @@ import {
 import { dirname, resolve } from 'node:path';
 import { decodeFile } from '../base/text/bytes.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
+import { type AddressChange, afterAddressChange, withNewAddress } from '../host/inventory.ts';
 import {
   CONFIG_BYTES,
   checkUnitFiles,
@@ -143,6 +144,17 @@ export const addHost = (path: string, name: string, host: HostEntry): void => {
       throw new UsageProblem(`${path}: there is no cluster ${JSON.stringify(name)} any more.`);
     if (cluster.hosts.some(({ address }) => address === host.address)) return config as ConfigFile;
     const hosts = [...cluster.hosts, host];
+    return { schema: 1, clusters: { ...config?.clusters, [name]: { ...cluster, hosts } } };
+  });
+};
+
+/** Gives a host of a cluster in the config file its new address. Throws UsageProblem if the cluster is gone. */
+export const moveHost = (path: string, name: string, change: AddressChange): void => {
+  changeConfig(path, (config) => {
+    const cluster = config?.clusters[name];
+    if (cluster === undefined)
+      throw new UsageProblem(`${path}: there is no cluster ${JSON.stringify(name)} any more.`);
+    const hosts = afterAddressChange(cluster.hosts, change, (old) => withNewAddress(old, change));
     return { schema: 1, clusters: { ...config?.clusters, [name]: { ...cluster, hosts } } };
   });
 };

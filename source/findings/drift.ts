@@ -3,6 +3,7 @@ import { listNames } from '../base/text/formatting.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
 import { syncConfig } from '../change/procedures/sync.ts';
 import type { Severity } from '../cluster/describe/peer-status.ts';
+import { findMoves } from '../cluster/members/moves.ts';
 import { findNewcomers } from '../cluster/members/newcomers.ts';
 import {
   CLOCK_LIMIT,
@@ -34,7 +35,6 @@ import {
   suggestChange,
 } from './finding.ts';
 import { lacksFullList } from './launch-setup.ts';
-import { findMoves } from './moved-peers.ts';
 
 /** Describes the finding that is made if a rule fails. */
 type Alarm = {

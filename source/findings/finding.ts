@@ -3,6 +3,7 @@ import { adoptCluster } from '../change/procedures/adopt.ts';
 import { createCluster } from '../change/procedures/create.ts';
 import { healSplit } from '../change/procedures/heal.ts';
 import { procedures } from '../change/procedures/index.ts';
+import { movePeer } from '../change/procedures/move.ts';
 import { primePeer } from '../change/procedures/prime.ts';
 import { removeDeadPeer } from '../change/procedures/remove-dead.ts';
 import { resetPeer } from '../change/procedures/reset.ts';
@@ -28,13 +29,19 @@ export const fixKinds = [
   resetPeer.kind,
   adoptCluster.kind,
   healSplit.kind,
+  movePeer.kind,
 ] as const;
 
 /**
  * A change that can fix a finding. `target` is null if it is about the whole cluster, and may be an old peer name for
  * `reclaim-peer`.
  */
-export type Fix = { readonly kind: (typeof fixKinds)[number]; readonly target: HostAddress | null };
+export type Fix = {
+  readonly kind: (typeof fixKinds)[number];
+  readonly target: HostAddress | null;
+  /** The positional arguments of its command after the target. */
+  readonly args?: readonly string[];
+};
 
 /** A problem of the cluster as the user sees it: what is wrong, why, and what to do. */
 export type Finding = {
@@ -215,8 +222,8 @@ export const remedyLines = ({ remedy, steps }: Finding, now: string): readonly s
   steps && now === remedy ? steps : [now];
 
 /** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
-export const fixCommand = ({ kind, target }: Fix): string =>
-  `weave-console ${procedures[kind].command}${target === null ? '' : ` ${target}`}`;
+export const fixCommand = ({ kind, target, args = [] }: Fix): string =>
+  ['weave-console', procedures[kind].command, target ?? [], args].flat().join(' ');
 
 /** The most commands that advice lists. */
 const MAX_COMMANDS = 10;

@@ -13,6 +13,7 @@ import {
   withHostNames,
 } from '../cluster/describe/peer-status.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
+import { findMoves } from '../cluster/members/moves.ts';
 import { uncheckedPeers } from '../cluster/traffic/path-faults.ts';
 import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
@@ -36,7 +37,7 @@ import {
   reportUneditableLists,
   reportUnsupportedPlatforms,
 } from './launch-setup.ts';
-import { findMoves, reportMovedPeers } from './moved-peers.ts';
+import { reportMovedPeers } from './moved-peers.ts';
 import { reportDuplicateHosts, reportNameCollisions } from './name-collisions.ts';
 import {
   reportFailedJoin,
@@ -183,7 +184,7 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
   ];
   const named = (text: string): string => addClusterOptions(withHostNames(view, text), view.naming);
   const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked'> => {
-    const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target);
+    const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target, suggestedChange.args);
     return why === null ? { fix: suggestedChange } : { blocked: named(why) };
   };
   return findings

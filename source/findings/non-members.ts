@@ -4,6 +4,7 @@ import { resetPeer } from '../change/procedures/reset.ts';
 import { allHosts } from '../cluster/cluster-view.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../cluster/ipam/owners.ts';
 import { createEntryResolver } from '../cluster/members/entry-resolver.ts';
+import { findMoves } from '../cluster/members/moves.ts';
 import {
   lastRemovalPerPeer,
   NO_HOST,
@@ -27,7 +28,6 @@ import {
   STARTED_APART,
   suggestChange,
 } from './finding.ts';
-import { findMoves } from './moved-peers.ts';
 
 /**
  * Reports peers that were removed as dead and run again, or would at their next boot. Their old data makes them use

@@ -130,6 +130,26 @@ export type HostConfig = {
 export const isNewlyResolved = (before: HostConfig, now: HostConfig): boolean =>
   before.unresolved !== undefined && before !== now;
 
+/** The old and the new IP address of a host. */
+export type AddressChange = { readonly from: string; readonly to: string };
+
+/** Returns the settings of a host after a change of its address. SSH follows, unless it connects to another name or address. */
+export const withNewAddress = <Host extends { readonly address: string; readonly host?: string | undefined }>(
+  host: Host,
+  { from, to }: AddressChange,
+): Host => ({ ...host, address: to, ...(host.host === from && { host: to }) });
+
+/** Returns the hosts with `moved` in the place of the one at the old address. If the new address is there already, that entry stays. */
+export const afterAddressChange = <Host extends { readonly address: string }>(
+  hosts: readonly Host[],
+  { from, to }: AddressChange,
+  moved: (old: Host) => Host,
+): Host[] =>
+  hosts.flatMap((host) => {
+    if (host.address !== from) return host;
+    return hosts.some(({ address }) => address === to) ? [] : moved(host);
+  });
+
 /** A cluster as the config describes it. Not all of its `hosts` are members: only those that PEERS lists. */
 export type Inventory = {
   readonly cluster: string;

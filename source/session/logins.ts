@@ -10,7 +10,7 @@ const isBeforeLogin = ({ poll, reading }: HostState): boolean =>
     : reading?.kind === 'none' && reading.why.waitsFor === 'person';
 
 /** Waits until the hosts that asked a question were read again, or have failed for good. */
-const untilLoggedIn = async (session: Session): Promise<void> => {
+export const untilLoggedIn = async (session: Session): Promise<void> => {
   const isDone = () => !allHosts(session.snapshot().view).some(isBeforeLogin) || null;
   if (isDone()) return;
   const end = session.pollFast();

@@ -5,6 +5,7 @@ import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
 import { buildInventory } from '../../source/disk/inventory.ts';
 import { openJournal } from '../../source/disk/journal.ts';
+import { moveHost } from '../../source/disk/save-config.ts';
 import type { HostAddress, Inventory } from '../../source/host/inventory.ts';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
 import type { ChangingShell } from '../../source/ports.ts';
@@ -73,7 +74,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
   const session = openSession({
     inventory,
     clock,
-    pollerOf: (peer) => createHostPoller(fleet.peer(peer.address), peer, clock, () => 'salt'),
+    pollerOf: (peer) => createHostPoller(fleet.reach(peer), peer, clock, () => 'salt'),
     retryNow: (ids) => fleet.retryNow(ids),
     close: () => fleet.close(),
     readInterval: 15_000 * speed,
@@ -94,6 +95,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
       throw new Error(`${address} is not in the config of this test`);
     },
     onAdded: () => {},
+    onMoved: (change) => moveHost(config, inventory.cluster, change),
   });
   return { session, service, close: () => session.stop() };
 };

@@ -6,6 +6,7 @@ import type { Lookups, StoredParams } from '../../source/change/params.ts';
 import type { Procedure } from '../../source/change/procedure.ts';
 import { storeSides } from '../../source/change/procedures/heal-params.ts';
 import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
+import { storeMove } from '../../source/change/procedures/move-params.ts';
 import { storeUpgradeTarget } from '../../source/change/procedures/upgrade-params.ts';
 import type { SavedState } from '../../source/change/saved-state.ts';
 import type { PeerReport, RingEntry } from '../../source/weave/peer-report.ts';
@@ -133,6 +134,8 @@ const anUpgrade = storeUpgradeTarget({
 /** Parameters for a procedure. Only an upgrade needs to look something up; the others get their declared example. */
 export const exampleParams = (kind: ChangeKind) => {
   const { params, command } = procedures[kind];
+  if (kind === 'move-peer')
+    return { params: storeMove({ from: '10.77.0.9', to: host('h5'), host: host('h5'), name: null }) };
   if (kind === 'heal-split')
     return { params: storeSides({ keep: host('h1'), reset: ['h4', 'h5'].map(host) }) };
   return {

@@ -3,7 +3,7 @@ import { expectReset } from '../support/change-state.ts';
 import { addresses, changeTest, run } from '../support/change-test.ts';
 
 const { openSite, openConsole } = changeTest();
-const [h1 = '', h2 = '', h3 = '', h4 = '', h5 = ''] = addresses(5);
+const [, , , h4 = '', h5 = ''] = addresses(5);
 const heal = (keep?: string) =>
   ({ kind: 'heal-split', target: null, reason: 'T-9', args: { keep } }) as const;
 const commands = (...side: readonly string[]) =>

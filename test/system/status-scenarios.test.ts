@@ -96,6 +96,16 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     fixes: ['reclaim-peer 15'],
     named: ['h5 is down'],
   },
+  'moved-host': {
+    code: 3,
+    ipam: ready,
+    connected: 4,
+    groups: missed,
+    states: [...five('ready ready').slice(1), 'silent unknown'],
+    findings: ['warning not-in-config: 15'],
+    fixes: ['move-peer'],
+    named: ['h5 is probably now at 127.78.0.15'],
+  },
   'stopped-peer': {
     code: 3,
     ipam: ready,
@@ -137,7 +147,7 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     groups: ['11 12 13', '14 15'],
     states: twoApart,
     findings: ['critical seeded-apart: 11 12 13 14 15'],
-    fixes: [],
+    fixes: ['heal-split'],
     named: ['2 clusters: h1 h2 h3 | h4 h5'],
   },
   clones: {

@@ -6,7 +6,7 @@ const CLUSTER_OPTION = ' --(?:config|cluster|peers|user|port|jump|identity)\\b';
 
 /** Matches a command of this program inside a sentence, with its arguments. The group captures a cluster option behind it. */
 const COMMAND = new RegExp(
-  String.raw`weave-console (?:(?:${WITH_HOST})(?: ${WORD})?|(?:${WITHOUT_HOST})(?: --back| --(?:from|keep) ${WORD})?)(?![\w-])(${CLUSTER_OPTION})?`,
+  String.raw`weave-console (?:(?:${WITH_HOST})(?: ${WORD})?|move ${WORD} ${WORD}|(?:${WITHOUT_HOST})(?: --back| --(?:from|keep) ${WORD})?)(?![\w-])(${CLUSTER_OPTION})?`,
   'g',
 );
 

@@ -61,7 +61,10 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
     ...(accepted === 0 ? [] : [`${plural(accepted, 'warning')} accepted`]),
     ...(overridden === 0 ? [] : [`${overridden} overridden`]),
   ];
-  const confirms = ['No change is needed.', 'You confirm this step.'][stages.length];
+  const isLocal = run.procedure.addressChange !== undefined;
+  const confirms = [isLocal ? 'No peer needs a change.' : 'No change is needed.', 'You confirm this step.'][
+    stages.length
+  ];
   return panel(
     'plan',
     'plan: nothing has changed yet',
@@ -78,7 +81,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
       `${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps.`}`,
       ...(ticket === null ? [] : [`Ticket or reason: ${ticket || 'none'}`]),
     ],
-    stages.length === 0
+    stages.length === 0 && !isLocal
       ? [cancelAction]
       : [
           panelAction('yes', 'start (locks out other changes)', 'start'),

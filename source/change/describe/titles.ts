@@ -34,7 +34,10 @@ export const shortTitle = (title: string): string =>
 
 /** Whether the address between `left` and `right` is part of a longer one, or belongs to a command that takes no names. */
 const mustKeepAddress = (left: string, right: string): boolean =>
-  /^[.:]?\d/.test(right) || /\d\.?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(left);
+  /^[.:]?\d/.test(right) ||
+  /\d\.?$|\b(?:old|new) address $|\bweave-console move (?:\S+ )?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(
+    left,
+  );
 
 /** Returns `[address, name]` for each host of a change that has a name. */
 export const hostNamePairs = (run: Run): readonly (readonly [HostAddress, string])[] =>

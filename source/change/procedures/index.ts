@@ -6,6 +6,7 @@ import { addPeer } from './add.ts';
 import { adoptCluster } from './adopt.ts';
 import { createCluster } from './create.ts';
 import { healSplit } from './heal.ts';
+import { movePeer } from './move.ts';
 import { primePeer } from './prime.ts';
 import { removePeer } from './remove.ts';
 import { removeDeadPeer } from './remove-dead.ts';
@@ -28,6 +29,7 @@ const declaredProcedures = [
   adoptCluster,
   resetPeer,
   healSplit,
+  movePeer,
   upgradeWeave,
   rollBackUpgrade,
 ] as const;

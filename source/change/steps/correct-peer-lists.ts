@@ -1,7 +1,8 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { listEntryFor } from '../../cluster/members/list-entries.ts';
+import { hostPart, portSuffix } from '../../host/address.ts';
 import { withPeerList } from '../../host/files/environment-edit.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
 import { fileUnchangedCodes } from '../../remote/edit-file.ts';
 import { type CheckContext, predictable } from '../checks/check.ts';
 import { hostCheck, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
@@ -14,8 +15,14 @@ import { commandAction, perPeerFields, type Step, step } from './step.ts';
 /** Returns the entries that a list should have. A list that is correct must come back unchanged. */
 type Correction = (context: CheckContext, list: readonly string[]) => readonly string[];
 
+/** Returns the `autoSkipReason` of a step on a peer whose absence a person may have accepted. */
+export const skipIfAbsent =
+  (on: HostAddress) =>
+  (saved: SavedState): string | null =>
+    changeState.read(saved).absentPeers?.includes(on) ? `${on} is away` : null;
+
 /** Returns the step that corrects PEERS on one peer. It has nothing to do if the list is correct. */
-export const correctPeerListStep = (
+const correctPeerListStep = (
   run: string,
   peer: HostConfig,
   correct: Correction,
@@ -44,8 +51,6 @@ export const correctPeerListStep = (
     file: peer.environmentFile,
     diff,
     predict,
-    autoSkipReason: (saved: SavedState) =>
-      changeState.read(saved).absentPeers?.includes(on) ? `${on} is away` : null,
     preconditions: [...canRunAsRoot(on), peerListEditable(on)],
     action: commandAction(command, fileUnchangedCodes),
     postconditions: [predictable(isCorrect)],
@@ -72,5 +77,21 @@ export const completePeerListStep = (
         ? list
         : [...list, ...missing.map((id) => listEntryFor(context.view, id))];
     },
-    { optional },
+    { optional, autoSkipReason: skipIfAbsent(peer.address) },
+  );
+
+/** Returns the step that replaces a host's old address in PEERS on one peer. The entry keeps its place and its port. */
+export const replaceInPeerListStep = (run: string, peer: HostConfig, { from, to }: AddressChange): Step =>
+  correctPeerListStep(
+    run,
+    peer,
+    (_, list) =>
+      list.some((entry) => hostPart(entry) === from)
+        ? [...new Set(list.map((entry) => (hostPart(entry) === from ? to + portSuffix(entry) : entry)))]
+        : list,
+    {
+      optional: (context) =>
+        lookUpHost(context, peer.address).problem &&
+        `${peer.address} is away. Move the host again when it is back.`,
+    },
   );

@@ -69,7 +69,7 @@ export const newPath = (): Path => ({
 export type Host = {
   readonly id: HostId;
   readonly name: string;
-  readonly address: string;
+  address: string;
   machineId: string;
   bootId: string;
   up: boolean;

@@ -55,6 +55,13 @@ export abstract class Network {
     return host;
   }
 
+  /** Gives a host another address. Nothing answers at the old one any more. */
+  protected setAddress(host: Host, address: string): void {
+    this.#byAddress.delete(host.address);
+    this.#byAddress.set(address, host);
+    host.address = address;
+  }
+
   host(id: HostId): Host {
     const host = this.hosts.get(id);
     if (host === undefined) throw new Error(`no host ${id}`);

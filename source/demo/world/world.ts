@@ -16,7 +16,7 @@ import {
   type Weaver,
 } from './host.ts';
 import { prime, startGossip } from './ipam.ts';
-import { closeAllLinks, networkChanged, resumeLinks } from './links.ts';
+import { closeAllLinks, networkChanged, refuseLink, resumeLinks } from './links.ts';
 import { dialDueTargets } from './mesh.ts';
 import { Network } from './network.ts';
 import { setUpPath } from './path.ts';
@@ -128,6 +128,15 @@ export class World extends Network {
     host.bridge = null;
     host.path.hasRouterLink = false;
     resetContainers(host);
+    this.#changed(host);
+  }
+
+  /** Gives a host a new IP address. Its links break, and come back as it dials the others. They go on dialling the old one. */
+  move(id: HostId, address: string): void {
+    const host = this.host(id);
+    this.setAddress(host, address);
+    for (const end of [...(runningWeaver(host)?.ends ?? [])])
+      refuseLink(this, end, `read tcp ${end.local}->${end.address}: i/o timeout`);
     this.#changed(host);
   }
 

@@ -5,7 +5,7 @@ import type { Arguments, StoredParams } from '../../change/params.ts';
 import type { ChangeKind } from '../../change/procedures/index.ts';
 import type { Step } from '../../change/steps/step.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import type { TooFewDecision } from '../../lock/votes.ts';
@@ -121,6 +121,8 @@ export type ChangeServiceParts = {
   readonly change: (id: HostAddress) => ChangingShell;
   /** Finds out how to reach a host that isn't in the config. Rejects if that is no address. */
   readonly stranger: (address: string) => Promise<HostConfig>;
+  /** Finds out how to reach a host of the config at its new address. By default all its other settings stay. */
+  readonly movedHost?: (change: AddressChange) => Promise<HostConfig>;
   readonly resolveParams: ChangeService['resolveParams'];
   readonly openJournal: (run: string) => Journal;
   /** The local user's name. `host` is the name of this machine. */
@@ -131,6 +133,8 @@ export type ChangeServiceParts = {
   readonly resume?: string;
   /** Called with the result of each test of the whole cluster's traffic. */
   readonly onTrafficTested?: (test: TrafficTest) => void;
+  /** Called when all peers know the new address of a host. */
+  readonly onMoved?: (change: AddressChange) => void;
   /** Called when a host became a peer. */
   readonly onAdded: (host: HostAddress) => void;
 };

@@ -14,6 +14,7 @@ import { isPeerName } from '../../remote/weave.ts';
 import { waitUntil } from '../emitter.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
+import { addressChangeOf, createAddressFollower } from './address-change.ts';
 import { buildLockView, followLock, type LockView } from './lock-view.ts';
 import { type ChangeRequest, type ChangeService, type ChangeServiceParts, refuse } from './model.ts';
 import { startLockedChange, startPlan } from './start.ts';
@@ -64,6 +65,8 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
   const procedureFor = (change: ChangeRequest, id: string, hosts: Inventory['hosts']) =>
     buildProcedureForCluster(session.snapshot(), change, id, hosts);
 
+  const addresses = createAddressFollower(parts);
+
   let ownSession: string | null = null;
   const toLockView = (status: LockStatus) => buildLockView(status, { who: me, session: ownSession });
   const readLock = async (target: HostAddress | null = null) => {
@@ -76,6 +79,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
     if (taken.ok) {
       ownSession = taken.lock.report().record.session;
       temporaryHosts.clear();
+      addresses.keep();
     }
     return taken;
   };
@@ -112,7 +116,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
 
   return {
     prepare,
-    resolveParams: parts.resolveParams,
+    resolveParams: addresses.resolveParams,
     forget: (target) => {
       const { inventory } = session.snapshot();
       const hosts = inventory.hosts.filter(({ address }) => address !== target);
@@ -120,7 +124,13 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
     },
     plan: ({ kind, target, params }) => {
       const plan = planChange(kind, target, session.snapshot(), params);
-      return typeof plan === 'string' ? refuse(plan) : { ok: true, maintenance: startPlan(parts, plan) };
+      if (typeof plan === 'string') {
+        addresses.cancel(params);
+        return refuse(plan);
+      }
+      const maintenance = startPlan(parts, plan);
+      void maintenance.ended.then(() => addresses.cancel(params));
+      return { ok: true, maintenance };
     },
     lock: async () => followLock(session, (await readLock()).view),
     begin: async (change, consent, decided) => {
@@ -157,6 +167,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
           `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed. Force unlock, then start it anew.`,
           view,
         );
+      await addresses.follow(addressChangeOf(kind, params));
       // Before weave runs, only the lock record says which hosts the new cluster has.
       const isCreation = procedures[kind].members === 'new';
       for (const peer of isCreation ? record.peers : [target]) await prepare(peer);

@@ -100,6 +100,7 @@ export const startLockedChange = async (
       onFinished: () => {
         session.setChange({ ...running, isPeer: changesMembership ? running.effect === 'adds' : undefined });
         if (running.effect === 'adds' && target !== null) parts.onAdded(target);
+        if (procedure.addressChange) parts.onMoved?.(procedure.addressChange);
       },
     },
     onEnded: () => {

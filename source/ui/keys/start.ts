@@ -292,6 +292,9 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
   const askThenStart = (ui: Ui, { about, label, toArguments }: NonNullable<typeof prompt>) => {
     const { cursor } = ui.drawing();
     const { view } = ui.session.snapshot();
+    const words = collectFindings(view).find(({ suggestedChange }) => suggestedChange?.kind === kind)
+      ?.suggestedChange?.args;
+    if (words) return void openChangePlan(ui, kind, cursor, '', assignWords(spec.params?.args, words).args);
     if (prompt?.isNeeded?.(view) === false) return void openChangePlan(ui, kind, cursor);
     ui.ask({
       about: [

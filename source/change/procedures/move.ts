@@ -1,0 +1,127 @@
+import { findMoves } from '../../cluster/members/moves.ts';
+import { portSuffix } from '../../host/address.ts';
+import { type HostConfig, withNewAddress } from '../../host/inventory.ts';
+import { weaveConnect, weaveForget } from '../../remote/weave.ts';
+import { sameRing } from '../checks/addresses.ts';
+import { type CheckContext, mandatory, onlyInPlan } from '../checks/check.ts';
+import { findSilentPeers } from '../checks/host-lookup.ts';
+import { hostsReachable } from '../checks/hosts.ts';
+import { linkedWithAllPeers } from '../checks/links.ts';
+import {
+  dialsNewAddress,
+  forgotOldAddress,
+  hasNewAddress,
+  isSamePeer,
+  type MovedPeer,
+  targetsAt,
+  warnOfOldAddressLeft,
+} from '../checks/moved-peer.ts';
+import { reachesRunningPeers } from '../checks/network.ts';
+import { unlessOnlyPeer, warnOfAbsentPeers, weaveAnswers } from '../checks/peers.ts';
+import { peersComeFromFile } from '../checks/startup.ts';
+import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
+import { changeState } from '../saved-state.ts';
+import { replaceInPeerListStep, skipIfAbsent } from '../steps/correct-peer-lists.ts';
+import {
+  commandAction,
+  finalCheck,
+  hostAddresses,
+  preCheck,
+  requireHost,
+  type Step,
+  step,
+} from '../steps/step.ts';
+import { type MoveParams, moveParams } from './move-params.ts';
+
+/** Returns the steps that make a running weave dial the new address instead of the old one. All are confirmed together. */
+const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
+  const { from, to } = moved;
+  const on = peer.address;
+  const common = {
+    on,
+    group: { id: 'redial', title: (hosts: number) => `Update the connections of ${hosts} peers` },
+    why: 'Weave dials the new address instead of the old one. No link is closed.',
+    optional: 'harmless, the next restart does the same',
+    autoSkipReason: skipIfAbsent(on),
+    preconditions: [weaveAnswers(on)],
+  };
+  const port = (context: CheckContext) => portSuffix(targetsAt(context, on, from)[0] ?? '');
+  return [
+    step({
+      ...common,
+      id: `connect:${on}`,
+      title: `Connect ${on} to the new address`,
+      action: commandAction((context) => weaveConnect(peer, to + port(context))),
+      postconditions: [dialsNewAddress(on, moved)],
+      undo: `weave forget ${to} on ${on}.`,
+    }),
+    step({
+      ...common,
+      id: `forget:${on}`,
+      title: `Disconnect ${on} from the old address`,
+      action: commandAction((context) => {
+        const targets = targetsAt(context, on, from);
+        return weaveForget(peer, targets.length > 0 ? targets : [from]);
+      }),
+      postconditions: [forgotOldAddress(on, moved)],
+      undo: `weave connect ${from} on ${on}.`,
+    }),
+  ];
+};
+
+/** Builds the steps of `move`: replace the address in PEERS on all peers, and then in what their running weave dials. */
+const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput<MoveParams>): Checklist => {
+  const { from, to, host: id } = params;
+  const rest = members.filter(({ address }) => address !== id && address !== from);
+  // A finding tries the pre-check while the console still has the host at its old address.
+  const host =
+    knownHosts.find(({ address }) => address === id) ?? withNewAddress(requireHost(knownHosts, from), params);
+  const hosts = [...rest, host];
+  const others = hostAddresses(rest);
+  const moved = { ...params, others };
+  return {
+    title: `Move ${from} to the new address ${to}`,
+    about: [`Nothing restarts.${id === to ? ' At the end, the config here has the new address, too.' : ''}`],
+    undo: `If the host gets its old address back: weave-console move ${to} ${from}`,
+    hosts,
+    ...(id === to && { addressChange: { from, to } }),
+    steps: () => [
+      preCheck({
+        why: 'The same peer must answer at the new address, and the others must reach it there.',
+        preconditions: [
+          mandatory(hostsReachable([id])),
+          isSamePeer(moved),
+          hasNewAddress(moved),
+          ...warnOfAbsentPeers(others, () => 'Run this move again when it is back.'),
+          peersComeFromFile([...others, id], { isComplete: false }),
+          onlyInPlan(reachesRunningPeers(others, [id], () => to)),
+        ],
+        saveState: (context) => changeState.write({ absentPeers: findSilentPeers(context, others) }),
+      }),
+      ...hosts.map((peer) => replaceInPeerListStep(run, peer, params)),
+      ...hosts.flatMap((peer) => redialSteps(peer, moved)),
+      finalCheck({
+        preconditions: [
+          unlessOnlyPeer(others, linkedWithAllPeers(id, others)),
+          sameRing([...others, id], { orNone: true }),
+          warnOfOldAddressLeft([...others, id], params),
+        ],
+      }),
+    ],
+  };
+};
+
+/** Tells all peers the new IP address of a host that has moved. It doesn't change the address itself. */
+export const movePeer = defineProcedure({
+  kind: 'move-peer',
+  command: 'move',
+  description: 'correct PEERS for a host that has a new IP address',
+  phrase: () => 'move a peer to its new address',
+  scope: 'cluster',
+  key: { name: 'M', isOffered: (view) => findMoves(view).length > 0 },
+  // No PEERS names the host at its new address yet.
+  members: 'linked',
+  yieldsToCluster: true,
+  params: moveParams,
+  build: buildChecklist,
+});

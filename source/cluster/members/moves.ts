@@ -1,0 +1,103 @@
+import { memoize } from '../../base/memoize.ts';
+import { hostPart, isIp } from '../../host/address.ts';
+import { currentHost, currentReport, type HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+import {
+  type Connection,
+  type ConnectionFault,
+  currentFault,
+  type PeerName,
+  type PeerReport,
+  ringEntries,
+} from '../../weave/peer-report.ts';
+import { allHosts, type ClusterView } from '../cluster-view.ts';
+import type { HostReport } from '../ipam/owners.ts';
+import { createEntryResolver } from './entry-resolver.ts';
+
+/** A peer that is linked from another address than PEERS has for it. `host`: its entry in the config. */
+export type Move = {
+  readonly name: PeerName;
+  readonly host: HostAddress;
+  readonly nickname: string;
+  readonly from: string;
+  readonly to: string;
+  /** Whether the move is proven. If false, `from` and `to` were paired only because no other address fits. */
+  readonly isSure: boolean;
+};
+
+/** The errors that mean that nothing answers at an address. With any other error, a weave answers there. */
+const NO_ANSWER: readonly (ConnectionFault | null)[] = [null, 'no-route', 'timeout', 'refused'];
+
+/** Returns the addresses in PEERS of a host, without ports. If PEERS is not known, these are the targets of its weave. */
+export const listedAddresses = (host: HostState): readonly string[] =>
+  (launchPeers(currentHost(host).facts) ?? currentReport(host)?.targets ?? []).map(hostPart);
+
+const isListed = ({ peers }: ClusterView, address: string): boolean =>
+  peers.some(({ host }) => listedAddresses(host).includes(address));
+
+/** Whether a connection has got past its handshake. */
+export const isLive = ({ state }: Connection): boolean => state === 'established' || state === 'pending';
+
+const unansweredAddresses = memoize(({ connections }: PeerReport): readonly string[] =>
+  connections
+    .filter((row) => !isLive(row) && row.state !== 'connecting' && NO_ANSWER.includes(currentFault(row)))
+    .map(({ address }) => hostPart(address)),
+);
+
+/** The IP addresses that peers dial in vain, and from which no link comes. */
+const deadAddresses = memoize((reports: readonly HostReport[]): readonly string[] => {
+  const dead = new Set(reports.flatMap(({ report }) => unansweredAddresses(report)));
+  if (dead.size === 0) return [];
+  for (const { report } of reports)
+    for (const row of report.connections) if (isLive(row)) dead.delete(hostPart(row.address));
+  return [...dead].filter(isIp);
+});
+
+/** The peers that have a link with a member, each with the address of its end. */
+const linkedPeers = ({ reports }: ClusterView) => {
+  const found = new Map<
+    PeerName,
+    { readonly name: PeerName; readonly nickname: string; readonly to: string }
+  >();
+  for (const { report } of reports)
+    for (const { state, peer, address } of report.connections)
+      if (state === 'established' && peer && !found.has(peer.name))
+        found.set(peer.name, { ...peer, to: hostPart(address) });
+  return [...found.values()];
+};
+
+/**
+ * Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another. It
+ * finds none while a change with a target host runs.
+ */
+export const findMoves = memoize((view: ClusterView): readonly Move[] => {
+  const { peers, outside, reports, removed, change, faults } = view;
+  const { directory } = view.memory;
+  const dead = change?.target ? [] : deadAddresses(reports).filter((address) => isListed(view, address));
+  if (dead.length === 0) return [];
+  const linked = linkedPeers(view).filter(({ name }) => !removed.some((mark) => mark.name === name));
+  const hostOf = createEntryResolver(allHosts(view));
+  const spareNamed = (name: PeerName) => outside.find((host) => currentReport(host)?.name === name);
+  // A peer from the time before its move owns addresses or has its old address in its own PEERS. A newcomer mostly doesn't.
+  const isOld = (name: PeerName, spare = spareNamed(name)): boolean =>
+    reports.some(({ report }) => ringEntries(report).some(({ owner }) => owner === name)) ||
+    (spare !== undefined && dead.some((address) => listedAddresses(spare).includes(address)));
+  const strangers = linked.filter((peer) => directory.byRef(peer) === null && isOld(peer.name));
+  const hasLostOwner = view.space.rings.some(({ shares }) => shares.some(({ known }) => !known));
+  return dead.flatMap((from): Move[] => {
+    const member = peers.find(({ id }) => id === hostOf(from));
+    if (member?.name) {
+      const now = linked.find(({ name }) => name === member.name && !directory.shared.has(name));
+      const isAway = member.id === from ? member.state === 'silent' : member.reported !== null;
+      return now && isAway ? [{ ...now, host: member.id, from, isSure: true }] : [];
+    }
+    const [now, ...more] = strangers;
+    if (now === undefined || more.length > 0 || dead.length > 1 || hasLostOwner) return [];
+    // A host that refuses is still there, and a listed stranger is just a peer that the config lacks.
+    const refuses = faults.some(({ address, fault }) => fault === 'refused' && hostPart(address) === from);
+    if (refuses || isListed(view, now.to)) return [];
+    const host = member ? member.state === 'silent' && member.id : spareNamed(now.name)?.peer.address;
+    return host ? [{ ...now, host, from, isSure: false }] : [];
+  });
+});

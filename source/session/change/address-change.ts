@@ -1,0 +1,97 @@
+import type { Arguments, StoredParams } from '../../change/params.ts';
+import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
+import { allHosts } from '../../cluster/cluster-view.ts';
+import {
+  type AddressChange,
+  afterAddressChange,
+  type HostConfig,
+  type Inventory,
+  withNewAddress,
+} from '../../host/inventory.ts';
+import { waitUntil } from '../emitter.ts';
+import { untilLoggedIn } from '../logins.ts';
+import type { ChangeServiceParts } from './model.ts';
+
+/** Returns the change of address that a change with these parameters makes in the config, if it makes one. */
+export const addressChangeOf = (
+  kind: ChangeKind,
+  params: StoredParams | undefined,
+): AddressChange | undefined => params && procedures[kind].params?.addressChange?.(params);
+
+/** Returns the inventory with a host at its new address. It is the same object if no host has the old one. */
+export const withAddressChange = async (
+  inventory: Inventory,
+  change: AddressChange,
+  movedHost: ChangeServiceParts['movedHost'],
+): Promise<Inventory> => {
+  if (inventory.hosts.every(({ address }) => address !== change.from)) return inventory;
+  const moved = await movedHost?.(change);
+  const hosts = afterAddressChange<HostConfig>(
+    inventory.hosts,
+    change,
+    (old) => moved ?? withNewAddress(old, change),
+  );
+  return { ...inventory, hosts };
+};
+
+/**
+ * Lets a session watch a host at its new address while a move is planned or runs. The login there is like any first one, so
+ * a person is asked about an unknown host key.
+ */
+export const createAddressFollower = ({
+  session,
+  movedHost,
+  resolveParams,
+}: Pick<ChangeServiceParts, 'session' | 'movedHost' | 'resolveParams'>) => {
+  /** The move that is only planned, with the hosts from before it. */
+  let planned: {
+    readonly request: string;
+    readonly params: StoredParams;
+    readonly hosts: Inventory['hosts'];
+  } | null = null;
+
+  const follow = async (change: AddressChange | undefined): Promise<void> => {
+    if (change === undefined) return;
+    const { inventory } = session.snapshot();
+    const next = await withAddressChange(inventory, change, movedHost);
+    if (next === inventory) return;
+    session.setInventory(next);
+    await waitUntil(session, () => {
+      const hosts = allHosts(session.snapshot().view);
+      const host = hosts.find(({ peer }) => peer.address === change.to);
+      return (host?.poll && host.reading && hosts.every(({ peer }) => peer.address !== change.from)) || null;
+    });
+    await untilLoggedIn(session);
+  };
+
+  /** Goes back to the old address, if the move with these parameters is still only planned. */
+  const cancel = (params: StoredParams | undefined): void => {
+    if (planned === null || planned.params !== params) return;
+    session.setInventory({ ...session.snapshot().inventory, hosts: planned.hosts });
+    planned = null;
+  };
+
+  return {
+    follow,
+    cancel,
+    /** Stays at the new address, because the move has begun. */
+    keep: (): void => {
+      planned = null;
+    },
+    /** Resolves the arguments of a change, and follows the host if it is a move. */
+    resolveParams: async (kind: ChangeKind, args?: Arguments): Promise<StoredParams | undefined> => {
+      // A login question makes the console ask again, and by then nothing is known of the old address.
+      const request = JSON.stringify([kind, args]);
+      if (planned?.request === request) return planned.params;
+      cancel(planned?.params);
+      const params = await resolveParams(kind, args);
+      const change = addressChangeOf(kind, params);
+      if (params && change) planned = { request, params, hosts: session.snapshot().inventory.hosts };
+      await follow(change).catch((error: unknown) => {
+        cancel(params);
+        throw error;
+      });
+      return params;
+    },
+  };
+};
