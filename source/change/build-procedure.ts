@@ -1,11 +1,18 @@
 import { memoize } from '../base/memoize.ts';
+import { addedHosts, changedHosts } from '../cluster/cluster-view.ts';
 import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
 import { readsHosts } from './checks/check.ts';
 import type { StoredParams } from './params.ts';
-import type { Checklist, Procedure, ProcedureSpec } from './procedure.ts';
+import {
+  type Checklist,
+  type NamedHosts,
+  type Procedure,
+  type ProcedureSpec,
+  takesNewHosts,
+} from './procedure.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import type { TrafficScope } from './steps/prove-traffic.ts';
@@ -51,20 +58,24 @@ const readingAllFirst =
 const trafficScope = (
   { effect, members: selection }: ProcedureSpec,
   members: readonly HostAddress[],
-  target: HostAddress | null,
+  named: NamedHosts,
 ): TrafficScope => {
-  const others = members.filter((id) => id !== target);
+  const others = members.filter((id) => !changedHosts(named).includes(id));
   const isChanged = effect === 'adds' || effect === 'removes' || effect === 'resets';
   return {
     before: selection === 'new' ? [] : isChanged ? others : members,
     after:
-      effect === 'removes' ? others : effect === 'adds' && target !== null ? [...others, target] : members,
+      effect === 'removes' || effect === 'adds' ? [...others, ...addedHosts({ effect, ...named })] : members,
     resets: effect === 'resets',
   };
 };
 
-/** The parameters of a procedure, and the hosts of the config that they may name. */
-type Given = { readonly params?: StoredParams; readonly knownHosts?: readonly HostConfig[] };
+/** The parameters of a procedure, the hosts of the config that they may name, and the hosts named after the target. */
+type Given = {
+  readonly params?: StoredParams;
+  readonly knownHosts?: readonly HostConfig[];
+  readonly newHosts?: readonly HostConfig[];
+};
 
 /**
  * Builds a procedure from its declaration, for these members and this target. `id` is the id of the run. Throws
@@ -75,25 +86,29 @@ export const buildProcedure = (
   members: readonly HostConfig[],
   target: HostConfig | PeerName | null,
   id: string,
-  { params: stored = { saved: {} }, knownHosts = members }: Given = {},
+  { params: stored = { saved: {} }, knownHosts = members, newHosts = [] }: Given = {},
 ): Procedure => {
   const { kind } = spec;
   const params = spec.params?.restore(stored);
   if (spec.params && params === undefined) throw new RangeError(`${kind} needs parameters`);
   const input = { id, members, knownHosts, params };
+  const newIds = hostAddresses(newHosts);
   const build = (): Checklist => {
     if (spec.scope === 'cluster') return spec.build(input);
     if (typeof target === 'string' && spec.buildForOldName && isPeerName(target))
       return { target, ...spec.buildForOldName(input, target) };
     if (target === null || typeof target === 'string')
       throw new RangeError(`${kind} needs a host as its target`);
-    const others = members.filter(({ address }) => address !== target.address);
+    if (!takesNewHosts(spec, newHosts.length))
+      throw new RangeError(`${kind} can't add ${newHosts.length} more hosts`);
+    const others = members.filter(({ address }) => address !== target.address && !newIds.includes(address));
     const hosts = spec.scope === 'member' ? members : [...others, target];
-    return { target: target.address, hosts, ...spec.build({ ...input, target, others }) };
+    return { target: target.address, hosts, ...spec.build({ ...input, target, newHosts, others }) };
   };
   const { hosts = members, ...checklist } = build();
   const initialState = spec.params ? stored.saved : {};
-  const whole = trafficScope(spec, hostAddresses(members), checklist.target ?? null);
+  const named = { target: checklist.target ?? null, newHosts: newIds };
+  const whole = trafficScope(spec, hostAddresses(members), named);
   const scope = { ...whole, before: whole.before.filter((host) => !checklist.resetHosts?.includes(host)) };
   const proved: Checklist['steps'] = (saved) =>
     spec.testsNoTraffic ? checklist.steps(saved) : withTrafficTests(checklist.steps(saved), saved, scope);
@@ -101,5 +116,14 @@ export const buildProcedure = (
   const steps = memoize(withLookAhead(readingAllFirst(proved, hostAddresses(hosts))));
   const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>
     readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, at, view));
-  return { target: null, ...checklist, kind, hosts, initialState, steps, readHost };
+  return {
+    target: null,
+    ...checklist,
+    kind,
+    ...(newIds.length > 0 && { newHosts: newIds }),
+    hosts,
+    initialState,
+    steps,
+    readHost,
+  };
 };

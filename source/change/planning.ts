@@ -10,12 +10,14 @@ import { hostsForChange } from '../cluster/members/members.ts';
 import { findOldNames } from '../cluster/members/old-names.ts';
 import { currentHost, currentReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
+import { runsWeave } from '../host/peer-state.ts';
 import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
 import { buildProcedure } from './build-procedure.ts';
 import { type CheckContext, runChecks } from './checks/check.ts';
 import { assignWords, type StoredParams } from './params.ts';
-import type { Procedure } from './procedure.ts';
+import { type NamedHosts, type Procedure, takesNewHosts } from './procedure.ts';
 import { type ChangeKind, procedures, targetsOldName } from './procedures/index.ts';
+import { requireHost } from './steps/step.ts';
 
 /** The configured hosts of a cluster, and its current state. */
 type KnownCluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
@@ -33,12 +35,56 @@ const hasNoWeaveData = (id: HostAddress, { peers, outside, space }: ClusterView)
   );
 };
 
+/** Returns why a host can't be worked on from this config, or null if it can. */
+const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): string | null => {
+  if (!inventory.hosts.some(({ address }) => address === id)) return `${id} is not in the config here.`;
+  const partners = view.elsewhere.get(id)?.map((one) => hostDisplayName(view, one));
+  return partners
+    ? `${nameWithAddress(view, id)} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`
+    : null;
+};
+
+/** Returns why these hosts can't be added: one is named twice, is a peer already, or belongs elsewhere. Null if they can. */
+const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): string | null => {
+  const { inventory, view } = known;
+  const isPeer = (id: HostAddress) => view.peers.some((peer) => peer.id === id);
+  const reason = (id: HostAddress, at: number): string | null => {
+    if (ids.indexOf(id) < at) return `${nameWithAddress(view, id)} is named twice.`;
+    const twin = view.duplicates.find((same) => same.includes(id))?.find((other) => other !== id);
+    if (twin !== undefined)
+      return `${id} and ${twin} are the same machine${isPeer(twin) ? ', which is a peer already' : ''}.`;
+    return (
+      foreignHostReason(id, known) ??
+      (isPeer(id) ? `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.` : null)
+    );
+  };
+  return ids.map(reason).find((why) => why !== null) ?? null;
+};
+
+/** Returns why the peer `old` can't be replaced by the host `next`, or null if it can. */
+const replacementReason = (old: HostAddress, next: HostAddress, known: KnownCluster): string | null => {
+  const { inventory, view } = known;
+  const peer = view.peers.find(({ id }) => id === old);
+  const name = nameWithAddress(view, old);
+  if (peer === undefined)
+    return `${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. To add a host: weave-console add ${next}`;
+  if (next !== old) return newHostsReason([next], known);
+  return runsWeave(peer.host)
+    ? `${name} is named twice, and weave runs there. A host can replace itself only after a new installation, before weave starts.`
+    : null;
+};
+
 /** Does the work of `impossibleReason`, without the cluster's options in the commands that it suggests. */
 const findImpossibleReason = (
   kind: ChangeKind,
   target: HostAddress | null,
-  { inventory: { cluster, hosts }, view }: KnownCluster,
+  known: KnownCluster,
+  newHosts: readonly HostAddress[] = [],
 ): string | null => {
+  const {
+    inventory: { cluster },
+    view,
+  } = known;
   const { scope, command, effect, worksOnAnyPlatform } = procedures[kind];
   const foreign = view.peers.flatMap(({ id, host }) => {
     const platform = host.lastReading?.facts.setup?.platform;
@@ -54,13 +100,14 @@ const findImpossibleReason = (
     return findOldNames(view).some(({ name }) => name === target)
       ? null
       : `${target} is in use, or owns no addresses.`;
-  if (!hosts.some(({ address }) => address === target)) return `${target} is not in the config here.`;
+  if (!takesNewHosts(procedures[kind], newHosts.length))
+    return `${command}: ${newHosts.length === 0 ? 'which new host?' : 'too many hosts.'}`;
+  if (scope === 'spare') return newHostsReason([target, ...newHosts], known);
+  const foreignHost = foreignHostReason(target, known);
+  if (foreignHost !== null) return foreignHost;
+  if (newHosts[0] !== undefined) return replacementReason(target, newHosts[0], known);
   const isMember = view.peers.some(({ id }) => id === target);
   const name = nameWithAddress(view, target);
-  const partners = view.elsewhere.get(target)?.map((id) => hostDisplayName(view, id));
-  if (partners)
-    return `${name} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
-  if (scope === 'spare') return isMember ? `${name} is already a peer of ${cluster}.` : null;
   if (!isMember && scope === 'member')
     return `${name} is not a peer of ${cluster}. To add it: weave-console add ${target}`;
   if (!isMember && effect !== undefined && hasNoWeaveData(target, view))
@@ -74,8 +121,8 @@ const findImpossibleReason = (
  * Returns why this kind of change can't apply to this target, such as adding a host that is a peer already. Null if it
  * can.
  */
-export const impossibleReason: typeof findImpossibleReason = (kind, target, cluster) => {
-  const why = findImpossibleReason(kind, target, cluster);
+export const impossibleReason: typeof findImpossibleReason = (kind, target, cluster, newHosts) => {
+  const why = findImpossibleReason(kind, target, cluster, newHosts);
   return why && addClusterOptions(why, cluster.view.naming);
 };
 
@@ -88,8 +135,9 @@ export const buildProcedureForCluster = (
   {
     kind,
     target,
+    newHosts = [],
     params,
-  }: { readonly kind: ChangeKind; readonly target: HostAddress | null; readonly params?: StoredParams },
+  }: NamedHosts & { readonly kind: ChangeKind; readonly params?: StoredParams },
   id: string,
   members: readonly HostConfig[],
 ): Procedure => {
@@ -98,6 +146,7 @@ export const buildProcedureForCluster = (
   return buildProcedure(procedures[kind], withDetectedSetups(view, members), host, id, {
     params,
     knownHosts: known,
+    newHosts: newHosts.map((address) => requireHost(known, address)),
   });
 };
 
@@ -107,13 +156,14 @@ export const planChange = (
   target: HostAddress | null,
   cluster: KnownCluster,
   params?: StoredParams,
+  newHosts?: readonly HostAddress[],
 ) => {
   const { inventory, view } = cluster;
   return (
-    impossibleReason(kind, target, cluster) ??
+    impossibleReason(kind, target, cluster, newHosts) ??
     buildProcedureForCluster(
       cluster,
-      { kind, target, params },
+      { kind, target, newHosts, params },
       'plan',
       hostsForChange(procedures[kind].members, inventory, view),
     )

@@ -21,7 +21,9 @@ export type ProcedureInput<Params = unknown> = {
 /** The input of a procedure that is about one host. */
 export type TargetedInput<Params = unknown> = ProcedureInput<Params> & {
   readonly target: HostConfig;
-  /** The members without the target. */
+  /** The hosts that the command names after the target, which the change adds. */
+  readonly newHosts: readonly HostConfig[];
+  /** The members without the target and the new hosts. */
   readonly others: readonly HostConfig[];
 };
 
@@ -52,6 +54,8 @@ export type Checklist = {
 export type Procedure = Checklist &
   Required<Pick<Checklist, 'target' | 'hosts'>> & {
     readonly kind: string;
+    /** The hosts that the command names after the target, if there are any. */
+    readonly newHosts?: readonly HostAddress[];
     /** The saved state that a run starts with: the parameters. */
     readonly initialState: SavedState;
     /** Returns the command that reads a host for the step at `position`. */
@@ -61,6 +65,13 @@ export type Procedure = Checklist &
 /** The step for which a host is read, by default the pre-check. The view supplies the names and ports of peers. */
 export type ReadPosition = { readonly at?: number; readonly saved?: SavedState; readonly view?: ClusterView };
 
+/** The hosts that a person names for a change: its target, and the hosts after it, which the change adds. */
+export type NamedHosts = {
+  /** The host to change; null for a change of the whole cluster. */
+  readonly target: HostAddress | null;
+  readonly newHosts?: readonly HostAddress[];
+};
+
 type Declaration<Kind extends string, Params> = {
   /** The name under which logs, lock records and JSON store this procedure. It must never change. */
   readonly kind: Kind;
@@ -69,12 +80,14 @@ type Declaration<Kind extends string, Params> = {
   /** One line for the help. */
   readonly description: string;
   /** The change as a verb phrase, such as `restart all peers`. By default it is the command and the host. */
-  readonly phrase?: (host: string | null) => string;
+  readonly phrase?: (host: string | null, newHosts: readonly string[]) => string;
   readonly params?: ParamsSpec<Params>;
   /** The key that starts it in the console. Without a key it is only in the list of actions. */
   readonly key?: { readonly name: string; readonly isOffered?: (view: ClusterView) => boolean };
   /** The flag that selects this procedure instead of the other one with the same command. */
   readonly variant?: { readonly flag: string } & Omit<ArgumentSpec, 'syntax'>;
+  /** Whether this procedure runs instead of the first one with the same command, judged by its hosts and their state. */
+  readonly isChosen?: (hosts: NamedHosts, view: ClusterView) => boolean;
   /** The command's name in earlier releases, which still works. */
   readonly alias?: string;
   /** Set if earlier releases took the command's name for that of a cluster. A cluster with this name still opens by it. */
@@ -101,6 +114,8 @@ type ClusterScope<Params> = {
 type HostScope<Params> = {
   /** What its target is: a host that is no peer yet, a peer, or any host of the config. */
   readonly scope: 'spare' | 'member' | 'host';
+  /** How many hosts the command names after the target. They are no peers yet, and need not be in the config. */
+  readonly newHosts?: 'one' | 'several';
   build(input: TargetedInput<Params>): Checklist;
   /** Builds it for a peer name that no host has any more, if it accepts such a target. */
   buildForOldName?(input: ProcedureInput<Params>, name: PeerName): Checklist;
@@ -113,6 +128,12 @@ type HostScope<Params> = {
 /** The declaration of a procedure. The command line, `plan`, keys, lock, resume, history and rehearsal all work from it. */
 export type ProcedureSpec<Kind extends string = string, Params = unknown> = Declaration<Kind, Params> &
   (ClusterScope<Params> | HostScope<Params>);
+
+/** Whether a procedure works with this many hosts after its target. */
+export const takesNewHosts = (spec: ProcedureSpec, count: number): boolean => {
+  const wanted = spec.scope === 'cluster' ? undefined : spec.newHosts;
+  return wanted === 'several' ? count > 0 : count === (wanted === 'one' ? 1 : 0);
+};
 
 /**
  * Declares a procedure for the whole cluster, with the type of its parameters inferred. List the result in

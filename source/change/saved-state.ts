@@ -73,7 +73,7 @@ export const changeState = defineState({
   peerList: listField('list'),
   /** The host whose files are copied. */
   copySource: textField('template'),
-  /** The entry of the new peer in PEERS, if that is not its address. */
+  /** The entry of the new peer in PEERS, if that is not its address. Of several new peers, each has its own copy. */
   newEntry: textField('entry'),
   /** The word that a person types to confirm a step that can't be undone. */
   confirmWord: textField('word'),

@@ -3,6 +3,7 @@ import { listNames } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { ArgumentSpec, Arguments } from '../change/params.ts';
 import { assignWords, formatArguments, optionSpecs, positionalSpecs } from '../change/params.ts';
+import { takesNewHosts } from '../change/procedure.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
 import { changeKinds, procedures } from '../change/procedures/index.ts';
 import type { Inventory } from '../host/inventory.ts';
@@ -16,8 +17,10 @@ export type TypedChange = {
   readonly args: Arguments;
 };
 
-/** The procedures that have a command of their own. The others are selected by a flag of one of these. */
-export const commandKinds = changeKinds.filter((kind) => procedures[kind].variant === undefined);
+/** The procedures that have a command of their own. The others are selected by a flag of one of these, or by its hosts. */
+export const commandKinds = changeKinds.filter(
+  (kind) => !procedures[kind].variant && !procedures[kind].isChosen,
+);
 
 /** Returns all kinds of change that have the same CLI command as `kind`, including `kind` itself. */
 export const kindsOfCommand = (kind: ChangeKind): readonly ChangeKind[] =>
@@ -71,13 +74,13 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
 };
 
 /**
- * Returns the word that names the target host of a change; null for a change of the whole cluster. Throws UsageProblem
- * if a needed host is missing, or if too many hosts were typed.
+ * Returns the words that name the target of a change and its new hosts; none for a change of the whole cluster. Throws
+ * UsageProblem if a needed host is missing, or if too many hosts were typed.
  */
-export const targetWord = (
+export const hostWords = (
   { kind, hosts }: TypedChange,
   { hosts: known }: Pick<Inventory, 'hosts'>,
-): string | null => {
+): readonly string[] => {
   const spec = procedures[kind];
   const { command } = spec;
   const [host = null, ...more] = spec.members === 'new' ? [] : hosts;
@@ -93,8 +96,13 @@ export const targetWord = (
   }
   if (spec.scope === 'cluster' && host !== null)
     throw new UsageProblem(`${command} is for all peers. Leave out ${host}.`);
-  if (more.length > 0) throw new UsageProblem(`${command}: one host at a time. Leave out ${more.join(' ')}.`);
-  return host;
+  if (kindsOfCommand(kind).some((one) => takesNewHosts(procedures[one], more.length)))
+    return host === null ? [] : [host, ...more];
+  throw new UsageProblem(
+    takesNewHosts(spec, 1)
+      ? `${command} takes two hosts, the old and the new one: weave-console ${command} OLD NEW`
+      : `${command}: one host at a time. Leave out ${more.join(' ')}.`,
+  );
 };
 
 /** Returns the command-line words that start this change, without `weave-console`: command, hosts and arguments. */

@@ -1,4 +1,5 @@
 import { positionalSpecs } from '../change/params.ts';
+import { takesNewHosts } from '../change/procedure.ts';
 import { type ChangeKind, procedures } from '../change/procedures/index.ts';
 import { primePeer } from '../change/procedures/prime.ts';
 import { syncConfig } from '../change/procedures/sync.ts';
@@ -6,14 +7,14 @@ import type { Opening } from '../ui/ui-state.ts';
 import {
   addDeclaredOptions,
   commandKinds,
+  hostWords,
   kindsOfCommand,
   parseChange,
-  targetWord,
   typedWords,
 } from './change-arguments.ts';
 import { clusterForChange, isClusterName, loadCluster, refuseReadOnly } from './choose-cluster.ts';
 import { openCluster } from './default-command.ts';
-import { findTarget, findTargetForConsole } from './find-host.ts';
+import { findHostsForConsole, findTarget, findTargetForConsole } from './find-host.ts';
 import {
   addCommonOptions,
   type CommandLine,
@@ -35,8 +36,12 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
       .option('--reason <TEXT>', 'a ticket or a reason: for the log, and for whoever meets the lock', '');
     if (alias !== undefined) command.alias(alias);
     if (members === 'new') command.argument('[HOSTS...]', 'only these hosts of the config');
-    else if (scope !== 'cluster')
-      command.argument(scope === 'spare' ? '[ADDRESS]' : '[PEER]', 'address or name');
+    else if (scope === 'spare') command.argument('[ADDRESS...]', 'addresses or names');
+    else if (takesNewHosts(procedures[verb], 1))
+      command
+        .argument('[OLD]', 'the peer: address or name')
+        .argument('[NEW]', 'the host that takes its place');
+    else if (scope !== 'cluster') command.argument('[PEER]', 'address or name');
     addDeclaredOptions(command, kindsOfCommand(verb));
     // Commander must take them as optional, because a variant or `plan` may need others. `parseChange` reports a missing one.
     for (const [, { syntax, description }] of kindsOfCommand(verb).flatMap((kind) =>
@@ -91,13 +96,13 @@ const runChangeCommand = async (options: ChangeOptions): Promise<number> => {
     });
   // Without a host, `sync` shows how the hosts differ, and a person chooses the right one there.
   const isChoice = kind === syncConfig.kind && hosts.length === 0;
-  const word = isChoice ? null : targetWord(typed, inventory);
+  const words = isChoice ? [] : hostWords(typed, inventory);
   refuseReadOnly(cluster);
   if (isChoice) return open({ screen: 'config' });
   const findHost = (name: string) => findTargetForConsole(kind, name, inventory);
   await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
-  const target = word === null ? null : await findHost(word);
-  return open({ screen: 'change', request: { kind, target, reason, args } });
+  const named = await findHostsForConsole(kind, words, inventory);
+  return open({ screen: 'change', request: { kind, ...named, reason, args } });
 };
 
 /** Runs `resume`: opens the console at the lock screen, which offers to resume the unfinished change. */

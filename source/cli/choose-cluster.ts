@@ -107,13 +107,20 @@ const withHost = async (cluster: Cluster, address: string): Promise<Cluster> => 
   return { ...cluster, inventory: { ...inventory, hosts } };
 };
 
+/** Adds the host that `word` names, unless the cluster has it: a host must not count twice, by its address and by its name. */
+const withNewHost = async (cluster: Cluster, word: string): Promise<Cluster> => {
+  const wider = await withHost(cluster, word);
+  const isKnown = wider !== cluster && isIP(word) === 0 && (await isHostName(word, cluster.inventory));
+  return isKnown ? cluster : wider;
+};
+
 const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({
   ...cluster,
   inventory: { ...inventory, hosts: inventory.hosts.filter(({ address }) => isKept(address)) },
 });
 
 /**
- * Returns the cluster with the hosts that a change needs: also the host to add; for a new cluster, only the named hosts.
+ * Returns the cluster with the hosts that a change needs: also the hosts to add; for a new cluster, only the named hosts.
  */
 export const clusterForChange = async (
   kind: ChangeKind,
@@ -126,14 +133,13 @@ export const clusterForChange = async (
     return members === 'new'
       ? filterHosts(cluster, (address) => !cluster.spares?.includes(address))
       : cluster;
-  if (scope === 'spare') {
-    const wider = await withHost(cluster, first);
-    // A host of the config must not count twice: by its address, and by its name.
-    const isKnown = wider !== cluster && isIP(first) === 0 && (await isHostName(first, cluster.inventory));
-    return isKnown ? cluster : wider;
-  }
-  if (members !== 'new') return cluster;
   let whole = cluster;
+  if (members !== 'new') {
+    const added = addresses.slice(scope === 'spare' ? 0 : 1);
+    // Addresses come first, so that a name can be found among them.
+    for (const word of added.toSorted((a, b) => isIP(b) - isIP(a))) whole = await withNewHost(whole, word);
+    return whole;
+  }
   for (const address of addresses) whole = await withHost(whole, address);
   return filterHosts(whole, (address) => addresses.includes(address));
 };

@@ -55,17 +55,17 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
 };
 
 /**
- * Polls every host once, runs `work` on the result, and closes the connections. `target`: a host to wait for, even if it
- * is a spare.
+ * Polls every host once, runs `work` on the result, and closes the connections. `wanted`: hosts to wait for, even if
+ * they are spares.
  */
 export const withPoll = async <T>(
   hosts: Inventory | Connections,
   work: (view: ClusterView, read: Connections['read']) => T | Promise<T>,
-  target: string | null = null,
+  ...wanted: readonly string[]
 ): Promise<T> => {
   const { parts, read } = 'parts' in hosts ? hosts : await connect(hosts);
   try {
-    return await work(await pollOnce(parts.inventory, parts.pollerOf, parts.clock, target), read);
+    return await work(await pollOnce(parts.inventory, parts.pollerOf, parts.clock, wanted), read);
   } finally {
     await parts.close();
   }

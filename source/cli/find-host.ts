@@ -1,5 +1,7 @@
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { type ChangeKind, targetsOldName } from '../change/procedures/index.ts';
+import { impossibleReason } from '../change/planning.ts';
+import type { NamedHosts } from '../change/procedure.ts';
+import { type ChangeKind, chooseKind, targetsOldName } from '../change/procedures/index.ts';
 import { hostAddresses } from '../change/steps/step.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { createEntryResolver } from '../cluster/members/entry-resolver.ts';
@@ -91,6 +93,17 @@ export const resolveTarget = (
   return only?.name ?? resolveHost(word, inventory, view).address;
 };
 
+/** Returns the target and the new hosts that these words name. Throws UsageProblem. */
+export const resolveHosts = (
+  kind: ChangeKind,
+  words: readonly string[],
+  inventory: Inventory,
+  view: ClusterView,
+): NamedHosts => {
+  const [target = null, ...newHosts] = words.map((word) => resolveTarget(kind, word, inventory, view));
+  return { target, newHosts };
+};
+
 const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
   hosts.some(({ address }) => address === word);
 
@@ -115,6 +128,33 @@ export const findTargetForConsole: typeof findTarget = async (kind, word, invent
         (view) => (needsLogin(view) ? word : resolveTarget(kind, word, inventory, view)),
         word,
       );
+
+/**
+ * Resolves the target and the new hosts of a change like `findTargetForConsole`. Throws UsageProblem also if the change is
+ * impossible for them, as for a host that is named twice.
+ */
+export const findHostsForConsole = async (
+  kind: ChangeKind,
+  words: readonly string[],
+  inventory: Inventory,
+): Promise<NamedHosts> => {
+  const [first, ...more] = words;
+  if (first === undefined) return { target: null };
+  if (more.length === 0) return { target: await findTargetForConsole(kind, first, inventory) };
+  const resolveAll = (view: ClusterView): NamedHosts => {
+    if (needsLogin(view)) return { target: first, newHosts: more };
+    const hosts = resolveHosts(kind, words, inventory, view);
+    const why = impossibleReason(
+      chooseKind(kind, hosts, view),
+      hosts.target,
+      { inventory, view },
+      hosts.newHosts,
+    );
+    if (why !== null) throw new UsageProblem(why);
+    return hosts;
+  };
+  return withPoll(inventory, resolveAll, ...words);
+};
 
 /** Resolves a target that `findTargetForConsole` has left open, from the model of the console. Throws UsageProblem. */
 export const resolveTargetInConsole = (kind: ChangeKind, word: string, { inventory, view }: Model): string =>

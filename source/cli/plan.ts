@@ -6,7 +6,7 @@ import { isPlanBlocked, planPage, planScripts } from '../change/describe/plan.ts
 import type { Arguments, StoredParams } from '../change/params.ts';
 import { planChange } from '../change/planning.ts';
 import type { Procedure } from '../change/procedure.ts';
-import { type ChangeKind, changeKinds, procedures } from '../change/procedures/index.ts';
+import { type ChangeKind, changeKinds, chooseKind, procedures } from '../change/procedures/index.ts';
 import { restartAllPeers } from '../change/procedures/restart-all.ts';
 import { syncConfig } from '../change/procedures/sync.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
@@ -22,9 +22,9 @@ import {
   addDeclaredOptions,
   commandKinds,
   declaredOptions,
+  hostWords,
   kindsOfCommand,
   parseChange,
-  targetWord,
   typedWords,
 } from './change-arguments.ts';
 import { clusterForChange, loadCluster } from './choose-cluster.ts';
@@ -32,7 +32,7 @@ import type { Cluster } from './cluster.ts';
 import { withPoll } from './connect.ts';
 import { differencesSince } from './differences.ts';
 import { exitCode } from './exit-code.ts';
-import { resolveTarget } from './find-host.ts';
+import { resolveHosts } from './find-host.ts';
 import { readLock, refuseNewerLock } from './lock.ts';
 import { addCommonOptions, type CommandLine, type CommonOptions, formatCommandLine } from './options.ts';
 import { resolveParams } from './resolve-params.ts';
@@ -94,12 +94,12 @@ const runPlanCommand = async (
       : parsed.hosts;
   const typed = { ...parsed, hosts };
   const { kind, args } = typed;
-  const host = targetWord(typed, known.inventory);
+  const words = hostWords(typed, known.inventory);
   const { inventory, params } = await followMovedHost(kind, args, await clusterForChange(kind, hosts, known));
   const printPlan = async (view: ClusterView, read: PlanParts['read']) => {
     if (since) print(...(await differencesSince(since, view)), '');
     const lock = refuseNewerLock(await readLock(inventory, view, read));
-    const parts = { kind, word: host, args, params, read, clock: systemClock };
+    const parts = { kind, words, args, params, read, clock: systemClock };
     const { procedure, context } = await preparePlan(inventory, view, parts);
     const blocked = isPlanBlocked(procedure, context);
     const advice = blocked
@@ -116,7 +116,7 @@ const runPlanCommand = async (
     if (isLocked(lock)) return exitCode.locked;
     return blocked ? exitCode.degraded : exitCode.done;
   };
-  return withPoll(inventory, printPlan, host);
+  return withPoll(inventory, printPlan, ...words);
 };
 
 /** For a move, returns its parameters and the inventory with the host at its new address, where the plan must read it. */
@@ -141,8 +141,8 @@ const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => 
 
 type PlanParts = {
   readonly kind: ChangeKind;
-  /** The target as it was typed. */
-  readonly word: string | null;
+  /** The target and the new hosts as they were typed. */
+  readonly words: readonly string[];
   readonly args?: Arguments;
   /** The parameters, if the arguments are resolved already. */
   readonly params?: StoredParams;
@@ -157,11 +157,17 @@ type PlanParts = {
 export const preparePlan = async (
   inventory: Inventory,
   view: ClusterView,
-  { kind, word, args, params: given, read, clock }: PlanParts,
+  { kind, words, args, params: given, read, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
-  const target = word === null ? null : resolveTarget(kind, word, inventory, view);
+  const hosts = resolveHosts(kind, words, inventory, view);
   const params = given ?? (await resolveParams(kind, args, { inventory, view, read }));
-  const procedure = planChange(kind, target, { inventory, view }, params);
+  const procedure = planChange(
+    chooseKind(kind, hosts, view),
+    hosts.target,
+    { inventory, view },
+    params,
+    hosts.newHosts,
+  );
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
   const readOne = createHostReader(procedure, read, clock);
   const readings = new Map(

@@ -83,6 +83,15 @@ const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
   }
 };
 
+/** Replaces former command names in Commander's "Did you mean" with the names that the help lists. */
+const withListedCommands = (text: string, { commands }: Command): string =>
+  text.replace(/Did you mean (?:one of )?(.*)\?/, (_, words: string) => {
+    const names = new Set(
+      words.split(', ').map((word) => commands.find((one) => one.aliases().includes(word))?.name() ?? word),
+    );
+    return `Did you mean ${names.size > 1 ? 'one of ' : ''}${[...names].join(', ')}?`;
+  });
+
 /**
  * Parses the command line into a command to run, and prints and runs nothing itself. For `--help` and for wrong
  * arguments, the returned command prints the text and returns the exit code.
@@ -110,6 +119,7 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
     program.parse([...argv], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
+    output = withListedCommands(output, program);
     const [word, ...more] = program.args;
     const isName =
       word !== undefined && more.length === 0 && program.opts<CommonOptions>().peers === undefined;

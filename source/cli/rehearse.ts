@@ -65,13 +65,13 @@ const saveTemporarySnapshot = (snapshot: Snapshot): string => {
 
 /** Returns the command-line words that ask for the change in a log; empty if its kind is unknown. */
 const loggedCommandWords = (log: readonly JournalEntry[]): readonly string[] => {
-  const { procedure: kind = '', target } = log.find((entry) => entry.kind === 'opened') ?? {};
+  const { procedure: kind = '', target, newHosts = [] } = log.find((entry) => entry.kind === 'opened') ?? {};
   if (!isChangeKind(kind)) return [];
   const { scope, params } = procedures[kind];
   const saved = log.findLast((entry) => entry.kind === 'arrived')?.notes ?? {};
   return typedWords({
     kind,
-    hosts: target && scope !== 'cluster' ? [target] : [],
+    hosts: target && scope !== 'cluster' ? [target, ...newHosts] : [],
     args: params?.toArguments(saved) ?? {},
   });
 };

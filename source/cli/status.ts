@@ -5,6 +5,7 @@ import type { Clock } from '../base/time.ts';
 import { addPeer } from '../change/procedures/add.ts';
 import { runningChange } from '../change/procedures/index.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
+import { addedHosts } from '../cluster/cluster-view.ts';
 import { currentContainerCount, formatKnownCount } from '../cluster/containers.ts';
 import {
   describeQuorum,
@@ -128,13 +129,16 @@ const formatJson = ({ view, lock, lastTraffic, clock }: Status, space?: number):
 };
 
 /**
- * Returns the running change if it adds a host, so that this host isn't reported as an unknown peer. What other changes
+ * Returns the running change as far as it adds hosts, so that these aren't reported as unknown peers. What other changes
  * do is real, and stays in the status.
  */
-const runningAdd = (lock: LockView): RunningChange | null =>
-  lock.kind === 'held' && lock.record?.procedure === addPeer.kind
-    ? runningChange(addPeer.kind, lock.record.target)
-    : null;
+const runningAdd = (lock: LockView): RunningChange | null => {
+  const record = lock.kind === 'held' ? lock.record : null;
+  const [target, ...newHosts] = addedHosts(
+    record && runningChange(record.procedure, record.target, record.newHosts),
+  );
+  return target === undefined ? null : runningChange(addPeer.kind, target, newHosts);
+};
 
 const printStatus = (connections: Connections, asJson: boolean): Promise<number> =>
   withPoll(connections, async (polled, read) => {

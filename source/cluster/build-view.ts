@@ -8,6 +8,7 @@ import { ipamStatus, type PeerName } from '../weave/peer-report.ts';
 import {
   allHosts,
   type ClusterView,
+  changedHosts,
   changesMembers,
   type PeerView,
   type RunningChange,
@@ -96,8 +97,8 @@ export function buildView(
   const rings = findRingConflicts(clusters, { hosts: members, directory, groups, now }, memory?.differences);
 
   // A host that joins or leaves differs for a while, so rules know nothing about it.
-  const passing = changesMembers(change) ? target : null;
-  const stable = members.filter(({ peer }) => peer.address !== passing);
+  const passing = changesMembers(change) ? changedHosts(change) : [];
+  const stable = members.filter(({ peer }) => !passing.includes(peer.address));
   const cluster = createRuleContext(stable, hostOf, passing);
   // Before there is a cluster, weave should start at boot nowhere.
   const rules = isFresh(ours)

@@ -24,9 +24,21 @@ export type RunningChange = {
   /** What it does to its target, or to all peers in turn. */
   readonly effect?: 'adds' | 'removes' | 'resets' | 'restarts-all';
   readonly target: HostAddress | null;
-  /** Whether its target is a peer, once the change has verified that. */
+  /** The hosts that it adds besides what it does to its target. */
+  readonly newHosts?: readonly HostAddress[];
+  /** Whether its target is a peer, once the change has verified that. The new hosts are peers from then on. */
   readonly isPeer?: boolean;
 };
+
+/** Returns the hosts that a change is about: its target and its new hosts. */
+export const changedHosts = (
+  change: Pick<RunningChange, 'target' | 'newHosts'> | null | undefined,
+): readonly HostAddress[] => [...new Set([change?.target ?? [], change?.newHosts ?? []].flat())];
+
+/** Returns the hosts that a change makes peers. */
+export const addedHosts = (
+  change: Pick<RunningChange, 'effect' | 'target' | 'newHosts'> | null | undefined,
+): readonly HostAddress[] => (change?.effect === 'adds' ? changedHosts(change) : (change?.newHosts ?? []));
 
 /**
  * Whether a change adds, removes or resets its target. The PEERS files may then disagree about that host for

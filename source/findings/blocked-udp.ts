@@ -30,7 +30,7 @@ const blockedPairs = (context: FindingContext): readonly PeerPair[] => {
   const given = context.brokenLinks.flatMap(({ fault, from, to }): PeerPair[] =>
     fault === 'no-forwarders' && members.get(from)?.reported?.sees.has(to) ? [[from, to]] : [],
   );
-  return [...pending, ...given].filter((pair) => !pair.some((id) => id === context.changing));
+  return [...pending, ...given].filter((pair) => !pair.some((id) => context.changing.includes(id)));
 };
 
 /** Whether both ends have a link to a third peer, through which weave routes their traffic. */

@@ -9,7 +9,13 @@ import { removeDeadPeer } from '../change/procedures/remove-dead.ts';
 import { resetPeer } from '../change/procedures/reset.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
 import { syncConfig } from '../change/procedures/sync.ts';
-import { type ClusterView, changesMembers, type PeerView } from '../cluster/cluster-view.ts';
+import {
+  addedHosts,
+  type ClusterView,
+  changedHosts,
+  changesMembers,
+  type PeerView,
+} from '../cluster/cluster-view.ts';
 import type { Severity } from '../cluster/describe/peer-status.ts';
 import type { RingVersion } from '../cluster/ipam/ring.ts';
 import type { LinkFault } from '../cluster/link-states.ts';
@@ -97,8 +103,8 @@ export type FindingContext = Omit<ClusterView, 'peers'> & {
   readonly peers: readonly Member[];
   readonly spares: readonly Spare[];
   readonly directory: PeerDirectory;
-  /** The target of the running change. */
-  readonly changing: HostAddress | null;
+  /** The hosts that the running change is about. */
+  readonly changing: readonly HostAddress[];
   readonly brokenLinks: readonly BrokenLink[];
 };
 
@@ -114,22 +120,23 @@ const isAtRest = ({ state, host }: PeerView): boolean =>
  */
 export const createFindingContext = (view: ClusterView): FindingContext => {
   const { change, outside, elsewhere, space, faults } = view;
-  const changing = change?.target ?? null;
-  const isApart = (host: HostState) => change?.effect === 'adds' && hasOwnRing(host, space.rings);
+  const changing = changedHosts(change);
+  const isApart = (host: HostState) =>
+    addedHosts(change).includes(host.peer.address) && hasOwnRing(host, space.rings);
   return {
     ...view,
     changing,
     directory: view.memory.directory,
     peers: view.peers.map((peer) => {
-      const isInFlux = peer.id === changing && (changesMembers(change) || !isAtRest(peer));
+      const isInFlux = changing.includes(peer.id) && (changesMembers(change) || !isAtRest(peer));
       const host = isInFlux ? { ...peer.host, reading: null } : peer.host;
       return { ...peer, ...currentHost(host), host };
     }),
     spares: outside
       .map((host) => ({ ...currentHost(host), host }))
-      .filter(({ id, host }) => !elsewhere.has(id) && (id !== changing || isApart(host))),
+      .filter(({ id, host }) => !elsewhere.has(id) && (!changing.includes(id) || isApart(host))),
     brokenLinks: faults.flatMap(({ to, ...fault }) =>
-      to === null || to === changing || fault.from === changing ? [] : { to, ...fault },
+      to === null || changing.includes(to) || changing.includes(fault.from) ? [] : { to, ...fault },
     ),
   };
 };

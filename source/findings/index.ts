@@ -158,7 +158,7 @@ const withoutEffects = (context: FindingContext, all: readonly RawFinding[]): re
     const isIn = (set: ReadonlySet<HostAddress>) => where.length > 0 && where.every((peer) => set.has(peer));
     if (context.isFresh && suggestedChange?.kind !== createCluster.kind && BEFORE_START.includes(id))
       return false;
-    const isAboutTarget = peers.length > 0 && peers.every((peer) => peer === context.changing);
+    const isAboutTarget = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
     if (isAboutTarget && (BY_CHANGE.includes(id) || (id === 'list-drift' && changesMembers(context.change))))
       return false;
     if (EFFECTS.includes(id) && isIn(explained)) return false;

@@ -1,7 +1,7 @@
 import { groupsBy } from '../base/majority.ts';
 import { listNames } from '../base/text/formatting.ts';
 import { resetPeer } from '../change/procedures/reset.ts';
-import { allHosts } from '../cluster/cluster-view.ts';
+import { addedHosts, allHosts } from '../cluster/cluster-view.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../cluster/ipam/owners.ts';
 import { createEntryResolver } from '../cluster/members/entry-resolver.ts';
 import { findMoves } from '../cluster/members/moves.ts';
@@ -87,17 +87,19 @@ const reportReturnedPeer = (back: ReturnedPeer, isHost: (id: HostAddress) => boo
   };
 };
 
-/** Reports that the host that is being added made a cluster of its own instead of joining. */
+/** Reports that a host that is being added made a cluster of its own instead of joining. */
 export const reportFailedJoin = ({ spares, changing }: FindingContext): readonly RawFinding[] =>
-  findingAbout(
-    spares.filter(({ id }) => id === changing),
-    {
-      id: 'not-in-peers',
-      severity: 'critical',
-      title: `${changing} made a cluster of its own`,
-      because: STARTED_APART,
-      remedy: `Stop weave on ${changing} now. Then correct PEERS there, and delete its data: weave reset --force.`,
-    },
+  changing.flatMap((host) =>
+    findingAbout(
+      spares.filter(({ id }) => id === host),
+      {
+        id: 'not-in-peers',
+        severity: 'critical',
+        title: `${host} made a cluster of its own`,
+        because: STARTED_APART,
+        remedy: `Stop weave on ${host} now. Then correct PEERS there, and delete its data: weave reset --force.`,
+      },
+    ),
   );
 
 /** Reports hosts of the config on which weave runs although no PEERS names them. */
@@ -106,7 +108,7 @@ export const reportUnlistedHosts = (context: FindingContext): readonly RawFindin
   // `reportStalePeers` covers the removed hosts, and `reportFailedJoin` the one that is being added.
   const running = spares.filter(
     ({ id, host }) =>
-      id !== changing &&
+      !changing.includes(id) &&
       runsWeave(host) &&
       !removed.some(({ address }) => address === id) &&
       !findMoves(context).some((move) => move.host === id),
@@ -140,7 +142,7 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding | [] => 
     peers.flatMap(({ report }) => report ?? []),
     new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
   ).filter(({ name, nickname, address }) => {
-    if (change?.effect === 'adds' && [address, nickname].includes(change.target)) return false;
+    if (addedHosts(change).some((id) => id === address || id === nickname)) return false;
     if (findMoves(context).some((move) => move.name === name)) return false;
     // Without an address, it may be a member whose name is not known or was another one.
     const isMember =

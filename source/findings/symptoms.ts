@@ -50,7 +50,9 @@ const reportUnexplainedLinks = (
 
 /** Reports peers whose weave says that it is still starting, or runs without address allocation. */
 const reportNotReady = (context: FindingContext): readonly RawFinding[] => {
-  const degraded = context.peers.filter(({ id, state }) => state === 'degraded' && id !== context.changing);
+  const degraded = context.peers.filter(
+    ({ id, state }) => state === 'degraded' && !context.changing.includes(id),
+  );
   const starting = degraded.flatMap(({ id, report }) => (report?.ready ? [] : id));
   const bare = degraded.flatMap(({ id, report }) => (report?.ready && !report.ipam ? id : []));
   return [
@@ -116,7 +118,7 @@ export const withSymptoms = (
   const { changing, missingLinks } = context;
   const unready = membersWhere(
     context,
-    (peer) => peer.state !== 'ready' && (peer.id === changing || !isBeingChecked(peer)),
+    (peer) => peer.state !== 'ready' && (changing.includes(peer.id) || !isBeingChecked(peer)),
   );
   if (unready.length === 0) return found;
   const causes = found.filter(explainsLinks);
@@ -127,7 +129,7 @@ export const withSymptoms = (
         : ends.some((end) => culprits.includes(end)),
     );
   const links = Map.groupBy(
-    missingLinks.filter(({ atFault }) => atFault.some((id) => id !== changing)),
+    missingLinks.filter(({ atFault }) => atFault.some((id) => !changing.includes(id))),
     causeOf,
   );
   const all = [
@@ -140,7 +142,7 @@ export const withSymptoms = (
   const unnamed = unready.filter((id) => !named.has(id));
   const election = all.find(({ id }) => PRIMING.includes(id));
   const explanationOf = (id: HostAddress): RawFinding | undefined => {
-    if (id === changing) return undefined;
+    if (changing.includes(id)) return undefined;
     if (election && ['idle', 'waiting'].includes(findMember(context, id)?.state ?? '')) return election;
     return causes.find((cause) => links.get(cause)?.some(({ atFault }) => atFault.includes(id)));
   };
@@ -150,14 +152,14 @@ export const withSymptoms = (
     ...all.map((one) => ({ ...one, peers: [...one.peers, ...(joining.get(one) ?? [])] })),
     ...reportByState(
       context,
-      rest.filter((id) => id !== changing),
+      rest.filter((id) => !changing.includes(id)),
     ),
     ...findingAbout(
-      rest.filter((id) => id === changing),
+      rest.filter((id) => changing.includes(id)),
       {
         id: 'being-changed',
         severity: 'info',
-        title: `A change is under way on ${changing}`,
+        title: `A change is under way on ${changing.join(' ')}`,
         because: 'The peer is not ready meanwhile.',
         remedy: 'Wait until the change is finished.',
       },

@@ -129,7 +129,7 @@ const reportDownOwners = (
         ? alreadyRemovedAdvice(marked)
         : isLastOfTwo
           ? `Check the host itself: it may only be cut off. If it is dead for good: weave-console remove-dead ${other}.`
-          : 'Fix the host or its network. If it is dead for good, remove it.',
+          : 'Fix the host or its network. If it is dead for good, remove it, or replace it with another host.',
       // Several missing peers may be a partition, and so may one of two.
       suggestedChange: suggestChange(removeDeadPeer.kind, !marked && isOnlyOne ? known[0] : undefined),
     },
@@ -140,7 +140,7 @@ const reportDownOwners = (
 const reportOldName = (context: FindingContext, old: OldName): RawFinding => {
   const { name, nickname, successor } = old;
   const { removed, quorum } = context;
-  const marked = context.changing === name ? undefined : removed.find((one) => one.name === name);
+  const marked = context.changing.includes(name) ? undefined : removed.find((one) => one.name === name);
   const isWhole = quorum.mesh.answering === quorum.mesh.configured && quorum.mesh.cliques.length === 1;
   const why =
     successor === null

@@ -49,6 +49,8 @@ const opened = entrySchema('opened', {
   procedure: text,
   /** Null if the change is about the whole cluster. */
   target: text.nullable(),
+  /** The hosts that the change adds, if its command names any after the target. */
+  newHosts: z.array(text).optional(),
   members: z.array(text),
   who: text,
   host: text,

@@ -53,6 +53,8 @@ const record = z
     procedure: text(100),
     /** Null for a change of the whole cluster. */
     target: text(255).nullable(),
+    /** The hosts that the change adds, if its command names any after the target. */
+    newHosts: peers.optional(),
     /** Null before the first step. */
     step: step.nullable(),
     /** Reason or ticket number. */

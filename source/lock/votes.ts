@@ -145,8 +145,8 @@ const newest = (records: readonly LockRecord[]): LockRecord | undefined =>
   records.toSorted((a, b) => newerFirst(a, b) || b.beat - a.beat)[0];
 
 /** Returns a key that is equal for records that describe the same change at the same step. */
-const workKey = ({ id, procedure, target, step, peers, survivors }: LockRecord): string =>
-  JSON.stringify([id, procedure, target, step, peers, survivors]);
+const workKey = ({ id, procedure, target, newHosts, step, peers, survivors }: LockRecord): string =>
+  JSON.stringify([id, procedure, target, newHosts, step, peers, survivors]);
 
 /**
  * Whether a majority has other work than this record, and none that is newer. Then no command was sent by it: its console died

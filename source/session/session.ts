@@ -1,7 +1,7 @@
 import type { Clock, Millis } from '../base/time.ts';
 import { buildView } from '../cluster/build-view.ts';
 import type { RunningChange } from '../cluster/cluster-view.ts';
-import { allHosts } from '../cluster/cluster-view.ts';
+import { allHosts, changedHosts } from '../cluster/cluster-view.ts';
 import { trackPrimeWaits } from '../cluster/ipam/election.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { viewChanges } from '../findings/events.ts';
@@ -258,8 +258,8 @@ export const openSession = (parts: SessionParts): Session => {
       rebuildSoon();
     },
     setChange: (next) => {
-      if (next?.kind === change?.kind && next?.target === change?.target && next?.isPeer === undefined)
-        return;
+      const isSame = next?.kind === change?.kind && changedHosts(next).join() === changedHosts(change).join();
+      if (isSame && next?.isPeer === undefined) return;
       if (change !== null && next === null) {
         lastChange = { change, endedAt: clock.now() };
         polling.readNow();

@@ -184,13 +184,14 @@ const createFactAnonymizer =
 const anonymizeLockRecord = (alias: Alias, raw: string | null): string | null => {
   const read = parseLockRecord(raw);
   if (read.kind !== 'record') return raw;
-  const { who, user, target, peers, survivors, step } = read.record;
+  const { who, user, target, newHosts, peers, survivors, step } = read.record;
   return serializeRecord({
     ...read.record,
     cluster: 'anonymous',
     who: alias(who),
     user: alias(user),
     target: target && alias(target),
+    newHosts: newHosts?.map(alias),
     reason: REDACTED,
     peers: peers.map(alias),
     survivors: survivors?.map(alias) ?? null,

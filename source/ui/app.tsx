@@ -211,14 +211,14 @@ export function App(props: AppProps) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {
     if (props.opening?.request === undefined) return;
-    const { kind, target, reason, args } = props.opening.request;
+    const { kind, target, newHosts = [], reason, args } = props.opening.request;
     const open = async () => {
       ui.say('Checking the hosts.');
-      const host = await maintenance.afterLogins(async () => {
+      const [host = null, ...more] = await maintenance.afterLogins(async () => {
         await service?.prepare(null);
-        return target && (props.findTarget?.(kind, target) ?? target);
+        return [target ?? [], newHosts].flat().map((word) => props.findTarget?.(kind, word) ?? word);
       });
-      await openChangePlan(ui, kind, host, reason, args);
+      await openChangePlan(ui, kind, host, reason, args, more);
     };
     void open()
       .catch((error: unknown) => ui.say(errorMessage(error)))

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
-import { parseChange, targetWord } from '../../source/cli/change-arguments.ts';
+import { hostWords, parseChange } from '../../source/cli/change-arguments.ts';
 import { formatCommandLine } from '../../source/cli/options.ts';
 import { parseArgv } from '../../source/cli/program.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
@@ -48,6 +48,7 @@ describe('a command line', () => {
     ['--help', 0, /Usage: weave-console[\s\S]*8 +result unknown/],
     ['--version', 0, /^1\.2\.3\n$/],
     ['web1 web2', 2, /unknown command 'web1'/],
+    ['reclam h5', 2, /Did you mean remove-dead\?/],
     ['status --jsn', 2, /unknown option '--jsn'/],
     ['status --once --watch', 2, /--watch/],
     ['--port 70000', 2, /PORT must be a whole number from 1 to 65535/],
@@ -73,6 +74,7 @@ describe('a single word that is no command', () => {
 
   it.each([
     ['statu', `Did you mean status? If it is a host: weave-console --config ${config} --peers statu`],
+    ['reclam', 'Did you mean remove-dead? If it is a host'],
     ['frob.invalid', 'To list the commands: weave-console --help'],
   ])('is refused: %s', async (word, help) => {
     await expect(parse(`${word} --config ${config}`).run()).rejects.toThrow(
@@ -108,15 +110,19 @@ it('finds the change that is meant, and says which host is missing or too many',
   const inventory = { hosts: ['10.0.0.1', '10.0.0.2'].map((address) => inventoryPeer({ address })) };
   const change = ({ verb, hosts, ...options }: { verb: ChangeKind; hosts: string[]; all?: true }) => {
     const typed = parseChange(verb, hosts, options);
-    return { kind: typed.kind, host: targetWord(typed, inventory) };
+    return { kind: typed.kind, hosts: hostWords(typed, inventory) };
   };
-  expect(change({ verb: 'restart-peer', hosts: [], all: true })).toEqual({ kind: 'restart-all', host: null });
-  expect(change({ verb: 'restart-peer', hosts: ['h1'] })).toEqual({ kind: 'restart-peer', host: 'h1' });
-  expect(change({ verb: 'bootstrap', hosts: ['h1', 'h2'] })).toEqual({ kind: 'bootstrap', host: null });
+  expect(change({ verb: 'restart-peer', hosts: [], all: true })).toEqual({ kind: 'restart-all', hosts: [] });
+  expect(change({ verb: 'restart-peer', hosts: ['h1'] })).toEqual({ kind: 'restart-peer', hosts: ['h1'] });
+  expect(change({ verb: 'bootstrap', hosts: ['h1', 'h2'] })).toEqual({ kind: 'bootstrap', hosts: [] });
   expect(() => change({ verb: 'restart-peer', hosts: [] })).toThrow(
     'restart: which host? Or add --all. The config has 10.0.0.1 10.0.0.2.',
   );
   expect(() => change({ verb: 'prime', hosts: [] })).toThrow('prime: which host?');
   expect(() => change({ verb: 'restart-peer', hosts: ['h1'], all: true })).toThrow('Leave out h1');
-  expect(() => change({ verb: 'add-peer', hosts: ['h1', 'h2'] })).toThrow('Leave out h2');
+  expect(() => change({ verb: 'remove-peer', hosts: ['h1', 'h2'] })).toThrow('Leave out h2');
+  expect(change({ verb: 'add-peer', hosts: ['h1', 'h2', 'h3'] }).hosts).toEqual(['h1', 'h2', 'h3']);
+  expect(change({ verb: 'replace-peer', hosts: ['h1', 'h2'] }).hosts).toEqual(['h1', 'h2']);
+  for (const hosts of [['h1'], ['h1', 'h2', 'h3']])
+    expect(() => change({ verb: 'replace-peer', hosts })).toThrow('replace takes two hosts');
 });

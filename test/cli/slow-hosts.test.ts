@@ -17,7 +17,7 @@ it('a printed plan keeps the reports that came before a slow host answered', asy
   const read = () => ({ read: async () => ({ kind: 'unsent', why: problem() }) as const });
   const { context } = await preparePlan(inventory, view, {
     kind: 'restart-all',
-    word: null,
+    words: [],
     read,
     clock,
   });
@@ -43,7 +43,7 @@ it.each([
       log: () => Promise.reject(new Error('not asked')),
     };
   };
-  const polled = pollOnce(inventory, pollerOf, clock, target);
+  const polled = pollOnce(inventory, pollerOf, clock, target === null ? [] : [target]);
   await advance(6000);
   expect((await polled).outside[0]?.reading !== null).toBe(isRead);
 });

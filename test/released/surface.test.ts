@@ -9,7 +9,7 @@ import { configSchema } from '../../source/disk/config-schema.ts';
 import { statusSchema } from '../../source/findings/status-schema.ts';
 import { journalEntry } from '../../source/journal/entry.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
-import { exampleParams } from '../support/steps.ts';
+import { exampleNewHosts, exampleParams } from '../support/steps.ts';
 import { surfaceOf } from './surface.ts';
 
 const released = 'test/fixtures/released';
@@ -23,7 +23,10 @@ const today = surfaceOf({
   schemas: { config: configSchema, status: statusSchema, log: journalEntry },
   exitCodes: Object.values(exitCode),
   steps: changeKinds.flatMap((kind) =>
-    buildProcedure(procedures[kind], members, target, 'run', exampleParams(kind))
+    buildProcedure(procedures[kind], members, target, 'run', {
+      ...exampleParams(kind),
+      newHosts: exampleNewHosts(kind, 'TARGET').map((address) => inventoryPeer({ address })),
+    })
       .steps({})
       .map(({ id }) => `${kind} ${id}`),
   ),

@@ -60,14 +60,14 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
   const inventory = inventoryAt(configFile);
   const { parts, read } = await connect(inventory);
   onTestFinished(parts.close);
-  const view = () => pollOnce(inventory, parts.pollerOf, parts.clock, h4);
+  const view = () => pollOnce(inventory, parts.pollerOf, parts.clock, [h4]);
 
   /** What `weave-console plan` prints. */
   const plan = async ({ kind, target, args }: Change) => {
     try {
       const { procedure, context } = await preparePlan(inventory, await view(), {
         kind,
-        word: target,
+        words: target === null ? [] : [target],
         args,
         read,
         clock: parts.clock,

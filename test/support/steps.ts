@@ -152,19 +152,23 @@ export const readArguments = (procedure: Procedure, address: string, id?: string
     at: id === undefined ? 0 : procedure.steps({}).findIndex((step) => step.id === id),
   }).args;
 
+/** The hosts that a command of this kind names after its target. */
+export const exampleNewHosts = (kind: ChangeKind, target: string | null): readonly string[] => {
+  if (kind === 'replace-reinstalled-peer') return [target ?? ''];
+  return kind === 'add-peers' ? ['h7', 'h8'] : procedures[kind].command === 'replace' ? ['h6'] : [];
+};
+
 /** A change of these members; `target` may be one of them or not. */
 export const changeOf = (
   kind: ChangeKind,
   members: readonly string[],
   target: string | null = null,
+  newHosts = exampleNewHosts(kind, target),
 ): Procedure =>
-  buildProcedure(
-    procedures[kind],
-    members.map(peer),
-    target === null ? null : peer(target),
-    'r1',
-    exampleParams(kind),
-  );
+  buildProcedure(procedures[kind], members.map(peer), target === null ? null : peer(target), 'r1', {
+    ...exampleParams(kind),
+    newHosts: newHosts.map(peer),
+  });
 
 /** These issues, and perhaps more; none if there are none here. */
 export const including = (expected: string): unknown =>

@@ -4,6 +4,7 @@ import { allPass, type CheckContext, runChecks } from '../../source/change/check
 import { isPlanBlocked } from '../../source/change/describe/plan.ts';
 import { runPreconditions, stepCommand } from '../../source/change/engine/evaluate-step.ts';
 import { plannedState } from '../../source/change/engine/open-run.ts';
+import { takesNewHosts } from '../../source/change/procedure.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import type { Step } from '../../source/change/steps/step.ts';
 import { loadCluster } from '../../source/cli/choose-cluster.ts';
@@ -35,7 +36,8 @@ const targets = new Map<ChangeKind, string | null>([
 const plans = [
   ...targets,
   ...changeKinds
-    .filter((kind) => !targets.has(kind))
+    // Changes with several hosts are made of the same steps.
+    .filter((kind) => !targets.has(kind) && takesNewHosts(procedures[kind], 0))
     .map((kind) => [kind, procedures[kind].scope === 'cluster' ? null : '127.77.0.13'] as const),
 ];
 
@@ -103,7 +105,7 @@ describe('plans', () => {
     demo = await startDemo({ scenario, seed: scenario === 'clones' ? 8 : 7, speed: 0.2 });
     const { inventory } = await loadCluster({ config: demo.configFile, color: false });
     const { parts, read } = await connect(inventory);
-    const view = await pollOnce(inventory, parts.pollerOf, parts.clock, '127.77.0.16');
+    const view = await pollOnce(inventory, parts.pollerOf, parts.clock, ['127.77.0.16']);
     const shells = new Map(inventory.hosts.map(({ address }) => [address, readingOnce(read(address))]));
     const shell = (host: string) => shells.get(host) ?? read(host);
     const lines = await Promise.all(
@@ -112,7 +114,7 @@ describe('plans', () => {
         .map(async ([kind, target]) => {
           const how = {
             kind,
-            word: target,
+            words: target === null ? [] : [target],
             args: procedures[kind].params?.example,
             read: shell,
             clock: parts.clock,
@@ -136,7 +138,7 @@ describe('plans', () => {
         suggestedChange.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : suggestedChange.target;
       const { procedure, context } = await preparePlan(inventory, view, {
         kind: suggestedChange.kind,
-        word,
+        words: word === null ? [] : [word],
         read: shell,
         clock: parts.clock,
       });

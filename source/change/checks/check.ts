@@ -125,6 +125,9 @@ export const readsOn = (
 export const readsHosts = (hosts: readonly HostAddress[], one: Check): Check =>
   withReads(readsOn(hosts), one);
 
+/** Returns the check with the host in its id, for a step that has the same check for several hosts. */
+export const checkOfHost = (host: HostAddress, one: Check): Check => ({ ...one, id: `${one.id}:${host}` });
+
 /** Returns the check as one that nobody can override. */
 export const mandatory = (one: Check): Check => ({ ...one, mandatory: true });
 /** Returns the check as one that findings ignore, because polling doesn't read what it needs. */

@@ -183,12 +183,18 @@ const maxConfirmationAge: Millis = 30 * 60_000;
 
 /**
  * Returns a check that warns unless a person confirmed the host's death at `step`, in this session and in the last 30
- * minutes. It passes if the host can be read over SSH, and while the change is only planned.
+ * minutes. It passes while the change is only planned, and if the host can be read over SSH, unless it `isReinstalled`: a
+ * new installation shows nothing of the former one.
  */
-export const deathRecentlyConfirmed = (step: { readonly id: string }, id: HostAddress): Check =>
+export const deathRecentlyConfirmed = (
+  step: { readonly id: string },
+  id: HostAddress,
+  isReinstalled = false,
+): Check =>
   mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
     const at = context.doneByHand?.get(step.id);
-    if (context.doneByHand === undefined || lookUpHost(context, id).facts !== null) return null;
+    if (context.doneByHand === undefined || (!isReinstalled && lookUpHost(context, id).facts !== null))
+      return null;
     return at !== undefined && context.now - at <= maxConfirmationAge
       ? null
       : warn(`It is long ago that somebody confirmed that ${id} is dead. Check it once more.`);

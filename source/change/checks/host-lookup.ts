@@ -94,7 +94,7 @@ export const lookUpHost = (context: CheckContext, id: HostAddress): CheckedHost 
 /** Returns the input for the rules of `cluster/rules`. `changing` is a host that PEERS may list or omit. */
 export const toRuleContext = (context: CheckContext, changing: HostAddress | null = null): RuleContext => ({
   ...indexHosts(context),
-  changing,
+  changing: changing === null ? [] : [changing],
 });
 
 /** Returns the host address for each entry of a PEERS list. An unknown entry is kept, without weave's default port. */

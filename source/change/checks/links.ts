@@ -111,11 +111,12 @@ export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddre
       : `${id} is linked with no other peer: its addresses would be lost. Fix its links first.`;
   });
 
-/** Checks that the peer `on` has the address among its targets, which it connects to automatically. */
-export const hasConnectTarget = (on: HostAddress, address: string): Check =>
-  peerCheck(inconclusive)(on, `target:${on}`, `${on} connects to ${address}`, (report) =>
-    report.targets.includes(address) ? null : `${on} doesn't connect to ${address} by itself yet.`,
-  );
+/** Checks that the peer `on` has the addresses among its targets, which it connects to automatically. */
+export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[]): Check =>
+  peerCheck(inconclusive)(on, `target:${on}`, `${on} connects to ${listNames(addresses)}`, ({ targets }) => {
+    const open = addresses.filter((address) => !targets.includes(address));
+    return open.length === 0 ? null : `${on} doesn't connect to ${listNames(open)} by itself yet.`;
+  });
 
 /**
  * Checks that the peer `on` has neither a target for the removed host nor a connection to it. `strings` are the

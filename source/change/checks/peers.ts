@@ -151,3 +151,12 @@ export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Ch
   mandatoryCheck('not-last', `${id} is not the last peer`, () =>
     others.length > 0 ? null : `${id} is the last peer. To end the cluster, run weave reset there by hand.`,
   );
+
+/** Checks that most of these peers answer. A host must not join a minority, which may be the cut-off part of a cluster. */
+export const majorityAnswers = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('most-answer', 'Most of the remaining peers answer', (context) => {
+    const { length } = answeringPeerReports(context, ids);
+    return length >= majorityOf(ids.length)
+      ? null
+      : `${length} of the ${ids.length} remaining peers answer, which is too few to add a host. Remove the dead peers first.`;
+  });

@@ -58,6 +58,18 @@ export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
     ),
   );
 
+/** Checks that the host `on` keeps no tombstone for the peer name that this change has removed. */
+export const removedNameUnmarked = (on: HostAddress): Check =>
+  readsHosts(
+    [on],
+    check(`name-unmarked:${on}`, `${on} has no mark of the peer name`, (context) => {
+      const { peerName } = removalState.read(context.saved);
+      return checkTombstones(context, on, (marks) =>
+        marks.some(({ name }) => name === peerName) ? `${on} still marks ${peerName} as removed.` : null,
+      );
+    }),
+  );
+
 /** Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor of rmpeer. */
 export const tombstoneWritten = (on: HostAddress, run: string): Check =>
   readsHosts(

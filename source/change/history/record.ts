@@ -159,8 +159,8 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const end = isReleased ? (isUntouched ? 'untouched' : left) : (closed?.how ?? 'open');
   const names = loggedHostNames(log);
   const say = (text: string) => replaceAddresses(names, text);
-  const { procedure, target } = opened;
-  const words = say(isChangeKind(procedure) ? describeChangeKind(procedure, target) : procedure);
+  const { procedure, target, newHosts } = opened;
+  const words = say(isChangeKind(procedure) ? describeChangeKind(procedure, target, newHosts) : procedure);
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
   const undo =
     doneElsewhere.length > 0 ? ['Read the log of the earlier steps first: they may not allow it.'] : [];

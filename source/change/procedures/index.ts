@@ -1,8 +1,8 @@
-import type { RunningChange } from '../../cluster/cluster-view.ts';
+import type { ClusterView, RunningChange } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import type { ProcedureSpec } from '../procedure.ts';
-import { addPeer } from './add.ts';
+import type { NamedHosts, ProcedureSpec } from '../procedure.ts';
+import { addPeer, addSeveralPeers } from './add.ts';
 import { adoptCluster } from './adopt.ts';
 import { createCluster } from './create.ts';
 import { healSplit } from './heal.ts';
@@ -10,6 +10,8 @@ import { movePeer } from './move.ts';
 import { primePeer } from './prime.ts';
 import { removePeer } from './remove.ts';
 import { removeDeadPeer } from './remove-dead.ts';
+import { replacePeer } from './replace.ts';
+import { replaceDeadPeer, replaceReinstalledPeer } from './replace-dead.ts';
 import { resetPeer } from './reset.ts';
 import { restartPeer } from './restart.ts';
 import { restartAllPeers } from './restart-all.ts';
@@ -21,8 +23,12 @@ const declaredProcedures = [
   createCluster,
   primePeer,
   addPeer,
+  addSeveralPeers,
   removePeer,
   removeDeadPeer,
+  replacePeer,
+  replaceDeadPeer,
+  replaceReinstalledPeer,
   restartPeer,
   restartAllPeers,
   syncConfig,
@@ -52,6 +58,13 @@ export const isChangeKind = (word: string): word is ChangeKind => Object.hasOwn(
 export const findProcedure = (kind: string): ProcedureSpec<ChangeKind> | undefined =>
   isChangeKind(kind) ? procedures[kind] : undefined;
 
+/** Returns the procedure that the command of `kind` runs for these hosts, such as that for a dead peer. */
+export const chooseKind = (kind: ChangeKind, hosts: NamedHosts, view: ClusterView): ChangeKind =>
+  changeKinds.find(
+    (other) =>
+      procedures[other].command === procedures[kind].command && procedures[other].isChosen?.(hosts, view),
+  ) ?? kind;
+
 /** Whether the target of a change is an old peer name instead of a host. */
 export const targetsOldName = (kind: string, target: string | null): boolean => {
   const spec = findProcedure(kind);
@@ -59,14 +72,26 @@ export const targetsOldName = (kind: string, target: string | null): boolean => 
 };
 
 /** Describes a change as a verb phrase, such as `add 10.0.0.16` or `restart all peers`. */
-export const describeChangeKind = (kind: ChangeKind, target: HostAddress | null): string => {
+export const describeChangeKind = (
+  kind: ChangeKind,
+  target: HostAddress | null,
+  newHosts: readonly HostAddress[] = [],
+): string => {
   const { phrase, command, scope } = procedures[kind];
-  return phrase?.(target) ?? (scope === 'cluster' ? `run ${command}` : `${command} ${target ?? 'a peer'}`);
+  return (
+    phrase?.(target, newHosts) ??
+    (scope === 'cluster' ? `run ${command}` : `${command} ${target ?? 'a peer'}`)
+  );
 };
 
 /** Returns the summary of a running change for the cluster view, which then doesn't report its effects as faults. */
-export const runningChange = (kind: string, target: HostAddress | null): RunningChange => ({
+export const runningChange = (
+  kind: string,
+  target: HostAddress | null,
+  newHosts?: readonly HostAddress[],
+): RunningChange => ({
   kind,
   target,
+  ...(newHosts && { newHosts }),
   effect: findProcedure(kind)?.effect,
 });

@@ -1,73 +1,43 @@
 import type { PeerName } from '../../weave/peer-report.ts';
 import { clusterSettled } from '../checks/addresses.ts';
-import { deadHostNotBack, noPeerSeesDeadHost, refusesSsh, warnIfSshRefused } from '../checks/dead-host.ts';
+import { noPeerSeesDeadHost } from '../checks/dead-host.ts';
 import { fullMesh } from '../checks/links.ts';
 import { peerListsComplete, peerListWithout, warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
-import { notLastPeer, peerNamesUnique, sameNetworkSettings } from '../checks/peers.ts';
+import { peerNamesUnique } from '../checks/peers.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/rmpeer.ts';
-import { lockHeldOn, unitDisabled } from '../checks/service.ts';
-import { peersComeFromFile } from '../checks/startup.ts';
 import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
-import { changeState, removalState } from '../saved-state.ts';
-import { captureConnectTargets, forgetSteps } from '../steps/peer-lists.ts';
+import { changeState } from '../saved-state.ts';
+import { reclaimDeadPeer } from '../steps/dead-peer.ts';
+import { forgetSteps } from '../steps/peer-lists.ts';
 import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from '../steps/rmpeer.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
-import { disableUnitStep } from '../steps/unit.ts';
 
 /** Builds the steps of `remove-dead`: confirm that the host is dead, write tombstones, run rmpeer, and forget the peer. */
 const buildChecklist = (plan: TargetedInput): Checklist => {
-  const { target, others } = plan;
-  const id = target.address;
-  const ids = hostAddresses(others);
-  const removal = { run: plan.id, id, others };
+  const id = plan.target.address;
+  const ids = hostAddresses(plan.others);
+  const dead = reclaimDeadPeer(plan);
   return {
     title: `Remove dead peer ${id}`,
-    afterwards: `Reset ${id} before weave ever starts there again: it still has its old data.`,
+    afterwards: `${dead.reminder} To put another host in its place, add that one. Next time, replace does both in one change.`,
     steps: (saved) => [
       preCheck({
         why: `Nobody may see ${id} any more, and all other peers must agree on its addresses.`,
-        preconditions: [
-          notLastPeer(id, ids),
-          ...safeToRunRmpeer(id, ids, plan.id),
-          warnIfSshRefused(id),
-          fullMesh(ids),
-          peerNamesUnique(ids),
-          ...sameNetworkSettings(ids),
-          peersComeFromFile(ids),
-          peerListsComplete(ids, { leaving: id }),
-        ],
+        preconditions: dead.preconditions,
         saveState: (context) => ({
-          ...captureDeadPeer(context, ids, id),
-          ...removalState.write({ refusedSsh: refusesSsh(context, id) ? [id] : [] }),
+          ...dead.saveState(context),
           ...changeState.write({ peerList: peerListWithout(context, ids, id) }),
-          ...captureConnectTargets(context, id, ids),
         }),
       }),
-      confirmDeadStep(id, ids, saved),
-      disableUnitStep(target, {
-        why: 'Otherwise a reboot would bring it back, and it would take its old addresses.',
-        optional: 'only if the host will be deleted or reinstalled',
-        orAway: true,
-      }),
-      ...others.map((peer) => addTombstoneStep(removal, peer, saved)),
-      rmpeerStep(removal, saved),
+      ...dead.steps(saved),
       ...forgetSteps(plan, saved),
-      disableUnitStep(target, {
-        id: 'disable-again',
-        title: `Disable weave at boot on ${id}: it is back`,
-        why: `${id} came back during this change, and still has its old data.`,
-        optional: 'only if the host will be deleted or reinstalled',
-        preconditions: [lockHeldOn(id)],
-        orAway: true,
-      }),
+      dead.disableAgain,
       finalCheck({
         why: `If ${id} ever comes back, reset it first: weave-console reset ${id}.`,
         preconditions: [
-          addressesTakenOver(id, ids),
-          noPeerSeesDeadHost(id, ids),
-          deadHostNotBack(id),
-          unitDisabled(id, { orAway: true }),
+          ...dead.nameIsGone(plan.others),
+          ...dead.hostStaysOut,
           ...clusterSettled(ids),
           warnOfOutdatedPeerLists(),
         ],
@@ -96,7 +66,7 @@ const buildForOldName = ({ id: run, members }: ProcedureInput, name: PeerName): 
         ],
         saveState: (context) => captureDeadPeer(context, ids, name),
       }),
-      confirmDeadStep(name, ids, saved),
+      confirmDeadStep(removal, saved),
       ...members.map((peer) => addTombstoneStep(removal, peer, saved)),
       rmpeerStep(removal, saved),
       finalCheck({

@@ -1,3 +1,4 @@
+import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
 import { hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
 import { applyListChange, type ListChange, withListChange } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
@@ -20,25 +21,37 @@ import type { TargetedInput } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
 import { environmentFileEdit } from './files.ts';
-import { commandAction, perPeerFields, type Step, step } from './step.ts';
+import { commandAction, hostAddresses, perPeerFields, type Step, step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
-/**
- * Returns the step that adds the target to PEERS on one peer, or removes it. Adding also deletes the target's tombstones
- * there.
- */
-const updatePeerListStep = (
-  { id: run, target }: TargetedInput,
-  peer: HostConfig,
-  how: 'add' | 'remove',
-  saved: SavedState,
-): Step => {
-  const [on, id] = [peer.address, target.address];
-  const { newEntry, peerList, absentPeers: away = [] } = changeState.read(saved);
-  /** Returns the change to this list. The list may have the host under a name, or under several. */
+/** The hosts that a change adds to PEERS, and the one that it removes. */
+type MemberChange = { readonly add?: readonly HostAddress[]; readonly remove?: HostAddress };
+
+/** Returns the entry in PEERS that the pre-check chose for a new host. */
+export const savedEntry = (saved: SavedState, id: HostAddress): string =>
+  changeState.read(saved, id).newEntry ?? changeState.read(saved).newEntry ?? id;
+
+const describeListUpdate = ({ add = [], remove }: MemberChange): string => {
+  if (remove === undefined) return `Add ${listNames(add)} to PEERS`;
+  return add.length === 0
+    ? `Remove ${remove} from PEERS`
+    : `Replace ${remove} with ${listNames(add)} in PEERS`;
+};
+
+/** Returns the step that updates PEERS on one peer, in one write. It also deletes the tombstones of the added hosts there. */
+const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange, saved: SavedState): Step => {
+  const on = peer.address;
+  const { remove } = change;
+  // A new peer has had its own entry since it was configured, unless the lists leave it out.
+  const add = (change.add ?? []).filter((id) => id !== on);
+  const { peerList, absentPeers: away = [] } = changeState.read(saved);
+  /** Returns the change to this list. The list may have a host under a name, or under several. */
   const listChange = (context: CheckContext, words: readonly string[]): ListChange => {
-    const own = words.filter((word) => resolvePeerList(context, [word])[0] === id);
-    return how === 'add' ? { add: own[0] ?? newEntry ?? id } : { remove: own };
+    const entriesOf = (id: HostAddress) => words.filter((word) => resolvePeerList(context, [word])[0] === id);
+    return {
+      add: add.map((id) => entriesOf(id)[0] ?? savedEntry(saved, id)),
+      remove: remove === undefined ? [] : entriesOf(remove),
+    };
   };
   const { command, diff, predict, undo } = environmentFileEdit(run, on, {
     text: (context) => {
@@ -66,7 +79,7 @@ const updatePeerListStep = (
   };
   return step({
     id: `list:${on}`,
-    title: how === 'add' ? `Add ${id} to PEERS on ${on}` : `Remove ${id} from PEERS on ${on}`,
+    title: `${describeListUpdate({ add, remove })} on ${on}`,
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on,
     file: peer.environmentFile,
@@ -84,20 +97,21 @@ const updatePeerListStep = (
     preconditions: [peerListEditable(on)],
     action: commandAction((context) => {
       const write = command(context);
-      const marked = how === 'add' ? tombstonedNames(context, on, id) : [];
+      const marked = add.flatMap((id) => tombstonedNames(context, on, id));
       return write === null || marked.length === 0 ? write : thenRemoveTombstones(write, peer, marked);
     }, fileUnchangedCodes),
-    postconditions: [fileListsPeers(on, wanted), ...(how === 'add' ? [hasNoTombstone(on, id)] : [])],
+    postconditions: [fileListsPeers(on, wanted), ...add.map((id) => hasNoTombstone(on, id))],
     undo,
   });
 };
 
-/** Returns the steps that add the target to PEERS on all other peers, or remove it. A person confirms them together. */
+/** Returns the steps that update PEERS on these peers. A person confirms them together. `run` is the id of the run. */
 export const updatePeerLists = (
-  input: TargetedInput,
-  how: 'add' | 'remove',
+  run: string,
+  peers: readonly HostConfig[],
+  change: MemberChange,
   saved: SavedState,
-): readonly Step[] => input.others.map((peer) => updatePeerListStep(input, peer, how, saved));
+): readonly Step[] => peers.map((peer) => updatePeerListStep(run, peer, change, saved));
 
 /**
  * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port, and those in the outbound
@@ -150,16 +164,16 @@ export const captureConnectTargets = (
     ),
   );
 
-/** Returns the step that runs `weave connect ADDRESS` on a peer. */
-export const connectStep = (peer: HostConfig, address: HostAddress): Step =>
+/** Returns the step that runs `weave connect` with these addresses on a peer. */
+export const connectStep = (peer: HostConfig, ...addresses: readonly string[]): Step =>
   step({
-    ...perPeerFields('connect', peer.address, (who) => `Connect ${who} to ${address}`),
-    why: `${address} is linked already. With this, a broken link comes back faster.`,
+    ...perPeerFields('connect', peer.address, (who) => `Connect ${who} to ${listNames(addresses)}`),
+    why: `${namesWithVerb(addresses, 'is', 'are')} linked already. With this, a broken link comes back faster.`,
     optional: 'harmless, the next restart does the same',
     preconditions: [weaveAnswers(peer.address)],
-    action: commandAction(() => (isWeaveAddress(address) ? weaveConnect(peer, address) : null)),
-    postconditions: [hasConnectTarget(peer.address, address)],
-    undo: undoByCommands(peer.address, `weave forget ${quote(address)}`),
+    action: commandAction(() => (addresses.every(isWeaveAddress) ? weaveConnect(peer, ...addresses) : null)),
+    postconditions: [hasConnectTarget(peer.address, ...addresses)],
+    undo: undoByCommands(peer.address, `weave forget ${addresses.map(quote).join(' ')}`),
   });
 
 /** Returns the step that runs `weave forget` on a peer, with its saved connection targets for the host `id`. */
@@ -181,9 +195,12 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
 
 /**
  * Returns the steps that remove the target from PEERS on all other peers, and then run `weave forget` there. The files
- * come first, because after a restart weave connects again to every host in PEERS.
+ * come first, because after a restart weave connects again to every host in PEERS. The same write adds the new hosts.
  */
-export const forgetSteps = (plan: TargetedInput, saved: SavedState): readonly Step[] => [
-  ...updatePeerLists(plan, 'remove', saved),
-  ...plan.others.map((peer) => forgetStep(peer, plan.target.address, saved)),
+export const forgetSteps = (
+  { id: run, target, newHosts, others }: TargetedInput,
+  saved: SavedState,
+): readonly Step[] => [
+  ...updatePeerLists(run, others, { add: hostAddresses(newHosts), remove: target.address }, saved),
+  ...others.map((peer) => forgetStep(peer, target.address, saved)),
 ];

@@ -40,10 +40,12 @@ import {
  * The removal of a dead peer. `run` is the id of the run, `id` the dead host or an old peer name that no host has, and
  * `others` the remaining peers.
  */
-type Removal = {
+export type Removal = {
   readonly run: string;
   readonly id: HostAddress;
   readonly others: readonly HostConfig[];
+  /** Set if a new installation has the address of the dead peer now. */
+  readonly isReinstalled?: boolean;
 };
 
 /**
@@ -79,18 +81,23 @@ const evidence = { id: 'evidence' };
  * Returns the manual step in which the operator confirms that the peer is dead. The console can't tell a dead host from
  * one that is cut off.
  */
-export const confirmDeadStep = (id: HostAddress, ids: readonly HostAddress[], saved: SavedState): Step => {
+export const confirmDeadStep = ({ id, others, isReinstalled }: Removal, saved: SavedState): Step => {
   const { absentPeers = [], confirmWord } = changeState.read(saved);
-  const isName = isPeerName(id);
+  // No host stands for the dead peer any more.
+  const isName = isPeerName(id) || isReinstalled;
+  const alsoAbsent =
+    isReinstalled && absentPeers.length > 0
+      ? ` Weave must be stopped on ${absentPeers.join(' and ')}, too.`
+      : '';
   const instruction = isName
-    ? `Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.`
+    ? `Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.${alsoAbsent}`
     : `Check ${[id, ...absentPeers].join(' and ')} by console or power, not by network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
   return checkStep({
     ...evidence,
-    title: `Confirm that ${id} is ${isName ? 'gone' : 'dead'}`,
+    title: `Confirm that ${isReinstalled ? 'the former ' : ''}${id} is ${isName ? 'gone' : 'dead'}`,
     why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave lives there, two peers hand out the same addresses.`,
-    preconditions: noSignOfLife(id, ids),
-    confirm: { kind: 'type', word: isName ? id : (confirmWord ?? id) },
+    preconditions: noSignOfLife(id, hostAddresses(others)),
+    confirm: { kind: 'type', word: isPeerName(id) ? id : (confirmWord ?? id) },
     action: {
       kind: 'human',
       instruction,
@@ -100,7 +107,11 @@ export const confirmDeadStep = (id: HostAddress, ids: readonly HostAddress[], sa
 };
 
 /** Returns the step that writes a tombstone for the dead peer on `peer`, so that nobody runs rmpeer for it twice. */
-export const addTombstoneStep = ({ run, id }: Removal, peer: HostConfig, saved: SavedState): Step => {
+export const addTombstoneStep = (
+  { run, id, isReinstalled }: Removal,
+  peer: HostConfig,
+  saved: SavedState,
+): Step => {
   const on = peer.address;
   const { absentPeers: away = [] } = changeState.read(saved);
   // The peer that runs rmpeer can't be skipped: no other one does it instead.
@@ -109,7 +120,11 @@ export const addTombstoneStep = ({ run, id }: Removal, peer: HostConfig, saved: 
     on !== removalState.read(saved).executor &&
     !away.includes(on);
   return step({
-    ...perPeerFields('mark', on, (who) => `Mark ${id} as removed on ${who}`),
+    ...perPeerFields(
+      'mark',
+      on,
+      (who) => `Mark ${isReinstalled ? 'the former ' : ''}${id} as removed on ${who}`,
+    ),
     why: 'So that nobody removes it twice, and all see it if it comes back.',
     optional: away.includes(on)
       ? `${on} is away`
@@ -123,7 +138,7 @@ export const addTombstoneStep = ({ run, id }: Removal, peer: HostConfig, saved: 
         ? null
         : addTombstone(peer, {
             name,
-            address: isPeerName(id) ? NO_HOST : id,
+            address: isPeerName(id) || isReinstalled ? NO_HOST : id,
             nickname: nickname ?? '',
             run,
             executor,
@@ -135,7 +150,7 @@ export const addTombstoneStep = ({ run, id }: Removal, peer: HostConfig, saved: 
 };
 
 /** Returns the step that runs `weave rmpeer` on the one chosen peer, which takes over the addresses of the dead peer. */
-export const rmpeerStep = ({ run, id, others }: Removal, saved: SavedState): Step => {
+export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: SavedState): Step => {
   const deadHost = isPeerName(id) ? [] : [id];
   const ids = hostAddresses(others);
   const on = removalState.read(saved).executor ?? ids[0] ?? id;
@@ -148,7 +163,7 @@ export const rmpeerStep = ({ run, id, others }: Removal, saved: SavedState): Ste
     preconditions: [
       ...safeToRunRmpeer(id, ids, run),
       ...deadHost.map(warnIfTurnedOn),
-      deathRecentlyConfirmed(evidence, id),
+      deathRecentlyConfirmed(evidence, id, isReinstalled),
       // Whoever resumed this may know fewer peers, and would not ask the others.
       peerListsComplete(ids, { leaving: id }),
       deadPeerOwnsAddresses(id, ids),
@@ -179,6 +194,8 @@ export const rmpeerStep = ({ run, id, others }: Removal, saved: SavedState): Ste
     timeout: 60_000,
     stableFor: 15_000,
     confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },
-    undo: cannotUndo(`If ${id} ever comes back, reset it before weave starts there.`),
+    undo: cannotUndo(
+      `If ${isReinstalled ? 'the former ' : ''}${id} ever comes back, reset it before weave starts there.`,
+    ),
   });
 };

@@ -130,10 +130,13 @@ export const findMembers = (
     return { members: new Set(likely.map(({ peer }) => peer.address)), known: null };
   }
   const known = new Set(listed);
-  // A change edits one file after the other, so its target stays what it was.
+  // A change edits one file after the other, so its target stays what it was, and its new hosts stay outside.
   if (before !== null && change?.target) {
     if (change.isPeer ?? before.has(change.target)) known.add(change.target);
     else known.delete(change.target);
+    for (const id of change.newHosts?.filter((one) => one !== change.target) ?? [])
+      if (change.isPeer === undefined) known.delete(id);
+      else known.add(id);
   }
   return { members: known, known };
 };

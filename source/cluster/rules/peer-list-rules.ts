@@ -26,7 +26,7 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
   const members = new Set(ids);
   const keyOf = (peers: readonly string[]): string =>
     peers
-      .filter((peer) => peer !== changing)
+      .filter((peer) => !changing.includes(peer))
       .sort()
       .join(' ');
   const read = memoizeByList((list) => {
@@ -74,7 +74,9 @@ export const hasNoFullList = (cluster: RuleContext, ids: readonly HostAddress[])
   // An entry that matches no host may be any of them.
   const isFull = (host: Host) => {
     const own = named(fileList(host) ?? []);
-    return own.has(null) || running.every((id) => id === host.id || id === cluster.changing || own.has(id));
+    return (
+      own.has(null) || running.every((id) => id === host.id || cluster.changing.includes(id) || own.has(id))
+    );
   };
   return known.length >= majorityOf(ids.length) && !known.some(isFull);
 };
@@ -138,7 +140,7 @@ export const findUnconfiguredPeers = (
     hosts: isComparable ? expected.filter((entry) => !ids.includes(entry)) : [],
     // An entry that matches no host may be a member under another name.
     count: isComparable
-      ? Math.max(0, expected.length - ids.filter((id) => id !== cluster.changing).length)
+      ? Math.max(0, expected.length - ids.filter((id) => !cluster.changing.includes(id)).length)
       : 0,
     by: files === null ? 'peers' : 'files',
   };

@@ -9,15 +9,15 @@ export type RuleContext = {
   readonly hosts: ReadonlyMap<HostAddress, Host>;
   /** Finds the host that an entry of PEERS means. */
   readonly hostOf: EntryResolver;
-  /** The target of a running change. Some lists have it already, some don't. */
-  readonly changing: HostAddress | null;
+  /** The hosts that a running change adds or removes. Some lists have them, some don't. */
+  readonly changing: readonly HostAddress[];
 };
 
 /** Creates the input of rules from the latest poll and reading of each host. */
 export const createRuleContext = (
   states: readonly HostState[],
   hostOf = createEntryResolver(states),
-  changing: HostAddress | null = null,
+  changing: readonly HostAddress[] = [],
 ): RuleContext => ({
   hosts: new Map(states.map((host) => [host.peer.address, currentHost(host)])),
   hostOf,

@@ -16,14 +16,17 @@ import {
   sharedOptions,
 } from './host-specific-settings.ts';
 
-/** A change to a list of peers: add one entry, or remove some. */
-export type ListChange = { readonly add: string } | { readonly remove: readonly string[] };
+/** A change to a list of peers: the entries to add, and those to remove. */
+export type ListChange = { readonly add?: readonly string[]; readonly remove?: readonly string[] };
 
 /** Returns a list of peers after a change. An entry that is there already is not added again. */
-export const applyListChange = (list: readonly string[], change: ListChange): readonly string[] => {
-  if ('remove' in change) return list.filter((entry) => !change.remove.includes(entry));
-  return list.includes(change.add) ? list : [...list, change.add];
-};
+export const applyListChange = (
+  list: readonly string[],
+  { add = [], remove = [] }: ListChange,
+): readonly string[] => [
+  ...list.filter((entry) => !remove.includes(entry)),
+  ...add.filter((entry) => !list.includes(entry)),
+];
 
 /** Whether two lists have the same peers. Order and repetitions don't matter to weave. */
 export const isSameList = (a: readonly string[], b: readonly string[]): boolean => {
@@ -60,15 +63,16 @@ export const withListChange = (text: string, change: ListChange, variable = 'PEE
   const list = listValue(text, variable);
   if (isSameList(parsePeers(list), applyListChange(parsePeers(list), change))) return text;
   const all = parseLaunchArguments(list);
+  const added = (change.add ?? []).filter((entry) => !parsePeers(list).includes(entry));
   return withArguments(
     text,
-    'add' in change
-      ? all.toSpliced(
-          all.findLastIndex(({ option }) => option === null) + 1 || all.length,
-          0,
-          asPeer(change.add),
-        )
-      : all.filter(({ option, value }) => option !== null || !change.remove.includes(value)),
+    all
+      .toSpliced(
+        all.findLastIndex(({ option }) => option === null) + 1 || all.length,
+        0,
+        ...added.map(asPeer),
+      )
+      .filter(({ option, value }) => option !== null || !change.remove?.includes(value)),
     variable,
   );
 };

@@ -3,6 +3,7 @@ import { describeChangeKind, isChangeKind, runningChange } from '../../change/pr
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { isPerPeerStepId } from '../../change/steps/step.ts';
+import { changedHosts } from '../../cluster/cluster-view.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { StatusDocument } from '../../findings/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -88,7 +89,7 @@ export const buildLockView = (
 export const followLock = (session: Pick<Session, 'setChange'>, view: LockView): LockView => {
   const record = view.kind === 'held' ? view.record : null;
   if (record !== null && isChangeKind(record.procedure))
-    session.setChange(runningChange(record.procedure, record.target));
+    session.setChange(runningChange(record.procedure, record.target, record.newHosts));
   // If too few peers answer, a change may still be running.
   else if (view.kind === 'free' || view.kind === 'left-behind') session.setChange(null);
   return view;
@@ -113,12 +114,12 @@ export type HostNameLookup = (id: HostAddress) => string;
 
 /** Describes the change in a lock record: `add h6: step 3 of 5 (CHG-77)`. */
 export const describeLockedChange = (
-  { procedure, target, step, reason }: LockRecord,
+  { procedure, target, newHosts, step, reason }: LockRecord,
   nameOf: HostNameLookup,
 ): string => {
   const host = target === null ? null : nameOf(target);
   const work = isChangeKind(procedure)
-    ? describeChangeKind(procedure, host)
+    ? describeChangeKind(procedure, host, newHosts?.map(nameOf))
     : `${procedure} ${host ?? ''}`.trim();
   const place = (step !== null && formatStepPosition(stepPosition(step))) || 'nothing was changed yet';
   return `${work}: ${place}${reason === '' ? '' : ` (${reason})`}`;
@@ -176,7 +177,9 @@ export const adviceGivenLock = (
     target === null
       ? suggestedChange?.kind === restartPeer.kind &&
         peers.some((peer) => step !== null && isPerPeerStepId(step.id, peer))
-      : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).includes(target);
+      : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).some((word) =>
+          changedHosts(record).includes(word),
+        );
   // Most changes write PEERS on all peers.
   const isAffected =
     suggestedChange?.kind === syncConfig.kind ||

@@ -2,6 +2,7 @@ import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckDecisions } from '../../change/engine/open-run.ts';
 import type { Run, RunEvent } from '../../change/engine/run.ts';
 import type { Arguments, StoredParams } from '../../change/params.ts';
+import type { NamedHosts } from '../../change/procedure.ts';
 import type { ChangeKind } from '../../change/procedures/index.ts';
 import type { Step } from '../../change/steps/step.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
@@ -44,10 +45,8 @@ export interface ActiveChange {
 }
 
 /** A change that a person asks for. */
-export type ChangeRequest = {
+export type ChangeRequest = NamedHosts & {
   readonly kind: ChangeKind;
-  /** The host to change; null for a change of the whole cluster. */
-  readonly target: HostAddress | null;
   /** Ticket or reason; may be empty. */
   readonly reason: string;
   /** The arguments as they were typed, and the parameters that `resolveParams` made of them. */

@@ -1,12 +1,14 @@
 import type { Clock } from '../../base/time.ts';
 import { openRun, resumeRun } from '../../change/engine/open-run.ts';
 import { buildProcedureForCluster, impossibleReason, planChange } from '../../change/planning.ts';
+import { type NamedHosts, takesNewHosts } from '../../change/procedure.ts';
 import {
   type ChangeKind,
   describeChangeKind,
   isChangeKind,
   procedures,
 } from '../../change/procedures/index.ts';
+import { allHosts, changedHosts } from '../../cluster/cluster-view.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
@@ -37,13 +39,13 @@ const majorityRequirement = (kind: ChangeKind, instead: string): string | null =
     ? null
     : `To ${describeChangeKind(kind, null)}, a majority of the peers must answer. ${instead}`;
 
-/** Returns the target of a change as a list of hosts: empty if there is none, or if it is an old peer name. */
-const targetHosts = (target: string | null): readonly HostAddress[] =>
-  target === null || isPeerName(target) ? [] : [target];
+/** Returns the hosts that a change names. An old peer name is no host. */
+const targetHosts = (named: NamedHosts): readonly HostAddress[] =>
+  changedHosts(named).filter((id) => !isPeerName(id));
 
 const shownLockRecord = (view: LockView) => ('record' in view ? view.record : null);
 
-type TargetAndReason = Pick<ChangeRequest, 'target' | 'reason'>;
+type TargetAndReason = Pick<ChangeRequest, 'target' | 'newHosts' | 'reason'>;
 
 /** Creates the service that plans, starts and resumes the changes of a session's cluster. */
 export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
@@ -69,9 +71,9 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
 
   let ownSession: string | null = null;
   const toLockView = (status: LockStatus) => buildLockView(status, { who: me, session: ownSession });
-  const readLock = async (target: HostAddress | null = null) => {
+  const readLock = async (named: NamedHosts = { target: null }) => {
     await untilFilesRead(session, clock);
-    const status = await lockClient.status([...members(), ...targetHosts(target)], members());
+    const status = await lockClient.status([...members(), ...targetHosts(named)], members());
     return { status, view: toLockView(status) };
   };
   const take = async (request: LockRequest, minority: MinorityPolicy) => {
@@ -86,7 +88,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
   const buildLockRequest = (
     procedure: string,
     hosts: readonly HostConfig[],
-    { target, reason }: TargetAndReason,
+    { target, newHosts, reason }: TargetAndReason,
   ): LockRequest => {
     const voters = [...new Set([...members(), ...hosts.map(({ address }) => address)])];
     return {
@@ -96,8 +98,9 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       version,
       procedure,
       target,
+      ...(newHosts?.length ? { newHosts } : {}),
       reason,
-      peers: [...voters, ...targetHosts(target)],
+      peers: [...voters, ...targetHosts({ target, newHosts })],
       members: voters,
     };
   };
@@ -110,6 +113,10 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const { inventory } = session.snapshot();
       session.setInventory({ ...inventory, hosts: [...inventory.hosts, host] });
       temporaryHosts.add(target);
+      await waitUntil(
+        session,
+        () => allHosts(session.snapshot().view).some(({ peer }) => peer.address === target) || null,
+      );
     }
     await untilFilesRead(session, clock);
   };
@@ -122,8 +129,8 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const hosts = inventory.hosts.filter(({ address }) => address !== target);
       if (temporaryHosts.delete(target)) session.setInventory({ ...inventory, hosts });
     },
-    plan: ({ kind, target, params }) => {
-      const plan = planChange(kind, target, session.snapshot(), params);
+    plan: ({ kind, target, newHosts, params }) => {
+      const plan = planChange(kind, target, session.snapshot(), params, newHosts);
       if (typeof plan === 'string') {
         addresses.cancel(params);
         return refuse(plan);
@@ -134,9 +141,9 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
     },
     lock: async () => followLock(session, (await readLock()).view),
     begin: async (change, consent, decided) => {
-      const { kind, target } = change;
+      const { kind, target, newHosts } = change;
       await untilFilesRead(session, clock);
-      const wrong = impossibleReason(kind, target, session.snapshot());
+      const wrong = impossibleReason(kind, target, session.snapshot(), newHosts);
       if (wrong !== null) return refuse(wrong);
       const hosts = participatingHosts(kind);
       const forbidden = majorityRequirement(kind, 'Remove the dead peers first.');
@@ -147,16 +154,20 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       return startLockedChange(parts, taken.lock, openRun(id, procedure, clock.now(), decided));
     },
     resume: async (shown, consent) => {
-      const { status, view } = await readLock(shown.target);
+      const { status, view } = await readLock(shown);
       const record = view.kind === 'left-behind' ? view.record : null;
       const { takeover } = status;
       if (record === null || takeover === null || record.id !== shown.id || record.epoch !== shown.epoch)
         return refuse(lockChangedMessage, view);
-      const { id, procedure: kind, target, reason } = record;
+      const { id, procedure: kind, target, newHosts = [], reason } = record;
       const minorityWarning = minorityRecordWarning(record, status.evidence);
       if (minorityWarning !== null)
         return refuse(`${minorityWarning} So it can't be resumed. Force unlock, then start it anew.`, view);
-      if (!isChangeKind(kind) || (target === null) !== (procedures[kind].scope === 'cluster'))
+      if (
+        !isChangeKind(kind) ||
+        (target === null) !== (procedures[kind].scope === 'cluster') ||
+        !takesNewHosts(procedures[kind], newHosts.length)
+      )
         return refuse(
           `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.`,
           view,
@@ -170,7 +181,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       await addresses.follow(addressChangeOf(kind, params));
       // Before weave runs, only the lock record says which hosts the new cluster has.
       const isCreation = procedures[kind].members === 'new';
-      for (const peer of isCreation ? record.peers : [target]) await prepare(peer);
+      for (const peer of isCreation ? record.peers : [target, ...newHosts]) await prepare(peer);
       const hosts = isCreation
         ? record.peers.flatMap((peer) => findHostConfig(peer) ?? [])
         : participatingHosts(kind);
@@ -190,7 +201,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
         { forbidden, consent },
       );
       if (!taken.ok) return taken;
-      const procedure = procedureFor({ kind, target, reason, params }, id, hosts);
+      const procedure = procedureFor({ kind, target, newHosts, reason, params }, id, hosts);
       return startLockedChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), record);
     },
     breakLock: async (shown, typed, reason, consent) => {

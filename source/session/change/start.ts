@@ -4,6 +4,7 @@ import type { RunUpdate } from '../../change/engine/run-steps.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import type { Procedure } from '../../change/procedure.ts';
 import { runningChange } from '../../change/procedures/index.ts';
+import { addedHosts } from '../../cluster/cluster-view.ts';
 import type { OpenedEntry } from '../../journal/entry.ts';
 import { excludedPeers, type LockRecord } from '../../lock/record.ts';
 import type { Journal } from '../../ports.ts';
@@ -50,7 +51,7 @@ export const startLockedChange = async (
   const { view } = session.snapshot();
   const { record } = lock.report();
   const [{ id, procedure }] = first;
-  const { kind, target } = procedure;
+  const { kind, target, newHosts } = procedure;
   const missing = excludedPeers(record);
   const opened: OpenedEntry = {
     kind: 'opened',
@@ -60,6 +61,7 @@ export const startLockedChange = async (
     cluster: view.cluster,
     procedure: kind,
     target,
+    ...(newHosts && { newHosts: [...newHosts] }),
     members: view.peers.map((peer) => peer.id),
     who,
     host,
@@ -79,7 +81,7 @@ export const startLockedChange = async (
     journal?.close();
     return refuse(`The log can't be written (${errorMessage(error)}). Fix that, or set XDG_STATE_HOME.`);
   }
-  const running = runningChange(kind, target);
+  const running = runningChange(kind, target, newHosts);
   const changesMembership = running.effect === 'adds' || running.effect === 'removes';
   session.setChange(running);
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
@@ -99,7 +101,7 @@ export const startLockedChange = async (
       append: journal.append,
       onFinished: () => {
         session.setChange({ ...running, isPeer: changesMembership ? running.effect === 'adds' : undefined });
-        if (running.effect === 'adds' && target !== null) parts.onAdded(target);
+        for (const host of addedHosts(running)) parts.onAdded(host);
         if (procedure.addressChange) parts.onMoved?.(procedure.addressChange);
       },
     },

@@ -25,7 +25,7 @@ export type LockStatus = {
 /** A request for the lock: who wants it for which change, which peers vote, and what a person consented to. */
 export type LockRequest = Pick<
   LockRecord,
-  'cluster' | 'who' | 'user' | 'version' | 'procedure' | 'target' | 'reason'
+  'cluster' | 'who' | 'user' | 'version' | 'procedure' | 'target' | 'newHosts' | 'reason'
 > & {
   /** The peers that vote: old list ∪ new list. */
   readonly peers: readonly HostAddress[];

@@ -20,14 +20,14 @@ const spareCheckInterval: Millis = 1_500;
 
 /**
  * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member until its own timeout, but
- * for a spare only if it may be `target`, an address or a name. A name that no host has reported yet may be that of any
+ * for a spare only if it may be one of `wanted`, which are addresses or names. A name that no host has reported yet may be that of any
  * spare.
  */
 export const pollOnce = async (
   { cluster, hosts, naming }: Inventory,
   pollerOf: (host: HostConfig) => HostPoller,
   clock: Clock,
-  target: string | null = null,
+  wanted: readonly string[] = [],
 ): Promise<ClusterView> => {
   const states = new Map(hosts.map((host) => [host.address, newHostState(host)]));
   const view = () => buildView(cluster, [...states.values()], { now: clock.now(), naming });
@@ -36,9 +36,9 @@ export const pollOnce = async (
     const wait = (): void => {
       cancel = clock.after(spareCheckInterval, () => {
         const { peers, outside } = view();
-        const found = target === null ? null : createEntryResolver([...states.values()])(target);
-        const isUntold = target !== null && found === null && !isIp(target);
-        const needed = outside.filter(({ peer }) => isUntold || peer.address === found);
+        const found = wanted.map(createEntryResolver([...states.values()]));
+        const isUntold = wanted.some((word, at) => found[at] === null && !isIp(word));
+        const needed = outside.filter(({ peer }) => isUntold || found.includes(peer.address));
         if ([...peers.map(({ host }) => host), ...needed].every(({ reading }) => reading !== null)) resolve();
         else wait();
       });

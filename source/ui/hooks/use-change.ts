@@ -3,7 +3,8 @@ import { errorMessage } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import { isOnlyWatching } from '../../change/engine/run-steps.ts';
 import { type ChangeRecord, withRecord } from '../../change/history/record.ts';
-import { procedures } from '../../change/procedures/index.ts';
+import { chooseKind, procedures } from '../../change/procedures/index.ts';
+import { changedHosts } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { sudoModeFor } from '../../remote/command.ts';
 import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
@@ -119,12 +120,12 @@ export function useChange(
     };
     const updateLock = (next: Partial<LockInfo>): void => update({ lock: { ...current().lock, ...next } });
 
-    /** Discards the current plan. `next`: the target of the plan that replaces it, which stays watched. */
-    const cancelPlan = (next: HostAddress | null = null): void => {
+    /** Discards the current plan. `next`: the hosts of the plan that replaces it, which stay watched. */
+    const cancelPlan = (next: readonly HostAddress[] = []): void => {
       const { planned, change } = current();
       if (planned === null) return;
       change?.send({ kind: 'pause' });
-      if (planned.target !== null && planned.target !== next) service?.forget(planned.target);
+      for (const host of changedHosts(planned)) if (!next.includes(host)) service?.forget(host);
       update({ change: null, planned: null });
     };
 
@@ -143,20 +144,22 @@ export function useChange(
           change.send({ kind: 'pause' });
           await change.ended;
         }
+        const refused = (why: string): string => {
+          for (const host of changedHosts(asked)) service.forget(host);
+          return why;
+        };
         try {
-          await service.prepare(request.target);
-          const { kind, args } = asked;
+          for (const host of [asked.target, ...(asked.newHosts ?? [])]) await service.prepare(host);
+          request = { ...asked, kind: chooseKind(asked.kind, asked, session.snapshot().view) };
+          const { kind, args } = request;
           if (procedures[kind].params)
-            request = { ...asked, params: await whenLoggedIn(() => service.resolveParams(kind, args)) };
+            request = { ...request, params: await whenLoggedIn(() => service.resolveParams(kind, args)) };
         } catch (error) {
-          return errorMessage(error);
+          return refused(errorMessage(error));
         }
         const planned = service.plan(request);
-        if (!planned.ok) {
-          if (request.target !== null) service.forget(request.target);
-          return planned.why;
-        }
-        cancelPlan(request.target);
+        if (!planned.ok) return refused(planned.why);
+        cancelPlan(changedHosts(request));
         update({ change: planned.maintenance, planned: request });
         return null;
       },

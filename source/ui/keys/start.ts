@@ -10,10 +10,11 @@ import { type ChangeKind, changeKinds, procedures, targetsOldName } from '../../
 import { primePeer } from '../../change/procedures/prime.ts';
 import { removePeer } from '../../change/procedures/remove.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import { replacePeer } from '../../change/procedures/replace.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
-import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
 import { needsSync } from '../../cluster/describe/config-table.ts';
 import {
   displayName,
@@ -21,6 +22,7 @@ import {
   type PeerStatus,
   peerStatus,
 } from '../../cluster/describe/peer-status.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { isPartition } from '../../findings/unreachable-owners.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -41,25 +43,63 @@ export const openChangePlan = async (
   target: HostAddress | null,
   reason = '',
   args?: Arguments,
+  newHosts: readonly HostAddress[] = [],
 ): Promise<void> => {
   say('Checking the hosts.');
   const host = procedures[kind].scope === 'cluster' ? null : target;
-  const why = await maintenance.plan({ kind, target: host, reason, args });
+  const why = await maintenance.plan({
+    kind,
+    target: host,
+    ...(newHosts.length > 0 && { newHosts }),
+    reason,
+    args,
+  });
   if (why === null) update(showChange);
   else say(why);
 };
 
-/** Asks for the address of a host that the config doesn't have, then shows the plan to add it. */
+/** Returns the hosts that a typed answer names. A name that a known host has stands for its address. */
+const typedHosts = ({ session }: Ui, answer: string): readonly HostAddress[] => {
+  const hostOf = createEntryResolver(allHosts(session.snapshot().view));
+  return answer.split(/[\s,]+/).flatMap((word) => (word === '' ? [] : (hostOf(word) ?? word)));
+};
+
+/** Returns why these typed hosts can't be taken, or null. */
+const refuseHosts = (hosts: readonly string[]): string | null => {
+  if (hosts.length === 0) return 'Type an address, or press Esc.';
+  const wrong = hosts.find((host) => !isWeaveAddress(host));
+  return wrong === undefined ? null : `"${wrong}" is not an address.`;
+};
+
+/** Shows the plan to add these hosts. */
+export const openPlanToAdd = (ui: Ui, hosts: readonly HostAddress[]): void =>
+  void openChangePlan(ui, addPeer.kind, hosts[0] ?? null, '', undefined, hosts.slice(1));
+
+/** Asks for the addresses of hosts, which the config need not have, then shows the plan to add them. */
 export const askAddressToAdd = (ui: Ui) =>
   ui.ask({
-    about: ['Add which host? Its address, as it should be in PEERS.'],
+    about: ['Add which hosts? Their addresses, as they should be in PEERS, with spaces between them.'],
+    prompt: 'Address',
+    refuse: (text) => refuseHosts(typedHosts(ui, text)),
+    onAnswer: (text) => openPlanToAdd(ui, typedHosts(ui, text)),
+  });
+
+/** Asks for the host that takes the place of the peer under the cursor, then shows the plan. */
+const askReplacement = (ui: Ui): void => {
+  const { cursor } = ui.drawing();
+  if (cursor === null) return;
+  const name = displayName(ui.session.snapshot().view, cursor);
+  ui.ask({
+    about: [`Replace ${name} with which host? If ${name} was reinstalled, name it again.`],
     prompt: 'Address',
     refuse: (text) => {
-      if (text === '') return 'Type an address, or press Esc.';
-      return isWeaveAddress(text) ? null : `"${text}" is not an address.`;
+      const hosts = typedHosts(ui, text);
+      return hosts.length > 1 ? 'Type one address.' : refuseHosts(hosts);
     },
-    onAnswer: (address) => void openChangePlan(ui, addPeer.kind, address),
+    onAnswer: (text) =>
+      void openChangePlan(ui, replacePeer.kind, cursor, '', undefined, typedHosts(ui, text)),
   });
+};
 
 /** Returns the message that says why this console can't change anything. */
 export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
@@ -227,6 +267,14 @@ const specialKeys: readonly KeyBinding[] = [
     ...planKeyFields(removePeer.kind),
   },
   {
+    keys: procedureKeys(replacePeer.kind),
+    starts: replacePeer.kind,
+    on: ['grid'],
+    help: 'replace a peer with another host',
+    label: (where) => (hasNoClusterYet(where) ? null : peerChangeLabel('replace', {})(where)),
+    run: askReplacement,
+  },
+  {
     on: ['grid'],
     help: 'create a cluster of new hosts',
     label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : null),
@@ -329,6 +377,11 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
 export const startKeys: readonly KeyBinding[] = [
   ...specialKeys,
   ...changeKinds
-    .filter((kind) => kind !== addPeer.kind && !specialKeys.some((key) => key.starts === kind))
+    .filter(
+      (kind) =>
+        kind !== addPeer.kind &&
+        !procedures[kind].isChosen &&
+        !specialKeys.some((key) => key.starts === kind),
+    )
     .map(declaredKey),
 ];

@@ -2,9 +2,10 @@ import { memoize } from '../../base/memoize.ts';
 import { plural } from '../../base/text/formatting.ts';
 import { formatIsoMinute } from '../../change/describe/record.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { addedHosts } from '../../cluster/cluster-view.ts';
 import { type ContainerSearch, findContainers } from '../../cluster/containers.ts';
 import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
-import { describeJoining, joiningHost } from '../../cluster/members/joining.ts';
+import { describeJoining } from '../../cluster/members/joining.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { hasKnownOwner, lockLine } from '../../session/change/lock-view.ts';
 import { boxWidth, drawBox, sideBySide, wideColumns } from '../canvas/box.ts';
@@ -72,7 +73,9 @@ function joiningLines({ model: { view } }: ScreenContext): readonly Line[] {
 function spareHosts({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const spares = view.outside
     .map(({ peer }) => peer.address)
-    .filter((id) => id !== joiningHost(view)?.id && !view.removed.some(({ address }) => address === id))
+    .filter(
+      (id) => !addedHosts(view.change).includes(id) && !view.removed.some(({ address }) => address === id),
+    )
     .map((id) => [...new Set([hostDisplayName(view, id), id])].join(' '));
   if (spares.length === 0) return [];
   if (columns < wideColumns) return [line(` spare hosts   ${spares.join('   ')}`)];

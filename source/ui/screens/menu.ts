@@ -1,6 +1,6 @@
 import { errorMessage } from '../../base/text/formatting.ts';
-import { addPeer } from '../../change/procedures/add.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { syncSources } from '../../cluster/describe/config-table.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -11,7 +11,7 @@ import { keyBar } from '../key-bar.ts';
 import { actionMenuBindings } from '../keys/index.ts';
 import type { Ui } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
-import { askAddressToAdd, openChangePlan } from '../keys/start.ts';
+import { askAddressToAdd, openChangePlan, openPlanToAdd } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { goBack, type ScreenName } from '../ui-state.ts';
 
@@ -23,6 +23,27 @@ export type MenuItem = {
   readonly run: (ui: Ui) => void;
   /** The host that identifies an item whose label may change while the menu is open. */
   readonly host?: HostAddress;
+};
+
+/** Returns the items of the menu that adds hosts. A host that was removed as dead comes last, so that Enter never means it. */
+const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
+  const ids = view.outside.map(({ peer }) => peer.address);
+  const isDead = (id: HostAddress) => view.removed.some(({ address }) => address === id);
+  const spares = ids.filter((id) => !isDead(id));
+  const item = (id: HostAddress, ...notes: readonly string[]): MenuItem => ({
+    label: [...new Set([hostDisplayName(view, id), id, ...notes])].join('  '),
+    run: (ui) => openPlanToAdd(ui, [id]),
+  });
+  const all: MenuItem = {
+    label: `all of these: ${spares.map((id) => hostDisplayName(view, id)).join(' ')}`,
+    run: (ui) => openPlanToAdd(ui, spares),
+  };
+  return [
+    ...spares.map((id) => item(id)),
+    ...(spares.length > 1 ? [all] : []),
+    { label: 'other hosts: type one address or several', run: askAddressToAdd },
+    ...ids.filter(isDead).map((id) => item(id, 'removed as dead')),
+  ];
 };
 
 /** Returns the items of the menu on this screen; null if the screen is no menu. */
@@ -42,13 +63,7 @@ export function menuItems(
         },
       }));
     case 'add':
-      return [
-        ...view.outside.map(({ peer: { address } }) => ({
-          label: [...new Set([hostDisplayName(view, address), address])].join('  '),
-          run: (ui: Ui) => void openChangePlan(ui, addPeer.kind, address),
-        })),
-        { label: 'another host: type its address', run: askAddressToAdd },
-      ];
+      return hostsToAdd(view);
     case 'sync':
       return syncSources(view).map(({ id, differences }) => ({
         label: [...new Set([hostDisplayName(view, id), id]), differences.join(', ') || 'looks right'].join(

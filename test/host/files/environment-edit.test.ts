@@ -11,9 +11,10 @@ import { listValue, whyListNotEditable } from '../../../source/host/files/enviro
 
 describe('a change of the list', () => {
   it.each([
-    [['a', 'b'], { add: 'c' }, ['a', 'b', 'c']],
-    [['a', 'b'], { add: 'b' }, ['a', 'b']],
+    [['a', 'b'], { add: ['c'] }, ['a', 'b', 'c']],
+    [['a', 'b'], { add: ['b'] }, ['a', 'b']],
     [['a', 'b', 'c'], { remove: ['b'] }, ['a', 'c']],
+    [['a', 'b'], { add: ['c', 'a', 'd'], remove: ['b'] }, ['a', 'c', 'd']],
     [['a'], { remove: ['x'] }, ['a']],
   ])('of %j by %j', (words, change, wanted) => {
     expect(applyListChange(words, change)).toEqual(wanted);
@@ -32,7 +33,13 @@ describe('a change of the list', () => {
     ],
     ['PEERS="a $(x)"\n', null],
   ])('touches no other byte of %j', (text, wanted) => {
-    expect(withListChange(text, { add: 'c' })).toBe(wanted);
+    expect(withListChange(text, { add: ['c'] })).toBe(wanted);
+  });
+
+  it('replaces the only peer in its place among the options', () => {
+    expect(withListChange('PEERS="a --tlscert /c.pem"', { add: ['b', 'c'], remove: ['a'] })).toBe(
+      'PEERS="b c --tlscert /c.pem"',
+    );
   });
 
   it('keeps the value of an option that reads like the removed peer', () => {

@@ -49,7 +49,7 @@ it('changes the peers in the PEERS files, whatever the config has', async () => 
   if (!plan.ok) throw new Error(plan.why);
   const printed = await preparePlan(model.inventory, model.view, {
     kind: 'restart-all',
-    word: null,
+    words: [],
     read,
     clock,
   });

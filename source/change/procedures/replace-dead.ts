@@ -1,0 +1,83 @@
+import { polledLiveness } from '../../host/peer-state.ts';
+import { noPeerSeesDeadHost } from '../checks/dead-host.ts';
+import { warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
+import { majorityAnswers } from '../checks/peers.ts';
+import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
+import { reclaimDeadPeer } from '../steps/dead-peer.ts';
+import { joinCluster } from '../steps/join.ts';
+import { forgetSteps } from '../steps/peer-lists.ts';
+import { captureReusedName, unlessNameReused, unmarkReusedNameStep } from '../steps/reused-name.ts';
+import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+
+/**
+ * Builds the steps that replace a dead peer. Weave starts on the new host only after rmpeer, because that host may get
+ * the dead peer's name, and would then own its addresses without knowing which are in use. If the new host has the old
+ * address, PEERS and the connection targets stay as they are.
+ */
+const buildChecklist = (plan: TargetedInput): Checklist => {
+  const { id: run, target, newHosts, others } = plan;
+  const [id, [next = ''], ids] = [target.address, hostAddresses(newHosts), hostAddresses(others)];
+  const isReinstalled = next === id;
+  const ifMoved = <T>(parts: readonly T[]) => (isReinstalled ? [] : parts);
+  const join = joinCluster({ run, members: others, newHosts, leaving: isReinstalled ? undefined : id });
+  const dead = reclaimDeadPeer(plan, isReinstalled);
+  return {
+    title: isReinstalled ? `Replace ${id} with its new installation` : `Replace dead peer ${id} with ${next}`,
+    hosts: [...others, ...ifMoved([target]), ...join.hosts],
+    afterwards: isReinstalled ? undefined : dead.reminder,
+    steps: (saved) => [
+      preCheck({
+        why: `Nobody may see the old peer any more, and ${next} must be clean and reachable.`,
+        preconditions: [...dead.preconditions, majorityAnswers(ids), ...join.hostChecks],
+        saveState: (context) => ({ ...dead.saveState(context), ...join.saveState(context) }),
+      }),
+      ...join.configure(saved),
+      ...dead.steps(saved),
+      ...ifMoved(forgetSteps(plan, saved)),
+      ...join.start(saved, {
+        preconditions: [noPeerSeesDeadHost(id, ids)],
+        saveState: (context) => captureReusedName(context, next),
+      }),
+      ...others.map((peer) => unmarkReusedNameStep(peer, next)),
+      ...ifMoved([...join.connect(saved), dead.disableAgain]),
+      finalCheck({
+        preconditions: [
+          ...dead.nameIsGone([...others, ...join.hosts]).map(unlessNameReused),
+          ...ifMoved([...dead.hostStaysOut, warnOfOutdatedPeerLists()]),
+          ...join.finalChecks,
+        ],
+      }),
+    ],
+  };
+};
+
+const shared = {
+  command: 'replace',
+  scope: 'member',
+  newHosts: 'one',
+  runsWithoutMajority: true,
+  build: buildChecklist,
+} as const;
+
+/** Replaces a dead peer with another host. It is chosen also while the others still see that peer: its pre-check waits. */
+export const replaceDeadPeer = defineProcedure({
+  ...shared,
+  kind: 'replace-dead-peer',
+  description: 'replace a dead peer with another host',
+  phrase: (host, [next]) =>
+    host === null ? 'replace a dead peer' : `replace dead peer ${host} with ${next}`,
+  isChosen: ({ target, newHosts }, { peers }) =>
+    newHosts?.[0] !== target &&
+    peers.some(({ id, host }) => id === target && polledLiveness(host, []).state === 'dead'),
+  effect: 'removes',
+});
+
+/** Replaces a peer with a new installation that has the same address. */
+export const replaceReinstalledPeer = defineProcedure({
+  ...shared,
+  kind: 'replace-reinstalled-peer',
+  description: 'replace a peer with a new installation at the same address',
+  phrase: (host) => `replace ${host ?? 'a peer'} with its new installation`,
+  isChosen: ({ target, newHosts }) => newHosts?.[0] === target,
+  effect: 'adds',
+});

@@ -1,0 +1,63 @@
+import { checkOfHost } from '../checks/check.ts';
+import { canHandOverAddresses, runsForHandover } from '../checks/links.ts';
+import { warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
+import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
+import { retireEnvironmentFileStep } from '../steps/files.ts';
+import { joinCluster } from '../steps/join.ts';
+import { leaveCluster } from '../steps/leave.ts';
+import { captureConnectTargets, forgetSteps } from '../steps/peer-lists.ts';
+import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+
+/**
+ * Builds the steps that replace a running peer. The new host joins first, so the cluster never has fewer peers than
+ * before, and the old one is untouched if the new one fails.
+ */
+const buildChecklist = (plan: TargetedInput): Checklist => {
+  const { id: run, target, newHosts, others } = plan;
+  const [id, [next]] = [target.address, hostAddresses(newHosts)];
+  const join = joinCluster({ run, members: [...others, target], newHosts, leaving: id });
+  const remaining = [...others, ...join.hosts];
+  const leave = leaveCluster(target, hostAddresses(remaining));
+  return {
+    title: `Replace ${id} with ${next}`,
+    about: [`${next} joins first. ${id} is not touched until ${next} is linked and its traffic is tested.`],
+    hosts: [...others, target, ...join.hosts],
+    steps: (saved) => [
+      preCheck({
+        why: `The cluster must be healthy, ${next} clean and reachable, and ${id} able to leave.`,
+        preconditions: [
+          runsForHandover(id),
+          // The only peer of a cluster hands its addresses over to the new one.
+          ...(others.length > 0 ? [canHandOverAddresses(id, hostAddresses(others))] : []),
+          ...join.clusterChecks,
+          ...join.hostChecks,
+          ...leave.hostChecks.map((one) => checkOfHost(id, one)),
+        ],
+        saveState: (context) => ({ ...join.saveState(context), ...leave.saveState(context) }),
+      }),
+      ...join.configure(saved),
+      // How the new peer connects to the old one is known only once it runs.
+      ...join.start(saved, {
+        saveState: (context) => captureConnectTargets(context, id, hostAddresses(remaining)),
+      }),
+      ...leave.steps(saved),
+      ...forgetSteps({ ...plan, others: remaining }, saved),
+      ...join.connect(saved),
+      retireEnvironmentFileStep(plan),
+      finalCheck({ preconditions: [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()] }),
+    ],
+  };
+};
+
+/** Replaces a running peer with another host. For a dead one, the same command runs a procedure of `replace-dead.ts`. */
+export const replacePeer = defineProcedure({
+  kind: 'replace-peer',
+  command: 'replace',
+  description: 'replace a running, dead or reinstalled peer',
+  phrase: (host, [next]) => (host === null ? 'replace a peer' : `replace ${host} with ${next}`),
+  scope: 'member',
+  newHosts: 'one',
+  yieldsToCluster: true,
+  effect: 'removes',
+  build: buildChecklist,
+});

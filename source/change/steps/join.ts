@@ -1,0 +1,206 @@
+import { memoize } from '../../base/memoize.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { pathOnHost, withLayoutOf } from '../../cluster/host-layout.ts';
+import {
+  chooseNewEntry,
+  listEntryFor,
+  matchListStyle,
+  possibleEntries,
+} from '../../cluster/members/list-entries.ts';
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { clusterHealthy, clusterSettled, sameRing } from '../checks/addresses.ts';
+import { type Check, type CheckContext, checkOfHost, mandatory, onlyInPlan } from '../checks/check.ts';
+import { peerListOmitsSelf } from '../checks/config-copy.ts';
+import { canWriteCopiedFile } from '../checks/copied-files.ts';
+import { copyHasClusterPassword } from '../checks/encryption.ts';
+import { findSilentPeers, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
+import { hasHostSpecificValues } from '../checks/host-specific-values.ts';
+import { addressesValid, readyForWeave } from '../checks/hosts.ts';
+import { linkedWithAllPeers } from '../checks/links.ts';
+import type { PeerEntries } from '../checks/network.ts';
+import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../checks/peer-lists.ts';
+import { unlessOnlyPeer, warnOfAbsentPeers } from '../checks/peers.ts';
+import { checkRule } from '../checks/reports.ts';
+import { unitRuns } from '../checks/service.ts';
+import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../checks/startup.ts';
+import { unitsReadEnvironmentFile } from '../checks/unit-files.ts';
+import { changeState, type SavedState } from '../saved-state.ts';
+import { configureNewHostSteps, type NewHost, startNewHostSteps } from './new-host.ts';
+import { connectStep, savedEntry } from './peer-lists.ts';
+import { hostAddresses, requireHost, type Step } from './step.ts';
+
+/** Who joins whom. `run` is the id of the run. */
+type Joining = {
+  readonly run: string;
+  /** The peers that the new hosts must link with. The first one that answers is the source of their files. */
+  readonly members: readonly HostConfig[];
+  readonly newHosts: readonly HostConfig[];
+  /** The peer that the same change removes. The new hosts list it only if it is among `members`, and only until then. */
+  readonly leaving?: HostAddress;
+};
+
+/** Returns how PEERS will name the members `ids` and the new hosts. */
+const peerEntries = (ids: readonly HostAddress[], hosts: readonly HostConfig[]): PeerEntries => {
+  const newIds = hostAddresses(hosts);
+  const newEntries = memoize(
+    (context: CheckContext) =>
+      new Map(
+        hosts.map((host) => [
+          host.address,
+          chooseNewEntry(context.view, host, lookUpHost(context, host.address).facts, factsOf(context, ids)),
+        ]),
+      ),
+  );
+  return {
+    chosen: (context, host) => newEntries(context).get(host) ?? listEntryFor(context.view, host),
+    candidates: (on, view) => {
+      const ofPeers = new Map(
+        ids.map((one) => [view ? listEntryFor(view, one) : one, findWeavePort(view, one)]),
+      );
+      const asked = [
+        ...(newIds.includes(on) ? ofPeers.keys() : []),
+        ...(view ? hosts.flatMap((host) => possibleEntries(view, host)) : newIds),
+      ];
+      return new Map(asked.map((entry) => [entry, ofPeers.get(entry) ?? portAfterCopy(view, newIds, ids)]));
+    },
+  };
+};
+
+const factsOf = (context: CheckContext, ids: readonly HostAddress[]) =>
+  ids.flatMap((one) => lookUpHost(context, one).facts ?? []);
+
+/**
+ * Returns PEERS of the members `ids` with the `added` entries and any member that is missing, and without the host
+ * `leaving`. Existing entries keep their spelling.
+ */
+const nextPeerList = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  added: ReadonlyMap<HostAddress, string>,
+  leaving: HostAddress | undefined,
+): readonly string[] => {
+  const list = [...new Set(firstPeerList(context, ids))];
+  const hosts = resolvePeerList(context, list);
+  const missing = [...ids, ...added.keys()].filter((one) => one !== leaving && !hosts.includes(one));
+  return [
+    ...list.filter((_, at) => hosts[at] !== leaving),
+    ...missing.map((one) => added.get(one) ?? listEntryFor(context.view, one)),
+  ];
+};
+
+/**
+ * Returns the parts of a change in which hosts join the cluster. `configure` must come before every step that changes a
+ * peer or starts weave, because a change that is resumed at a copy starts at its pre-check again.
+ */
+export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
+  const model = members.find(({ layout }) => layout?.hasUnit);
+  const hosts = newHosts.map((host) => withLayoutOf(host, model));
+  const [ids, newIds] = [hostAddresses(members), hostAddresses(hosts)];
+  const nextIds = [...ids, ...newIds].filter((id) => id !== leaving);
+  const isSingle = hosts.length === 1;
+  const entries = peerEntries(ids, hosts);
+  const chooseCopySource = (context: CheckContext) =>
+    ids.find((one) => {
+      const { report, facts } = lookUpHost(context, one);
+      return report !== null && facts?.file.state === 'there';
+    }) ?? null;
+  const onEachHost = (checksOf: (host: HostConfig) => readonly Check[]): readonly Check[] =>
+    hosts.flatMap((host) => checksOf(host).map((one) => (isSingle ? one : checkOfHost(host.address, one))));
+  const canTakeCopy = (host: HostConfig): readonly Check[] => {
+    const isScript = (path: string) =>
+      !host.detect?.includes('weave') && path === pathOnHost(model?.weave ?? '', model?.layout?.root);
+    return [
+      ...(host.siteUnit
+        ? [unitsReadEnvironmentFile([host])]
+        : [
+            hasUnitDependencies(chooseCopySource, host.address, isScript),
+            copyHasClusterRange(chooseCopySource),
+          ]),
+      { ...onlyInPlan(hasHostSpecificValues(chooseCopySource, host, 'launch')), precedesLookAhead: true },
+      canWriteCopiedFile(null, host.address, host.environmentFile),
+    ];
+  };
+  const newHost = (id: HostAddress, saved: SavedState): NewHost => ({
+    host: requireHost(hosts, id),
+    source: ids.find((one) => one === changeState.read(saved).copySource) ?? ids[0] ?? '',
+    stepId: (name) => (isSingle ? name : `${name}:${id}`),
+  });
+  const firstList = (context: CheckContext, { host, source }: NewHost, saved: SavedState) =>
+    [
+      ...(changeState.read(saved).peerList ?? nextIds),
+      ...ids.flatMap((id) => (id === leaving ? listEntryFor(context.view, id) : [])),
+    ].filter(
+      (entry) =>
+        entry !== savedEntry(saved, host.address) || ids.length === 1 || !peerListOmitsSelf(context, source),
+    );
+  const configure = { id: 'configure', title: () => `Configure ${listNames(newIds)}` };
+  return {
+    /** The new hosts, with the paths that they will have. */
+    hosts,
+    /** The checks that the cluster can take new peers. */
+    clusterChecks: [
+      ...warnOfAbsentPeers(ids),
+      ...clusterHealthy(ids, mandatory(sameRing(ids))),
+      peersComeFromFile(ids),
+      peerListsComplete(ids),
+    ],
+    /** The checks that the new hosts are clean, and that weave will start and link there with the copied files. */
+    hostChecks: [
+      addressesValid(newIds),
+      checkRule(passwordRule, ids),
+      copyHasClusterPassword(chooseCopySource, ids),
+      ...readyForWeave(newIds, chooseCopySource, ids, entries),
+      ...onEachHost(canTakeCopy),
+      allPeerListsEditable(ids),
+    ],
+    /** Returns what the pre-check saves. */
+    saveState: (context: CheckContext): SavedState => {
+      const added = new Map(
+        newIds.map((id) => [
+          id,
+          matchListStyle(context.view, entries.chosen(context, id), factsOf(context, ids)),
+        ]),
+      );
+      return Object.assign(
+        changeState.write({
+          absentPeers: findSilentPeers(context, ids),
+          peerList: nextPeerList(context, ids, added, leaving),
+          copySource: chooseCopySource(context),
+        }),
+        ...[...added].map(([id, entry]) =>
+          changeState.write({ newEntry: entry === id ? undefined : entry }, isSingle ? undefined : id),
+        ),
+      );
+    },
+    /** Returns the steps that write the files of all new hosts, each with the whole list of peers. */
+    configure: (saved: SavedState): readonly Step[] =>
+      newIds
+        .map((id) => newHost(id, saved))
+        .flatMap((one) =>
+          configureNewHostSteps(run, one, (context) => firstList(context, one, saved), configure),
+        ),
+    /** Returns the steps that start the new hosts one after the other. Each must link with the earlier ones, too. */
+    start: (
+      saved: SavedState,
+      more: Partial<Pick<Step, 'preconditions' | 'saveState'>> = {},
+    ): readonly Step[] =>
+      newIds.flatMap((id, at) =>
+        startNewHostSteps(newHost(id, saved), [...ids, ...newIds.slice(0, at)], more),
+      ),
+    /** Returns the steps that make the peers that stay connect to the new hosts. */
+    connect: (saved: SavedState): readonly Step[] =>
+      members
+        .filter(({ address }) => address !== leaving)
+        .map((peer) => connectStep(peer, ...newIds.map((id) => savedEntry(saved, id)))),
+    /** The checks that the new hosts and the peers that stay are one cluster. */
+    finalChecks: [
+      ...onEachHost(({ address }) => {
+        const others = nextIds.filter((id) => id !== address);
+        return [unitRuns(address), unlessOnlyPeer(others, linkedWithAllPeers(address, others))];
+      }),
+      ...clusterSettled(nextIds),
+    ],
+  };
+};

@@ -1,0 +1,74 @@
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
+import { addressesHandedOver, sameRing } from '../checks/addresses.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { attachedContainers, warnOfContainersAtReset } from '../checks/containers.ts';
+import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
+import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
+import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/links.ts';
+import { noPendingAllocations, notLastPeer } from '../checks/peers.ts';
+import { formatOwnedRanges } from '../checks/rmpeer.ts';
+import { unitDisabled, warnIfNoUnit } from '../checks/service.ts';
+import { dockerCompatible } from '../checks/start.ts';
+import { changeState, removalState, type SavedState } from '../saved-state.ts';
+import { captureConnectTargets } from './peer-lists.ts';
+import { cannotUndo, commandAction, type Step, step } from './step.ts';
+import { disableUnitStep } from './unit.ts';
+
+/** Returns the parts of a change in which a running peer hands its addresses over to the peers `ids`, and leaves. */
+export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
+  const id = peer.address;
+  const all = [...ids, id];
+  const handoverChecks = [notLastPeer(id, ids), runsForHandover(id), canHandOverAddresses(id, ids)];
+  const finalChecks = [addressesHandedOver(id, ids), goneFromMesh(id, ids)];
+  return {
+    /** The checks that another peer can take over its addresses now. */
+    handoverChecks,
+    /** The checks that weave can be reset on its host. */
+    hostChecks: [...canRunAsRoot(id), dockerCompatible(id), warnIfNoUnit(id), warnOfContainersAtReset(id)],
+    /** Returns the saved state about the peer, which can't be read after its reset. */
+    saveState: (context: CheckContext): SavedState => {
+      const { report } = lookUpHost(context, id);
+      return {
+        ...changeState.write({ confirmWord: confirmationName(context, id) }),
+        ...removalState.write({
+          peerName: report?.name ?? null,
+          ownedRanges: report === null ? [] : formatOwnedRanges(report, report.name),
+          containers: attachedContainers(context, id)
+            .slice(0, 50)
+            .map(({ name }) => name),
+        }),
+        ...captureConnectTargets(context, id, ids),
+      };
+    },
+    /** Returns the steps that disable and reset weave there. */
+    steps: (saved: SavedState): readonly Step[] => [
+      disableUnitStep(peer, {
+        why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',
+        preconditions: [warnIfNoUnit(id)],
+      }),
+      step({
+        id: 'reset',
+        title: `Reset weave on ${id}`,
+        why: 'Its addresses go to another peer, its containers lose the weave network.',
+        on: id,
+        preconditions: [
+          ...handoverChecks,
+          noPartition(all),
+          sameRing(all),
+          noPendingAllocations(all),
+          unitDisabled(id),
+          warnIfNoUnit(id),
+        ],
+        action: commandAction(() => weaveReset(peer), [EXIT_WOULD_RESTART]),
+        postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
+        timeout: 60_000,
+        stableFor: 30_000,
+        confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },
+        undo: cannotUndo('To have the peer back, add it again.'),
+      }),
+    ],
+    /** The checks that it is gone, and that the others own its addresses. */
+    finalChecks,
+  };
+};

@@ -1,0 +1,110 @@
+import { bootTargets } from '../../cluster/host-layout.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { unitEnableNow, unitName } from '../../remote/unit.ts';
+import { sameRing } from '../checks/addresses.ts';
+import { type CheckContext, mandatory } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { hostsReachable } from '../checks/hosts.ts';
+import { linkedWithAllPeers, noPartition } from '../checks/links.ts';
+import { listsOtherPeers } from '../checks/peer-lists.ts';
+import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../checks/peers.ts';
+import { startsWithSameRange } from '../checks/range.ts';
+import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
+import { willStillStart } from '../checks/start.ts';
+import { unitReadsPeerList } from '../checks/startup.ts';
+import { launchesLikeSource } from '../checks/unit-files.ts';
+import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from './files.ts';
+import { primeStep } from './prime.ts';
+import { startWeaveFields } from './restart.ts';
+import { commandAction, type Step, step } from './step.ts';
+import { copyUnitSteps, installUnitStep } from './unit.ts';
+
+/** A host that joins a running cluster. */
+export type NewHost = {
+  readonly host: HostConfig;
+  /** The peer whose files it gets. */
+  readonly source: HostAddress;
+  /** Returns the id of its step with this name. */
+  readonly stepId: (name: string) => string;
+};
+
+/** Returns the steps that give a new host the environment files and the unit of a peer. `list` returns its PEERS. */
+export const configureNewHostSteps = (
+  run: string,
+  { host, source: from, stepId }: NewHost,
+  list: (context: CheckContext) => readonly string[],
+  group: Step['group'],
+): readonly Step[] => [
+  copyEnvironmentFileStep(run, host, {
+    from,
+    list,
+    id: stepId('write-file'),
+    why: 'All other settings are copied from the peers.',
+    group,
+  }),
+  ...copyExtraEnvironmentFileSteps(run, host, { from, group }),
+  ...(host.siteUnit
+    ? [installUnitStep(run, host, { id: stepId('unit'), group })]
+    : copyUnitSteps(run, host, { id: stepId('unit'), from, part: 'launch', group })),
+];
+
+/**
+ * Returns the steps that start weave on a new host, and wait until it is linked with the peers `ids` and knows who owns
+ * which addresses. `more` adds to the step that starts it.
+ */
+export const startNewHostSteps = (
+  { host, source, stepId }: NewHost,
+  ids: readonly HostAddress[],
+  { preconditions = [], ...more }: Partial<Step>,
+): readonly Step[] => {
+  const id = host.address;
+  const all = [...ids, id];
+  const group = { id: stepId('start'), title: () => `Start weave on ${id}` };
+  return [
+    step({
+      ...startWeaveFields(host),
+      id: stepId('launch'),
+      action: commandAction((context) => {
+        const { facts } = lookUpHost(context, source);
+        const copied = (name: string) =>
+          facts?.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
+        return unitEnableNow(host, facts && !host.siteUnit ? bootTargets(facts).filter(copied) : []);
+      }),
+      why: 'It joins the cluster. The other peers are not touched.',
+      group,
+      preconditions: [
+        hostsReachable([id]),
+        mandatory(sameRing(ids)),
+        noPendingAllocations(ids),
+        noPartition(ids),
+        listsOtherPeers(id, ids),
+        unitLoaded(id),
+        unitCanBeEnabled(id),
+        unitReadsPeerList(id),
+        launchesLikeSource(source, id),
+        ...willStillStart(id),
+        startsWithSameRange(id),
+        ...preconditions,
+      ],
+      postconditions: [
+        unitRuns(id),
+        linkedWithAllPeers(id, ids),
+        ...sameNetworkSettings(all),
+        sameRing(all),
+        peerNamesUnique(all),
+      ],
+      stableFor: 5_000,
+      undo: `On ${id}: systemctl disable ${unitName(host.unit)}, then weave reset.`,
+      ...more,
+    }),
+    primeStep(host, all, {
+      id: stepId('prime'),
+      why: 'Not needed where the new peer knows the addresses already.',
+      group,
+      preconditions: [unitRuns(id), linkedWithAllPeers(id, ids), mandatory(sameRing(ids))],
+      postconditions: [sameRing(all), linkedWithAllPeers(id, ids), unitRuns(id)],
+      // Addresses are allocated, so it waits for nobody.
+      timeout: 60_000,
+    }),
+  ];
+};

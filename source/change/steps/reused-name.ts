@@ -1,0 +1,43 @@
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
+import { isPeerName } from '../../remote/weave.ts';
+import { type Check, type CheckContext, pass } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
+import { removedNameUnmarked } from '../checks/tombstones.ts';
+import { defineState, flagField, removalState, type SavedState } from '../saved-state.ts';
+import { commandAction, nothingToUndo, perPeerFields, type Step, step } from './step.ts';
+
+// A host that takes the place of a dead peer may get the same peer name, as with the same machine id or --name. Nobody knows
+// that before weave runs there. It is safe once rmpeer has run, because the name then owns nothing and the host has no data.
+
+const state = defineState({ isReused: flagField('name-reused') });
+
+/** Returns the saved state that says whether weave on the host `id` runs with the peer name that was removed. */
+export const captureReusedName = (context: CheckContext, id: HostAddress): SavedState => {
+  const { peerName } = removalState.read(context.saved);
+  return peerName && lookUpHost(context, id).report?.name === peerName ? state.write({ isReused: true }) : {};
+};
+
+/** Returns the check, changed so that it passes once a new peer has the removed name. */
+export const unlessNameReused = (one: Check): Check => ({
+  ...one,
+  run: (context) =>
+    state.read(context.saved).isReused ? pass('The new peer has the removed peer name') : one.run(context),
+});
+
+/** Returns the step that deletes the tombstone of the removed name on `peer`, if the new peer `id` has that name. */
+export const unmarkReusedNameStep = (peer: HostConfig, id: HostAddress): Step =>
+  step({
+    ...perPeerFields('unmark', peer.address, (who) => `Unmark the peer name of ${id} on ${who}`),
+    why: `${id} got the peer name that was removed, and has no old data.`,
+    optional: `a peer with the mark keeps warning of ${id}`,
+    autoSkipReason: (saved) => (state.read(saved).isReused ? null : `${id} has another peer name`),
+    preconditions: canRunAsRoot(peer.address),
+    action: commandAction(({ saved }) => {
+      const { peerName } = removalState.read(saved);
+      return peerName && isPeerName(peerName) ? removeTombstones(peer, [peerName]) : null;
+    }, tombstonesUnchangedCodes),
+    postconditions: [removedNameUnmarked(peer.address)],
+    undo: nothingToUndo('the mark is only a warning'),
+  });
