@@ -1,3 +1,4 @@
+import { changedHosts } from '../../source/cluster/cluster-view.ts';
 import type { LockTiming } from '../../source/lock/state.ts';
 import type { ChangingShell } from '../../source/ports.ts';
 import type { ActiveChange, ChangeRequest, ChangeService } from '../../source/session/change/model.ts';
@@ -23,6 +24,8 @@ export type ChildTask = {
   /** Where it dies; behind that step it dies, too, in case the step was not run. */
   readonly die: { readonly step: string; readonly when: Moment; readonly by?: 'SIGSTOP' } | null;
   readonly expects: readonly string[];
+  /** Hosts that its config lacks. */
+  readonly unknown?: readonly string[];
 };
 
 /** What it tells its parent. */
@@ -45,6 +48,11 @@ const end = (step: string, when: Moment | 'behind', by: 'SIGKILL' | 'SIGSTOP' = 
   process.kill(process.pid, by);
 };
 
+const beginAnew = async (service: ChangeService, change: ChangeRequest) => {
+  for (const host of changedHosts(change)) await service.prepare(host);
+  return service.begin(await withGoal(service, change));
+};
+
 /** Takes up what the last console left. One that died before it sent anything left nothing, so the change begins anew. */
 const resume = async (service: ChangeService, change: ChangeRequest): Promise<ActiveChange> => {
   const until = performance.now() + 120_000;
@@ -55,7 +63,7 @@ const resume = async (service: ChangeService, change: ChangeRequest): Promise<Ac
       record !== null
         ? await service.resume(record)
         : shown.kind === 'free'
-          ? await service.begin(await withGoal(service, change))
+          ? await beginAnew(service, change)
           : null;
     if (got?.ok) return got.maintenance;
     if (performance.now() > until)
@@ -86,7 +94,7 @@ const run = async (task: ChildTask): Promise<void> => {
   let maintenance: ActiveChange;
   if (task.mode === 'resume') maintenance = await resume(service, task.change);
   else {
-    const begun = await service.begin(await withGoal(service, task.change));
+    const begun = await beginAnew(service, task.change);
     if (!begun.ok) throw new Error(`${begun.why} ${JSON.stringify(begun.lock)}`);
     maintenance = begun.maintenance;
   }

@@ -1,5 +1,6 @@
 import type { Clock } from '../../source/base/time.ts';
 import { procedures } from '../../source/change/procedures/index.ts';
+import { requireHost } from '../../source/change/steps/step.ts';
 import { resolveParams } from '../../source/cli/resolve-params.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
@@ -37,6 +38,8 @@ export type ConsoleParts = {
   readonly speed?: number;
   readonly pace?: LockTiming;
   readonly questions?: Questions;
+  /** Hosts that this person's config lacks, although SSH reaches them. */
+  readonly unknown?: readonly HostAddress[];
   /** Stands between the checklist and the peers. */
   readonly onChange?: (on: HostAddress, shell: ChangingShell) => ChangingShell;
 };
@@ -72,7 +75,10 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     ...(parts.questions && { questions: parts.questions }),
   });
   const session = openSession({
-    inventory,
+    inventory: {
+      ...inventory,
+      hosts: inventory.hosts.filter(({ address }) => !parts.unknown?.includes(address)),
+    },
     clock,
     pollerOf: (peer) => createHostPoller(fleet.reach(peer), peer, clock, () => 'salt'),
     retryNow: (ids) => fleet.retryNow(ids),
@@ -91,9 +97,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     who: parts.who,
     host: 'desk',
     version: '0.0.0',
-    stranger: async (address) => {
-      throw new Error(`${address} is not in the config of this test`);
-    },
+    stranger: async (address) => requireHost(inventory.hosts, address),
     onAdded: () => {},
     onMoved: (change) => moveHost(config, inventory.cluster, change),
   });

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type DemoCluster, type DemoOptions, startDemo } from '../../source/demo/cluster.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import type { ChildNews, ChildTask } from './change-child.ts';
@@ -155,6 +156,17 @@ export const replaceProgram = ({ files }: Machine, name: string, script: string)
   const bin = join(files.root, 'bin');
   rmSync(join(bin, name), { force: true });
   writeFileSync(join(bin, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+};
+
+/** Installs a host that is off anew, and boots it. With its old machine id, weave will have its old peer name there. */
+export const reinstall = ({ demo: { stage } }: Site, id: string, machineId?: string): void => {
+  const machine = stage.machine(id);
+  for (const place of [hostPaths.environmentFile, hostPaths.unit, hostPaths.wants])
+    machine.files.remove(place);
+  stage.world.wipe(id);
+  machine.host.machineId = machineId ?? machine.host.machineId;
+  stage.world.boot(id);
+  machine.writeIds();
 };
 
 /** What lies in a folder of a host. */

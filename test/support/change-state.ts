@@ -91,6 +91,21 @@ const expectForgotten = (site: Site, target: string): void => {
   }
 };
 
+/**
+ * The one state in which adding or replacing hosts must end: `members` are one cluster with the whole list, and the file of
+ * each of `kept` was written once. `gone` is the address of a peer that nobody may know any more.
+ */
+export const expectMembers = async (
+  site: Site,
+  members: readonly string[],
+  { kept, gone }: { readonly kept: readonly string[]; readonly gone?: string },
+): Promise<void> => {
+  for (const host of members) expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf(members));
+  for (const host of kept) expect(folderOn(site, host, 'etc/sysconfig')).toHaveLength(2);
+  if (gone !== undefined) expectForgotten(site, gone);
+  await expectCluster(site, members, members);
+};
+
 /** The one state in which reclaiming the dead `target`, whose peer name is `name`, must end. */
 export const expectDeadRemoved = async (
   site: Site,

@@ -24,8 +24,13 @@ export const killConsoles = async (
   points: readonly Point[],
   {
     expects = [],
+    unknown,
     onNews,
-  }: { readonly expects?: readonly string[]; readonly onNews?: (news: ChildNews) => void } = {},
+  }: {
+    readonly expects?: readonly string[];
+    readonly unknown?: readonly string[];
+    readonly onNews?: (news: ChildNews) => void;
+  } = {},
 ): Promise<{ readonly killed: readonly string[]; readonly end: Extract<Ended, { kind: 'ended' }> }> => {
   const killed: string[] = [];
   for (const [index, die] of [...points, null].entries()) {
@@ -42,6 +47,7 @@ export const killConsoles = async (
       mode,
       die,
       expects,
+      unknown,
     } as const;
     const ended = await runConsole(site, task, onNews);
     if (ended.kind === 'killed') killed.push(ended.at);

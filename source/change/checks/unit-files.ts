@@ -50,7 +50,8 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
         (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
       const there = [...readableHosts(context, members), ...fresh].filter(hasUnit);
       const results = unitRule.check(toRuleContext(context), there);
-      const someGetStandard = fresh.some((id) => !there.includes(id));
+      // Hosts that join a running cluster get the unit of its peers instead.
+      const someGetStandard = members.length === 0 && fresh.some((id) => !there.includes(id));
       const [peer] = members.length > 0 ? membersExcept(context) : [];
       return mergeIssues(
         fresh.map((id) =>
