@@ -109,7 +109,7 @@ export function buildView(
     overruleNewcomers(rule.check(cluster, directory.ids), BY_ITSELF.includes(rule) ? [] : newcomers);
   // In a calm cluster only the clocks say anything new.
   const calm =
-    previous && !change && !previous.change && haveSameAnswers(previous, members, outside)
+    previous?.change === change && haveSameAnswers(previous, members, outside)
       ? previous
       : undefined;
   const results = new Map(
