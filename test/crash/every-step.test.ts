@@ -45,6 +45,7 @@ it.each<Case>([
   ['create', 'peers 3 spares 0 new', '', 'create anna'],
   ['upgrade', 'peers 2 spares 0', '0s offline h2', 'upgrade anna'],
   ['upgrade --back', 'peers 2 spares 0', '0s upgrade cleo', 'roll-back anna'],
+  ['heal', 'peers 5 spares 0 apart', '', 'heal anna'],
   ['add', 'peers 2', '', 'add anna h3'],
 ])(
   '%s ends complete if its console is killed in any step, and another resumes',

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { generate } from '../simulation/generate.ts';
 import { playNight } from '../simulation/night.ts';
 import type { plants } from '../simulation/plants.ts';
+import { withPlayers } from '../simulation/players.ts';
 import { parseSchedule } from '../simulation/schedule.ts';
 
 const simulate = (...args: string[]) =>
@@ -42,6 +43,12 @@ it('prints a shorter schedule, and the command that repeats the failure', async 
   const again = await simulate('--plant', 'short-list', '--schedule', schedule);
   expect([again.code, again.stdout.split('\n').at(-2)]).toEqual([1, stdout.split('\n')[0]]);
 });
+
+it('plays the same nights in its bundle, where pure functions remember their results', () =>
+  withPlayers(1, undefined, async ([play]) => {
+    for (let seed = 1; seed <= 20; seed += 1)
+      expect((await play?.(generate(seed)))?.lines).toEqual((await playNight(generate(seed))).lines);
+  }));
 
 it('gets changes done, and into trouble', async () => {
   const { code, stdout } = await simulate('--runs=100');

@@ -39,6 +39,7 @@ export const hostChanges = {
 /** The changes of all peers, by their verbs. Files are named from the project's folder. */
 export const clusterChanges = {
   create: () => ({ kind: 'bootstrap', target: null }),
+  heal: () => ({ kind: 'heal-split', target: null }),
   'restart-all': () => ({ kind: 'restart-all', target: null }),
   upgrade: () => upgrade({ download: '2.9.0' }),
   'upgrade-from-file': () => upgrade({ from: 'test/simulation/files/weave' }),

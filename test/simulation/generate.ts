@@ -13,6 +13,7 @@ const WEIGHTS = {
   sync: 6,
   restart: 4,
   create: 3,
+  heal: 3,
   upgrade: 1,
   'upgrade-from-file': 1,
   'roll-back': 1,
@@ -29,7 +30,7 @@ export const generate = (seed: number): Schedule => {
   );
   const isOfAll = kind in clusterChanges;
   const isNew = kind === 'create';
-  const peers = isOfAll ? pick(2, 3, 3, 3, 3, 4) : pick(3, 3, 3, 3, 4, 4, 4, 5);
+  const peers = isOfAll && kind !== 'heal' ? pick(2, 3, 3, 3, 3, 4) : pick(3, 3, 3, 3, 4, 4, 4, 5);
   const spares = isNew ? 0 : 1;
   const spare = `h${peers + spares}`;
   const shuffled = () => random.shuffle(Array.from({ length: peers }, (_, at) => `h${at + 1}`));
@@ -43,6 +44,7 @@ export const generate = (seed: number): Schedule => {
   const turn = ['unit-stop', 'script-swap', 'unit-start'];
   const plots = {
     create: { before: [], commands: ['weave-prime', 'write-environment', 'unit-enable-now'] },
+    heal: { before: [], commands: ['weave-wipe', 'unit-stop', 'unit-start'] },
     upgrade: { before: byRegistry(), commands: [...turn, 'images-pull', 'images-load'] },
     'upgrade-from-file': { before: byRegistry(), commands: [...turn, 'script-place'] },
     'roll-back': {
@@ -139,7 +141,7 @@ export const generate = (seed: number): Schedule => {
     },
   ];
   const lines = [
-    `seed ${seed} peers ${peers} spares ${spares}${isNew ? ' new' : pick('', '', ' encrypted')}`,
+    `seed ${seed} peers ${peers} spares ${spares}${isNew ? ' new' : pick('', '', ' encrypted')}${kind === 'heal' ? ' apart' : ''}`,
     ...plots[kind].before,
     ...some(0.15, pick(`0s reboot ${other} ${pick(80, 900)}s`, `0s kill ${other} 900s`)),
     `${EVENING}s ${work('anna')}`,

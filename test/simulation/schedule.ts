@@ -36,8 +36,8 @@ export type Event = {
   readonly lasts: number;
 };
 
-/** `new`: no host has weave yet. `encrypted`: the peers have a password. `strict`: it must end in a complete cluster. */
-const traits = ['new', 'encrypted', 'strict'] as const;
+/** What is special about a night. docs/simulation.md says what these mean. */
+const traits = ['new', 'apart', 'encrypted', 'strict'] as const;
 
 /** How a night begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
 export type Setup = {

@@ -14,7 +14,8 @@ const swapFile = ({ files }: Machine, path: string, input: string, mode?: string
   const [base, size, ...content] = input.split('\n');
   const old = files.read(path);
   if (base !== (old === null ? 'missing' : sha256(old))) return result(editExit.changed);
-  if (size) rewrite(files, path, content.join('\n'), mode);
+  if (mode === 'private') files.write(path, content.join('\n'), 0o600);
+  else if (size) rewrite(files, path, content.join('\n'), mode);
   else files.remove(path);
   return result(0);
 };

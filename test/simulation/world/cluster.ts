@@ -19,9 +19,11 @@ class MortalMachine extends Machine {
   }
 }
 
+export const FIRST_PASSWORD = 'the-first-password-of-the-night';
+
 export type Cluster = { readonly world: World; readonly hosts: readonly Host[] };
 
-/** Healthy peers that all own addresses, and spare hosts. In a `new` night no host has a unit or a file yet. */
+/** Healthy peers that all own addresses, and spare hosts. The traits of the night may say otherwise. */
 export const startCluster = async ({ seed, peers, spares, traits }: Setup): Promise<Cluster> => {
   const stage = new Stage(seededRandom(seed), Date.UTC(2026, 0, 1), '');
   const { world } = stage;
@@ -33,16 +35,33 @@ export const startCluster = async ({ seed, peers, spares, traits }: Setup): Prom
     if (at < peers && !traits.includes('new')) stage.peers.push(machine);
     return new Host(machine);
   });
-  for (const machine of stage.peers) stage.install(machine);
-  for (const { files } of traits.includes('encrypted') ? stage.peers : []) {
+  const install = (machine: Machine, peers = stage.peers) => {
+    const { files } = machine;
     const { environmentFile: path } = hostPaths;
-    files.write(path, `${files.read(path)}WEAVE_PASSWORD=the-first-password-of-the-night\n`, 0o600);
-  }
-  await stage.start(stage.peers);
-  for (const weaver of world.weavers()) {
-    prime(world, weaver);
-    world.advance(world.now + 2_000);
-    allocate(world, weaver);
+    stage.install(machine);
+    stage.writeList(
+      machine,
+      peers.map(({ host }) => host.address),
+    );
+    if (traits.includes('encrypted'))
+      files.write(path, `${files.read(path)}WEAVE_PASSWORD=${FIRST_PASSWORD}\n`, 0o600);
+  };
+  const seedCluster = async (side: Machine[]) => {
+    for (const machine of side) install(machine, side);
+    await stage.start(side);
+    for (const weaver of side.flatMap(({ host }) => host.weaver ?? [])) {
+      prime(world, weaver);
+      world.advance(world.now + 2_000);
+      allocate(world, weaver);
+    }
+  };
+  const apart = traits.includes('apart') ? stage.peers.slice((peers >> 1) + 1) : [];
+  await seedCluster(stage.peers.filter((machine) => !apart.includes(machine)));
+  if (apart.length > 0) {
+    await seedCluster(apart);
+    for (const machine of stage.peers) install(machine);
+    await stage.complete(Promise.all(apart.map((machine) => machine.stop())));
+    await stage.start(apart);
   }
   world.advance(100_000);
   return { world, hosts };
