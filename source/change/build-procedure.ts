@@ -5,6 +5,7 @@ import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
 import { readsHosts } from './checks/check.ts';
+import { isRollingBack } from './engine/rollback.ts';
 import type { StoredParams } from './params.ts';
 import {
   type Checklist,
@@ -110,8 +111,10 @@ export const buildProcedure = (
   const named = { target: checklist.target ?? null, newHosts: newIds };
   const whole = trafficScope(spec, hostAddresses(members), named);
   const scope = { ...whole, before: whole.before.filter((host) => !checklist.resetHosts?.includes(host)) };
-  const proved: Checklist['steps'] = (saved) =>
-    spec.testsNoTraffic ? checklist.steps(saved) : withTrafficTests(checklist.steps(saved), saved, scope);
+  const proved: Checklist['steps'] = (saved) => {
+    const own = ((isRollingBack({ saved }) && checklist.rollback) || checklist).steps(saved);
+    return spec.testsNoTraffic ? own : withTrafficTests(own, saved, scope);
+  };
   // There may be hundreds of steps, and every update of the run asks for them.
   const steps = memoize(withLookAhead(readingAllFirst(proved, hostAddresses(hosts))));
   const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>

@@ -19,21 +19,38 @@ export type ArgumentSpec = {
 
 type ArgumentSpecs = Readonly<Record<string, ArgumentSpec>>;
 
-/** Arguments as a person typed them, by their keys. */
-export type Arguments = Readonly<Record<string, string | readonly string[] | boolean | undefined>>;
+/** Arguments as a person typed them, by their keys. A secret is the answer to a prompt, and no declared argument. */
+export type Arguments = Readonly<Record<string, string | readonly string[] | boolean | Secret | undefined>>;
 
-type ValueOf<Syntax> = Syntax extends `--${string} <${string}>`
-  ? string | undefined
-  : Syntax extends `--${string}`
-    ? boolean
-    : Syntax extends `${string}...${string}`
-      ? readonly string[]
+type ValueOf<Syntax> = Syntax extends `${string}...${string}`
+  ? readonly string[]
+  : Syntax extends `--${string} <${string}>`
+    ? string | undefined
+    : Syntax extends `--${string}`
+      ? boolean
       : Syntax extends `<${string}>`
         ? string
         : string | undefined;
 
-/** The parameters of one change in their stored form. The `secret` is never stored, so a resumed change lacks it. */
-export type StoredParams = { readonly saved: SavedState; readonly secret?: Secret };
+/** The parameters of one change in their stored form. The `secret` is never stored, so a resumed change lacks it, and may have a `substitute`. */
+export type StoredParams = {
+  readonly saved: SavedState;
+  readonly secret?: Secret;
+  readonly substitute?: Secret;
+};
+
+/** Where a new password comes from. `readFile` throws UsageProblem if the file can't be read. */
+export type PasswordSource = { readonly generate: () => Secret; readonly readFile: (path: string) => Secret };
+
+/** A question that the console asks for arguments. `toArguments` throws UsageProblem for a wrong answer. */
+export type Prompt = {
+  /** Whether to ask at all. By default the console always asks. */
+  readonly isNeeded?: (view: ClusterView) => boolean;
+  readonly about: (view: ClusterView) => readonly string[];
+  readonly label: string;
+  readonly isHidden?: true;
+  readonly toArguments: (answer: string) => Arguments;
+};
 
 /** Reads and identifies the weave scripts that arguments name. Both functions throw UsageProblem for any other content. */
 export type ScriptReader = {
@@ -49,6 +66,7 @@ export type Lookups = {
   readonly inventory: Inventory;
   readonly view: ClusterView;
   readonly scripts: ScriptReader;
+  readonly passwords: PasswordSource;
   /** Finds a host by its address or name. Throws UsageProblem if there is none. */
   readonly findHost: (word: string) => HostConfig;
   readonly readHost: (host: HostConfig, options: ProbeOptions) => Promise<HostReading>;
@@ -66,8 +84,8 @@ export type ParamsSpec<Params> = {
   readonly usage?: string;
   /** Valid arguments, with which tests build the procedure. */
   readonly example: Arguments;
-  /** Rejects what is wrong without asking a host. Files are checked only if `scripts` is given. */
-  readonly validate?: (args: Arguments, scripts?: ScriptReader) => void;
+  /** Rejects what is wrong without asking a host. Files are checked only if their readers are given. */
+  readonly validate?: (args: Arguments, scripts?: ScriptReader, passwords?: PasswordSource) => void;
   /** Rejects arguments that name an unknown host, before the console opens. */
   readonly checkHostNames?: (
     args: Arguments,
@@ -84,13 +102,13 @@ export type ParamsSpec<Params> = {
   /** Returns the arguments that would start the same change again. */
   readonly toArguments: (saved: SavedState) => Arguments;
   /** The question that the console asks for the arguments. By default it asks for the required ones. */
-  readonly prompt?: {
-    /** Whether to ask at all. By default the console always asks. */
-    readonly isNeeded?: (view: ClusterView) => boolean;
-    readonly about: (view: ClusterView) => readonly string[];
-    readonly label: string;
-    readonly toArguments: (answer: string) => Arguments;
-  };
+  readonly prompt?: Prompt;
+  /** Returns the question that these arguments leave open, which the console asks before it opens the plan. */
+  readonly openQuestion?: (args: Arguments) => Prompt | undefined;
+  /** The arguments whose `secret` a resumed change gets as its `substitute`. */
+  readonly substituteFrom?: Arguments;
+  /** Set if a surplus word may be a secret, so that the error must not repeat it. */
+  readonly hidesWords?: true;
 };
 
 const isOption = ({ syntax }: ArgumentSpec): boolean => syntax.startsWith('--');
@@ -118,7 +136,9 @@ export const formatArguments = (specs: ArgumentSpecs | undefined, args: Argument
   Object.entries(specs ?? {}).flatMap(([key, spec]) => {
     const value = args[key];
     const flag = isOption(spec) ? spec.syntax.split(' ', 1) : [];
-    return value === undefined || value === false ? [] : [...flag, ...(value === true ? [] : [value].flat())];
+    return value === undefined || value === false || (Array.isArray(value) && value.length === 0)
+      ? []
+      : [...flag, ...(value === true ? [] : [value].flat().map(String))];
   });
 
 /** The longest value that a lock record keeps whole. */
@@ -156,7 +176,7 @@ export const defineParams = <const Specs extends ArgumentSpecs, Params>(declared
         throw new UsageProblem(`The argument ${syntax.slice(1, -1)} is missing.`);
       if (values.some((value) => clean(value, MAX_LENGTH) !== value))
         throw new UsageProblem(
-          `The value of ${syntax} has control characters, or more than ${MAX_LENGTH} characters.`,
+          `The value of ${syntax} has a line break or another control character, or more than ${MAX_LENGTH} characters. Nothing was changed.`,
         );
     }
     return declared.parse(toArguments(saved) as Parameters<typeof declared.parse>[0]);

@@ -3,7 +3,7 @@ import type { MemberSelection } from '../cluster/members/members.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../host/inventory.ts';
 import type { Command } from '../remote/command.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import type { ArgumentSpec, ParamsSpec } from './params.ts';
+import type { ArgumentSpec, Arguments, ParamsSpec } from './params.ts';
 import type { SavedState } from './saved-state.ts';
 import type { Step } from './steps/step.ts';
 
@@ -34,6 +34,13 @@ export type Checklist = {
   readonly steps: (saved: SavedState) => readonly Step[];
   /** Lines that the plan shows below the title. */
   readonly about?: readonly string[];
+  /** The choice that the plan offers. It opens the plan again with `args` in place of the same arguments. */
+  readonly choice?: { readonly does: string; readonly label: string; readonly args: Arguments };
+  /**
+   * The steps that undo the unfinished change, to which a person can switch at any step. They begin with the same pre-check,
+   * which doesn't run again.
+   */
+  readonly rollback?: Pick<Checklist, 'title' | 'steps'>;
   /** What a person must remember when the change is done. */
   readonly afterwards?: string;
   /** How to undo the finished change, if that is not done by undoing each step. */

@@ -82,6 +82,9 @@ export const changeState = defineState({
   unchangedSteps: listField('unchanged'),
   /** The weave versions that the restarted peers will start with. */
   nextVersions: listField('versions'),
+  /** Set once a person has chosen the procedure's rollback, with the peers whose weave the change had stopped or started by then. */
+  rollingBack: flagField('rolling-back'),
+  restartedPeers: listField('restarted'),
 });
 
 /** The saved state about the peer that a change removes. */

@@ -6,6 +6,7 @@ import { assignWords, formatArguments, optionSpecs, positionalSpecs } from '../c
 import { takesNewHosts } from '../change/procedure.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
 import { changeKinds, procedures } from '../change/procedures/index.ts';
+import { passwordSource } from '../disk/password.ts';
 import type { Inventory } from '../host/inventory.ts';
 import { scriptReader } from './resolve-params.ts';
 
@@ -58,10 +59,11 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
   if (rest.length > 0)
     throw new UsageProblem(
-      `${params.usage ?? `${command} takes no further argument.`} Leave out ${rest.join(' ')}.`,
+      `${params.usage ?? `${command} takes no further argument.`}${params.hidesWords ? '' : ` Leave out ${rest.join(' ')}.`}`,
     );
   const forms = positionalSpecs(params.args).map(([, { syntax }]) => syntax);
-  if (words.length < (scope === 'cluster' ? 0 : 1) + forms.filter((form) => form.startsWith('<')).length)
+  const required = forms.filter((form) => form.startsWith('<')).length;
+  if (required > 0 && words.length < (scope === 'cluster' ? 0 : 1) + required)
     throw new UsageProblem(
       `An argument is missing. Usage: ${[command, ...(scope === 'cluster' ? [] : ['<PEER>']), ...forms].join(' ')}`,
     );
@@ -69,7 +71,7 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
     ...positional,
     ...Object.fromEntries(optionSpecs(params.args).map(([key]) => [key, given[key]])),
   };
-  params.validate?.(args, scriptReader);
+  params.validate?.(args, scriptReader, passwordSource);
   return { kind, hosts, args };
 };
 

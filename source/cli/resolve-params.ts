@@ -6,6 +6,7 @@ import { procedures } from '../change/procedures/index.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { systemClock } from '../disk/clock.ts';
 import { expandHome } from '../disk/files.ts';
+import { passwordSource } from '../disk/password.ts';
 import { parseScriptRelease, readWeaveScript, SCRIPT_BYTES } from '../disk/weave-script.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { RemoteShell } from '../ports.ts';
@@ -39,6 +40,7 @@ export const resolveParams = async (
     inventory,
     view,
     scripts: scriptReader,
+    passwords: passwordSource,
     findHost: (word) => resolveHost(word, inventory, view),
     readHost: (host, options) =>
       readHostAsRoot(read(host.address), host, readHostCommand(host, '', options), systemClock),

@@ -32,6 +32,8 @@ export type ContainerFacts = {
   readonly status: string;
   readonly exitCode: number | null;
   readonly restartPolicy: string | null;
+  /** When it was last started, in Docker's words. It serves only to tell one start from the next. */
+  readonly startedAt?: string;
 };
 
 /**
@@ -128,7 +130,7 @@ export type Setup = {
   readonly isDebugging?: boolean;
 
   // The fields below are read only for a change.
-  /** Drop-ins, and the files of systemd that the change asked for. */
+  /** Drop-ins, and the files of systemd and the backups that the change asked for. */
   readonly unitFiles: readonly FileState[];
   /** Whether each path and unit that the change asked for is there. */
   readonly has: ReadonlyMap<string, boolean>;
@@ -225,6 +227,8 @@ export type HostFacts = {
   readonly reaches: ReadonlyMap<string, PortReachability>;
   /** Whether a command of a change still runs there. */
   readonly running: boolean | null;
+  /** The addresses at both ends of the SSH connection, as the host sees them, and the routes that lead over weave's bridge. */
+  readonly sshPath?: { readonly ends: readonly string[]; readonly weaveRoutes: readonly string[] };
   readonly upgrade?: UpgradeFacts;
   /** The version of Docker that an update of the packages would install. */
   readonly dockerUpdate?: string;

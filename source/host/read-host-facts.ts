@@ -2,6 +2,7 @@ import { MAX_TOMBSTONES } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
+import { isIpv4 } from './address.ts';
 import { readBridgeFacts } from './bridge-facts.ts';
 import { readContainers } from './containers.ts';
 import type {
@@ -67,6 +68,7 @@ const readContainer = (fields: ProbeFields): Known<ContainerFacts> => {
     status: clean(state.Status, 40),
     exitCode: typeof state.ExitCode === 'number' ? state.ExitCode : null,
     restartPolicy: typeof policy?.Name === 'string' ? clean(policy.Name, 40) : null,
+    ...(typeof state.StartedAt === 'string' && { startedAt: clean(state.StartedAt, 40) }),
   });
 };
 
@@ -124,17 +126,24 @@ const readUnitFile = (fields: ProbeFields): UnitFile => ({
   unread: parseYesNo(fields.first('unit-reload')),
 });
 
-/** Reads `ip route list` without the default route and, as `weave launch` does, without weave's own bridge. */
-const readRoutes = (fields: ProbeFields): Known<readonly string[]> => {
-  if (fields.first('routes-known') !== 'yes') return unknownFact(fields.why('routes'));
-  return knownFact(
-    fields.all('route').flatMap((line) => {
-      const words = line.trim().split(/\s+/);
-      if (words[words.indexOf('dev') + 1] === 'weave') return [];
-      // A type such as `blackhole` may stand in front.
-      return words.slice(0, 2).find((word) => /^\d{1,3}(?:\.\d{1,3}){1,3}(?:\/\d{1,2})?$/.test(word)) ?? [];
-    }),
-  );
+/** Returns the destinations in `ip route list` that lead over weave's bridge, or those that don't. The default route is left out. */
+const routeDestinations = (fields: ProbeFields, isOverWeave: boolean): readonly string[] =>
+  fields.all('route').flatMap((line) => {
+    const words = line.trim().split(/\s+/);
+    if ((words[words.indexOf('dev') + 1] === 'weave') !== isOverWeave) return [];
+    // A type such as `blackhole` may stand in front.
+    return words.slice(0, 2).find((word) => /^\d{1,3}(?:\.\d{1,3}){1,3}(?:\/\d{1,2})?$/.test(word)) ?? [];
+  });
+
+/** Reads the routes without those over weave's own bridge, as `weave launch` does. */
+const readRoutes = (fields: ProbeFields): Known<readonly string[]> =>
+  fields.first('routes-known') === 'yes'
+    ? knownFact(routeDestinations(fields, false))
+    : unknownFact(fields.why('routes'));
+
+const readSshPath = (fields: ProbeFields): Pick<HostFacts, 'sshPath'> => {
+  const ends = fields.first('ssh-connection')?.split(' ').filter(isIpv4);
+  return ends ? { sshPath: { ends, weaveRoutes: routeDestinations(fields, true) } } : {};
 };
 
 /** Reads the tombstones. One unreadable line makes all of them unknown: a missing one could let rmpeer run twice. */
@@ -207,6 +216,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     reaches: byAddress(fields.all('reaches'), (value) => REACHES.find((one) => one === value) ?? 'unknown'),
     path: readBridgeFacts(fields),
     containers: readContainers(fields),
+    ...readSshPath(fields),
     upgrade: readUpgradeFacts(fields),
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
     running: parseYesNo(fields.first('running')),

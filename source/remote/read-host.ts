@@ -43,6 +43,10 @@ export type ProbeOptions = {
   readonly packages?: boolean;
   /** The arguments and the password of the running weave, to write a unit for it. */
   readonly launch?: boolean;
+  /** The addresses at both ends of the SSH connection. */
+  readonly ssh?: boolean;
+  /** The copies that the change has kept of the environment files. The salt of its readings is its id. */
+  readonly backups?: boolean;
 };
 
 /**
@@ -91,7 +95,7 @@ const probeInput = (script: string): Secret => {
 const PROBE = probeInput(scripts.probe);
 const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
 
-const EXTRAS = ['attached', 'starts', 'upgrade', 'packages', 'launch'] as const;
+const EXTRAS = ['attached', 'starts', 'upgrade', 'packages', 'launch', 'ssh'] as const;
 
 /** Returns a setting as an argument of the probe. If the config doesn't give it, a `?` in front says that it is only a guess. */
 const argumentFor = (peer: HostConfig, setting: StartSetting): string =>
@@ -130,6 +134,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
       peer.stateDir,
       salt,
       ...(options ? [EXTRAS.filter((one) => options[one]).join() || '-', ...layoutArguments(peer)] : []),
+      ...(options?.backups ? ['--backups', salt] : []),
       ...ask.flatMap((address) => {
         const { host, port } = parseHostPort(address, options?.portOf?.(address));
         return [address, host, options?.ports ? String(port) : '-'];

@@ -1,4 +1,5 @@
 import { assembleScript } from './assemble-script.ts';
+import bridgeMtu from './scripts/bridge-mtu.sh' with { type: 'text' };
 import fileRetire from './scripts/file-retire.sh' with { type: 'text' };
 import fileWrite from './scripts/file-write.sh' with { type: 'text' };
 import imagesLoad from './scripts/images-load.sh' with { type: 'text' };
@@ -55,6 +56,7 @@ import unitWrite from './scripts/unit-write.sh' with { type: 'text' };
 import weave from './scripts/weave.sh' with { type: 'text' };
 import weavePrime from './scripts/weave-prime.sh' with { type: 'text' };
 import weaveReset from './scripts/weave-reset.sh' with { type: 'text' };
+import weaveRestart from './scripts/weave-restart.sh' with { type: 'text' };
 import weaveRmpeer from './scripts/weave-rmpeer.sh' with { type: 'text' };
 import weaveStop from './scripts/weave-stop.sh' with { type: 'text' };
 import weaveWipe from './scripts/weave-wipe.sh' with { type: 'text' };
@@ -101,6 +103,7 @@ const assemble = (text: string): string => assembleScript(text, includes);
 
 /** The shell scripts as they are sent to hosts. The header of each file describes its arguments, output and exit codes. */
 export const scripts = {
+  bridgeMtu: assemble(bridgeMtu),
   fileRetire: assemble(fileRetire),
   fileWrite: assemble(fileWrite),
   imagesLoad: assemble(imagesLoad),
@@ -123,6 +126,7 @@ export const scripts = {
   unitWrite: assemble(unitWrite),
   weavePrime: assemble(weavePrime),
   weaveReset: assemble(weaveReset),
+  weaveRestart: assemble(weaveRestart),
   weaveRmpeer: assemble(weaveRmpeer),
   weaveStop: assemble(weaveStop),
   weaveWipe: assemble(weaveWipe),

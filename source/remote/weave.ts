@@ -3,7 +3,7 @@ import { formatHostPort, type HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
-import { unitName, unitStop } from './unit.ts';
+import { unitName, unitStart, unitStop } from './unit.ts';
 
 /** A host name or an address, with or without a port. The weave script doesn't quote its arguments (`peer=$p`), so allow only these. */
 const ADDRESS = /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa-f:]{2,45}\])(?::\d{1,5})?$/;
@@ -55,6 +55,12 @@ export const EXIT_WOULD_RESTART = 75;
 export const unitAndWeaveStop = (peer: HostConfig): Command<'changes'> =>
   changes('weave-stop', scripts.weaveStop, weaveSetupArguments(peer), 180_000, {
     says: `${unitStop(peer).says}; weave stop`,
+  });
+
+/** Builds the command that restarts weave where `systemctl restart` would not: the unit has failed, or its stop leaves weave running. */
+export const unitAndWeaveRestart = (peer: HostConfig): Command<'changes'> =>
+  changes('weave-restart', scripts.weaveRestart, weaveSetupArguments(peer), 300_000, {
+    says: `${unitAndWeaveStop(peer).says}; ${unitStart(peer).says}`,
   });
 
 /**

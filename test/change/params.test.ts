@@ -6,11 +6,11 @@ import type { Arguments, Lookups, StoredParams } from '../../source/change/param
 import { assignWords, defineParams, formatArguments } from '../../source/change/params.ts';
 import { defineProcedure } from '../../source/change/procedure.ts';
 import { rollbackParams } from '../../source/change/procedures/upgrade-params.ts';
-import { editEnvironmentFile } from '../../source/change/steps/files.ts';
+import { editSettingsSteps } from '../../source/change/steps/edit-settings.ts';
 import { hostsToRead } from '../../source/change/steps/reads.ts';
 import { rollingRestart } from '../../source/change/steps/rolling-restart.ts';
 import { finalCheck, preCheck } from '../../source/change/steps/step.ts';
-import { withVariable } from '../../source/host/files/environment-edit.ts';
+import { assignVariables } from '../../source/host/startup/settings-edit.ts';
 import { boundedNotes } from '../../source/lock/record.ts';
 import { five } from '../support/steps.ts';
 import { peer } from '../support/world.ts';
@@ -54,7 +54,7 @@ describe('declared arguments', () => {
       { level: 'info', until: 'x'.repeat(256) },
       'more than 255 characters',
     ],
-    ['a control character', { level: 'info', until: 'a\u001bb' }, 'has control characters'],
+    ['a control character', { level: 'info', until: 'a\u001bb' }, 'another control character'],
   ])('reject %s', (_, given, message) => expect(() => store(given)).toThrow(message));
 
   it.each([
@@ -87,14 +87,14 @@ it('a procedure made of the shared blocks records its arguments before its first
       });
       const edit = {
         name: 'set',
-        title: (hosts: string) => `Set ${level} on ${hosts}`,
-        edit: (text: string) => withVariable(text, 'LEVEL', level),
+        title: `Set ${level}`,
+        edit: () => assignVariables(new Map([['LEVEL', level]])),
       };
       return {
         title: `Set ${level}`,
         steps: (saved) => [
           preCheck({ why: '', preconditions, saveState }),
-          ...members.map((member) => editEnvironmentFile(id, member, edit)),
+          ...members.flatMap((member) => editSettingsSteps(id, member, edit)),
           ...steps(saved),
           finalCheck({ preconditions: finalChecks }),
         ],

@@ -84,19 +84,25 @@ const containerWarning = (
 
 /**
  * Warns of the containers that lose the weave network while weave restarts on these hosts. With `mayReboot` it also names those
- * that a reboot would lose. `isSpared` leaves out a host that turns out to need no restart.
+ * that a reboot would lose. `isTogether` says that all restart at once. `isSpared` leaves out a host that turns out to need no restart.
  */
 export const warnOfContainerOutage = (
   ids: readonly HostAddress[],
   {
     mayReboot,
+    isTogether,
     isSpared,
-  }: { readonly mayReboot: boolean; readonly isSpared?: (context: CheckContext, id: HostAddress) => boolean },
+  }: {
+    readonly mayReboot: boolean;
+    readonly isTogether?: true;
+    readonly isSpared?: (context: CheckContext, id: HostAddress) => boolean;
+  },
 ): Check =>
   containerWarning(
     ids,
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
     (containers, { loss, names }, hosts) => {
+      if (isTogether) return `${loss} until weave is back: ${names}.`;
       const outage = `${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
       if (!mayReboot) return outage;
       const lost = containers.flatMap((one) =>

@@ -12,7 +12,9 @@ import {
   type CheckIssue,
   check,
   checkFactory,
+  combineChecks,
   inconclusive,
+  mandatory,
   mandatoryCheck,
   predictable,
   readsHosts,
@@ -189,6 +191,10 @@ export const lockHeldOn = (id: HostAddress): Check =>
     const why = unlocked?.get(id);
     return why === undefined ? null : `The lock is not held on ${id}: ${why}. It is taken again by itself.`;
   });
+
+/** Checks that this session holds the maintenance lock on all these hosts. */
+export const lockHeldOnAll = (ids: readonly HostAddress[]): Check =>
+  mandatory(combineChecks('locked', 'The lock is held on every host', ids.map(lockHeldOn)));
 
 /** Returns the host's boot id as saved state, so that `hasRebooted` can compare it later. */
 export const captureBootId = (context: CheckContext, id: HostAddress): SavedState => {

@@ -2,12 +2,11 @@ import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
 import { type Command, commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { fence } from '../../remote/lock/fence.ts';
-import { stepCommand } from '../engine/evaluate-step.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { buildStages, stagesToConfirm, stepsTitle } from '../engine/stages.ts';
-import type { Step } from '../steps/step.ts';
+import { type Step, stepCommands } from '../steps/step.ts';
 import { collapsedFileLines, effectLines, formatStepHosts, verbatimLine } from './effects.ts';
 import { indentedLine, line, linesWithHostNames, type PanelLine } from './panel.ts';
 import { formatForDisplay } from './titles.ts';
@@ -38,18 +37,18 @@ const argumentLines = (command: Command): readonly PanelLine[] =>
   );
 
 /**
- * Returns the command line of a step, with the placeholders SCRIPT and LOCK_CHECK for its two scripts. The list is empty
+ * Returns the command lines of a step, with the placeholders SCRIPT and LOCK_CHECK for its two scripts. The list is empty
  * if the step has no known command.
  */
-const describeInvocation = (run: Run, step: Step) => {
-  const command = run.context && stepCommand(step, run.context);
-  const host = run.procedure.hosts.find(({ address }) => address === step.on);
-  if (command === null || host === undefined) return [];
-  // The claim goes by standard input, so it is no part of the line.
-  const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
-  const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: sudoModeFor(host) });
-  return [{ on: step.on, command, sent, lockCheck: fenced.script }];
-};
+const describeInvocation = (run: Run, step: Step) =>
+  (run.context ? stepCommands(step, run.context) : []).flatMap(({ on, command }) => {
+    const host = run.procedure.hosts.find(({ address }) => address === on);
+    if (host === undefined) return [];
+    // The claim goes by standard input, so it is no part of the line.
+    const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
+    const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: sudoModeFor(host) });
+    return [{ on, command, sent, lockCheck: fenced.script }];
+  });
 
 /** Builds the sections with the command lines and scripts of `steps`. Identical ones are shown once. */
 const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {

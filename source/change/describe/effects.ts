@@ -8,7 +8,7 @@ import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/stages.ts';
 import type { Step } from '../steps/step.ts';
-import { undoKind } from '../steps/step.ts';
+import { stepCommands, stepHosts, undoKind } from '../steps/step.ts';
 import { indentedLine, line, linesWithHostNames, type PanelLine } from './panel.ts';
 import { hostName } from './titles.ts';
 
@@ -28,7 +28,7 @@ export const stripDemoFolder = (path: string): string => path.replace(/^.*(?=\/e
 
 /** Returns the names of the hosts that `steps` run on, separated by spaces. */
 export const formatStepHosts = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
-  steps.flatMap(({ on }) => (on === null ? [] : [hostName(run, on)])).join(' ');
+  [...new Set(steps.flatMap(stepHosts))].map((on) => hostName(run, on)).join(' ');
 
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
 const stepDiffLines = (run: Run, step: Step): readonly string[] =>
@@ -49,8 +49,10 @@ const stepEffectLines = (run: Run, step: Step): readonly PanelLine[] => {
   if (isCollapsedFile(run, step, diff))
     return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.length} lines`)];
   if (diff.length > 0) return diff.map(diffLine);
-  const says = run.context === null ? undefined : stepCommand(step, run.context)?.says;
-  return says === undefined ? [] : [verbatimLine(`$ ${says}`)];
+  const commands = run.context === null ? [] : stepCommands(step, run.context);
+  return [...new Set(commands.flatMap(({ command }) => command.says ?? []))].map((says) =>
+    verbatimLine(`$ ${says}`),
+  );
 };
 
 /** Whether a step has an instruction, a diff or a command to show. */
@@ -63,7 +65,7 @@ const groupByEffect = (run: Run, steps: readonly Step[]): readonly Group<Step>[]
 /** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
 export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
   groupByEffect(run, steps).map(([step, ...same]) => ({
-    hosts: [step, ...same].flatMap(({ on }) => on ?? []),
+    hosts: [step, ...same].flatMap(stepHosts),
     ...(step.file !== undefined && { file: stripDemoFolder(step.file) }),
     lines: linesWithHostNames(run, stepEffectLines(run, step)).map(({ text }) => text),
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
@@ -80,7 +82,7 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly PanelLin
       first.file !== undefined
         ? [indentedLine(`${stripDemoFolder(first.file)} on ${hosts}${each}:`), line('')]
         : same.length > 1 || hostCount(steps) > 1
-          ? [indentedLine(`on ${hosts}:`)]
+          ? [indentedLine(`on ${hosts}${first.on === null ? ', at the same time' : ''}:`)]
           : [];
     // The question itself says which file is renamed. A host whose command isn't known yet is still named.
     const isSaid = head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);

@@ -1,5 +1,6 @@
 import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { CheckRecord } from '../checks/check.ts';
+import { canRestore } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import {
   canRollBack,
@@ -38,6 +39,8 @@ export const linesWithHostNames = (run: Run, lines: readonly PanelLine[]): reado
 export type ChangeAction =
   | 'yes'
   | 'first'
+  | 'rest'
+  | 'choice'
   | 'accept'
   | 'override'
   | 'check'
@@ -102,11 +105,14 @@ export const leaveAction = (run: Run): PanelAction => {
   if (needsNoResume(run)) return panelAction('pause', 'stop watching, and free the lock', 'stop watching');
   return panelAction('pause', 'pause, so that anyone can resume', 'pause');
 };
-/** Returns the action that rolls back the upgrade of the step's host; empty if that isn't possible. */
-export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] =>
-  canRollBack(run)
+/** Returns the action that rolls back the change, or the upgrade of the step's host; empty if that isn't possible. */
+export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] => {
+  if (canRestore(run))
+    return [panelAction('back', 'roll back: restore the old files and settings', 'roll back')];
+  return canRollBack(run)
     ? [panelAction('back', `end the upgrade, and plan the rollback of ${on}`, 'roll back')]
     : [];
+};
 /** The action that discards a plan. */
 export const cancelAction = panelAction('cancel', 'cancel');
 

@@ -7,7 +7,7 @@ import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
-import { optionalReason, type Step } from '../steps/step.ts';
+import { optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { detailLines, effectLines, hasKnownEffect, stripDemoFolder } from './effects.ts';
 import { cancelAction, line, linesWithHostNames, type Panel, panel, panelAction } from './panel.ts';
 import { formatForDisplay, fullTitle } from './titles.ts';
@@ -22,17 +22,13 @@ const stageSummary = (run: Run, { steps }: Stage): string => {
   const [first] = steps;
   if (first?.action.kind === 'human') return optionalReason(first, run.context) === null ? '' : 'optional';
   // Several commands on one host are too long for a line.
-  if (first?.rollsBack !== undefined) return '';
+  if (first?.group?.isTurn) return '';
   return (first && run.context && stepCommand(first, run.context)?.says) ?? '';
 };
 
-/** Whether a stage runs the commands that upgrade one peer. */
-const isPeerUpgradeStage = ({ steps: [first] }: Stage): boolean =>
-  first?.rollsBack !== undefined && first.action.kind === 'command';
-
-/** Returns the rows of a plan, one per stage. The peers at the end of an upgrade share a row, so that it fits 24 lines. */
+/** Returns the rows of a plan, one per stage. The turns at the end of a rolling change share a row, so that it fits 24 lines. */
 const planRows = (run: Run, stages: readonly Stage[]) => {
-  const from = stages.findLastIndex((stage) => !isPeerUpgradeStage(stage)) + 1;
+  const from = stages.findLastIndex(({ steps }) => !steps[0]?.group?.isTurn) + 1;
   const later = stages.slice(from + 1).map(({ steps }) => steps[0]?.on);
   return stages.slice(0, from + 1).map((stage, index) => {
     const isShared = index === from && later.length > 0;
@@ -48,6 +44,7 @@ const planRows = (run: Run, stages: readonly Stage[]) => {
 export const planPanel = (run: Run, ticket: string | null): Panel => {
   const stages = stagesToConfirm(buildStages(run));
   const rows = planRows(run, stages);
+  const { choice } = run.procedure;
   const widest = Math.max(...rows.map(({ title }) => width(title)));
   // Two columns must fit a terminal of 80.
   const isBeside = widest + Math.max(...rows.map(({ work }) => width(work))) <= 64;
@@ -85,6 +82,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
       ? [cancelAction]
       : [
           panelAction('yes', 'start (locks out other changes)', 'start'),
+          ...(choice ? [panelAction('choice', choice.does, choice.label)] : []),
           panelAction('ticket', 'enter a ticket', 'ticket'),
           cancelAction,
         ],
@@ -96,13 +94,17 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
   const { action } = step;
   if (action.kind === 'check-only') return ['Nothing runs: this step only checks.'];
   if (action.kind === 'human') return [`By hand: ${action.instruction}`];
-  const command = action.command(context);
-  if (command === null) return [`Not known yet: it depends on what ${step.on} says then.`];
-  const host = hosts.find(({ address }) => address === step.on);
-  return [
-    ...commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }).split('\n'),
-    ...describeInput(command),
-  ];
+  const commands = stepCommands(step, context);
+  if (commands.length === 0)
+    return [`Not known yet: it depends on what ${stepHosts(step).join(' ')} says then.`];
+  const texts = commands.map(({ on, command }) => {
+    const host = hosts.find(({ address }) => address === on);
+    return [
+      commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }),
+      ...describeInput(command),
+    ].join('\n');
+  });
+  return [...new Set(texts)].flatMap((text) => text.split('\n'));
 };
 
 /** Lists the checks that block, are unknown or warn, and counts those that passed. */
@@ -176,7 +178,7 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
     const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
     const unnumbered = step.action.kind === 'check-only' ? '(automatic)' : '(no change needed)';
     return [
-      `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${step.title}${step.on === null ? '' : ` [on ${step.on}]`}`,
+      `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${step.title}${step.action.kind === 'check-only' ? '' : ` [on ${stepHosts(step).join(' ')}]`}`,
       ...commandLines(procedure, step, { ...context, saved }),
       '',
     ];

@@ -3,9 +3,10 @@ import type { Millis } from '../../base/time.ts';
 import { succeeded } from '../../remote/command.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
+import { canRestore } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps, isOnlyWatching, needsNoResume } from '../engine/run-steps.ts';
-import { hostCount, type Stage } from '../engine/stages.ts';
+import { isHostByHost, type Stage } from '../engine/stages.ts';
 import type { Step } from '../steps/step.ts';
 import {
   indentedLine,
@@ -52,7 +53,10 @@ export const runningPanel = (
   stage: Stage | undefined,
   elapsed: Millis | null,
 ): Panel => {
-  const group = stage !== undefined && hostCount(stage.steps) > 1 ? stage.steps : [];
+  const group =
+    stage !== undefined && isHostByHost(stage.steps) && step.on !== null
+      ? stage.steps.filter(({ on }) => on !== null)
+      : [];
   const indexes = group.map((one) => allSteps(run).indexOf(one));
   const isSkipped = (at: number) => run.phases[at]?.phase === 'skipped';
   const hosts = group.map(({ on }, index) => {
@@ -128,6 +132,7 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
     [
       // Nothing was sent for a manual step, so it can still be skipped.
       ...(isManual ? skipAction(run, step) : []),
+      ...(step.weave && canRestore(run) ? rollbackAction(run, step) : []),
       ...(start === undefined
         ? []
         : [panelAction('start', `stop watching, and start ${start}`, `start ${start}`)]),

@@ -1,10 +1,11 @@
 import { listNames, lowerFirst } from '../../base/text/formatting.ts';
 import type { Confirmation } from '../../journal/entry.ts';
+import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
-import { hostCount, stepsTitle } from '../engine/stages.ts';
+import { isHostByHost, stepsTitle } from '../engine/stages.ts';
 import type { Step } from '../steps/step.ts';
-import { effectLines, effectsForLog, undoInstruction, undoSentences } from './effects.ts';
+import { effectLines, effectsForLog, formatStepHosts, undoInstruction, undoSentences } from './effects.ts';
 import {
   indentedLine,
   leaveAction,
@@ -23,16 +24,24 @@ const askedSteps = (run: Run, step: Step, { shown }: Ready): readonly Step[] =>
   step.confirm.kind === 'type' ? [step] : allSteps(run).filter(({ id }) => shown.has(id));
 
 /**
- * Builds the log's record of a confirmation: the question and the effects that were confirmed. `isForAll`: the answer
- * covers all steps of the question, not only the first.
+ * Builds the log's record of a confirmation: the question and the effects that were confirmed. `covered` has the ids of the
+ * steps that the answer covers, or is null if it covers only the first.
  */
-export const buildConfirmation = (run: Run, step: Step, phase: Ready, isForAll: boolean): Confirmation => {
+export const buildConfirmation = (
+  run: Run,
+  step: Step,
+  phase: Ready,
+  covered: Ready['shown'] | null,
+): Confirmation => {
   const asked = askedSteps(run, step, phase);
+  const confirmed = covered ? allSteps(run).filter(({ id }) => covered.has(id)) : [step];
+  const later = confirmed.filter((one) => !asked.includes(one));
+  const rest = later.length > 0 ? `, then ${formatStepHosts(run, later)} without asking` : '';
   return {
-    question: formatForDisplay(run, `${stepsTitle(run, asked)}?`),
-    shown: effectsForLog(run, isForAll ? asked : [step]),
+    question: formatForDisplay(run, `${stepsTitle(run, asked)}${rest}?`),
+    shown: effectsForLog(run, confirmed),
     ...(step.confirm.kind === 'type' && { typed: step.confirm.word }),
-    ...(!isForAll && hostCount(asked) > 1 && { only: step.on ?? '' }),
+    ...(!covered && isHostByHost(asked) && { only: step.on ?? '' }),
   };
 };
 
@@ -55,7 +64,8 @@ const failureLines = (run: Run, steps: readonly Step[]): readonly string[] => {
 export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const isTyped = step.confirm.kind === 'type';
   const group = askedSteps(run, step, phase);
-  const many = hostCount(group) > 1;
+  const many = isHostByHost(group);
+  const later = formatStepHosts(run, laterTurns(run, step, phase.shown));
   const host = hostName(run, step.on ?? '');
   const title = stepsTitle(run, group);
   const undo = undoSentences(
@@ -71,6 +81,9 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
         ? panelAction('yes', step.action.when, step.action.when.replace(/:.*$/, ''))
         : panelAction('yes', `${lowerFirst(title)}${many ? ', one after the other' : ''}`, shortTitle(title)),
       ...(many ? [panelAction('first', `only ${host}, then ask again`, `only ${host}`)] : []),
+      ...(later
+        ? [panelAction('rest', `and then ${later} without asking; stop at the first fault`, 'all the rest')]
+        : []),
       ...rollbackAction(run, step),
       ...skipAction(run, step, many),
       { ...leaveAction(run), does: '' },

@@ -2,6 +2,7 @@ import { lowerFirst } from '../../base/text/formatting.ts';
 import { addClusterOptions } from '../../base/text/printed-commands.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-steps.ts';
 import { buildStages, currentStage } from '../engine/stages.ts';
@@ -64,7 +65,8 @@ export const formatForDisplay = (run: Run, text: string): string =>
 
 /** Returns the title of a change: `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {
-  const { title } = run.procedure;
+  const { title, rollback } = run.procedure;
+  if (rollback && isRollingBack(run)) return rollback.title;
   const decisive = allSteps(run).find((step) => step.changeTitleIfIdle !== undefined);
   if (decisive === undefined || run.context === null) return title;
   return buildStages(run).some(({ steps }) => steps.includes(decisive))

@@ -1,9 +1,10 @@
-import { Secret } from '../../base/text/secret.ts';
+import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
-import { isAlreadyDone, type Step } from '../steps/step.ts';
+import { isAlreadyDone, type Step, stepCommands, stepHosts } from '../steps/step.ts';
+import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
 import type { PhaseOf, Run } from './run.ts';
 import {
   allSteps,
@@ -17,7 +18,6 @@ import {
   readHostsEffect,
   readIntervals,
   renewReadingsEffects,
-  restOfGroup,
   unreadGroupHosts,
   withEffects,
   withPhase,
@@ -42,7 +42,7 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
   if (step.laterWarnings && checks.every(({ level }) => level === 'pass' || level === 'warn'))
     return [...checks, ...step.laterWarnings(context)];
   if (step.action.kind !== 'command' || stepCommand(step, context) !== null) return checks;
-  const because = `What is known of ${step.on} is not enough to make the command for it.`;
+  const because = `What is known of ${stepHosts(step).join(' ')} is not enough to make the command for it.`;
   return [
     ...checks,
     { check: 'command', title: 'The command can be made', mandatory: true, level: 'unknown', because },
@@ -107,7 +107,7 @@ export const executeStep = (
   run: Run,
   step: Step,
   now: Millis,
-  { command }: PhaseOf<'ready'>,
+  { command, alongside }: PhaseOf<'ready'>,
   confirmed?: Confirmation,
 ): RunUpdate => {
   const { action } = step;
@@ -120,37 +120,16 @@ export const executeStep = (
       journalEffect({ kind: 'said', step: step.id, words: action.when, confirmed }),
       readHostsEffect(step),
     );
-  if (command === null || step.on === null) return withEffects(run);
+  const [on] = stepHosts(step);
+  if (command === null || on === undefined) return withEffects(run);
   const attempt = run.lastNumber + 1;
-  return withEffects(withPhase({ ...run, lastNumber: attempt }, { phase: 'running', since: now, attempt }), {
-    kind: 'run',
-    step: step.id,
-    on: step.on,
-    attempt,
-    command,
-    confirmed,
-  });
-};
-
-/**
- * Returns, by step id, what the operator sees of this step and of the rest of its group that can be confirmed with it: the
- * file's diff, or the command. Secrets are included, so that a change to them counts, too.
- */
-const shownForConfirmation = (run: Run, step: Step, context: CheckContext): ReadonlyMap<string, Secret> =>
-  new Map(
-    [step, ...restOfGroup(run, step).filter((one) => !isAlreadyDone(one, context))].flatMap((one) => {
-      const command = stepCommand(one, context);
-      const diff = one.diff?.(context);
-      const hasChange = one.diff === undefined || (diff?.lines.length ?? 0) > 0;
-      if (one !== step && (command === null || one.confirm.kind === 'type' || !hasChange)) return [];
-      const shown =
-        one.diff === undefined ? [command?.script, command?.args] : [diff?.lines, diff?.whole.reveal()];
-      return [[one.id, new Secret(JSON.stringify(shown))]];
-    }),
+  const saved =
+    run.context && step.saveBefore ? { ...run.saved, ...step.saveBefore(run.context) } : run.saved;
+  return withEffects(
+    withPhase({ ...run, saved, lastNumber: attempt }, { phase: 'running', since: now, attempt }),
+    { kind: 'run', step: step.id, on, attempt, command, ...(alongside && { alongside }), confirmed },
   );
-
-const isSameShown = (a: ReadonlyMap<string, Secret>, b: ReadonlyMap<string, Secret>): boolean =>
-  a.size === b.size && [...a].every(([id, shown]) => b.get(id)?.same(shown) === true);
+};
 
 /** Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects. */
 const isCoveredByGroup = (
@@ -228,7 +207,8 @@ export const evaluateStep = (
     isSameShown(phase.shown, shown);
   if (sameAsBefore) return [run, readEffects];
   const confirmationId = run.lastNumber + 1;
-  const ready = { phase: 'ready', since, checks, confirmationId, command, shown } as const;
+  const others = step.on === null && command !== null && { alongside: stepCommands(step, context).slice(1) };
+  const ready = { phase: 'ready', since, checks, confirmationId, command, ...others, shown } as const;
   const shownRun = withPhase({ ...run, lastNumber: confirmationId }, ready);
   return isCoveredByGroup(run, step, checks, shown.get(step.id)) && now - context.now <= maxContextAge
     ? executeStep(shownRun, step, now, ready)

@@ -133,7 +133,9 @@ export const stateToRecord = ({ procedure, phases, saved }: Run): SavedState => 
 export const enterStep = (run: Run, now: Millis): RunUpdate => {
   const step = currentStep(run);
   if (step === undefined) return endRun(run, now, 'finished');
-  const confirmedGroup = run.confirmedGroup?.has(step.id) ? run.confirmedGroup : null;
+  // A confirmation lasts across steps that pass by themselves. Any step that is blocked, or asks, ends it.
+  const isAhead = allSteps(run).some(({ id }, index) => index >= run.at && run.confirmedGroup?.has(id));
+  const confirmedGroup = isAhead ? run.confirmedGroup : null;
   return withEffects(
     { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
     { kind: 'record', step: step.id, saved: stateToRecord(run) },

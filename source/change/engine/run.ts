@@ -6,7 +6,7 @@ import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { CheckContext, CheckRecord } from '../checks/check.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
-import type { Step } from '../steps/step.ts';
+import type { HostCommand, Step } from '../steps/step.ts';
 
 /** A phase with the time at which the step entered it, and the latest check results. */
 type CheckedPhase<Name> = {
@@ -28,6 +28,8 @@ export type StepPhase =
       readonly confirmationId: number;
       /** The command that was shown, and will be sent. Null if nothing is sent. */
       readonly command: Command<'changes'> | null;
+      /** The commands for the other hosts of a parallel step. */
+      readonly alongside?: readonly HostCommand[];
       /** What a person sees of this step and of the rest of its group, with secrets, by step id. */
       readonly shown: ReadonlyMap<string, Secret>;
     })
@@ -90,7 +92,7 @@ export type Run = {
   readonly sent: ReadonlySet<string>;
   /** When a person confirmed each manual step in this session, by step id. */
   readonly doneByHand: ReadonlyMap<string, Millis>;
-  /** What was shown when a whole group was confirmed, by step id. It covers only steps that still show exactly that. */
+  /** What was shown when several steps were confirmed at once, by step id. It covers only steps that still show exactly that. */
   readonly confirmedGroup: ReadonlyMap<string, Secret> | null;
   /** The operator's reason for each step of a group that they skipped as a whole, by step id. */
   readonly skipping: ReadonlyMap<string, string>;
@@ -113,6 +115,8 @@ export type RunEvent =
       readonly typed?: string;
       /** Also confirms the rest of its group. */
       readonly group?: boolean;
+      /** Also confirms the later turns of a rolling change, as far as they do the same. */
+      readonly rest?: boolean;
     }
   | { readonly kind: 'acknowledged'; readonly check: string }
   | { readonly kind: 'overridden'; readonly check: string; readonly reason: string; readonly typed: string }
@@ -122,6 +126,8 @@ export type RunEvent =
   | { readonly kind: 'skip'; readonly reason: string }
   | { readonly kind: 'pause' }
   | { readonly kind: 'give-up' }
+  /** Go on with the steps of the procedure's `rollback` instead of its own. */
+  | { readonly kind: 'roll-back' }
   | { readonly kind: 'progress'; readonly attempt: number; readonly progress: Progress }
   | { readonly kind: 'lock'; readonly lock: LockState };
 
@@ -144,6 +150,8 @@ export type RunEffect =
       readonly on: HostAddress;
       readonly attempt: number;
       readonly command: Command<'changes'>;
+      /** The commands that other hosts get at the same time. The step has one outcome for all. */
+      readonly alongside?: readonly HostCommand[];
       readonly confirmed?: Confirmation;
     }
   | { readonly kind: 'journal'; readonly entry: RunJournalEntry }

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
-import { isAlreadyDone, type Step } from '../steps/step.ts';
+import { isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
 import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-steps.ts';
 
@@ -37,7 +37,11 @@ const phasesByUrgency: readonly StepPhase['phase'][] = [
 ];
 
 /** Returns the number of different hosts that these steps run on. */
-export const hostCount = (steps: readonly Step[]): number => new Set(steps.map(({ on }) => on)).size;
+export const hostCount = (steps: readonly Step[]): number => new Set(steps.flatMap(stepHosts)).size;
+
+/** Whether these steps work on several hosts, one after the other. */
+export const isHostByHost = (steps: readonly Step[]): boolean =>
+  hostCount(steps.filter(({ on }) => on !== null)) > 1;
 
 /**
  * Returns one title for steps of the same group. This is the first step's own title if it has no group, is alone in its
@@ -56,7 +60,7 @@ const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string
   const over = phases.filter(({ phase }) => phase === 'done' || phase === 'skipped').length;
   const isWaiting = phases.every(({ phase }) => phase === 'waiting');
   if (steps[0]?.action.kind === 'check-only') return 'automatic';
-  if (hostCount(steps) > 1 && !isWaiting) return `${over}/${steps.length}`;
+  if (isHostByHost(steps) && !isWaiting) return `${over}/${steps.length}`;
   const took = phases.reduce((sum, one) => sum + ((one.phase === 'done' && one.took) || 0), 0);
   if (took > 0 && over === steps.length) return formatDuration(Math.max(1_000, took));
   return isWaiting && steps.every(({ optional }) => typeof optional === 'string') ? 'optional' : '';

@@ -2,7 +2,9 @@ import type { Millis } from '../../base/time.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { buildConfirmation } from '../describe/question.ts';
 import { optionalReason, type Step } from '../steps/step.ts';
+import { withLaterTurns } from './confirmed-steps.ts';
 import { evaluateStep, executeStep, skipStep, stepCheckKey } from './evaluate-step.ts';
+import { canRestore, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
 import {
   canRollBack,
@@ -51,8 +53,9 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   if (step.confirm.kind === 'type' && event.typed !== step.confirm.word) return withEffects(run);
   const old = renewReadingsEffects(step, { ...run.context, now }, phase.since, maxReadingAge);
   if (old.length > 0) return [run, old];
-  const confirmedGroup = event.group === true && step.confirm.kind === 'key' ? phase.shown : null;
-  const confirmed = buildConfirmation(run, step, phase, confirmedGroup !== null);
+  const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
+  const confirmedGroup = (event.group || event.rest) && step.confirm.kind === 'key' ? shown : null;
+  const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
   return executeStep({ ...run, confirmedGroup }, step, now, phase, confirmed);
 };
 
@@ -152,6 +155,8 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
         : endRun(run, now, 'paused');
     case 'give-up':
       return canRollBack(run) ? endRun({ ...run, isGivenUp: true }, now, 'paused') : withEffects(run);
+    case 'roll-back':
+      return canRestore(run) ? startRollback(run, step, now) : withEffects(run);
     case 'progress': {
       const phase = run.phases[run.at];
       const isCurrent = phase?.phase === 'running' && phase.attempt === event.attempt;

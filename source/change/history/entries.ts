@@ -5,11 +5,13 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
 import { undoInstruction } from '../describe/effects.ts';
 import { currentStageTitle, fullTitle, hostNamePairs } from '../describe/titles.ts';
+import { isRollingBack } from '../engine/rollback.ts';
 import type { Run, RunEffect, RunJournalEntry } from '../engine/run.ts';
 import { currentStep, hasChangedNothing, needsNoResume } from '../engine/run-steps.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
+import { nothingToUndo } from '../steps/step.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames } from './record.ts';
 
@@ -31,10 +33,10 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   const { procedure, context, ended } = run;
   if (ended?.how === 'finished')
     return {
-      remember: procedure.afterwards,
+      remember: isRollingBack(run) ? undefined : procedure.afterwards,
       problems: remainingProblems(run),
       proved: (endState.read(run.saved).trafficFaults && !remainingProblems(run)) || undefined,
-      undo: procedure.undo,
+      undo: isRollingBack(run) ? nothingToUndo('the change was rolled back') : procedure.undo,
       managed: context
         ? managedLines(
             context,

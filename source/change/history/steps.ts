@@ -68,7 +68,8 @@ const buildRecordedStep = (
   const sent = entries
     .filter((entry) => entry.kind === 'intent' || entry.kind === 'outcome')
     .flatMap((entry, index, all) => {
-      const next = all[index + 1];
+      // The intents of a parallel step share one outcome.
+      const next = all.slice(index).find((one) => one.kind === 'outcome' || one.attempt !== entry.attempt);
       const isUnsent = next?.kind === 'outcome' && next.attempt === entry.attempt && next.how === 'unsent';
       return entry.kind === 'intent' && !isUnsent ? entry : [];
     });

@@ -7,6 +7,7 @@ import { adoptCluster } from './adopt.ts';
 import { createCluster } from './create.ts';
 import { healSplit } from './heal.ts';
 import { movePeer } from './move.ts';
+import { removePassword, setPassword } from './password.ts';
 import { primePeer } from './prime.ts';
 import { removePeer } from './remove.ts';
 import { removeDeadPeer } from './remove-dead.ts';
@@ -15,6 +16,8 @@ import { replaceDeadPeer, replaceReinstalledPeer } from './replace-dead.ts';
 import { resetPeer } from './reset.ts';
 import { restartPeer } from './restart.ts';
 import { restartAllPeers } from './restart-all.ts';
+import { restartAllTogether } from './restart-together.ts';
+import { setSettings } from './set.ts';
 import { syncConfig } from './sync.ts';
 import { rollBackUpgrade, upgradeWeave } from './upgrade.ts';
 
@@ -31,6 +34,10 @@ const declaredProcedures = [
   replaceReinstalledPeer,
   restartPeer,
   restartAllPeers,
+  restartAllTogether,
+  setSettings,
+  setPassword,
+  removePassword,
   syncConfig,
   adoptCluster,
   resetPeer,

@@ -1,8 +1,9 @@
 import { defineProcedure } from '../procedure.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
 import { finalCheck, nothingToUndo, preCheck } from '../steps/step.ts';
+import { maintenanceChoice, restartParams } from './restart-params.ts';
 
-/** Restarts every peer, one after the other, with a pause for work on each host. */
+/** Restarts every peer, one after the other. */
 export const restartAllPeers = defineProcedure({
   kind: 'restart-all',
   command: 'restart',
@@ -11,12 +12,12 @@ export const restartAllPeers = defineProcedure({
   phrase: () => 'restart all peers',
   scope: 'cluster',
   effect: 'restarts-all',
-  build: ({ members }) => {
-    const { preconditions, saveState, steps, finalChecks } = rollingRestart(members, {
-      pauseForReboot: true,
-    });
+  params: { ...restartParams, usage: 'restart is for all peers.' },
+  build: ({ members, params }) => {
+    const { preconditions, saveState, steps, finalChecks } = rollingRestart(members, params);
     return {
       title: 'Restart all peers',
+      choice: maintenanceChoice(params.pauseForReboot),
       undo: nothingToUndo(),
       steps: (saved) => [
         preCheck({

@@ -29,10 +29,15 @@ import { changeState } from '../saved-state.ts';
 import { comeBackChecks, restartSteps } from '../steps/restart.ts';
 import { restartWarnings } from '../steps/rolling-restart.ts';
 import { finalCheck, hostAddresses, nothingToUndo, preCheck } from '../steps/step.ts';
+import { maintenanceChoice, restartParams } from './restart-params.ts';
 
-/** Builds the steps of `restart`: stop weave on the peer, pause for work on its host, and start weave again. */
-const buildChecklist = (plan: TargetedInput): Checklist => {
-  const { members, target } = plan;
+/** Builds the steps of `restart`: stop weave on the peer, wait for work on its host if that was chosen, and start weave again. */
+const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }>): Checklist => {
+  const {
+    members,
+    target,
+    params: { pauseForReboot },
+  } = plan;
   const id = target.address;
   const [all, others] = [hostAddresses(members), hostAddresses(plan.others)];
   const restart = { peer: target, others };
@@ -63,7 +68,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         checkRule(settingsRule, all, { level: warn, doubt: warn }),
         clocksInSync(all),
         ...restartWarnings(id),
-        warnOfContainerOutage([id], { mayReboot: true }),
+        warnOfContainerOutage([id], { mayReboot: pauseForReboot }),
       ],
       saveState: (context) => ({
         ...changeState.write({ absentPeers: findSilentPeers(context, others) }),
@@ -73,6 +78,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     }),
     ...restartSteps(restart, saved, {
       preconditions: [...present, connected, agree],
+      pauseForReboot,
       changeTitleIfIdle: `Start ${id}`,
     }),
     finalCheck({
@@ -91,18 +97,20 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   ];
   return {
     title: `Restart ${id}`,
+    choice: maintenanceChoice(pauseForReboot),
     undo: nothingToUndo(),
     steps,
   };
 };
 
-/** Restarts one peer, with a pause for work on its host, or starts a stopped one. */
+/** Restarts one peer, or starts a stopped one. */
 export const restartPeer = defineProcedure({
   kind: 'restart-peer',
   command: 'restart',
   description: 'restart a peer, or start a stopped one',
   scope: 'member',
   key: { name: 'R' },
+  params: restartParams,
   runsWithoutMajority: true,
   build: buildChecklist,
 });

@@ -44,6 +44,7 @@ import { defineState, flagField } from '../saved-state.ts';
 import {
   comeBackChecks,
   type Restart,
+  restartGroup,
   startAsSamePeerStep,
   stopChecks,
   stopStep,
@@ -144,10 +145,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
     { ...start, postconditions: [...start.postconditions, ...onTargetChecks(id, target)] },
   ].map((one) => ({
     ...one,
-    group: {
-      id: `turn:${id}`,
-      title: () => `${isBack ? 'Roll back' : 'Upgrade'} ${id} to ${target.version}`,
-    },
+    group: restartGroup(turn, `${isBack ? 'Roll back' : 'Upgrade'} ${id} to ${target.version}`),
     undo: `weave-console upgrade${isBack ? '' : ' --back'}.`,
     rollsBack: !isBack,
   }));

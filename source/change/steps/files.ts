@@ -22,9 +22,9 @@ import {
 } from '../checks/copied-files.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { fileRetired, peerListEditable } from '../checks/peer-lists.ts';
+import { fileRetired } from '../checks/peer-lists.ts';
 import type { TargetedInput } from '../procedure.ts';
-import { commandAction, perPeerFields, type Step, step } from './step.ts';
+import { commandAction, type Step, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';
 
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
@@ -203,41 +203,5 @@ export const retireEnvironmentFileStep = ({
     postconditions: [fileRetired(id, target.environmentFile)],
     undo: (context) =>
       undoByCommands(id, ...restoreFileCommands(currentFile(context)?.path ?? target.environmentFile, run)),
-  });
-};
-
-/**
- * Returns the step that edits the environment file of one peer. `edit` gets the file's text and returns the new text. It
- * must return an already edited text unchanged, because that is how the result is verified. Steps with the same `name`
- * are confirmed together.
- */
-export const editEnvironmentFile = (
-  run: string,
-  peer: HostConfig,
-  {
-    name,
-    title,
-    edit,
-  }: {
-    readonly name: string;
-    readonly title: (hosts: string) => string;
-    readonly edit: (text: string) => string;
-  },
-): Step => {
-  const id = peer.address;
-  const { written, command, ...effects } = environmentFileEdit(run, id, {
-    text: (context) => {
-      const text = lookUpHost(context, id).facts?.file.content?.reveal();
-      return text === undefined ? null : edit(text);
-    },
-  });
-  return step({
-    ...perPeerFields(name, id, title),
-    why: 'Nothing restarts. Weave reads the file at its next start.',
-    file: peer.environmentFile,
-    ...effects,
-    preconditions: [...canRunAsRoot(id), peerListEditable(id)],
-    action: commandAction(command, fileUnchangedCodes),
-    postconditions: [fileWritten(id, peer.environmentFile, written)],
   });
 };

@@ -19,7 +19,7 @@ import {
   withoutContainerFaults,
 } from '../checks/traffic.ts';
 import { endState, type SavedState } from '../saved-state.ts';
-import { checkStep, FINAL_CHECK_ID, type Step } from './step.ts';
+import { checkStep, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
 
 /** The hosts whose traffic a change tests before and after its work, and whether it deletes weave's data on a host. */
 export type TrafficScope = {
@@ -31,6 +31,21 @@ export type TrafficScope = {
 const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): Step => ({
   ...step,
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
+});
+
+/** Makes a restart save the containers of its hosts. What an earlier attempt has saved stays, since it may have lost some. */
+const savingContainers = (step: Step): Step => ({
+  ...step,
+  preconditions: step.preconditions.map((one, at) =>
+    at === 0 ? withReads(readsOn(stepHosts(step), 'attached'), one) : one,
+  ),
+  saveBefore: (context) =>
+    Object.assign(
+      { ...step.saveBefore?.(context) },
+      ...stepHosts(step).map((id) =>
+        expectsContainers(context.saved, id) ? {} : captureContainers(context, id),
+      ),
+    ),
 });
 
 const baselineStep = ({ before }: TrafficScope): Step =>
@@ -112,6 +127,7 @@ export const withTrafficTests = (
     const { on, weave, group } = step;
     if (weave === 'stops' && on !== null)
       return [alsoSaving(step, (context) => captureContainers(context, on))];
+    if (weave === 'restarts') return [savingContainers(step)];
     if (weave === 'starts') started = step;
     const [start, next] = [started, steps[index + 1]];
     // One confirmation covers a group, so the test comes after its last step.

@@ -104,36 +104,51 @@ export const stopChecks = ({ peer, others }: Restart): readonly Check[] => [
   managedBySystemd(peer.address),
 ];
 
+/** Returns the group in which a peer's steps of a restart are one question. */
+export const restartGroup = (
+  { peer: { address: id }, isTurn }: Restart,
+  title = `Restart weave on ${id}`,
+): Step['group'] => ({
+  id: `turn:${id}`,
+  title: () => title,
+  isTurn,
+});
+
 /**
- * Returns the steps that restart one peer: stop, manual work on the host (if `pauseForReboot`), start. The given
- * `preconditions` and other fields go to the stop step.
+ * Returns the steps that restart one peer. Stop and start are one question, unless `pauseForReboot` puts manual work on the host
+ * between them. The given `preconditions` and other fields go to the stop step.
  */
 export const restartSteps = (
   restart: Restart,
   saved: SavedState,
   {
     preconditions,
-    pauseForReboot = true,
+    pauseForReboot,
     ...given
-  }: Pick<Step, 'preconditions'> & Partial<Step> & { readonly pauseForReboot?: boolean },
+  }: Pick<Step, 'preconditions'> & Partial<Step> & { readonly pauseForReboot: boolean },
 ): readonly Step[] => {
   const { peer, others } = restart;
   const id = peer.address;
+  const stop = stopStep(restart, {
+    ...given,
+    saveState: (context) => captureBootId(context, id),
+    preconditions: [
+      ...preconditions,
+      warningsAs('pass', majorityRemainsWithout(id, others)),
+      ...stopChecks(restart),
+      ...comeBackChecks(restart),
+      ...willStillStart(id),
+      lockHeldOn(id),
+    ],
+  });
+  const start = startAsSamePeerStep(restart);
+  if (pauseForReboot) return [stop, manualWorkStep(restart, saved), start];
+  // A peer that was stopped before is only started.
+  if (hostState.read(saved, id).wasStopped) return [stop, start];
+  const group = restartGroup(restart);
   return [
-    stopStep(restart, {
-      ...given,
-      saveState: (context) => captureBootId(context, id),
-      preconditions: [
-        ...preconditions,
-        warningsAs('pass', majorityRemainsWithout(id, others)),
-        ...stopChecks(restart),
-        ...comeBackChecks(restart),
-        ...willStillStart(id),
-        lockHeldOn(id),
-      ],
-    }),
-    ...(pauseForReboot ? [manualWorkStep(restart, saved)] : []),
-    startAsSamePeerStep(restart),
+    { ...stop, group, undo: nothingToUndo('weave is started again at once') },
+    { ...start, group, undo: nothingToUndo('weave is started again at once') },
   ];
 };
 

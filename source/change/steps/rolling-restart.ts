@@ -66,14 +66,19 @@ export const rollingRestart = (
         captureVersions(context, all),
         ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)),
       ),
-    /** Returns the steps between the pre-check and the final check. */
-    steps: (saved: SavedState): readonly Step[] =>
+    /** The checks that must pass before each turn. */
+    clusterIsHealthy,
+    /** Returns the steps between the pre-check and the final check. `extend` may add to the steps of each peer. */
+    steps: (saved: SavedState, extend = (_: HostConfig, steps: readonly Step[]) => steps): readonly Step[] =>
       turns.flatMap((turn) =>
-        restartSteps(turn, saved, {
-          optional: `${turn.peer.address} is not restarted; skip its other steps, too`,
-          preconditions: clusterIsHealthy,
-          pauseForReboot,
-        }),
+        extend(
+          turn.peer,
+          restartSteps(turn, saved, {
+            optional: `${turn.peer.address} is not restarted${pauseForReboot ? '; skip its other steps, too' : ''}`,
+            preconditions: clusterIsHealthy,
+            pauseForReboot,
+          }),
+        ),
       ),
     /** The checks for the procedure's `finalCheck`. */
     finalChecks: [

@@ -6,12 +6,20 @@ import type { Command } from '../../remote/command.ts';
 import { allPass, type Check, type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 
-/** What a step does: it runs one command on one host, asks the operator for manual work, or only runs checks. */
+/** A command, and the host that gets it. */
+export type HostCommand = { readonly on: HostAddress; readonly command: Command<'changes'> };
+
+/** What a step does: it runs one command on one host or on several at once, asks the operator for manual work, or only runs checks. */
 type Action =
   | {
       readonly kind: 'command';
       /** Returns the command as it would be sent now, or null if too little is known to build it. */
       readonly command: (context: CheckContext) => Command<'changes'> | null;
+      /** Set if several hosts get a command at the same time. The step's `on` is null then, and `command` is the first of them. */
+      readonly parallel?: {
+        readonly hosts: readonly HostAddress[];
+        readonly commands: (context: CheckContext) => readonly HostCommand[] | null;
+      };
       /** Exit codes that mean that nothing was changed. */
       readonly unchanged?: readonly number[];
       /** The exit code at which the step counts as skipped, because a later one does its work in another way. */
@@ -36,6 +44,25 @@ export const commandAction = (
   unchanged,
 });
 
+/** Returns the action that runs a command on all `hosts` at the same time. None is sent unless all can be built. */
+export const parallelAction = (
+  hosts: readonly HostConfig[],
+  commandFor: (host: HostConfig, context: CheckContext) => Command<'changes'> | null,
+  unchanged?: readonly number[],
+): CommandAction => {
+  const commands = (context: CheckContext) => {
+    const all = hosts.flatMap((host) => {
+      const command = commandFor(host, context);
+      return command === null ? [] : { on: host.address, command };
+    });
+    return all.length === hosts.length ? all : null;
+  };
+  return {
+    ...commandAction((context) => commands(context)?.[0]?.command ?? null, unchanged),
+    parallel: { hosts: hostAddresses(hosts), commands },
+  };
+};
+
 /** How a step is confirmed: by a key, or by a typed word if it can't be undone or only the operator can check it. */
 type ConfirmMethod = { readonly kind: 'key' } | { readonly kind: 'type'; readonly word: string };
 
@@ -47,10 +74,15 @@ type StepBasics = {
   readonly title: string;
   /** One or two sentences for the operator: what the step does, and why. */
   readonly why: string;
-  /** The host that the step changes, or null if there is none. */
+  /** The host that the step changes, or null if there is none, or if its action has several. */
   readonly on: HostAddress | null;
   /** The group of steps that are shown and confirmed together. Its `title` gets the number of their hosts. */
-  readonly group?: { readonly id: string; readonly title: (hosts: number) => string };
+  readonly group?: {
+    readonly id: string;
+    readonly title: (hosts: number) => string;
+    /** Set if it is one peer's turn in a rolling change. After the first turn, a person may confirm all others at once. */
+    readonly isTurn?: true;
+  };
   /** The checks that must pass, or be accepted or overridden, before the step can be confirmed. */
   readonly preconditions: readonly Check[];
   /** Returns the warnings that later steps will have, so that a person accepts them here. Only a pre-check has it. */
@@ -67,6 +99,8 @@ type StepBasics = {
   readonly undo: string | ((context: CheckContext) => string);
   /** Returns what to add to the saved state when the step is done or skipped. Later steps and a resume read it. */
   readonly saveState?: (context: CheckContext) => SavedState;
+  /** Returns what to add to the saved state just before the command is sent: what its postconditions compare with. */
+  readonly saveBefore?: (context: CheckContext) => SavedState;
 };
 
 /** How a step changes its host's files, for showing and trying the change in advance. */
@@ -104,8 +138,11 @@ type StepSkipping = {
 
 /** What a step has to do with the traffic of containers. */
 type StepTraffic = {
-  /** What it does to weave on its host. The containers there are saved at a stop, and a traffic test follows a start. */
-  readonly weave?: 'stops' | 'starts';
+  /**
+   * What it does to weave on its hosts. The containers there are saved at a stop or restart, and a traffic test follows a
+   * start. After a restart, the final check is that test.
+   */
+  readonly weave?: 'stops' | 'starts' | 'restarts';
   /** The traffic test that runs before its checks: between those of `hosts` whose weave answers, or `only` to and from one. */
   readonly traffic?: { readonly hosts: readonly HostAddress[]; readonly only?: HostAddress };
 };
@@ -142,6 +179,18 @@ export type Step = StepBasics & StepFileEffects & StepSkipping & StepWaiting & S
 /** Whether the step has a command and postconditions, and these all pass, so that the command need not run. */
 export const isAlreadyDone = ({ action, postconditions }: Step, context: CheckContext): boolean =>
   action.kind === 'command' && postconditions.length > 0 && allPass(runChecks(postconditions, context));
+
+/** Returns the hosts that a step changes. */
+export const stepHosts = ({ on, action }: Pick<Step, 'on'> & Partial<Step>): readonly HostAddress[] =>
+  (action?.kind === 'command' && action.parallel?.hosts) || (on === null ? [] : [on]);
+
+/** Returns the commands that the step would send now, with their hosts. Empty if it has none, or they can't be built. */
+export const stepCommands = ({ on, action }: Step, context: CheckContext): readonly HostCommand[] => {
+  if (action.kind !== 'command') return [];
+  if (action.parallel) return action.parallel.commands(context) ?? [];
+  const command = action.command(context);
+  return command === null || on === null ? [] : [{ on, command }];
+};
 
 /** Returns why the operator may skip the step, or null if it is required. A computed reason needs a context. */
 export const optionalReason = ({ optional }: Step, context: CheckContext | null): string | null =>

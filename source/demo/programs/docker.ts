@@ -23,6 +23,7 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => str
       Running: running,
       Pid: running ? pid : 0,
       ExitCode: exitCode,
+      StartedAt: new Date(weaver.startedAt).toISOString(),
     };
     const policy = { Name: restartsAtBoot(weaver) ? 'always' : 'no', MaximumRetryCount: 0 };
     const args = containerArguments(weaver).map((word) => `- ${word}`);

@@ -37,9 +37,27 @@ const listLinks = (host: Host): readonly string[] => {
   ].map((line, index) => `${index + 1}: ${line}`);
 };
 
-/** The simulated ip: the routes and the links. */
+/** The simulated nsenter, which runs ip in a container. A simulated container has the MTU of its host's bridge. */
+export const nsenter: StandIn = ({ host }, args) => {
+  const [, pid, call] =
+    /^-t (\d+) -n ip (-o link show|link set dev ethwe mtu \d+)$/.exec(args.join(' ')) ?? [];
+  if (call === undefined) return unknownCall('nsenter', args);
+  const container = host.containers.find((one) => one.pid === Number(pid) && one.link !== null);
+  const at = container ? listLinks(host).findIndex((line) => line.includes(` ${linkName(container)}@`)) : -1;
+  return result(
+    0,
+    call === '-o link show' && at >= 0
+      ? `2: ethwe@if${at + 1}: <BROADCAST,MULTICAST,UP> mtu ${host.path.mtu}\n`
+      : '',
+  );
+};
+
+/** The simulated ip: the routes and the links. Of the MTUs that it sets, only that of the bridge counts. */
 export const ip: StandIn = ({ host, proc }, args) => {
   const call = args.join(' ');
+  const [, device, mtu] = /^link set dev (\S+) mtu (\d+)$/.exec(call) ?? [];
+  if (device === 'weave') host.path.mtu = Number(mtu);
+  if (device !== undefined) return result(0);
   if (call === 'route list')
     return result(
       0,

@@ -55,7 +55,7 @@ const start = async (machine: Machine, name: string): Promise<Result> =>
 const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
   if (verb === 'enable' || verb === 'disable')
     return failure(1, `Failed to ${verb} unit: ${system.noUnitFile.replace('weave.service', name)}`);
-  const state = verb === 'start' ? 'found' : 'loaded';
+  const state = verb.endsWith('start') ? 'found' : 'loaded';
   return failure(5, `Failed to ${verb} ${name}: Unit ${name} not ${state}.`);
 };
 
@@ -75,6 +75,9 @@ export const systemctl: StandIn = async (machine, args) => {
     case 'stop':
       await machine.stop();
       return result(0);
+    case 'restart':
+      await machine.stop();
+      return start(machine, name);
     case 'reset-failed':
       machine.resetFailed();
       return result(0);

@@ -44,11 +44,38 @@ export const withVariable = (text: string, variable: string, value: string): str
   const { lines, entries } = parseEnvironmentFile(text);
   const entry = entries.findLast(({ name }) => name === variable);
   const isSingle = entry && /^[^=]*=\s*'/.test(lines[entry.firstLine] ?? '') && !value.includes("'");
-  const line = `${variable}=${isSingle ? `'${value}'` : `"${value.replace(/["\\$]/g, '\\$&')}"`}`;
+  const line = `${variable}=${isSingle ? `'${value}'` : `"${value.replace(/["\\$`]/g, '\\$&')}"`}`;
   const eol = text.includes('\r\n') ? '\r\n' : '\n';
   if (entry === undefined) return `${text}${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;
   const end = /\r?\n$/.exec(lines[entry.lastLine] ?? '')?.[0] ?? '';
   return [...lines.slice(0, entry.firstLine), line, end, ...lines.slice(entry.lastLine + 1)].join('');
+};
+
+/** Returns the text of an environment file without any assignment of a variable. All other lines stay. */
+export const withoutVariable = (text: string, variable: string): string => {
+  const { lines, entries } = parseEnvironmentFile(text);
+  const own = entries.filter(({ name }) => name === variable);
+  return lines
+    .filter((_, at) => !own.some(({ firstLine, lastLine }) => firstLine <= at && at <= lastLine))
+    .join('');
+};
+
+/**
+ * Returns the text of an environment file in whose `variable` a launch option has this value, or is removed if that is null.
+ * Null if the variable can't be edited safely.
+ */
+export const withLaunchOption = (
+  text: string,
+  variable: string,
+  option: string,
+  value: string | null,
+): string | null => {
+  const all = parseLaunchArguments(listValue(text, variable));
+  const own = all.filter((one) => one.option === option);
+  if (own.length === (value === null ? 0 : 1) && own.every((one) => one.value === value)) return text;
+  const added = value === null ? [] : parseLaunchArguments(`--${option} ${value}`);
+  // Weaver reads options only before the first peer.
+  return withArguments(text, [...added, ...all.filter((one) => !own.includes(one))], variable);
 };
 
 /** Returns the file with these arguments in the variable; null if they can't be written safely. */

@@ -9,9 +9,11 @@
 #              attached  the restart policies of the containers, and what `weave ps` sees
 #              starts    the images and the disk
 #              launch    the arguments of the running weave, with their secrets
+#              ssh       the addresses at both ends of this SSH connection
 #              upgrade, packages  see probe-upgrade.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks for a
-#            path or a unit. Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
+#            path or a unit. `--backups ID` reads the copies that this change has kept of the environment files.
+#            Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
 #            With `-` as PORT only the name is checked.
 #
 # Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script.
@@ -49,11 +51,12 @@ exec 2>/dev/null </dev/null
 . ./probe/bridge.sh
 . ./probe/inspect.sh
 
-more_env_files= more_unit_files= needs=
+more_env_files= more_unit_files= needs= backups_of=
 while :; do
   case $1 in
   --environment) more_env_files="$more_env_files?$2$nl" ;;
   --unit-file) more_unit_files="$more_unit_files $2" ;;
+  --backups) backups_of=$2 ;;
   --needs) needs="$needs $2" ;;
   *) break ;;
   esac

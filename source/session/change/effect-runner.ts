@@ -29,8 +29,8 @@ import { createEmitter } from '../emitter.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { Session } from '../model.ts';
 import type { TrafficTester } from '../traffic/test-traffic.ts';
-import { changeWithProgress } from '../transfer.ts';
 import type { ActiveChange, ChangeState } from './model.ts';
+import { sendCommands, unsent } from './send-commands.ts';
 import { createStepTraffic } from './step-traffic.ts';
 
 type EffectRunnerParts = {
@@ -68,9 +68,6 @@ const renewalInterval: Millis = 5_000;
 const announceDelay: Millis = 1_000;
 const maxOutputLines = 200;
 
-/** Builds the outcome of a command that was not sent, for the reason in `text`. */
-const unsent = (text: string): Outcome => ({ kind: 'unsent', why: { kind: 'closed', layer: 'ssh', text } });
-
 /** Says why the lock was lost. */
 const describeLockLoss = ({ result }: LockReport): string =>
   result?.kind === 'lost' && result.to !== null
@@ -79,7 +76,7 @@ const describeLockLoss = ({ result }: LockReport): string =>
 
 /**
  * Starts the effect runner of a change or plan. It turns the engine's effects into host readings, commands and log
- * entries, and feeds their results back as events. It is the only place that sends a step's command to a host.
+ * entries, and feeds their results back as events.
  */
 export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRunnerParts): ActiveChange => {
   const { session, clock, changing } = parts;
@@ -192,28 +189,24 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     cancelDelayed = clock.after(run.at === 0 ? 0 : announceDelay, () => void announce(step, sent));
   };
 
-  /** Sends a step's command, but only after it was announced and logged, and the lock was confirmed by a majority. */
+  /** Sends a step's commands, once the step is announced. */
   const send = async (effect: Extract<RunEffect, { kind: 'run' }>): Promise<Outcome> => {
-    const { step, on, command } = effect;
-    const intent = toLogEntry(effect);
+    const { step, on, command, attempt, alongside = [] } = effect;
+    const intents = [effect, ...alongside.map((one) => ({ ...effect, ...one, confirmed: undefined }))].map(
+      toLogEntry,
+    );
     if (changing === null) return unsent('this is only a plan.');
-    const { lock, shellOf } = changing;
-    const isAnnounced = await announce(step, 'this');
-    // The fence is checked once more below, because logging and proving the lock may take long.
-    const before = lock.fenceOf(on);
-    if (!before.ok) return unsent(`${before.why}.`);
-    if (!isAnnounced) return unsent('the step was not written to a majority of the peers.');
-    const problem = log(intent);
-    if (problem !== null) return unsent(problem);
-    if (!(await lock.prove(on))) return unsent('the lock did not answer on a majority of the peers.');
-    const fence = lock.fenceOf(on);
-    if (!fence.ok) return unsent(`${fence.why}.`);
     let reportedAt = Number.NEGATIVE_INFINITY;
-    return changeWithProgress(shellOf(on), fence.wrap(command), changing.read, (progress) => {
-      if ('sent' in progress && progress.sent !== progress.total && clock.now() - reportedAt < viewInterval)
-        return;
-      reportedAt = clock.now();
-      dispatch({ kind: 'progress', attempt: effect.attempt, progress });
+    return sendCommands([{ on, command }, ...alongside], {
+      ...changing,
+      isAnnounced: await announce(step, 'this'),
+      logIntents: () => intents.reduce<string | null>((problem, one) => problem ?? log(one), null),
+      onProgress: (progress) => {
+        if ('sent' in progress && progress.sent !== progress.total && clock.now() - reportedAt < viewInterval)
+          return;
+        reportedAt = clock.now();
+        dispatch({ kind: 'progress', attempt, progress });
+      },
     });
   };
 

@@ -172,7 +172,11 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
           `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.`,
           view,
         );
-      const params = { saved: record.step?.notes ?? {} };
+      const substituteFrom = procedures[kind].params?.substituteFrom;
+      const params = {
+        saved: record.step?.notes ?? {},
+        substitute: substituteFrom && (await parts.resolveParams(kind, substituteFrom))?.secret,
+      };
       if (procedures[kind].params && procedures[kind].params.restore(params) === undefined)
         return refuse(
           `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed. Force unlock, then start it anew.`,

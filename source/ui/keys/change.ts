@@ -71,13 +71,17 @@ const sendIfStillCurrent = (
     ui.say('The hosts are checked once more. Press the key again in a moment.');
 };
 
-/** Confirms the current step, or with `group` all steps of its question. Asks for the typed word if the step needs one. */
-const confirm = (now: StepKeyContext, group: boolean) => {
+/** Confirms the current step, all steps of its question, or those and the later turns. Asks for the typed word if the step needs one. */
+const confirm = (now: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
   const { ui, model, step } = now;
   const confirmationId = pendingConfirmationId(model);
   if (confirmationId === null) return;
   if (step.confirm.kind !== 'type')
-    return sendIfStillCurrent(now, { kind: 'confirmed', confirmationId, ...(group && { group }) });
+    return sendIfStillCurrent(now, {
+      kind: 'confirmed',
+      confirmationId,
+      ...(scope !== 'step' && { [scope]: true }),
+    });
   const isStillAsked = (newest: ChangeState) => pendingConfirmationId(newest) === confirmationId;
   const onAnswer = (typed: string) =>
     sendIfStillCurrent(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
@@ -167,7 +171,7 @@ const labelUntilEnded =
 /** Starts the plan that is shown, or confirms the question of a started change. */
 const confirmOrStart = (now: StepKeyContext) => {
   const { planned } = now.ui.maintenance.current();
-  if (planned === null) return confirm(now, true);
+  if (planned === null) return confirm(now, 'group');
   runLockOperation(now.ui, 'Taking the lock on the peers', (service, consent) =>
     service.begin(planned, consent, now.change.snapshot().run),
   );
@@ -193,8 +197,20 @@ const startMissing = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
   if (stopped) void openChangePlan(ui, restartPeer.kind, stopped, reason);
 };
 
-/** Ends the upgrade, then opens the plan to roll back the peer of the current step. */
-const rollBack = ({ ui, change, step: { on }, model: { reason } }: StepKeyContext) => {
+/** Opens the plan again, with the choice that it offers. */
+const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
+  const { planned } = ui.maintenance.current();
+  const { choice } = run.procedure;
+  if (planned && choice)
+    void openChangePlan(ui, planned.kind, planned.target, planned.reason, {
+      ...planned.args,
+      ...choice.args,
+    });
+};
+
+/** Switches a change to its rollback. An upgrade has none: it ends, and the plan to roll back the current peer opens. */
+const rollBack = ({ ui, change, step: { on }, model: { reason, run } }: StepKeyContext) => {
+  if (run.procedure.rollback) return change.send({ kind: 'roll-back' });
   change.send({ kind: 'give-up' });
   if (on === null || !change.snapshot().run.isGivenUp) return ui.say(screenChangedNotice);
   void change.ended.then(() => openChangePlan(ui, rollBackUpgrade.kind, null, reason, { peer: on }));
@@ -210,13 +226,25 @@ export const changeKeys: readonly KeyBinding[] = [
     'first',
     '1',
     'only the first host, then ask again',
-    withCurrentStep(ifRead((now) => confirm(now, false))),
+    withCurrentStep(ifRead((now) => confirm(now, 'step'))),
   ),
+  panelActionKey(
+    'rest',
+    'A',
+    'this peer and the rest without asking',
+    withCurrentStep(ifRead((now) => confirm(now, 'rest'))),
+  ),
+  panelActionKey('choice', 'm', 'modify the plan, as the box offers', withCurrentStep(modifyPlan)),
   panelActionKey('accept', 'a', 'accept the warnings in the box', withCurrentStep(ifRead(accept))),
   panelActionKey('override', 'o', 'override the failed check', withCurrentStep(override)),
   panelActionKey('log', 'o', 'after a failed start: the log', withCurrentStep(showLog)),
   panelActionKey('start', 'R', 'start a peer that prime waits for', withCurrentStep(startMissing)),
-  panelActionKey('back', 'b', 'in an upgrade: roll this peer back', withCurrentStep(rollBack)),
+  panelActionKey(
+    'back',
+    'b',
+    'roll back a setting, a password, or the upgrade of a peer',
+    withCurrentStep(rollBack),
+  ),
   panelActionKey('check', 'r', 'check again', withCurrentStep(checkAgain)),
   panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),
   panelActionKey('skip', 's', 'skip an optional step', withCurrentStep(skip)),

@@ -44,7 +44,7 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   if (dialog.decides && drawing().cut)
     return say('Make the terminal larger: not all of the question is shown. Nothing was done.');
   // A password may begin with a space.
-  const text = dialog.login === undefined ? at.text.trim() : at.text;
+  const text = dialog.login === undefined && !dialog.hidden ? at.text.trim() : at.text;
   const why = validateAnswer(dialog, text);
   if (why !== null) return update(updateDialog(() => ({ text: '', wrong: why })));
   update(goBack);

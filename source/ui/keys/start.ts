@@ -1,8 +1,5 @@
-import { errorMessage, upperFirst } from '../../base/text/formatting.ts';
 import { isOnlyWatching } from '../../change/engine/run-steps.ts';
-import type { Arguments, ParamsSpec } from '../../change/params.ts';
-import { assignWords, positionalSpecs } from '../../change/params.ts';
-import type { ProcedureSpec } from '../../change/procedure.ts';
+import { type Arguments, assignWords, type Prompt } from '../../change/params.ts';
 import { addPeer } from '../../change/procedures/add.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
 import { createCluster } from '../../change/procedures/create.ts';
@@ -30,6 +27,7 @@ import { polledLiveness } from '../../host/peer-state.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { showChange } from '../ui-state.ts';
+import { argumentsPrompt, askArguments } from './ask-arguments.ts';
 import { goTo, type KeyBinding, type KeyContext, type Label, type Ui } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
 
@@ -38,13 +36,22 @@ import type { KeyName } from './key-names.ts';
  * Nothing is locked or changed yet. `target` is ignored for a change of the whole cluster.
  */
 export const openChangePlan = async (
-  { maintenance, say, update }: Ui,
+  ui: Ui,
   kind: ChangeKind,
   target: HostAddress | null,
   reason = '',
   args?: Arguments,
   newHosts: readonly HostAddress[] = [],
 ): Promise<void> => {
+  const { maintenance, say, update } = ui;
+  const question = procedures[kind].params?.openQuestion?.(args ?? {});
+  if (question)
+    return askArguments(
+      ui,
+      procedures[kind],
+      question,
+      (answers) => void openChangePlan(ui, kind, target, reason, answers),
+    );
   say('Checking the hosts.');
   const host = procedures[kind].scope === 'cluster' ? null : target;
   const why = await maintenance.plan({
@@ -312,54 +319,20 @@ const specialKeys: readonly KeyBinding[] = [
   },
 ];
 
-/** Returns the prompt for the arguments of a change, or undefined if it can start without any. */
-const argumentsPrompt = ({ params, description }: ProcedureSpec): ParamsSpec<unknown>['prompt'] => {
-  const required = positionalSpecs(params?.args).filter(([, { syntax }]) => syntax.startsWith('<'));
-  if (params?.prompt || required.length === 0) return params?.prompt;
-  const forms = required.map(([, { syntax }]) => syntax.slice(1, -1));
-  return {
-    about: () => [
-      `${upperFirst(description)}.`,
-      ...required.map(([, spec], index) => `${forms[index]}: ${spec.description}`),
-    ],
-    label: forms.join(' '),
-    toArguments: (answer) => {
-      const { args, rest } = assignWords(params?.args, answer.split(/\s+/).filter(Boolean));
-      // Surplus words stay with the last argument, so that its check sees all that was typed.
-      const last = Object.keys(args).at(-1) ?? '';
-      return rest.length === 0 ? args : { ...args, [last]: [args[last], ...rest].join(' ') };
-    },
-  };
-};
-
 /** Builds the key binding of a procedure from its spec alone. */
 const declaredKey = (kind: ChangeKind): KeyBinding => {
   const spec = procedures[kind];
   const { key, command, scope, description } = spec;
   const prompt = argumentsPrompt(spec);
-  const askThenStart = (ui: Ui, { about, label, toArguments }: NonNullable<typeof prompt>) => {
+  const askThenStart = (ui: Ui, question: Prompt) => {
     const { cursor } = ui.drawing();
     const { view } = ui.session.snapshot();
     const words = collectFindings(view).find(({ suggestedChange }) => suggestedChange?.kind === kind)
       ?.suggestedChange?.args;
     if (words) return void openChangePlan(ui, kind, cursor, '', assignWords(spec.params?.args, words).args);
-    if (prompt?.isNeeded?.(view) === false) return void openChangePlan(ui, kind, cursor);
-    ui.ask({
-      about: [
-        ...about(view),
-        ...(scope === 'cluster' || cursor === null ? [] : [`This is for ${displayName(view, cursor)}.`]),
-      ],
-      prompt: label,
-      refuse: (answer) => {
-        try {
-          spec.params?.validate?.(toArguments(answer));
-          return null;
-        } catch (error) {
-          return errorMessage(error);
-        }
-      },
-      onAnswer: (answer) => void openChangePlan(ui, kind, cursor, '', toArguments(answer)),
-    });
+    if (question.isNeeded?.(view) === false) return void openChangePlan(ui, kind, cursor);
+    const target = scope === 'cluster' ? null : cursor;
+    askArguments(ui, spec, question, (args) => void openChangePlan(ui, kind, cursor, '', args), target);
   };
   return {
     ...planKeyFields(kind),

@@ -89,6 +89,8 @@ emit_env_files() {
     case $seen in *"$nl$file$nl"*) continue ;; esac
     seen=$seen$file$nl
     emit_env_file "$file"
+    # A backup has no say in how weave starts, so it is read as it is, like a file of systemd.
+    [ -z "$backups_of" ] || read_file unit "$real.weave-console-$backups_of"
   done
   unset IFS
   emit file end

@@ -45,11 +45,22 @@ emit_launch() {
   [ -z "$found" ] || emit other-starter "$found"
 }
 
+# Prints SSH_CONNECTION. sudo drops that variable, so it is then taken from the nearest parent process that has it.
+emit_ssh_connection() {
+  ends=$SSH_CONNECTION parent=$PPID
+  while [ -z "$ends" ] && [ -n "$SUDO_USER" ] && [ "${parent:-0}" -gt 1 ]; do
+    ends=$(tr '\0' '\n' <"/proc/$parent/environ" | sed -n 's/^SSH_CONNECTION=//p')
+    parent=$(sed -n 's/^PPid:[^0-9]*//p' "/proc/$parent/status")
+  done
+  [ -z "$ends" ] || emit ssh-connection "$ends"
+}
+
 # inspect [ENTRY HOST PORT]...: prints what $extras asks for, and tests the other hosts, 16 at a time.
 inspect() {
   emit_fence_state
   emit_unit_files
   case $extras in *launch*) emit_launch ;; esac
+  case $extras in *ssh*) emit_ssh_connection ;; esac
   [ -z "$will_start" ] || { emit_images & emit_disks; }
   case $extras in *starts* | *upgrade*) emit iptables "$($timeout iptables -V)" ;; esac
   # These two are in probe-upgrade.sh.

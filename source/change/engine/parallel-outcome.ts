@@ -1,0 +1,41 @@
+import type { HostAddress } from '../../host/inventory.ts';
+import { type Outcome, succeeded } from '../../remote/command.ts';
+import { fenceRefusal } from '../../remote/lock/fence.ts';
+
+/** How the command of a parallel step ended on one host. */
+export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome };
+
+const didNotRun = ({ outcome }: HostOutcome): boolean =>
+  outcome.kind === 'unsent' || fenceRefusal(outcome) !== null;
+
+const describeDoubt = (one: HostOutcome): string | readonly [] => {
+  const { on, outcome } = one;
+  const why = 'why' in outcome ? outcome.why.text : 'the lock there refused it.';
+  if (didNotRun(one)) return `It did not run on ${on}: ${why}`;
+  return outcome.kind === 'lost' ? `Its result on ${on} is not known: ${why}` : [];
+};
+
+/**
+ * Merges the outcomes of a parallel step into one. Only if no host ran the command does that say so. If some ran it and others
+ * did not, or may not have, the outcome is `lost`: then the step is uncertain, and only a person repeats it.
+ */
+export const mergeOutcomes = (all: readonly [HostOutcome, ...HostOutcome[]]): Outcome => {
+  const [first] = all;
+  if (all.length === 1 || all.every(didNotRun)) return first.outcome;
+  const failed = all.filter(({ outcome }) => !succeeded(outcome));
+  const stdout = failed
+    .flatMap(({ on, outcome }) =>
+      'stderr' in outcome
+        ? `${outcome.stdout}${outcome.stderr}`
+            .split('\n')
+            .flatMap((line) => (line.trim() ? `${on}: ${line}\n` : []))
+        : [],
+    )
+    .join('');
+  const doubts = all.flatMap(describeDoubt);
+  if (doubts.length > 0)
+    return { kind: 'lost', stdout, why: { kind: 'closed', layer: 'ssh', text: doubts.join(' ') } };
+  const took = Math.max(...all.map(({ outcome }) => ('took' in outcome ? outcome.took : 0)));
+  // No single exit code may stand for "nothing was changed" here, since other hosts have run the command.
+  return { kind: 'exited', code: failed.length > 0 ? 1 : 0, stdout, stderr: '', took };
+};

@@ -1,0 +1,44 @@
+import type { Millis } from '../../base/time.ts';
+import { changeState } from '../saved-state.ts';
+import { type Step, stepHosts } from '../steps/step.ts';
+import type { Run, StepPhase } from './run.ts';
+import {
+  allSteps,
+  enterStep,
+  hasChangedNothing,
+  journalEffect,
+  type RunUpdate,
+  withEffects,
+} from './run-steps.ts';
+
+/** Whether the run has switched to the steps of its procedure's `rollback`. */
+export const isRollingBack = ({ saved }: Pick<Run, 'saved'>): boolean =>
+  changeState.read(saved).rollingBack === true;
+
+/** Whether the operator may switch to the procedure's `rollback`: something was changed, the lock is held, and no command runs. */
+export const canRestore = (run: Run): boolean =>
+  run.procedure.rollback !== undefined &&
+  !isRollingBack(run) &&
+  !hasChangedNothing(run) &&
+  run.lock.kind === 'held' &&
+  run.phases[run.at]?.phase !== 'running';
+
+/**
+ * Gives up the current step, and enters the first step of the procedure's `rollback`, which a person then confirms. The lock is
+ * kept throughout, so that nobody else meets the broken cluster.
+ */
+export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
+  const restarted = allSteps(run).flatMap((one) => (one.weave && run.sent.has(one.id) ? stepHosts(one) : []));
+  const saved = {
+    ...run.saved,
+    ...changeState.write({ rollingBack: true, restartedPeers: [...new Set(restarted)] }),
+  };
+  const steps = run.procedure.steps(saved);
+  const at = steps.findIndex(({ action }) => action.kind === 'command');
+  const phases = steps.map(
+    (_, index): StepPhase => (index < at ? { phase: 'done', already: false } : { phase: 'waiting' }),
+  );
+  const [next, effects] = enterStep({ ...run, saved, at, phases, confirmedGroup: null, pausing: false }, now);
+  const reason = 'the change is rolled back';
+  return withEffects(next, journalEffect({ kind: 'skipped', step: step.id, check: '', reason }), ...effects);
+};

@@ -1,0 +1,137 @@
+import { memoize } from '../../base/memoize.ts';
+import { Secret } from '../../base/text/secret.ts';
+import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
+import { compareNumerically } from '../../host/release.ts';
+import {
+  assignPassword,
+  factsAfterEdit,
+  nextPassword,
+  restoreBackup,
+} from '../../host/startup/settings-edit.ts';
+import { type CheckContext, readsOn } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import {
+  linksEncrypted,
+  passwordInUse,
+  passwordReachesWeave,
+  warnOfWeakEncryption,
+} from '../checks/password.ts';
+import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
+import { defineState, flagField } from '../saved-state.ts';
+import { editSettingsSteps } from '../steps/edit-settings.ts';
+import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
+import { settingsRollbackSteps } from '../steps/settings-rollback.ts';
+import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { type NewPassword, passwordParams, warnOfSubstitute } from './password-params.ts';
+
+/** `isOnFirstHost`: the first host has the new password in its files, from where whoever resumes reads it. */
+const passwordState = defineState({ isOnFirstHost: flagField('password-written') });
+
+/** Builds the steps that write a new password on all peers, or remove it if `password` is null, and restart them together. */
+const buildChecklist = (
+  { id: run, members: given }: ProcedureInput,
+  password: NewPassword | null,
+): Checklist => {
+  // Whoever resumes may have another order in the config, but must find the same first host.
+  const members = given.toSorted((a, b) => compareNumerically(a.address, b.address));
+  const all = hostAddresses(members);
+  const [first = ''] = all;
+  const hasArrived = (context: CheckContext): boolean => {
+    const { facts } = lookUpHost(context, first);
+    const before = facts && nextPassword(factsAfterEdit(facts, restoreBackup(run)));
+    return (
+      passwordState.read(context.saved).isOnFirstHost ?? (before !== null && before !== nextPassword(facts))
+    );
+  };
+  const wanted = memoize((context: CheckContext): Secret | null | undefined => {
+    if (password === null || password.secret) return password?.secret ?? null;
+    const written = nextPassword(lookUpHost(context, first).facts);
+    if (written === null) return undefined;
+    return hasArrived(context) ? (written ? new Secret(written) : undefined) : password.substitute;
+  });
+  const verb = password ? 'Write the new password' : 'Remove the password';
+  const restart = restartTogether(members, 'It would keep the old password, and be cut off.');
+  const result = [passwordInUse(all), linksEncrypted(all, password !== null)];
+  const check = preCheck({
+    why: 'Every peer must get the change, and be able to start with it.',
+    preconditions: [
+      ...restart.preconditions,
+      passwordReachesWeave(all, wanted),
+      ...(password ? [warnOfWeakEncryption(all)] : []),
+    ],
+    saveState: restart.saveState,
+  });
+  const steps = [
+    check,
+    ...members.flatMap((peer) =>
+      editSettingsSteps(run, peer, {
+        name: 'password',
+        title: `${verb} on ${peer.address}`,
+        why: 'Nothing restarts yet. Until the next step, a peer that reboots is cut off.',
+        group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers` },
+        edit: (context) => (wanted(context) === undefined ? null : assignPassword(wanted(context) ?? null)),
+        ...(password && {
+          reads: password.secret ? [] : readsOn([first], 'backups'),
+          isPrivate: (text, context) =>
+            parseEnvironmentFile(text).entries.some(({ value }) => value === wanted(context)?.reveal()),
+          preconditions: [warnOfSubstitute(password, hasArrived)],
+          saveState: () => passwordState.write({ isOnFirstHost: peer.address !== first || undefined }),
+        }),
+      }),
+    ),
+    restart.step({ preconditions: [passwordReachesWeave(all, wanted)], postconditions: result }),
+    finalCheck({ preconditions: [...restart.finalChecks, ...result] }),
+  ];
+  const origin = password?.isChosen
+    ? 'The new password is the one that you gave.'
+    : 'The new password is generated, and never shown.';
+  return {
+    title: password ? 'Set a new password on all peers' : 'Turn encryption off on all peers',
+    about: [
+      password
+        ? origin
+        : 'Anybody who reaches the port of weave can then join the network and read its traffic.',
+      OUTAGE,
+    ],
+    ...(password && {
+      choice: { does: 'type a password of your own', label: 'own password', args: { askPassword: true } },
+      afterwards:
+        'The password is only in the environment file of each peer. The backups beside it have the old one.',
+    }),
+    undo: `weave-console password${password ? ' --ask-password with the old one, or --off if there was none' : ''}.`,
+    steps: () => steps,
+    rollback: {
+      title: 'Roll back the change of the password',
+      steps: (saved) => [check, ...settingsRollbackSteps(run, members, saved)],
+    },
+  };
+};
+
+/** Turns encryption on or changes the password. Peers with different passwords refuse each other, so all restart together. */
+export const setPassword = defineProcedure({
+  kind: 'password',
+  command: 'password',
+  description: 'turn encryption on, or change the password',
+  phrase: () => 'set a new password',
+  scope: 'cluster',
+  params: passwordParams,
+  yieldsToCluster: true,
+  effect: 'restarts-all',
+  build: (input) => buildChecklist(input, input.params),
+});
+
+/** Turns encryption off on all peers. */
+export const removePassword = defineProcedure({
+  kind: 'password-off',
+  command: 'password',
+  variant: {
+    flag: 'off',
+    description: 'remove the password, and so turn encryption off',
+    conflicts: ['passwordFile', 'askPassword'],
+  },
+  description: 'turn encryption off',
+  phrase: () => 'turn encryption off',
+  scope: 'cluster',
+  effect: 'restarts-all',
+  build: (input) => buildChecklist(input, null),
+});

@@ -1,0 +1,41 @@
+import { passwordRule, settingsRule } from '../../cluster/rules/consistency-rules.ts';
+import { warn } from '../checks/check.ts';
+import { passwordInUse } from '../checks/password.ts';
+import { checkRule } from '../checks/reports.ts';
+import { defineProcedure } from '../procedure.ts';
+import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
+import { finalCheck, hostAddresses, nothingToUndo, preCheck } from '../steps/step.ts';
+
+/** Restarts all peers at the same time, for files with which a peer could not rejoin the others alone. */
+export const restartAllTogether = defineProcedure({
+  kind: 'restart-together',
+  command: 'restart',
+  variant: { flag: 'together', description: 'all peers at the same time', conflicts: ['all'] },
+  description: 'restart all peers at the same time',
+  phrase: () => 'restart all peers together',
+  scope: 'cluster',
+  effect: 'restarts-all',
+  build: ({ members }) => {
+    const all = hostAddresses(members);
+    const restart = restartTogether(members, 'It would keep its old settings, and might be cut off.');
+    const steps = [
+      preCheck({
+        why: 'Every host must be able to start weave. No peer is stopped otherwise.',
+        preconditions: [
+          ...restart.preconditions,
+          checkRule(passwordRule, all),
+          checkRule(settingsRule, all, { level: warn, doubt: warn }),
+        ],
+        saveState: restart.saveState,
+      }),
+      restart.step({ postconditions: [passwordInUse(all)] }),
+      finalCheck({ preconditions: restart.finalChecks }),
+    ];
+    return {
+      title: 'Restart all peers together',
+      about: [OUTAGE],
+      undo: nothingToUndo(),
+      steps: () => steps,
+    };
+  },
+});

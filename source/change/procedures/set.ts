@@ -1,0 +1,159 @@
+import { mostCommon } from '../../base/majority.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { compareNumerically } from '../../host/release.ts';
+import { assignVariables } from '../../host/startup/settings-edit.ts';
+import { type Rollout, weaveSettings } from '../../weave/settings.ts';
+import { readsOn, withReads } from '../checks/check.ts';
+import { hasValuesInUse, valuesInUse, valuesReachWeave, warnOfDoubtfulValues } from '../checks/settings.ts';
+import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
+import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
+import { editSettingsSteps } from '../steps/edit-settings.ts';
+import { bridgesHaveMtu, currentMtu, setMtuStep } from '../steps/mtu.ts';
+import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
+import { rollingRestart } from '../steps/rolling-restart.ts';
+import { settingsRollbackSteps } from '../steps/settings-rollback.ts';
+import { finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
+import { type SettingsChange, setParams } from './set-params.ts';
+
+/** The hosts that ran with the new values at the pre-check, and the MTU that most bridges had then. */
+const setState = defineState({ settled: listField('settled'), oldMtu: numberField('old-mtu') });
+
+const ROLLOUTS: Readonly<Record<Rollout, string>> = {
+  restart: 'One peer after the other gets it, and is restarted.',
+  reboot: 'One host after the other gets it, and you reboot that host.',
+  together: OUTAGE,
+  mtu: OUTAGE,
+};
+
+/** Builds the steps of `set`: write the files, do what the settings need, and prove that weave runs with them. */
+const buildChecklist = ({
+  id: run,
+  members: given,
+  params: { values, rollout },
+}: ProcedureInput<SettingsChange>): Checklist => {
+  // Whoever resumes may have another order in the config.
+  const members = given.toSorted((a, b) => compareNumerically(a.address, b.address));
+  const all = hostAddresses(members);
+  const names = [...values.keys()];
+  const verb = [...values.values()].every((value) => value === null) ? 'Unset' : 'Set';
+  const what = `${verb} ${names.length > 2 ? `${names.length} variables` : names.join(' and ')}`;
+  const mtu = rollout === 'mtu' ? Number(values.get('WEAVE_MTU')) || 'default' : undefined;
+  const unlessSettled = (ids: readonly HostAddress[]) => (saved: SavedState) =>
+    ids.every((id) => setState.read(saved).settled?.includes(id))
+      ? 'weave runs with these settings already'
+      : null;
+  const write = (peer: HostConfig, more: Partial<Step>) =>
+    editSettingsSteps(run, peer, {
+      ...more,
+      name: 'set',
+      title: `${what} on ${peer.address}`,
+      edit: () => assignVariables(values),
+    });
+
+  const rolling = rollingRestart(members, { pauseForReboot: rollout === 'reboot' });
+  const turn = (peer: HostConfig, steps: readonly Step[]): readonly Step[] => {
+    const [id, [stop]] = [peer.address, steps];
+    const group = stop?.group && { ...stop.group, title: () => `${what} on ${id}, and restart it` };
+    // The file waits for the same checks as the stop, so that it isn't left ahead of the running weave.
+    const files = write(peer, { group, preconditions: rolling.clusterIsHealthy });
+    return [
+      ...files,
+      ...steps.map((one) => ({
+        ...one,
+        group,
+        optional: undefined,
+        autoSkipReason: (saved: SavedState) => unlessSettled([id])(saved),
+        postconditions: [
+          ...one.postconditions,
+          ...(one.weave === 'starts' ? [valuesInUse([id], values)] : []),
+        ],
+      })),
+    ];
+  };
+  const together = restartTogether(members, 'It would keep the old value, and be cut off.');
+  const apply = { id: 'apply', title: () => `Set the MTU, and restart ${all.length} peers together` };
+  const togetherSteps = [
+    ...members.flatMap((peer) =>
+      write(peer, { group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers` } }),
+    ),
+    ...(mtu
+      ? [
+          setMtuStep(members, mtu, {
+            id: 'mtu',
+            group: apply,
+            undo: 'weave-console set, with the old WEAVE_MTU.',
+          }),
+        ]
+      : []),
+    together.step({
+      group: mtu ? apply : undefined,
+      autoSkipReason: unlessSettled(all),
+      postconditions: [valuesInUse(all, values)],
+    }),
+  ];
+
+  const isRolling = rollout === 'restart' || rollout === 'reboot';
+  const restart = isRolling ? rolling : together;
+  const check = preCheck({
+    why: 'Every peer must get the change, and be able to start with it.',
+    preconditions: [
+      ...restart.preconditions,
+      withReads(readsOn(all, 'launch'), valuesReachWeave(all, values)),
+      warnOfDoubtfulValues(all, values),
+    ],
+    saveState: (context) => ({
+      ...restart.saveState(context),
+      ...setState.write({
+        settled: all.filter((id) => hasValuesInUse(context, id, values)),
+        oldMtu: (mtu && mostCommon(all.map((id) => currentMtu(context, id)))) ?? undefined,
+      }),
+    }),
+  });
+  const hidden = names.filter((name) => !weaveSettings.get(name)?.shownAs);
+  return {
+    title: `${what} on all peers`,
+    about: [
+      ...[...values].map(([name, value]) => (value === null ? `${name} is removed.` : `${name}=${value}`)),
+      [...new Set(names.flatMap((name) => weaveSettings.get(name)?.why ?? [])), ROLLOUTS[rollout]].join(' '),
+      ...(hidden.length > 0
+        ? [`Weave doesn't show ${listNames(hidden)}, so the proof is its start from the new file.`]
+        : []),
+    ],
+    undo: 'weave-console set with the old values, or --unset. The diffs in the log have them.',
+    steps: (saved) => [
+      check,
+      ...(isRolling ? rolling.steps(saved, turn) : togetherSteps),
+      finalCheck({
+        preconditions: [
+          ...restart.finalChecks,
+          valuesInUse(all, values),
+          ...(mtu ? [bridgesHaveMtu(all, mtu)] : []),
+        ],
+      }),
+    ],
+    // A restart can't bring back what a reboot has changed.
+    ...(rollout !== 'reboot' && {
+      rollback: {
+        title: `Roll back the change of ${names.join(' and ')}`,
+        steps: (saved) => [
+          check,
+          ...settingsRollbackSteps(run, members, saved, mtu && (setState.read(saved).oldMtu ?? 'default')),
+        ],
+      },
+    }),
+  };
+};
+
+/** Changes variables of weave on all peers, and applies them in the way that each needs. */
+export const setSettings = defineProcedure({
+  kind: 'set',
+  command: 'set',
+  description: 'change a setting on all peers, and apply it',
+  phrase: () => 'change a setting',
+  scope: 'cluster',
+  params: setParams,
+  yieldsToCluster: true,
+  effect: 'restarts-all',
+  build: buildChecklist,
+});

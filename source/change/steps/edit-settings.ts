@@ -1,0 +1,102 @@
+import { findFile } from '../../cluster/host-layout.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { restoreBackup, type SettingsEdit } from '../../host/startup/settings-edit.ts';
+import { fileUnchangedCodes } from '../../remote/edit-file.ts';
+import { type Check, type CheckContext, readsHosts, readsOn, withReads } from '../checks/check.ts';
+import { fileWritten } from '../checks/copied-files.ts';
+import { acceptedAbsentPeers, hostCheck, lookUpHost } from '../checks/host-lookup.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
+import { whyNotEditable } from '../checks/peer-lists.ts';
+import { changeState } from '../saved-state.ts';
+import { environmentFileEdit } from './files.ts';
+import { commandAction, hostAddresses, type Step, step } from './step.ts';
+
+/** How the environment files of a host are edited, and any fields of the steps that replace the defaults. */
+type EditOptions = Partial<Step> & {
+  /** The first part of the steps' ids. */
+  readonly name: string;
+  readonly title: string;
+  /** Returns the edit, or null if too little is known to make it. */
+  readonly edit: (context: CheckContext) => SettingsEdit | null;
+  /** Returns whether a file with this text gets mode 600. */
+  readonly isPrivate?: (text: string, context: CheckContext) => boolean;
+  /** What must be read for the edit, besides the usual facts of the host. */
+  readonly reads?: Check['reads'];
+};
+
+/** Returns one step for each environment file of a peer. Those whose file stays as it is have nothing to do. */
+export const editSettingsSteps = (
+  run: string,
+  peer: HostConfig,
+  { name, edit, isPrivate, reads = [], preconditions = [], ...given }: EditOptions,
+): readonly Step[] =>
+  [peer.environmentFile, ...(peer.layout?.environmentFiles ?? [])].map((path, index) => {
+    const id = peer.address;
+    const fileOf = (context: CheckContext) => findFile(lookUpHost(context, id).facts, path);
+    const text = (context: CheckContext) => {
+      const [{ facts }, file] = [lookUpHost(context, id), fileOf(context)];
+      return (facts && file && edit(context)?.(facts, file)) ?? null;
+    };
+    const mustBePrivate = (context: CheckContext) => isPrivate?.(text(context) ?? '', context) === true;
+    const { written, command, ...effects } = environmentFileEdit(run, id, {
+      path,
+      text,
+      isPrivate: (_, context) => mustBePrivate(context),
+    });
+    const isEditable = hostCheck(id, `file:${id}`, `The file on ${id} can be edited`, (_, context) => {
+      const file = fileOf(context);
+      return file ? whyNotEditable(id, { ...file, obstacle: null }) : null;
+    });
+    const hasMode = hostCheck(id, 'private', `Only its owner can read the file on ${id}`, (_, context) =>
+      !mustBePrivate(context) || fileOf(context)?.mode === '600'
+        ? null
+        : `${path} on ${id} doesn't have mode 600.`,
+    );
+    return step({
+      id: `${name}${index === 0 ? '' : `-${index + 1}`}:${id}`,
+      why: 'Weave reads the file at its next start.',
+      on: id,
+      file: path,
+      ...effects,
+      preconditions: [...canRunAsRoot(id), isEditable, ...preconditions],
+      action: commandAction(command, fileUnchangedCodes),
+      postconditions: [withReads(reads, fileWritten(id, path, written)), ...(isPrivate ? [hasMode] : [])],
+      ...given,
+    });
+  });
+
+/** Returns the steps that bring back the files which the change `run` has replaced. A host that is away may be skipped. */
+export const restoreSettingsSteps = (
+  run: string,
+  members: readonly HostConfig[],
+  given: Partial<Step>,
+): readonly Step[] =>
+  members
+    .flatMap((peer) =>
+      editSettingsSteps(run, peer, {
+        name: 'restore',
+        title: `Restore the old file on ${peer.address}`,
+        edit: () => restoreBackup(run),
+        reads: readsOn([peer.address], 'backups'),
+        optional: (context) => awayReason(context, peer.address, run),
+        saveState: (context) =>
+          awayReason(context, peer.address, run) === null
+            ? {}
+            : changeState.write({ absentPeers: [...acceptedAbsentPeers(context), peer.address] }),
+        ...given,
+      }),
+    )
+    // One question covers all hosts, so the first step reads them all.
+    .map((one, at) =>
+      at > 0
+        ? one
+        : {
+            ...one,
+            preconditions: one.preconditions.map((check) => readsHosts(hostAddresses(members), check)),
+          },
+    );
+
+const awayReason = (context: CheckContext, id: HostAddress, run: string): string | null =>
+  lookUpHost(context, id).problem === null
+    ? null
+    : `${id} is away; before weave starts there, copy back its files that end in .weave-console-${run}`;

@@ -1,0 +1,136 @@
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { unitRestart } from '../../remote/unit.ts';
+import { unitAndWeaveRestart } from '../../remote/weave.ts';
+import {
+  addressesRestored,
+  captureBeforeRestart,
+  clusterSettled,
+  peerNameUnchanged,
+  sameRing,
+} from '../checks/addresses.ts';
+import { type Check, type CheckContext, combineChecks } from '../checks/check.ts';
+import { warnOfContainerOutage } from '../checks/containers.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
+import { noPartition } from '../checks/links.ts';
+import { allPeersAnswer, peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers } from '../checks/peers.ts';
+import { checkRule } from '../checks/reports.ts';
+import {
+  lockHeldOnAll,
+  managedBySystemd,
+  outlivesUnit,
+  restartsWithSameVersion,
+  unitRuns,
+} from '../checks/service.ts';
+import { startFailureReason, willStart, willStillStart } from '../checks/start.ts';
+import { warnOfRiskyStart } from '../checks/startup.ts';
+import { allRestarted, captureStarts, noPeerIsAway, sshAvoidsWeave } from '../checks/together.ts';
+import type { SavedState } from '../saved-state.ts';
+import { comeBackChecks } from './restart.ts';
+import { hostAddresses, nothingToUndo, parallelAction, type Step, step } from './step.ts';
+
+/** The line of a plan that names the outage. It is what was measured on five peers. */
+export const OUTAGE = 'All containers lose the weave network at the same time, for about 6 s.';
+
+/**
+ * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all` are linked again with
+ * their names and addresses. It asks nothing of the links before, so that it can also mend them.
+ */
+export const restartTogetherStep = (
+  hosts: readonly HostConfig[],
+  all: readonly HostAddress[],
+  { id = 'restart', preconditions = [], postconditions = [], ...given }: Partial<Step>,
+): Step => {
+  const ids = hostAddresses(hosts);
+  return step({
+    id,
+    title: `Restart weave on ${ids.length === 1 ? ids[0] : `${ids.length} peers together`}`,
+    why: 'Each host finishes its restart by itself, even if this console dies.',
+    on: null,
+    weave: 'restarts',
+    preconditions: [...canRunAsRoot(...ids), lockHeldOnAll(ids), sshAvoidsWeave(hosts), ...preconditions],
+    action: parallelAction(hosts, (host, context) =>
+      outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host),
+    ),
+    saveBefore: (context) => captureStarts(context, id, ids),
+    postconditions: [
+      allRestarted(id, ids),
+      combineChecks(
+        'back',
+        'Every peer runs, with its name and its addresses',
+        ids.flatMap((one) => [
+          unitRuns(one, { atBoot: false }),
+          peerNameUnchanged(one),
+          addressesRestored(one),
+        ]),
+      ),
+      allPeersAnswer(all),
+      noPartition(all),
+      sameRing(all, { orNone: true }),
+      ...sameNetworkSettings(all, { version: false }),
+      ...postconditions,
+    ],
+    failFastReason: (context, since) =>
+      ids.map((one) => startFailureReason(one)(context, since)).find(Boolean) ?? null,
+    timeout: 60_000,
+    stableFor: 5_000,
+    undo: nothingToUndo(),
+    ...given,
+  });
+};
+
+/**
+ * Returns the parts of a procedure that restarts all peers at the same time. `ifLeftOut` says what would become of a peer that
+ * is away.
+ */
+export const restartTogether = (members: readonly HostConfig[], ifLeftOut: string) => {
+  const all = hostAddresses(members);
+  const turns = members.map((peer) => ({ peer, others: all.filter((id) => id !== peer.address) }));
+  const nobodyIsAway = noPeerIsAway(all, ifLeftOut);
+  const comesBack = combineChecks(
+    'come-back',
+    'Every peer comes back as it is',
+    turns.flatMap((turn) => comeBackChecks(turn, { password: false })),
+  );
+  return {
+    /** The checks for the procedure's `preCheck`. */
+    preconditions: [
+      { ...nobodyIsAway, precedesLookAhead: true },
+      sshAvoidsWeave(members),
+      ...warnOfAbsentPeers(all, () => 'It is started with the others.'),
+      combineChecks('under-unit', 'The unit runs weave on every host', all.map(managedBySystemd)),
+      comesBack,
+      sameRing(all, { orNone: true }),
+      peerNamesUnique(all),
+      ...willStart(all),
+      warnOfRiskyStart(all),
+      ...all.map(restartsWithSameVersion),
+      warnOfContainerOutage(all, { mayReboot: false, isTogether: true }),
+    ] satisfies readonly Check[],
+    /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
+    saveState: (context: CheckContext): SavedState =>
+      Object.assign(
+        {},
+        ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)),
+      ),
+    /** Returns the step of the restart. It runs only once every check has passed on every host. */
+    step: ({ preconditions = [], ...given }: Partial<Step> = {}): Step =>
+      restartTogetherStep(members, all, {
+        preconditions: [
+          nobodyIsAway,
+          comesBack,
+          combineChecks('will-start', 'Weave will start on every host', all.flatMap(willStillStart)),
+          checkRule(passwordRule, all),
+          ...preconditions,
+        ],
+        ...given,
+      }),
+    /** The checks for the procedure's `finalCheck`. */
+    finalChecks: [
+      allPeersAnswer(all, { strictly: true }),
+      ...clusterSettled(all, sameRing(all, { orNone: true })),
+      ...sameNetworkSettings(all),
+      ...all.map((id) => addressesRestored(id, { exactly: true })),
+    ],
+  };
+};

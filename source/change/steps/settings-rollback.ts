@@ -1,0 +1,48 @@
+import type { HostConfig } from '../../host/inventory.ts';
+import type { Mtu } from '../../remote/bridge.ts';
+import { clusterSettled, sameRing } from '../checks/addresses.ts';
+import { passwordInUse } from '../checks/password.ts';
+import { allPeersAnswer, sameNetworkSettings } from '../checks/peers.ts';
+import { changeState, type SavedState } from '../saved-state.ts';
+import { restoreSettingsSteps } from './edit-settings.ts';
+import { setMtuStep } from './mtu.ts';
+import { restartTogetherStep } from './restart-together.ts';
+import { finalCheck, hostAddresses, nothingToUndo, type Step } from './step.ts';
+
+/**
+ * Returns the steps after the pre-check that roll back a change of the settings, as one question. They restore the old files,
+ * and the `oldMtu` if that was changed, and restart the peers that the change had restarted.
+ */
+export const settingsRollbackSteps = (
+  run: string,
+  members: readonly HostConfig[],
+  saved: SavedState,
+  oldMtu?: Mtu,
+): readonly Step[] => {
+  const { restartedPeers = [], absentPeers = [] } = changeState.read(saved);
+  const present = members.filter(({ address }) => !absentPeers.includes(address));
+  const restarted = present.filter(({ address }) => restartedPeers.includes(address));
+  const all = hostAddresses(members);
+  const title = `Restore the old files${restarted.length > 0 ? ', and restart weave' : ''}`;
+  const shared = {
+    group: { id: 'rollback', title: () => title },
+    undo: nothingToUndo('this is the rollback'),
+  };
+  return [
+    ...restoreSettingsSteps(run, members, shared),
+    ...(oldMtu === undefined ? [] : [setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared })]),
+    restartTogetherStep(restarted, all, {
+      id: 'restart-back',
+      autoSkipReason: () => (restarted.length === 0 ? 'the change has restarted no peer' : null),
+      postconditions: [passwordInUse(hostAddresses(restarted))],
+      ...shared,
+    }),
+    finalCheck({
+      preconditions: [
+        allPeersAnswer(all),
+        ...clusterSettled(all, sameRing(all, { orNone: true })),
+        ...sameNetworkSettings(all),
+      ],
+    }),
+  ];
+};

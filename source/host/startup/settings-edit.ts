@@ -1,0 +1,79 @@
+import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
+import type { Secret } from '../../base/text/secret.ts';
+import { withLaunchOption, withoutVariable, withVariable } from '../files/environment-edit.ts';
+import { parseEnvironmentFile } from '../files/environment-file.ts';
+import type { FileState, HostFacts } from '../host-facts.ts';
+import { withEnvironmentFile, withSecretsRevealed } from '../predicted-facts.ts';
+import { analyzeStartup } from './startup.ts';
+
+// Edits of the environment files of a host. They need facts that were read for a change, and their results have secrets.
+
+/** Returns the new text of one environment file of a host, or null if it can't be made. An edited text stays as it is. */
+export type SettingsEdit = (facts: HostFacts, file: FileState) => string | null;
+
+/** The variables to change by name, with null for those to remove. */
+export type Assignments = ReadonlyMap<string, string | null>;
+
+const assignmentsOf = (text: string, name: string) =>
+  parseEnvironmentFile(text).entries.filter((one) => one.name === name);
+
+const assign = (
+  facts: HostFacts,
+  file: FileState,
+  text: string,
+  [name, value]: readonly [string, string | null],
+) => {
+  if (value === null) return withoutVariable(text, name);
+  const own = assignmentsOf(text, name).at(-1);
+  if (own) return own.value === value ? text : withVariable(text, name, value);
+  const isElsewhere = analyzeStartup(facts).files.some(
+    ({ content }) => assignmentsOf(content?.reveal() ?? '', name).length > 0,
+  );
+  return file.name === facts.file.name && !isElsewhere ? withVariable(text, name, value) : text;
+};
+
+/** Returns the edit that changes variables in each file that sets them. A new variable goes into the file with the list of peers. */
+export const assignVariables =
+  (values: Assignments): SettingsEdit =>
+  (facts, file) =>
+    file.content && [...values].reduce((text, one) => assign(facts, file, text, one), file.content.reveal());
+
+/** Returns the variable that a host's unit passes to `--password`, if it does. */
+export const passwordOptionVariable = (facts: HostFacts): string | undefined =>
+  analyzeStartup(facts).options.findLast(({ option }) => option === 'password')?.valueFrom;
+
+/**
+ * Returns the edit that sets the password, or removes it if that is null. A `--password` in a variable such as PEERS is replaced
+ * by WEAVE_PASSWORD, which no process list shows.
+ */
+export const assignPassword =
+  (password: Secret | null): SettingsEdit =>
+  (facts, file) => {
+    const variable = passwordOptionVariable(facts) ?? 'WEAVE_PASSWORD';
+    return analyzeStartup(facts).holders.reduce(
+      (text, holder) => text && withLaunchOption(text, holder, 'password', null),
+      assignVariables(new Map([[variable, password?.reveal() ?? null]]))(facts, file),
+    );
+  };
+
+/** Returns the edit that brings back what a file was before the change `run`. The host must have been read with its backups. */
+export const restoreBackup =
+  (run: string): SettingsEdit =>
+  (facts, file) => {
+    const backup = facts.setup?.unitFiles.find(({ name }) => name === `${file.path}.weave-console-${run}`);
+    const source = backup?.state === 'missing' ? file : backup;
+    return source?.content?.reveal().replace(BYTE_ORDER_MARK, '') ?? null;
+  };
+
+/** Returns the facts of a host as an edit of all its environment files would leave them; null if one can't be edited. */
+export const factsAfterEdit = (facts: HostFacts, edit: SettingsEdit): HostFacts | null =>
+  analyzeStartup(facts)
+    .files.filter(({ state }) => state !== 'missing')
+    .reduce<HostFacts | null>((edited, file) => {
+      const text = edit(facts, file);
+      return edited && text !== null ? withEnvironmentFile(edited, file.name, text) : null;
+    }, withSecretsRevealed(facts));
+
+/** Returns the password that weave gets at its next start: empty for none, null if it is not known. */
+export const nextPassword = (facts: HostFacts | null): string | null =>
+  (facts && analyzeStartup(withSecretsRevealed(facts)).password?.value) ?? null;

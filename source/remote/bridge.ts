@@ -1,0 +1,26 @@
+import type { HostConfig } from '../host/inventory.ts';
+import { type Command, changes } from './command.ts';
+import { CONTAINER_QUERIES } from './containers.ts';
+import { scripts } from './scripts.ts';
+import { weaveSetupArguments } from './weave.ts';
+
+/** An MTU in bytes, or weave's default for the datapath of the host. */
+export type Mtu = number | 'default';
+
+/** The MTUs that `default` can stand for: with fast datapath, and without. */
+export const DEFAULT_MTUS: readonly number[] = [1376, 65_535];
+
+/** Exit code: a tool is missing or Docker doesn't answer, so no MTU was changed. */
+export const EXIT_MTU_UNCHANGED = 69;
+
+/** Builds the command that gives weave's bridge, its links and its containers this MTU. It can be repeated safely. */
+export const setBridgeMtu = (peer: HostConfig, mtu: Mtu): Command<'changes'> =>
+  changes(
+    'bridge-mtu',
+    scripts.bridgeMtu,
+    [...weaveSetupArguments(peer), `${mtu}`, CONTAINER_QUERIES.PROCESS_FORMAT],
+    180_000,
+    {
+      says: `ip link set dev LINK mtu ${mtu === 'default' ? 'DEFAULT' : mtu}   # the bridge, and each container`,
+    },
+  );

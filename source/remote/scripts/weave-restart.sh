@@ -1,0 +1,14 @@
+# Stops the unit and then weave, and starts the unit again, for a unit that has failed or whose stop leaves weave running.
+# It has no terminal and prints little, so it runs to its end if the console goes away.
+#
+# Arguments:         those of lib/weave-setup.sh.
+# Output, exit code: those of systemctl and weave.
+
+. ./lib/weave-setup.sh
+
+exec </dev/null
+systemctl stop -- "$unit"
+"$weave" stop
+# A unit that has failed too often refuses to start.
+systemctl reset-failed -- "$unit" 2>/dev/null
+exec systemctl start -- "$unit"
