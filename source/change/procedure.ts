@@ -3,6 +3,7 @@ import type { MemberSelection } from '../cluster/members/members.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../host/inventory.ts';
 import type { Command } from '../remote/command.ts';
 import type { PeerName } from '../weave/peer-report.ts';
+import type { CheckContext } from './checks/check.ts';
 import type { ArgumentSpec, Arguments, ParamsSpec } from './params.ts';
 import type { SavedState } from './saved-state.ts';
 import type { Step } from './steps/step.ts';
@@ -34,6 +35,8 @@ export type Checklist = {
   readonly steps: (saved: SavedState) => readonly Step[];
   /** Lines that the plan shows below the title. */
   readonly about?: readonly string[];
+  /** Returns further lines for the plan, which depend on what the hosts say. */
+  readonly aboutHosts?: (context: CheckContext) => readonly string[];
   /** The choice that the plan offers. It opens the plan again with `args` in place of the same arguments. */
   readonly choice?: { readonly does: string; readonly label: string; readonly args: Arguments };
   /**

@@ -53,9 +53,9 @@ export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[
 export const parseChange = (verb: ChangeKind, words: readonly string[], options: object): TypedChange => {
   const given = options as Arguments;
   const kind = kindsOfCommand(verb).find((one) => given[procedures[one].variant?.flag ?? '']) ?? verb;
-  const { scope, params, command } = procedures[kind];
+  const { scope, params, command, members } = procedures[kind];
   if (params === undefined) return { kind, hosts: words, args: {} };
-  const hosts = scope === 'cluster' ? [] : words.slice(0, 1);
+  const hosts = members === 'new' ? words : scope === 'cluster' ? [] : words.slice(0, 1);
   const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
   if (rest.length > 0)
     throw new UsageProblem(

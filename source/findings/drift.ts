@@ -1,6 +1,7 @@
 import { memoize } from '../base/memoize.ts';
 import { listNames } from '../base/text/formatting.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
+import { restartAllTogether } from '../change/procedures/restart-together.ts';
 import { syncConfig } from '../change/procedures/sync.ts';
 import type { Severity } from '../cluster/describe/peer-status.ts';
 import { findMoves } from '../cluster/members/moves.ts';
@@ -43,7 +44,10 @@ type Alarm = {
   readonly severity: Severity | ((context: FindingContext) => Severity);
   /** The error with which weave refuses links because of this difference. If a link has it, the finding is critical. */
   readonly refused?: ConnectionFault;
-  readonly suggestedChange?: typeof syncConfig.kind | typeof restartPeer.kind;
+  readonly suggestedChange?:
+    | typeof syncConfig.kind
+    | typeof restartPeer.kind
+    | typeof restartAllTogether.kind;
 };
 
 /** Returns the severity of an old list in a running peer. It matters only if the next start doesn't fix it. */
@@ -75,7 +79,12 @@ const alarms: readonly Alarm[] = [
     suggestedChange: restartPeer.kind,
   },
   { rule: passwordRule, id: 'password-mismatch', severity: 'warning', suggestedChange: syncConfig.kind },
-  { rule: passwordInUseRule, id: 'password-mismatch', severity: 'warning' },
+  {
+    rule: passwordInUseRule,
+    id: 'password-mismatch',
+    severity: 'warning',
+    suggestedChange: restartAllTogether.kind,
+  },
   { rule: clockRule, id: 'clock-skew', severity: clockSeverity, refused: 'clock' },
   { rule: peerListRule, id: 'list-drift', severity: 'warning', suggestedChange: syncConfig.kind },
   { rule: activePeerListRule, id: 'list-drift', severity: targetSeverity, suggestedChange: restartPeer.kind },
@@ -90,6 +99,11 @@ const lockedOut = (context: FindingContext): readonly HostAddress[] =>
     context,
     context.missingLinks.flatMap(({ ends, atFault }) => (differInPassword(context, ...ends) ? atFault : [])),
   );
+
+/** Whether all files have the same password, and several peers run with another. A restart of one would not help then. */
+const needsRestartTogether = ({ results }: FindingContext): boolean =>
+  failedResults(results.get(passwordRule.id) ?? []).length === 0 &&
+  failedResults(results.get(passwordInUseRule.id) ?? []).length > 1;
 
 const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFinding[] => {
   const { rule, id, severity, refused, suggestedChange } = alarm;
@@ -131,6 +145,7 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFi
       because: because.join(' '),
       remedy: 'Go on with weave-console upgrade, or roll back with weave-console upgrade --back.',
     });
+  const isTogether = id === 'password-mismatch' && needsRestartTogether(context);
   // Events show only the title.
   const [reason, other] = new Set(
     rule === activePeerListRule ? failedResults(results).map((one) => one.reason) : [],
@@ -143,11 +158,14 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFi
     because: because.join(' '),
     remedy: isOutvoted
       ? `Correct it on ${listNames(peers)} to match ${listNames(usual)}, then restart weave there.`
-      : rule.action,
+      : isTogether
+        ? passwordInUseRule.action
+        : rule.action,
     // With an old list in use, a restart only helps if the file is right.
-    suggestedChange:
-      suggestedChange && !isOutvoted && (rule !== activePeerListRule || level === 'info')
-        ? suggestChange(suggestedChange, suggestedChange === syncConfig.kind ? null : differing[0])
+    suggestedChange: isTogether
+      ? suggestChange(restartAllTogether.kind, null)
+      : suggestedChange && !isOutvoted && (rule !== activePeerListRule || level === 'info')
+        ? suggestChange(suggestedChange, suggestedChange === restartPeer.kind ? differing[0] : null)
         : undefined,
   });
 };

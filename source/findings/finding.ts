@@ -8,6 +8,7 @@ import { primePeer } from '../change/procedures/prime.ts';
 import { removeDeadPeer } from '../change/procedures/remove-dead.ts';
 import { resetPeer } from '../change/procedures/reset.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
+import { restartAllTogether } from '../change/procedures/restart-together.ts';
 import { syncConfig } from '../change/procedures/sync.ts';
 import {
   addedHosts,
@@ -36,6 +37,7 @@ export const fixKinds = [
   adoptCluster.kind,
   healSplit.kind,
   movePeer.kind,
+  restartAllTogether.kind,
 ] as const;
 
 /**

@@ -52,7 +52,8 @@ const CAUTIONS: readonly { readonly keys: readonly string[]; readonly remedy: st
   { keys: ['name'], remedy: 'Undo the edit: under another name, the peer loses its addresses.' },
   {
     keys: ['port'],
-    remedy: 'Undo the edit, unless all peers move to that port: the others dial the old one.',
+    remedy:
+      'Undo the edit: the others dial the old port. To move all peers to another: weave-console set WEAVE_PORT=PORT.',
   },
   {
     keys: ['no-fastdp', 'no-bridged-fastdp'],
@@ -61,7 +62,7 @@ const CAUTIONS: readonly { readonly keys: readonly string[]; readonly remedy: st
   },
   {
     keys: ['mtu'],
-    remedy: 'Set WEAVE_MTU again, unless all hosts get the default. The bridge keeps its MTU until a reboot.',
+    remedy: 'Undo the edit, or give all hosts the default now: weave-console set --unset WEAVE_MTU.',
   },
   { keys: ['WEAVE_VERSION'], remedy: 'Undo the edit, and change the version with weave-console upgrade.' },
 ];

@@ -73,8 +73,7 @@ const reportFullConntrack = (paths: readonly TrafficPath[]): readonly RawFinding
 
 const wantedMtu = ({ facts }: TrafficPath): number | null => configuredMtu(facts);
 
-const NEEDS_NEW_BRIDGE =
-  'Weave sets the MTU only when it makes the bridge, so a reboot applies it, and a restart of weave does not.';
+const NEEDS_NEW_BRIDGE = 'Weave sets the MTU only when it makes the bridge, so a restart does not apply it.';
 
 /** Reports bridges whose MTU differs from that of the other hosts. */
 const reportDifferentMtus = (context: FindingContext): readonly RawFinding[] => {
@@ -83,12 +82,11 @@ const reportDifferentMtus = (context: FindingContext): readonly RawFinding[] => 
   const paths = groups.flat();
   const wanted = new Set(paths.map(wantedMtu));
   const [asked = null] = wanted.size === 1 ? wanted : [];
-  const toReboot = asked === null ? odd : paths.filter((path) => bridgeMtu(path) !== asked);
   return findingAbout(odd, {
     id: 'mtu-differs',
     title: `The bridge on ${listNames(odd)} has another MTU`,
     because: `The MTU is ${groups.map((same) => `${bridgeMtu(same[0])} on ${listNames(same)}`).join(', and ')}. Large packets between these hosts can get lost.`,
-    remedy: `${asked === null ? 'Give all hosts the same WEAVE_MTU and datapath, and reboot' : `The files ask for ${asked}: reboot`} ${listNames(toReboot)}. ${NEEDS_NEW_BRIDGE}`,
+    remedy: `Give all hosts the same MTU: weave-console set WEAVE_MTU=${asked ?? Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []))}.`,
   });
 };
 
@@ -103,8 +101,7 @@ export const reportPendingMtu = (context: FindingContext): readonly RawFinding[]
       id: 'mtu-pending',
       title: `A new MTU takes effect at the next boot of ${listNames(same)}`,
       because: `The files ask for ${wantedMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
-      remedy:
-        'Take the setting back, or give it to all hosts and reboot them. While their bridges differ, large packets get lost.',
+      remedy: `Take the setting back, or apply it on all hosts now: weave-console set WEAVE_MTU=${wantedMtu(same[0])}.`,
     }),
   );
 };

@@ -37,9 +37,9 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
       const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
       if (now === null || later === null || now === later) return null;
       return now
-        ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Set it there first.`
+        ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: weave-console password --off.`
         : warn(
-            'The running peers do not encrypt, and all get a WEAVE_PASSWORD. Restart all of them together then.',
+            'The running peers do not encrypt, and all get a WEAVE_PASSWORD. Afterwards, run weave-console restart --together.',
           );
     }),
   );
@@ -54,7 +54,7 @@ const passwordIssue = (
   if (others.length === 0) return null;
   if (theirs === null) return inconclusive('Whether the other peers encrypt is not known.');
   if (ours === null) return null;
-  const advice = 'Correct the file first, or restart all peers together.';
+  const advice = 'Correct the file first. If all files are right, run weave-console restart --together.';
   if (ours !== theirs)
     return `The file on ${id} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
   // Digests can only be compared if one salt made them: that of the session's polling.

@@ -40,6 +40,12 @@ const planRows = (run: Run, stages: readonly Stage[]) => {
   });
 };
 
+/** Returns the lines that a plan shows below its title. */
+const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: Run): readonly string[] => [
+  ...about,
+  ...((context && aboutHosts?.(context)) ?? []),
+];
+
 /** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
 export const planPanel = (run: Run, ticket: string | null): Panel => {
   const stages = stagesToConfirm(buildStages(run));
@@ -67,7 +73,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
     'plan: nothing has changed yet',
     [
       line(`${fullTitle(run)}?`, { keep: true }),
-      ...(run.procedure.about ?? []).map((text) => line(text)),
+      ...aboutLines(run).map((text) => line(text)),
       '',
       ...rows.map(({ title, ...row }) => {
         const number = row.number.padStart(rows.at(-1)?.number.length ?? 0);
@@ -149,7 +155,7 @@ export const planPage = (procedure: Procedure, context: CheckContext): readonly 
   const skipped = steps.filter((step) => step.on !== null && !shown.includes(step)).length;
   return [
     `${fullTitle(run)}?`,
-    ...(procedure.about ?? []).map((line) => `  ${formatForDisplay(run, line)}`),
+    ...aboutLines(run).map((line) => `  ${formatForDisplay(run, line)}`),
     '',
     ...checkSummaryLines(run, runFirstPreconditions(procedure, context)),
     '',

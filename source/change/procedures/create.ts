@@ -7,6 +7,7 @@ import { unitName } from '../../remote/unit.ts';
 import { clusterSettled } from '../checks/addresses.ts';
 import {
   block,
+  type Check,
   type CheckContext,
   combineChecks,
   mandatory,
@@ -56,10 +57,13 @@ import { primeStep } from '../steps/prime.ts';
 import { startWeaveFields } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
 import { installUnitStep } from '../steps/unit.ts';
+import { networkParts } from './create-network.ts';
+import { createParams, type NetworkChoice } from './create-params.ts';
 
 /** Builds the steps of `create`: write files and units, start weave everywhere, wait for all links, and prime one peer. */
-const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
+const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoice>): Checklist => {
   const ids = hostAddresses(members);
+  const network = networkParts(ids, params);
   const possible = new Map(members.map((host) => [host.address, possibleInitialEntries(host, members)]));
   const chooseEntry = (context: CheckContext, id: HostAddress): string =>
     possible
@@ -75,6 +79,12 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   };
   return {
     title: 'Create cluster',
+    aboutHosts: network.describe,
+    choice: {
+      does: 'choose the IP range and encryption',
+      label: 'range, encryption',
+      args: { ask: 'range' },
+    },
     steps: (saved) => {
       const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(saved);
       const present = ids.filter((id) => !away.includes(id));
@@ -83,7 +93,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
       return [
         preCheck({
           why: 'No host may have weave data yet, and all must reach each other.',
-          preconditions: [
+          preconditions: network.preconditions([
             warnIfSingleHost(ids),
             addressesValid(ids),
             weaveRunsNowhere(ids),
@@ -93,7 +103,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
             unitsReadEnvironmentFile(members),
             onlyInPlan(noSettingLost(ids)),
             noPeerEntryDropped(ids),
-          ],
+          ]),
           saveState: (context) =>
             changeState.write({
               absentPeers: ids.filter((id) => lookUpHost(context, id).problem !== null),
@@ -105,6 +115,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
           copyEnvironmentFileStep(run, host, {
             from,
             list: () => list,
+            edit: network.edit,
             why: 'Every host gets the same PEERS and settings.',
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
             ...skipIfUnreachable(host.address, ids, away),
@@ -117,7 +128,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
           }),
         ),
         ...members.map((host) => firstStartStep(host, ids, away)),
-        waitForLinksStep(ids, present),
+        waitForLinksStep(ids, present, network.results),
         ...members
           .filter(({ address }) => address === (present[0] ?? ids[0]))
           .map((host) =>
@@ -204,7 +215,11 @@ const firstStartStep = (
 /**
  * Returns the step that waits until all peers are linked and ready for the prime. `present` leaves out the skipped hosts.
  */
-const waitForLinksStep = (ids: readonly HostAddress[], present: readonly HostAddress[]): Step =>
+const waitForLinksStep = (
+  ids: readonly HostAddress[],
+  present: readonly HostAddress[],
+  more: readonly Check[],
+): Step =>
   checkStep({
     id: 'linked',
     title: 'Wait until all peers are linked',
@@ -224,6 +239,7 @@ const waitForLinksStep = (ids: readonly HostAddress[], present: readonly HostAdd
       enoughPeersForQuorum(ids),
       peerNamesUnique(ids),
       ...sameNetworkSettings(ids),
+      ...more,
       sameEnvironmentFiles(ids),
       { ...checkRule(unitRule, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
     ],
@@ -243,5 +259,6 @@ export const createCluster = defineProcedure({
   scope: 'cluster',
   key: { name: 'B' },
   members: 'new',
+  params: createParams,
   build: buildChecklist,
 });

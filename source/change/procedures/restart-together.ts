@@ -1,4 +1,5 @@
-import { passwordRule, settingsRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordInUseRule, passwordRule, settingsRule } from '../../cluster/rules/consistency-rules.ts';
+import { failedResults } from '../../cluster/rules/rule.ts';
 import { warn } from '../checks/check.ts';
 import { passwordInUse } from '../checks/password.ts';
 import { checkRule } from '../checks/reports.ts';
@@ -14,6 +15,10 @@ export const restartAllTogether = defineProcedure({
   description: 'restart all peers at the same time',
   phrase: () => 'restart all peers together',
   scope: 'cluster',
+  key: {
+    name: 'T',
+    isOffered: ({ results }) => failedResults(results.get(passwordInUseRule.id) ?? []).length > 0,
+  },
   effect: 'restarts-all',
   build: ({ members }) => {
     const all = hostAddresses(members);

@@ -107,13 +107,15 @@ type FileCopyOptions = Partial<Step> & {
   readonly path?: string;
   /** Returns the peer list that replaces the one in the copy. */
   readonly list?: (context: CheckContext) => readonly HostAddress[];
+  /** Returns the copy with further settings, or null if that can't be made. A file that gets a secret by it has mode 600. */
+  readonly edit?: (text: string, context: CheckContext) => string | null;
 };
 
 /** Returns the step that writes an environment file on `host` as a copy of the one on the host `from`. */
 export const copyEnvironmentFileStep = (
   run: string,
   host: HostConfig,
-  { from, path = host.environmentFile, list, preconditions = [], ...given }: FileCopyOptions,
+  { from, path = host.environmentFile, list, edit, preconditions = [], ...given }: FileCopyOptions,
 ): Step => {
   const id = host.address;
   const currentCopy = memoize((context: CheckContext) =>
@@ -122,12 +124,16 @@ export const copyEnvironmentFileStep = (
   const { written, command, diff, predict, undo } = environmentFileEdit(run, id, {
     path,
     text: (context) => {
-      if (from === null) return withPeerList('', list?.(context) ?? []);
       const copy = currentCopy(context);
-      return copy && copiedEnvironmentText(copy, path, list?.(context) ?? null);
+      const text =
+        from === null
+          ? withPeerList('', list?.(context) ?? [])
+          : copy && copiedEnvironmentText(copy, path, list?.(context) ?? null);
+      return edit && text !== null ? edit(text, context) : text;
     },
     isPrivate: (file, context) => {
       const copy = currentCopy(context);
+      if (edit && file.diff.hidden.includes('WEAVE_PASSWORD')) return true;
       return copy !== null && exposesSecret(file, findFile(copy.ours, path), sourceFile(copy, path));
     },
     like: (context) => {

@@ -102,7 +102,7 @@ export const passwordInUseRule: Rule = {
   title: 'Weave runs with the password of its file',
   from: 'host',
   action:
-    'The file takes effect at the next start. Restart no peer alone: stop weave on all hosts, then start all.',
+    'A peer that restarts alone is cut off. Restart all peers together: weave-console restart --together.',
   check: (cluster, ids) =>
     selectHosts(cluster, ids).map((host) => {
       const own = passwordOf(host);

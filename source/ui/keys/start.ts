@@ -322,7 +322,8 @@ const specialKeys: readonly KeyBinding[] = [
 /** Builds the key binding of a procedure from its spec alone. */
 const declaredKey = (kind: ChangeKind): KeyBinding => {
   const spec = procedures[kind];
-  const { key, command, scope, description } = spec;
+  const { key, scope, description, variant } = spec;
+  const command = [spec.command, variant?.flag ?? []].flat().join(' ');
   const prompt = argumentsPrompt(spec);
   const askThenStart = (ui: Ui, question: Prompt) => {
     const { cursor } = ui.drawing();

@@ -1,0 +1,114 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { rangesOverlap } from '../../host/address.ts';
+import { withLaunchOption, withVariable } from '../../host/files/environment-edit.ts';
+import { listValue } from '../../host/files/environment-file.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { BY_SCRIPT } from '../../host/startup/container-launch.ts';
+import { nextPassword } from '../../host/startup/settings-edit.ts';
+import { launchOption } from '../../host/startup/startup.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  mandatoryCheck,
+  mergeIssues,
+  readsHosts,
+} from '../checks/check.ts';
+import { hostWithMostSettings } from '../checks/copied-files.ts';
+import { checkHostFacts, lookUpHost, readableHosts } from '../checks/host-lookup.ts';
+import { linksEncrypted } from '../checks/password.ts';
+import { reportsCheck } from '../checks/reports.ts';
+import type { NetworkChoice } from './create-params.ts';
+import { warnOfSubstitute } from './password-params.ts';
+
+/** Returns the parts of `create` that deal with the IP range and the encryption of the new cluster. */
+export const networkParts = (ids: readonly HostAddress[], { range, password }: NetworkChoice) => {
+  const model = (context: CheckContext) =>
+    lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? '').facts;
+  const hostsWhere = (context: CheckContext, test: (facts: HostFacts) => unknown) =>
+    ids.filter((id) => {
+      const { facts } = lookUpHost(context, id);
+      return facts && test(facts);
+    });
+  const rangeIsFree = (chosen: string): Check =>
+    check('range-free', 'No route overlaps the IP range', (context) =>
+      mergeIssues(
+        readableHosts(context, ids).map((id) =>
+          checkHostFacts(context, id, ({ routes }) => {
+            const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, chosen)) : [];
+            return taken.length === 0
+              ? null
+              : `The route to ${listNames(taken)} on ${id} overlaps ${chosen}. Choose another --range.`;
+          }),
+        ),
+      ),
+    );
+  const isNotSetAlready = mandatoryCheck(
+    'not-set-already',
+    'The hosts set no other range or password',
+    (context) => {
+      const ranged = hostsWhere(
+        context,
+        (facts) => range && (launchOption(facts, 'ipalloc-range') ?? range) !== range,
+      );
+      // After a resume, a password in the files is that of this change.
+      const keyed = hostsWhere(context, (facts) => password?.secret && nextPassword(facts));
+      return mergeIssues([
+        ranged.length === 0
+          ? null
+          : `The files on ${listNames(ranged)} set another IP range. Take it out there, or leave out --range.`,
+        keyed.length === 0
+          ? null
+          : `The files on ${listNames(keyed)} set a password already. Take it out there, or create the cluster without a new one.`,
+      ]);
+    },
+  );
+  return {
+    /** Returns the lines of the plan that state range and encryption. */
+    describe: (context: CheckContext): readonly string[] => {
+      const facts = model(context);
+      const encryption = password
+        ? `on, with ${password.isChosen ? 'your' : 'a generated'} password`
+        : nextPassword(facts)
+          ? "on, with the password in the hosts' files"
+          : 'off';
+      return [
+        `IP range: ${range ?? launchOption(facts, 'ipalloc-range') ?? BY_SCRIPT['ipalloc-range']}. It can't be changed later.`,
+        `Encryption: ${encryption}. To change it later, all peers must restart together.`,
+      ];
+    },
+    /** Returns the checks of the pre-check, adapted to the chosen range and password. */
+    preconditions: (usual: readonly Check[]): readonly Check[] => [
+      ...usual.map((one) =>
+        range && one.id === 'range-free' ? { ...one, run: rangeIsFree(range).run } : one,
+      ),
+      ...(range || password ? [readsHosts(ids, isNotSetAlready)] : []),
+      ...(password ? [warnOfSubstitute(password, (context) => Boolean(nextPassword(model(context))))] : []),
+    ],
+    /** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
+    edit: (text: string, context: CheckContext): string | null => {
+      const facts = model(context);
+      const isInUnit =
+        launchOption(facts, 'ipalloc-range') !== null && !listValue(text).includes('--ipalloc-range');
+      const ranged = range && !isInUnit ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
+      if (!password || ranged === null || listValue(ranged, 'WEAVE_PASSWORD') !== '') return ranged;
+      const secret = password.secret?.reveal() ?? (nextPassword(facts) || password.substitute?.reveal());
+      return secret ? withVariable(ranged, 'WEAVE_PASSWORD', secret) : null;
+    },
+    /** The checks that the started peers run with what was chosen. They come before the prime, which fixes the range. */
+    results: [
+      ...(range
+        ? [
+            reportsCheck(ids, 'chosen-range', `The IP range is ${range}`, (reports) => {
+              const others = reports.filter(({ report }) => report.ipam?.range !== range);
+              return others.length === 0
+                ? null
+                : `Weave on ${listNames(others)} runs with another IP range than ${range}.`;
+            }),
+          ]
+        : []),
+      ...(password ? [linksEncrypted(ids, true)] : []),
+    ],
+  };
+};
