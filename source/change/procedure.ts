@@ -96,8 +96,8 @@ type Declaration<Kind extends string, Params> = {
   readonly key?: { readonly name: string; readonly isOffered?: (view: ClusterView) => boolean };
   /** The flag that selects this procedure instead of the other one with the same command. */
   readonly variant?: { readonly flag: string } & Omit<ArgumentSpec, 'syntax'>;
-  /** Whether this procedure runs instead of the first one with the same command, judged by its hosts and their state. */
-  readonly isChosen?: (hosts: NamedHosts, view: ClusterView) => boolean;
+  /** Whether this procedure runs instead of the first one with the same command, judged by its hosts, their state and its arguments. */
+  readonly isChosen?: (asked: NamedHosts & { readonly args?: Arguments }, view: ClusterView) => boolean;
   /** The command's name in earlier releases, which still works. */
   readonly alias?: string;
   /** Set if earlier releases took the command's name for that of a cluster. A cluster with this name still opens by it. */

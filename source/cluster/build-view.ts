@@ -109,9 +109,7 @@ export function buildView(
     overruleNewcomers(rule.check(cluster, directory.ids), BY_ITSELF.includes(rule) ? [] : newcomers);
   // In a calm cluster only the clocks say anything new.
   const calm =
-    previous?.change === change && haveSameAnswers(previous, members, outside)
-      ? previous
-      : undefined;
+    previous?.change === change && haveSameAnswers(previous, members, outside) ? previous : undefined;
   const results = new Map(
     rules.map((rule) => [rule.id, (rule !== clockRule && calm?.results.get(rule.id)) || resultsOf(rule)]),
   );

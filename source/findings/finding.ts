@@ -231,8 +231,10 @@ export const remedyLines = ({ remedy, steps }: Finding, now: string): readonly s
   steps && now === remedy ? steps : [now];
 
 /** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
-export const fixCommand = ({ kind, target, args = [] }: Fix): string =>
-  ['weave-console', procedures[kind].command, target ?? [], args].flat().join(' ');
+export const fixCommand = ({ kind, target, args = [] }: Fix): string => {
+  const { command, variant } = procedures[kind];
+  return ['weave-console', command, variant ? `--${variant.flag}` : [], target ?? [], args].flat().join(' ');
+};
 
 /** The most commands that advice lists. */
 const MAX_COMMANDS = 10;

@@ -1,8 +1,9 @@
 import { expect } from 'vitest';
+import { Secret } from '../../source/base/text/secret.ts';
 import { buildProcedure } from '../../source/change/build-procedure.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
 import { runPreconditions } from '../../source/change/engine/evaluate-step.ts';
-import type { Lookups, StoredParams } from '../../source/change/params.ts';
+import type { Lookups, PasswordSource, StoredParams } from '../../source/change/params.ts';
 import type { Procedure } from '../../source/change/procedure.ts';
 import { storeSides } from '../../source/change/procedures/heal-params.ts';
 import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
@@ -124,6 +125,12 @@ export const blindTo =
     connections: report.connections.filter(({ peer }) => !nicknames.includes(peer?.nickname ?? '')),
   });
 
+/** Generates one known password, and takes the path of a file for its content. */
+export const passwords: PasswordSource = {
+  generate: () => new Secret('generated-secret'),
+  readFile: (path) => new Secret(path),
+};
+
 const anUpgrade = storeUpgradeTarget({
   release: { version: '2.9.0', digest: 'b'.repeat(64), owner: 'rajchaudhuri' },
   source: 'download',
@@ -142,7 +149,7 @@ export const exampleParams = (kind: ChangeKind) => {
     params:
       command === 'upgrade'
         ? anUpgrade
-        : (params?.resolve(params.example, {} as Lookups) as StoredParams | undefined),
+        : (params?.resolve(params.example, { passwords } as Lookups) as StoredParams | undefined),
   };
 };
 

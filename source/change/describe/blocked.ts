@@ -4,6 +4,7 @@ import type { Run } from '../engine/run.ts';
 import type { Step } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import {
+  choiceAction,
   indentedLine,
   leaveAction,
   line,
@@ -56,6 +57,7 @@ export const blockedPanel = (run: Run, step: Step, fits?: (panel: Panel) => bool
         ? [panelAction('override', 'override (asks for a reason and the cluster name)', 'override')]
         : []),
       ...(isPlan ? [] : skipAction(run, step)),
+      ...choiceAction(run),
       ...rollbackAction(run, step),
       panelAction('check', 'check now'),
       leave,

@@ -113,6 +113,9 @@ export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] =
     ? [panelAction('back', `end the upgrade, and plan the rollback of ${on}`, 'roll back')]
     : [];
 };
+/** Returns the action that opens a plan again with the choice that it offers; empty if it offers none, or has started. */
+export const choiceAction = ({ procedure: { choice }, lock }: Run): readonly PanelAction[] =>
+  choice && lock.kind === 'none' ? [panelAction('choice', choice.does, choice.label)] : [];
 /** The action that discards a plan. */
 export const cancelAction = panelAction('cancel', 'cancel');
 

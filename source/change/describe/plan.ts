@@ -9,7 +9,15 @@ import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine
 import type { Procedure } from '../procedure.ts';
 import { optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { detailLines, effectLines, hasKnownEffect, stripDemoFolder } from './effects.ts';
-import { cancelAction, line, linesWithHostNames, type Panel, panel, panelAction } from './panel.ts';
+import {
+  cancelAction,
+  choiceAction,
+  line,
+  linesWithHostNames,
+  type Panel,
+  panel,
+  panelAction,
+} from './panel.ts';
 import { formatForDisplay, fullTitle } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
@@ -50,7 +58,6 @@ const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: Run): re
 export const planPanel = (run: Run, ticket: string | null): Panel => {
   const stages = stagesToConfirm(buildStages(run));
   const rows = planRows(run, stages);
-  const { choice } = run.procedure;
   const widest = Math.max(...rows.map(({ title }) => width(title)));
   // Two columns must fit a terminal of 80.
   const isBeside = widest + Math.max(...rows.map(({ work }) => width(work))) <= 64;
@@ -88,7 +95,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
       ? [cancelAction]
       : [
           panelAction('yes', 'start (locks out other changes)', 'start'),
-          ...(choice ? [panelAction('choice', choice.does, choice.label)] : []),
+          ...choiceAction(run),
           panelAction('ticket', 'enter a ticket', 'ticket'),
           cancelAction,
         ],

@@ -48,7 +48,7 @@ import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/unit-files.ts';
-import type { Checklist, ProcedureInput } from '../procedure.ts';
+import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
@@ -58,7 +58,7 @@ import { startWeaveFields } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
 import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
-import { createParams, type NetworkChoice } from './create-params.ts';
+import { choosesNetwork, createParams, type NetworkChoice } from './create-params.ts';
 
 /** Builds the steps of `create`: write files and units, start weave everywhere, wait for all links, and prime one peer. */
 const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoice>): Checklist => {
@@ -262,3 +262,14 @@ export const createCluster = defineProcedure({
   params: createParams,
   build: buildChecklist,
 });
+
+/**
+ * Creates a cluster with a chosen IP range or password. It has a stored name of its own, because an earlier release would
+ * resume it without them.
+ */
+export const createClusterWithChoices = {
+  ...createCluster,
+  kind: 'bootstrap-network',
+  key: undefined,
+  isChosen: ({ args = {} }) => choosesNetwork(args),
+} as const satisfies ProcedureSpec;

@@ -1,10 +1,11 @@
 import type { ClusterView, RunningChange } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isPeerName } from '../../remote/weave.ts';
+import type { Arguments } from '../params.ts';
 import type { NamedHosts, ProcedureSpec } from '../procedure.ts';
 import { addPeer, addSeveralPeers } from './add.ts';
 import { adoptCluster } from './adopt.ts';
-import { createCluster } from './create.ts';
+import { createCluster, createClusterWithChoices } from './create.ts';
 import { healSplit } from './heal.ts';
 import { movePeer } from './move.ts';
 import { removePassword, setPassword } from './password.ts';
@@ -24,6 +25,7 @@ import { rollBackUpgrade, upgradeWeave } from './upgrade.ts';
 /** Every procedure, in the order of the help. */
 const declaredProcedures = [
   createCluster,
+  createClusterWithChoices,
   primePeer,
   addPeer,
   addSeveralPeers,
@@ -66,7 +68,11 @@ export const findProcedure = (kind: string): ProcedureSpec<ChangeKind> | undefin
   isChangeKind(kind) ? procedures[kind] : undefined;
 
 /** Returns the procedure that the command of `kind` runs for these hosts, such as that for a dead peer. */
-export const chooseKind = (kind: ChangeKind, hosts: NamedHosts, view: ClusterView): ChangeKind =>
+export const chooseKind = (
+  kind: ChangeKind,
+  hosts: NamedHosts & { readonly args?: Arguments },
+  view: ClusterView,
+): ChangeKind =>
   changeKinds.find(
     (other) =>
       procedures[other].command === procedures[kind].command && procedures[other].isChosen?.(hosts, view),

@@ -20,7 +20,7 @@ import { type Checklist, defineProcedure, type ProcedureInput } from '../procedu
 import { defineState, flagField } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
-import { settingsRollbackSteps } from '../steps/settings-rollback.ts';
+import { settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { type NewPassword, passwordParams, warnOfSubstitute } from './password-params.ts';
 
@@ -66,6 +66,7 @@ const buildChecklist = (
     ...members.flatMap((peer) =>
       editSettingsSteps(run, peer, {
         name: 'password',
+        undo: UNDO_BY_ROLLBACK,
         title: `${verb} on ${peer.address}`,
         why: 'Nothing restarts yet. Until the next step, a peer that reboots is cut off.',
         group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers` },
@@ -79,7 +80,11 @@ const buildChecklist = (
         }),
       }),
     ),
-    restart.step({ preconditions: [passwordReachesWeave(all, wanted)], postconditions: result }),
+    restart.step({
+      preconditions: [passwordReachesWeave(all, wanted)],
+      postconditions: result,
+      undo: UNDO_BY_ROLLBACK,
+    }),
     finalCheck({ preconditions: [...restart.finalChecks, ...result] }),
   ];
   const origin = password?.isChosen

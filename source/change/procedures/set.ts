@@ -12,7 +12,7 @@ import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { bridgesHaveMtu, currentMtu, setMtuStep } from '../steps/mtu.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
-import { settingsRollbackSteps } from '../steps/settings-rollback.ts';
+import { settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
 import { type SettingsChange, setParams } from './set-params.ts';
 
@@ -46,6 +46,7 @@ const buildChecklist = ({
   const write = (peer: HostConfig, more: Partial<Step>) =>
     editSettingsSteps(run, peer, {
       ...more,
+      ...(rollout !== 'reboot' && { undo: UNDO_BY_ROLLBACK }),
       name: 'set',
       title: `${what} on ${peer.address}`,
       edit: () => assignVariables(values),
@@ -56,7 +57,11 @@ const buildChecklist = ({
     const [id, [stop]] = [peer.address, steps];
     const group = stop?.group && { ...stop.group, title: () => `${what} on ${id}, and restart it` };
     // The file waits for the same checks as the stop, so that it isn't left ahead of the running weave.
-    const files = write(peer, { group, preconditions: rolling.clusterIsHealthy });
+    const files = write(peer, {
+      why: 'Its containers lose the weave network until it is back.',
+      group,
+      preconditions: rolling.clusterIsHealthy,
+    });
     return [
       ...files,
       ...steps.map((one) => ({
@@ -82,12 +87,13 @@ const buildChecklist = ({
           setMtuStep(members, mtu, {
             id: 'mtu',
             group: apply,
-            undo: 'weave-console set, with the old WEAVE_MTU.',
+            undo: UNDO_BY_ROLLBACK,
           }),
         ]
       : []),
     together.step({
       group: mtu ? apply : undefined,
+      undo: UNDO_BY_ROLLBACK,
       autoSkipReason: unlessSettled(all),
       postconditions: [valuesInUse(all, values)],
     }),

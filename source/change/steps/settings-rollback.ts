@@ -9,6 +9,9 @@ import { setMtuStep } from './mtu.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { finalCheck, hostAddresses, nothingToUndo, type Step } from './step.ts';
 
+/** The `undo` text of a step that the rollback undoes. Copying one file back by hand would not be enough. */
+export const UNDO_BY_ROLLBACK = 'Roll the whole change back with b.';
+
 /**
  * Returns the steps after the pre-check that roll back a change of the settings, as one question. They restore the old files,
  * and the `oldMtu` if that was changed, and restart the peers that the change had restarted.

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type ChangeKind, changeKinds, procedures } from '../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../source/change/steps/reads.ts';
+import { stepHosts } from '../../../source/change/steps/step.ts';
 import { changeOf, five, worldAt } from '../../support/steps.ts';
 import { host } from '../../support/world.ts';
 
@@ -34,14 +35,14 @@ describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) =>
       expect(new Set(before.map(({ id }) => id)).size).toBe(before.length);
   });
 
-  it('changes one host at a time, verifies that, and only reads its own hosts', () => {
+  it('verifies each command, and only reads its own hosts', () => {
     const hosts = procedure.hosts.map(({ address }) => address);
     for (const [at, step] of steps.entries()) {
       const { action, on, postconditions: after, undo } = step;
       expect(undo).not.toBe('');
       if (action.kind === 'check-only') expect([on, after]).toEqual([null, []]);
       if (action.kind === 'command')
-        expect([hosts.includes(on ?? ''), after.length > 0]).toEqual([true, true]);
+        expect([stepHosts(step).every((one) => hosts.includes(one)), after.length > 0]).toEqual([true, true]);
       for (const one of hostsToRead(step)) expect(procedure.readHost(one, { at }).effect).toBe('reads');
     }
     expect(() => procedure.readHost('10.9.9.9')).toThrow(RangeError);

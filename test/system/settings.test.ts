@@ -1,0 +1,259 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { Secret } from '../../source/base/text/secret.ts';
+import { currentUnresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
+import type { Arguments } from '../../source/change/params.ts';
+import type { ChangeKind } from '../../source/change/procedures/index.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
+import type { ActiveChange } from '../../source/session/change/model.ts';
+import { waitUntil } from '../../source/session/emitter.ts';
+import { withGoal } from '../support/change-console.ts';
+import { drive } from '../support/change-driver.ts';
+import type { Site } from '../support/change-site.ts';
+import { environmentOf } from '../support/change-state.ts';
+import { addresses, begin, changeTest, run, unfinished } from '../support/change-test.ts';
+
+const { openSite, openConsole } = changeTest();
+const three = addresses(3);
+const [h1 = '', h2 = '', h3 = ''] = three;
+const ODD = ` a "b" 'c' $d \`e\` \\f #ü`;
+const anyWarning = { expects: ['*'] };
+
+const request = (kind: ChangeKind, args: Arguments = {}) => ({ kind, target: null, reason: '', args });
+const machines = (site: Site) => ['h1', 'h2', 'h3'].map((name) => site.demo.stage.machine(name));
+const running = (site: Site) => machines(site).map(({ host }) => host.weaver?.options);
+const files = (site: Site) => machines(site).map(({ files }) => files.read(hostPaths.environmentFile));
+const restarts = (site: Site) =>
+  site.done.filter((line) => / systemctl (?:re)?start /.test(line)).map((line) => line.split(' ')[0]);
+const editAll = (site: Site, place: string, edit: (text: string) => string) => {
+  for (const { files } of machines(site)) files.write(place, edit(files.read(place) ?? ''));
+};
+
+/** Resolves with the question's id once the step with this id asks. */
+const asked = (change: ActiveChange, id: string) =>
+  waitUntil(change, () => {
+    const { run, steps } = change.snapshot();
+    const phase = run.phases[run.at];
+    for (const { check, level } of currentUnresolvedChecks(run))
+      if (level === 'warn') setImmediate(() => change.send({ kind: 'acknowledged', check }));
+    return steps[run.at]?.id === id && phase?.phase === 'ready' ? phase.confirmationId : null;
+  });
+
+/** Returns the sentences that block the plan of a change. */
+const blocks = async (kind: ChangeKind, args: Arguments = {}): Promise<string> => {
+  const { service } = openConsole();
+  await service.prepare(null);
+  const plan = service.plan(await withGoal(service, request(kind, args)));
+  if (!plan.ok) return plan.why;
+  const { maintenance } = plan;
+  await waitUntil(maintenance, () => maintenance.snapshot().run.phases[0]?.phase !== 'checking' || null);
+  const open = currentUnresolvedChecks(maintenance.snapshot().run);
+  maintenance.send({ kind: 'pause' });
+  return open.map(({ because, level, mandatory }) => `${level}${mandatory ? '!' : ''} ${because}`).join('\n');
+};
+
+describe('password', () => {
+  it('arrives byte for byte in private files, is in no log or command line, and is removed again by --off', async () => {
+    const site = await openSite({ peers: 3 });
+    const anna = openConsole();
+    expect(await run(anna, request('password', { typed: new Secret(ODD) }), anyWarning)).toMatchObject({
+      how: 'finished',
+    });
+    expect(running(site).map((options) => options?.password)).toEqual([ODD, ODD, ODD]);
+    expect(
+      machines(site).map(({ files }) => statSync(files.path(hostPaths.environmentFile)).mode & 0o777),
+    ).toEqual([0o600, 0o600, 0o600]);
+    const logs = readdirSync(join(site.folder, 'anna'), { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'));
+    expect(logs.join()).toContain('WEAVE_PASSWORD');
+    expect([...logs, ...site.heard.map(({ line }) => line)].join()).not.toContain('#ü');
+
+    expect(await run(anna, request('password-off'), anyWarning)).toMatchObject({ how: 'finished' });
+    expect(running(site).map((options) => options?.password)).toEqual([null, null, null]);
+    expect(files(site)).toEqual(three.map(() => environmentOf(three)));
+  });
+
+  it('is read from the first host by whoever resumes', async () => {
+    const site = await openSite({ peers: 3 });
+    const change = await begin(openConsole(), request('password', { typed: new Secret(ODD) }));
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, `password:${h1}`) });
+    await asked(change, `password:${h2}`);
+    change.send({ kind: 'pause' });
+    await change.ended;
+    const ben = openConsole('ben');
+    const record = await unfinished(ben);
+    expect(JSON.stringify(record)).not.toContain('#ü');
+    const resumed = await ben.service.resume(record);
+    expect(resumed.ok && (await drive(resumed.maintenance))).toMatchObject({ how: 'finished' });
+    expect(running(site).map((options) => options?.password)).toEqual([ODD, ODD, ODD]);
+  });
+
+  it('is rolled back under one question if a peer does not come back', async () => {
+    const site = await openSite({ peers: 3 });
+    const change = await begin(openConsole(), request('password'));
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, `password:${h1}`), group: true });
+    const confirmationId = await asked(change, 'restart');
+    const { files: own } = site.demo.stage.machine('h3');
+    own.write(
+      hostPaths.environmentFile,
+      (own.read(hostPaths.environmentFile) ?? '').replace('PEERS="', 'PEERS="nowhere '),
+    );
+    change.send({ kind: 'confirmed', confirmationId });
+    const failure = await waitUntil(
+      change,
+      () => change.snapshot().run.phases.find(({ phase }) => phase === 'failed') ?? null,
+    );
+    expect(failure).toMatchObject({ why: expect.stringContaining(`Weave did not start on ${h3}`) });
+
+    change.send({ kind: 'roll-back' });
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, `restore:${h1}`), group: true });
+    await change.ended;
+    expect(change.snapshot().log.at(-1)).toMatchObject({
+      how: 'finished',
+      title: 'Roll back the change of the password',
+    });
+    expect(files(site)).toEqual(three.map(() => environmentOf(three)));
+    expect(running(site).map((options) => options?.password)).toEqual([null, null, null]);
+  });
+
+  it('replaces a --password in PEERS', async () => {
+    const site = await openSite({ peers: 3 });
+    editAll(site, hostPaths.environmentFile, (text) => text.replace('PEERS="', 'PEERS="--password old '));
+    await run(openConsole(), request('password', { typed: new Secret('new') }), anyWarning);
+    expect(files(site)).toEqual(three.map(() => `${environmentOf(three)}WEAVE_PASSWORD="new"\n`));
+  });
+});
+
+describe('set', () => {
+  it('restarts one peer after the other, and the rest without asking once the first is done', async () => {
+    const site = await openSite({ peers: 3 });
+    const anna = openConsole();
+    const args = { settings: ['WEAVE_DEBUG=1', `NOTE=${ODD}`] };
+    const change = await begin(anna, request('set', args));
+    // At the first peer, the answer for the rest covers only that peer.
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, `set:${h1}`), rest: true });
+    const confirmationId = await asked(change, `set:${h2}`);
+    expect(files(site).map((text) => text?.includes('WEAVE_DEBUG'))).toEqual([true, false, false]);
+    change.send({ kind: 'confirmed', confirmationId, rest: true });
+    expect(await drive(change, { waits: () => true })).toMatchObject({ how: 'finished' });
+    expect(restarts(site)).toEqual(three);
+    expect(running(site).map((options) => options?.variables)).toMatchObject(
+      three.map(() => ({ WEAVE_DEBUG: '1', NOTE: ODD })),
+    );
+
+    await run(anna, request('set', { settings: ['WEAVE_DEBUG=1'] }), anyWarning);
+    expect(restarts(site)).toEqual(three);
+  });
+
+  it('asks again after a fault, although the rest was confirmed', async () => {
+    const site = await openSite({ peers: 3 });
+    const change = await begin(openConsole(), request('restart-all'));
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, `stop:${h1}`), group: true });
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, `stop:${h2}`), rest: true });
+    const { path } = site.demo.stage.machine('h2').host;
+    path.blockingRule = { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' };
+    await waitUntil(
+      change,
+      () => currentUnresolvedChecks(change.snapshot().run).find(({ check }) => check === 'traffic') ?? null,
+    );
+    path.blockingRule = null;
+    change.send({ kind: 'retry' });
+    await asked(change, `stop:${h3}`);
+    expect(restarts(site)).toEqual([h1, h2]);
+  });
+
+  it('gives the bridges another MTU, and the default again', async () => {
+    const site = await openSite({ peers: 3, containers: 2 });
+    const anna = openConsole();
+    const mtus = () => machines(site).map(({ host }) => host.path.mtu);
+    await run(anna, request('set', { settings: ['WEAVE_MTU=1300'] }), anyWarning);
+    expect([mtus(), running(site).map((options) => options?.mtu)]).toEqual([
+      three.map(() => 1300),
+      three.map(() => 1300),
+    ]);
+    await run(anna, request('set', { unset: ['WEAVE_MTU'] }), anyWarning);
+    expect(mtus()).toEqual(three.map(() => 65_535));
+  });
+});
+
+describe('a plan', () => {
+  const withOptions = (site: Site) =>
+    editAll(site, hostPaths.unit, (text) => text.replace('$PEERS', '$OPTIONS $PEERS'));
+  it.each<[string, ChangeKind, Arguments, (site: Site) => unknown, string]>([
+    [
+      'a peer that is away',
+      'password',
+      {},
+      (site) => site.demo.stage.machine('h3').world.powerOff('h3'),
+      'It would keep the old password, and be cut off.',
+    ],
+    [
+      'a password in the unit',
+      'password',
+      {},
+      (site) => editAll(site, hostPaths.unit, (text) => text.replace('$PEERS', '--password old $PEERS')),
+      'block! Weave on 127.77.0.11 127.77.0.12 127.77.0.13 would not get the change',
+    ],
+    [
+      'the range in a variable of the site',
+      'set',
+      { settings: ['OPTIONS=--ipalloc-range 10.9.0.0/16'] },
+      withOptions,
+      'this changes --ipalloc-range',
+    ],
+    [
+      'the MTU in a variable of the site',
+      'set',
+      { settings: ['OPTIONS=--mtu 1300'] },
+      withOptions,
+      'Set WEAVE_MTU instead.',
+    ],
+    [
+      'an option that wins',
+      'set',
+      { settings: ['WEAVE_MTU=1300'] },
+      (site) =>
+        editAll(site, hostPaths.environmentFile, (text) => text.replace('PEERS="', 'PEERS="--mtu 1400 ')),
+      'launched with --mtu, which wins over WEAVE_MTU',
+    ],
+    [
+      'a mistyped name',
+      'set',
+      { settings: ['WEAVE_MUT=1300'] },
+      () => {},
+      'warn Neither weave nor its unit reads WEAVE_MUT. Did you mean WEAVE_MTU?',
+    ],
+  ])('tells of %s', async (_, kind, args, prepare, expected) => {
+    const site = await openSite({ peers: 3 });
+    prepare(site);
+    expect(await blocks(kind, args)).toContain(expected);
+    expect(site.done).toEqual([]);
+  });
+});
+
+it('restart --together links peers again that run with different passwords', async () => {
+  const site = await openSite({ peers: 3 });
+  editAll(site, hostPaths.environmentFile, (text) => `${text}WEAVE_PASSWORD=new\n`);
+  const first = site.demo.stage.machine('h1');
+  await first.stop();
+  await first.start();
+  expect(await run(openConsole(), request('restart-together'), anyWarning)).toMatchObject({
+    how: 'finished',
+  });
+  expect(restarts(site).toSorted()).toEqual(three);
+  expect(running(site).map((options) => options?.password)).toEqual(['new', 'new', 'new']);
+});
+
+it('create gives a new cluster the chosen range and a password', async () => {
+  const site = await openSite({ peers: 3, scenario: 'fresh-hosts' });
+  const args = { range: '10.50.0.0/16', typed: new Secret(ODD) };
+  expect(await run(openConsole(), request('bootstrap-network', args), anyWarning)).toMatchObject({
+    how: 'finished',
+  });
+  expect(running(site)).toMatchObject(three.map(() => ({ range: '10.50.0.0/16', password: ODD })));
+  expect(
+    machines(site).map(({ files }) => statSync(files.path(hostPaths.environmentFile)).mode & 0o777),
+  ).toEqual([0o600, 0o600, 0o600]);
+});
