@@ -51,7 +51,7 @@ const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): strin
   const reason = (id: HostAddress, at: number): string | null => {
     if (ids.indexOf(id) < at) return `${nameWithAddress(view, id)} is named twice.`;
     const twin = view.duplicates.find((same) => same.includes(id))?.find((other) => other !== id);
-    if (twin !== undefined)
+    if (twin !== undefined && !isPeer(id))
       return `${id} and ${twin} are the same machine${isPeer(twin) ? ', which is a peer already' : ''}.`;
     return (
       foreignHostReason(id, known) ??

@@ -1,5 +1,6 @@
 import { lowerFirst } from '../../base/text/formatting.ts';
 import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { changedHosts } from '../../cluster/cluster-view.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isRollingBack } from '../engine/rollback.ts';
@@ -74,12 +75,13 @@ export const titleOfChange = (run: Run): string => {
     : (decisive.changeTitleIfIdle ?? title);
 };
 
-/** Returns the title of a change with the name and the address of its target: `Add h6 (10.0.0.16)`. */
+/** Returns the title of a change with the name and the address of each host that it is about: `Add h6 (10.0.0.16)`. */
 export const fullTitle = (run: Run): string => {
-  const { target } = run.procedure;
-  const title = titleOfChange(run);
-  const name = target === null ? null : hostName(run, target);
-  return target === null || name === target ? title : title.replace(target, `${name} (${target})`);
+  const hosts = changedHosts(run.procedure);
+  return titleOfChange(run).replace(/\S*\w/g, (word) => {
+    const name = hosts.includes(word) ? hostName(run, word) : word;
+    return name === word ? word : `${name} (${word})`;
+  });
 };
 
 /** Returns the title of the current stage, or of the current step if it is in none, with host names. */

@@ -1,5 +1,7 @@
 import { polledLiveness } from '../../host/peer-state.ts';
+import { mandatory } from '../checks/check.ts';
 import { noPeerSeesDeadHost } from '../checks/dead-host.ts';
+import { hasNoOldWeaveData } from '../checks/hosts.ts';
 import { warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
 import { majorityAnswers } from '../checks/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
@@ -28,7 +30,13 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     steps: (saved) => [
       preCheck({
         why: `Nobody may see the old peer any more, and ${next} must be clean and reachable.`,
-        preconditions: [...dead.preconditions, majorityAnswers(ids), ...join.hostChecks],
+        preconditions: [
+          ...dead.preconditions,
+          majorityAnswers(ids),
+          ...join.hostChecks,
+          // With its data it would be the old peer, and use the addresses that rmpeer gives to another.
+          ...(isReinstalled ? [mandatory(hasNoOldWeaveData(id))] : []),
+        ],
         saveState: (context) => ({ ...dead.saveState(context), ...join.saveState(context) }),
       }),
       ...join.configure(saved),

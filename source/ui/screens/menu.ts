@@ -3,7 +3,9 @@ import { syncConfig } from '../../change/procedures/sync.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { syncSources } from '../../cluster/describe/config-table.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { currentReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { polledLiveness } from '../../host/peer-state.ts';
 import type { Faults } from '../../ports.ts';
 import { blank, line, span } from '../canvas/spans.ts';
 import { type Drawing, fullScreen } from '../drawing.ts';
@@ -25,11 +27,19 @@ export type MenuItem = {
   readonly host?: HostAddress;
 };
 
-/** Returns the items of the menu that adds hosts. A host that was removed as dead comes last, so that Enter never means it. */
+/** Returns the items of the menu that adds hosts. Hosts that are gone come last, so that Enter never means one of them. */
 const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
   const ids = view.outside.map(({ peer }) => peer.address);
   const isDead = (id: HostAddress) => view.removed.some(({ address }) => address === id);
-  const spares = ids.filter((id) => !isDead(id));
+  // A dead peer that owned no addresses leaves no tombstone.
+  const away = view.outside.flatMap((host) =>
+    !isDead(host.peer.address) &&
+    currentReading(host)?.kind === 'none' &&
+    polledLiveness(host, []).state === 'dead'
+      ? host.peer.address
+      : [],
+  );
+  const spares = ids.filter((id) => !isDead(id) && !away.includes(id));
   const item = (id: HostAddress, ...notes: readonly string[]): MenuItem => ({
     label: [...new Set([hostDisplayName(view, id), id, ...notes])].join('  '),
     run: (ui) => openPlanToAdd(ui, [id]),
@@ -42,6 +52,7 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
     ...spares.map((id) => item(id)),
     ...(spares.length > 1 ? [all] : []),
     { label: 'other hosts: type one address or several', run: askAddressToAdd },
+    ...away.map((id) => item(id, "doesn't answer")),
     ...ids.filter(isDead).map((id) => item(id, 'removed as dead')),
   ];
 };

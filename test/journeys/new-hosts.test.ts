@@ -1,0 +1,62 @@
+import { expect, it } from 'vitest';
+import { environmentFile, healthy, openJourney, statusAfter, walk } from '../support/change-journey.ts';
+
+const addresses = (...hosts: readonly number[]) => hosts.map((host) => `127.77.0.1${host}`);
+
+it('adds two hosts that are typed into the list, with one question for all files', async (test) => {
+  const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
+  test.onTestFinished(end);
+  await screen.until(/quorum ok: 3 of 3/);
+  screen.type('a');
+  await screen.until(/all of these/);
+  screen.type(addresses(4, 5).join(' '));
+  await screen.until(/Address: 127\.77\.0\.14 127\.77\.0\.15/);
+  screen.type('\r');
+  expect((await walk(screen)).steps).toBe(5);
+  const members = addresses(1, 2, 3, 4, 5);
+  expect(await statusAfter(demo)).toMatchObject(healthy(members));
+  for (const address of members)
+    expect(environmentFile(demo, address)).toContain(`PEERS="${members.join(' ')}"\n`);
+});
+
+it('replaces a running peer from the list of actions', async (test) => {
+  const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
+  test.onTestFinished(end);
+  await screen.until(/quorum ok: 3 of 3[\s\S]*d remove h1/);
+  screen.type(':');
+  await screen.until(/ACTIONS/);
+  while (!/▸.*replace a peer/.test(screen.text())) {
+    const selected = /▸.*/.exec(screen.text())?.[0];
+    screen.type('j');
+    await screen.until((now) => /▸.*/.exec(now)?.[0] !== selected);
+  }
+  screen.type('\r');
+  await screen.until(/Replace h1 with which host\?/);
+  screen.type('127.77.0.14');
+  await screen.until(/Address: 127\.77\.0\.14/);
+  screen.type('\r');
+  await walk(screen);
+  expect(await statusAfter(demo)).toMatchObject(healthy(addresses(2, 3, 4)));
+});
+
+it('replaces a dead peer, and then lists the dead host last among those to add', async (test) => {
+  const { demo, screen, end } = await openJourney({ scenario: 'dead-peer', peers: 3 }, [
+    'replace',
+    '127.77.0.13',
+    'h4',
+  ]);
+  test.onTestFinished(end);
+  await walk(screen, { warning: /only missing peer|refuses SSH/ });
+  expect(await statusAfter(demo)).toMatchObject(healthy(addresses(1, 2, 4)));
+  screen.type('\r');
+  await screen.until(/a add/);
+  screen.type('a');
+  await screen.until(/▸ h5 +127\.77\.0\.15\n +other hosts.*\n.*127\.77\.0\.13 +removed as dead/);
+});
+
+it('refuses a host that is named twice before the console opens', async (test) => {
+  const { screen, end } = await openJourney({ scenario: 'healthy', peers: 3 }, ['add', 'h4', '127.77.0.14']);
+  test.onTestFinished(end);
+  expect(await screen.ended).toBe(2);
+  await screen.until(/h4 \(127\.77\.0\.14\) is named twice\./);
+});
