@@ -46,7 +46,11 @@ it.each<Case>([
   ['upgrade', 'peers 2 spares 0', '0s offline h2', 'upgrade anna'],
   ['upgrade --back', 'peers 2 spares 0', '0s upgrade cleo', 'roll-back anna'],
   ['heal', 'peers 5 spares 0 apart', '', 'heal anna'],
-  ['add', 'peers 2', '', 'add anna h3'],
+  ['move', 'peers 3 spares 0 moved', '', 'move anna h3'],
+  ['add of three', 'peers 2 spares 3', '', 'add anna h3,h4,h5'],
+  ['replace of a living peer', 'peers 2', '', 'replace anna h2,h3'],
+  ['replace of a dead peer', 'peers 3', '0s die h3', 'replace anna h3,h4'],
+  ['replace at the same address', 'peers 3 spares 0', '0s reinstall h3', 'replace anna h3'],
 ])(
   '%s ends complete if its console is killed in any step, and another resumes',
   async (_, head, before, change) => {

@@ -1,4 +1,5 @@
 import type { ChangeRequest } from '../../source/session/change/model.ts';
+import { formerAddress } from './world/addresses.ts';
 import type { Host } from './world/host.ts';
 
 /** A change as a person means it. The judge knows a change by this, and not by what the console makes of it. */
@@ -28,7 +29,15 @@ const upgrade = (args: Wish['args']): Wish => ({
 
 /** The changes that name hosts, by their verbs. */
 export const hostChanges = {
-  add: (target) => ({ kind: 'add-peer', target, joining: [target] }),
+  add: (target, ...newHosts) => ({ kind: 'add-peer', target, newHosts, joining: [target, ...newHosts] }),
+  replace: (target, next = target) => ({
+    kind: 'replace-peer',
+    target,
+    newHosts: [next],
+    joining: [next],
+    leaving: next === target ? [] : [target],
+  }),
+  move: (address) => ({ kind: 'move-peer', target: null, args: { host: formerAddress(address), address } }),
   remove: (target) => ({ kind: 'remove-peer', target, leaving: [target] }),
   'remove-dead': (target) => ({ kind: 'reclaim-peer', target, leaving: [target] }),
   sync: (target) => ({ kind: 'align', target }),

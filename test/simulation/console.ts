@@ -7,12 +7,14 @@ import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { openSession } from '../../source/session/session.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
-import type { Route } from './world/connection.ts';
+import { Route } from './world/connection.ts';
 import type { Host } from './world/host.ts';
 import { Process } from './world/process.ts';
 import { Ssh, type Tap } from './world/ssh.ts';
 
 export type Console = ReturnType<typeof openConsole>;
+
+const unheard = { started: () => {}, ran: () => {}, answered: () => {} };
 
 type Parts = {
   readonly who: string;
@@ -31,7 +33,8 @@ export const openConsole = ({ who, world, random, routes, configured, tapOf, onE
   const links = new Map(
     routes.map((route) => [route.host.address, new Ssh(route, clock, tapOf(route.host))]),
   );
-  const ssh = (address: string) => links.get(address) as Ssh;
+  const nowhere = new Ssh(Route.cutForGood(routes[0] as Route), clock, () => unheard);
+  const ssh = (address: string) => links.get(address) ?? nowhere;
   const hosts = configured.map((address) => inventoryPeer({ address }));
   // Slow polling costs less, and gives the checks older facts.
   const interval = random.next() < 0.1 ? 2_000 : 10_000;

@@ -65,7 +65,8 @@ export const drive = async (
         if (process.random() < 0.8) return skip();
         reboot(step.on);
       }
-      if (['reset', 'evidence'].includes(step.id)) history.removed.add(turn.change.wish.target ?? '');
+      if (['reset', 'evidence'].includes(step.id))
+        for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);
       const group = process.random() < 0.8;
       turn.permits = steps
         .filter(

@@ -1,5 +1,5 @@
 import { hostPaths } from '../../source/demo/machine/files.ts';
-import type { Machine } from '../../source/demo/machine/machine.ts';
+import { INACTIVE, type Machine } from '../../source/demo/machine/machine.ts';
 import { trafficCures, trafficFaults } from '../../source/demo/traffic-faults.ts';
 import { runWorkload } from '../../source/demo/workload.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
@@ -52,6 +52,17 @@ export const hostFaults = {
     host.slowUntil = host.machine.world.now + lasts;
   },
   stall: (host, lasts) => host.stall.shut(lasts),
+  reinstall: (host) => {
+    const { machine, id } = host;
+    const { world, files } = machine;
+    world.wipe(id);
+    machine.unit = INACTIVE;
+    for (const place of [hostPaths.environmentFile, hostPaths.unit, hostPaths.wants]) files.remove(place);
+    // With its old machine id, a host gets its old peer name.
+    if (world.random.next() < 0.5) machine.host.machineId = world.random.hex(32);
+    machine.writeIds();
+    host.isReinstalled = true;
+  },
   offline: ({ machine }) => {
     machine.reachesRegistry = false;
   },

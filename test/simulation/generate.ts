@@ -1,72 +1,25 @@
 import { seededRandom } from '../../source/demo/world/random.ts';
-import { clusterChanges } from './changes.ts';
+import { EVENING, plots } from './plots.ts';
 import { cutOffs, lies, parseSchedule, type Schedule } from './schedule.ts';
-
-/** When the first console opens, in seconds. Weave has noticed by then what broke at 0. */
-const EVENING = 70;
-
-/** How often each change is the one that a night is about. */
-const WEIGHTS = {
-  add: 6,
-  remove: 4,
-  'remove-dead': 6,
-  sync: 6,
-  restart: 4,
-  create: 3,
-  heal: 3,
-  upgrade: 1,
-  'upgrade-from-file': 1,
-  'roll-back': 1,
-};
-type Kind = keyof typeof WEIGHTS;
 
 /** Most faults are tied to a command: at a random time they would nearly always hit a console that only waits. */
 export const generate = (seed: number): Schedule => {
   const random = seededRandom(seed);
   const pick = <T>(...items: readonly T[]): T => items[random.below(items.length)] as T;
   const some = (chance: number, ...lines: string[]) => (random.next() < chance ? lines : []);
-  const kind = pick(
-    ...Object.entries(WEIGHTS).flatMap(([verb, weight]) => Array<Kind>(weight).fill(verb as Kind)),
-  );
-  const isOfAll = kind in clusterChanges;
-  const isNew = kind === 'create';
-  const peers = isOfAll && kind !== 'heal' ? pick(2, 3, 3, 3, 3, 4) : pick(3, 3, 3, 3, 4, 4, 4, 5);
-  const spares = isNew ? 0 : 1;
-  const spare = `h${peers + spares}`;
+  const plotOf = pick(...plots.flatMap(([weight, plot]) => Array<typeof plot>(weight).fill(plot)));
+  const peers = pick(3, 3, 3, 3, 3, 3, 4, 4, 4, 5);
   const shuffled = () => random.shuffle(Array.from({ length: peers }, (_, at) => `h${at + 1}`));
-  const [target, other] = shuffled();
+  const [target = '', other = ''] = shuffled();
   const peer = () => `h${1 + random.below(peers)}`;
   const time = () => `${pick(0, 1, 3, 7, 9, 12, 20, 40, 90)}s`;
   const soon = () => `${EVENING + pick(0, 0, 0.02, 0.3, 1, 3, 8, 15)}s`;
   const colleague = () => pick('ben', 'cleo');
 
-  const byRegistry = () => some(0.4, `0s offline ${pick(target, `${target},${other}`)}`);
-  const turn = ['unit-stop', 'script-swap', 'unit-start'];
-  const plots = {
-    create: { before: [], commands: ['weave-prime', 'write-environment', 'unit-enable-now'] },
-    heal: { before: [], commands: ['weave-wipe', 'unit-stop', 'unit-start'] },
-    upgrade: { before: byRegistry(), commands: [...turn, 'images-pull', 'images-load'] },
-    'upgrade-from-file': { before: byRegistry(), commands: [...turn, 'script-place'] },
-    'roll-back': {
-      before: ['0s upgrade cleo', `ran:unit-start#${pick(1, 2)}+6s pause cleo`],
-      commands: turn,
-    },
-    add: { before: [], commands: ['unit-enable-now', 'write-environment'] },
-    remove: { before: [], commands: ['weave-reset', 'write-environment'] },
-    'remove-dead': {
-      before: pick(
-        [`0s die ${target}`],
-        [`0s die ${target}`],
-        [`0s kill ${target} 900s`],
-        [`0s reboot ${target} ${EVENING + random.below(30)}s`],
-        [`0s split ${target} 120s`, `0s cut anna ${target} 120s`],
-      ),
-      commands: ['weave-rmpeer'],
-    },
-    sync: { before: [`0s drift ${target}`], commands: ['write-environment', 'write-unit'] },
-    restart: { before: some(0.2, `0s kill ${target} 900s`), commands: ['unit-stop', 'unit-start'] },
-  };
-  const work = (who: string) => `${kind} ${who}${isOfAll ? '' : ` ${kind === 'add' ? spare : target}`}`;
+  const plot = plotOf({ peers, target, other, pick, some });
+  const { verb, hosts = '', before = [], commands, spares = 1, traits = '' } = plot;
+  const spare = `h${peers + Math.min(1, spares)}`;
+  const work = (who: string) => `${verb} ${who} ${hosts}`;
   const otherWork = (who: string) =>
     pick(
       ...[`add ${who} ${spare}`, `sync ${who} ${peer()}`, work(who)].flatMap((line) => [line, line]),
@@ -76,8 +29,8 @@ export const generate = (seed: number): Schedule => {
 
   const atCommand = () =>
     `${pick('sent', 'ran')}:${pick(
-      `${pick(...plots[kind].commands)}#1`,
-      `${pick(...plots[kind].commands)}#1`,
+      `${pick(...commands)}#1`,
+      `${pick(...commands)}#1`,
       `change#${1 + random.below(4)}`,
       `change#${1 + random.below(8)}`,
       pick(`lock-record#${1 + random.below(25)}`, `lock-${pick('lease', 'release')}#${1 + random.below(4)}`),
@@ -117,7 +70,7 @@ export const generate = (seed: number): Schedule => {
     (when) => [`${when} ${hostFault('receiver')}`, `${when} ${consoleFault()}`, ...takeOver(`${when}+11s`)],
     // A host fails before the others hear what it did, and a colleague starts anew.
     () => {
-      const when = `ran:${plots[kind].commands[0]}#1`;
+      const when = `ran:${commands[0]}#1`;
       return [
         `${when} ${pick('kill', 'kill', 'reboot', 'split')} receiver 90s`,
         `${when} crash sender`,
@@ -141,13 +94,13 @@ export const generate = (seed: number): Schedule => {
     },
   ];
   const lines = [
-    `seed ${seed} peers ${peers} spares ${spares}${isNew ? ' new' : pick('', '', ' encrypted')}${kind === 'heal' ? ' apart' : ''}`,
-    ...plots[kind].before,
+    `seed ${seed} peers ${peers} spares ${spares}${traits && ` ${traits}`}${verb === 'create' ? '' : pick('', '', ' encrypted')}`,
+    ...before,
     ...some(0.15, pick(`0s reboot ${other} ${pick(80, 900)}s`, `0s kill ${other} 900s`)),
     `${EVENING}s ${work('anna')}`,
     ...Array.from({ length: pick(1, 1, 2, 2, 3) }, () => pick(...incidents)(atCommand())).flat(),
-    ...some(kind === 'remove-dead' ? 0.2 : 0, `300s reset cleo ${target}`),
-    ...some(kind.startsWith('upgrade') ? 0.3 : 0, ...rollBack(atCommand())),
+    ...some(verb === 'remove-dead' ? 0.2 : 0, `300s reset cleo ${target}`),
+    ...some(verb.startsWith('upgrade') ? 0.3 : 0, ...rollBack(atCommand())),
     ...some(0.2, `0s containers ${pick(target, 'all')}`),
     ...some(
       0.25,

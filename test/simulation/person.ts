@@ -1,4 +1,5 @@
 import { UsageProblem } from '../../source/base/text/usage-problem.ts';
+import { chooseKind } from '../../source/change/procedures/index.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
@@ -9,6 +10,7 @@ import { reboot } from './faults.ts';
 import type { Turn } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';
+import { formerAddress } from './world/addresses.ts';
 import type { Cluster } from './world/cluster.ts';
 import { Route } from './world/connection.ts';
 import type { Host } from './world/host.ts';
@@ -52,12 +54,14 @@ export class Person {
     this.#jobs.push(job);
     if (this.console !== null) return;
     const { world, hosts, history, isStrict, tap, log, onEntry } = this.#site;
+    const addresses = isStrict ? [...history.members] : hosts.map(({ address }) => address);
+    const knowsMove = this.name === 'cleo' || [...history.granted].some(({ kind }) => kind === 'move-peer');
     const console = openConsole({
       who: this.name,
       world,
       random: this.#random,
       routes: this.routes,
-      configured: isStrict ? [...history.members] : hosts.map(({ address }) => address),
+      configured: knowsMove ? addresses : addresses.map(formerAddress),
       tapOf: (host) => tap(this, host),
       onEntry: (entry) => onEntry(this, entry),
     });
@@ -97,17 +101,22 @@ export class Person {
   }
 
   begin(wish: Wish): void {
-    const { kind, target, args } = wish;
+    const { target, newHosts, args } = wish;
     const reason = this.#site.history.asked(wish);
     void this.#do(async (console) => {
       const { service } = console;
-      await service.prepare(target);
+      for (const host of [target, ...(newHosts ?? [])]) await service.prepare(host);
+      const kind = chooseKind(wish.kind, wish, console.session.snapshot().view);
       const params = await service.resolveParams(kind, args).catch((error: unknown) => {
         if (error instanceof UsageProblem) return error;
         throw error;
       });
       if (params instanceof UsageProblem) return params.message;
-      return this.#drive(await service.begin({ kind, target, args, params, reason }), console, 'began');
+      return this.#drive(
+        await service.begin({ kind, target, newHosts, args, params, reason }),
+        console,
+        'began',
+      );
     });
   }
 

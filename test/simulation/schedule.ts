@@ -17,7 +17,7 @@ const forms = {
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],
-  HOSTS: ['die', 'drift', 'allocate', 'containers', 'offline'],
+  HOSTS: ['die', 'drift', 'allocate', 'containers', 'offline', 'reinstall'],
 } as const;
 
 export type Verb = (typeof forms)[keyof typeof forms][number];
@@ -37,7 +37,7 @@ export type Event = {
 };
 
 /** What is special about a night. docs/simulation.md says what these mean. */
-const traits = ['new', 'apart', 'encrypted', 'strict'] as const;
+const traits = ['new', 'apart', 'moved', 'encrypted', 'strict'] as const;
 
 /** How a night begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
 export type Setup = {

@@ -1,4 +1,5 @@
 import type { Log } from '../log.ts';
+import { formerAddress } from '../world/addresses.ts';
 import type { Host } from '../world/host.ts';
 import { type History, lockFileOn, named } from './history.ts';
 
@@ -13,10 +14,9 @@ export const peersKept = (hosts: readonly Host[], { members, removed }: History,
       const [before, now] = [files.get(host), host.environmentFile];
       if (now === before) continue;
       files.set(host, now);
-      if (now === null && removed.has(host.address)) continue;
-      const lost = (listIn(before) ?? [...members]).filter(
-        (one) => !removed.has(one) && !listIn(now)?.includes(one),
-      );
+      if (now === null && (removed.has(host.address) || host.isReinstalled)) continue;
+      const kept = [...removed, ...(listIn(now) ?? [])].map(formerAddress);
+      const lost = (listIn(before) ?? [...members]).filter((one) => !kept.includes(formerAddress(one)));
       if (lost.length > 0)
         log.violate('peers-kept', `PEERS on ${host.id} lacks ${lost.join(' ')}, which nobody removed.`);
     }

@@ -16,13 +16,13 @@ const needsRepair = ({ kind, wish }: Change, { hosts, history }: Site): string |
   if (others.some((one) => history.members.has(one.address) && isDown(one))) return 'a peer is down';
   if (others.some(({ address, weaver }) => history.removed.has(address) && weaver))
     return 'a dead peer is back';
-  return kind === 'reclaim-peer' && host?.weaver ? 'a dead peer is back' : null;
+  return ['reclaim-peer', 'replace-dead-peer'].includes(kind) && host?.weaver ? 'a dead peer is back' : null;
 };
 
 /** What the console advises if a peer stopped before its reset was complete. */
 const startForReset = ({ kind, wish: { target } }: Change, { hosts }: Site): void => {
   const machine = hosts.find(({ address }) => address === target)?.machine;
-  if (kind !== 'remove-peer' || !machine?.host.up) return;
+  if (!['remove-peer', 'replace-peer'].includes(kind) || !machine?.host.up) return;
   const stillOwns = troublesOf(hosts).some(({ supposed }) => supposed.includes(machine.host.address));
   if (stillOwns || machine.host.volume !== null) void machine.start();
 };

@@ -6,6 +6,7 @@ import { allocate, prime } from '../../../source/demo/world/ipam.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
 import type { World } from '../../../source/demo/world/world.ts';
 import type { Setup } from '../schedule.ts';
+import { firstAddress, movedAddress } from './addresses.ts';
 import { MemoryFiles } from './files.ts';
 import { Host } from './host.ts';
 
@@ -27,13 +28,13 @@ export type Cluster = { readonly world: World; readonly hosts: readonly Host[] }
 export const startCluster = async ({ seed, peers, spares, traits }: Setup): Promise<Cluster> => {
   const stage = new Stage(seededRandom(seed), Date.UTC(2026, 0, 1), '');
   const { world } = stage;
-  const hosts = Array.from({ length: peers + spares }, (_, at) => {
-    const host = world.addHost(`h${at + 1}`, `10.0.0.${at + 1}`);
+  const machines = Array.from({ length: peers + spares }, (_, at) => {
+    const host = world.addHost(`h${at + 1}`, firstAddress(at + 1));
     const machine = new MortalMachine(world, host, new MemoryFiles(''), '2.8.1');
     machine.writeIds();
     machine.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
     if (at < peers && !traits.includes('new')) stage.peers.push(machine);
-    return new Host(machine);
+    return machine;
   });
   const install = (machine: Machine, peers = stage.peers) => {
     const { files } = machine;
@@ -63,6 +64,8 @@ export const startCluster = async ({ seed, peers, spares, traits }: Setup): Prom
     await stage.complete(Promise.all(apart.map((machine) => machine.stop())));
     await stage.start(apart);
   }
+  const { id, address } = world.host(`h${peers}`);
+  if (traits.includes('moved')) world.move(id, movedAddress(address));
   world.advance(100_000);
-  return { world, hosts };
+  return { world, hosts: machines.map((machine) => new Host(machine)) };
 };

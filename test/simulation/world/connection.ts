@@ -15,6 +15,13 @@ export class Route {
     this.mute = new Gate(host.machine.world.timeline);
   }
 
+  /** Returns a way on which nothing ever answers, in the world of another. */
+  static cutForGood({ host }: Route): Route {
+    const route = new Route(host);
+    route.cut(Number.POSITIVE_INFINITY);
+    return route;
+  }
+
   get works(): boolean {
     const { host, world } = this.host.machine;
     return host.up && !this.mute.isShut && world.now >= this.#cutUntil;

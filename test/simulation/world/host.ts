@@ -38,6 +38,7 @@ export class Host {
   /** The arguments of all that it was told to run. Every user of a host can read them. */
   readonly commandLines: Command['args'][] = [];
   slowUntil = 0;
+  isReinstalled = false;
   #lie = { kind: '', until: 0, told: new Map<string, string>() };
 
   constructor(machine: Machine) {
