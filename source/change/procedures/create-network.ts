@@ -6,7 +6,7 @@ import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { BY_SCRIPT } from '../../host/startup/container-launch.ts';
 import { nextPassword } from '../../host/startup/settings-edit.ts';
-import { launchOption } from '../../host/startup/startup.ts';
+import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
 import {
   type Check,
   type CheckContext,
@@ -89,8 +89,12 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
     /** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
     edit: (text: string, context: CheckContext): string | null => {
       const facts = model(context);
+      // An option that came from PEERS is the one that this change has written there.
       const isInUnit =
-        launchOption(facts, 'ipalloc-range') !== null && !listValue(text).includes('--ipalloc-range');
+        facts &&
+        analyzeStartup(facts).options.some(
+          ({ option, holder }) => option === 'ipalloc-range' && holder !== 'PEERS',
+        );
       const ranged = range && !isInUnit ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
       if (!password || ranged === null || listValue(ranged, 'WEAVE_PASSWORD') !== '') return ranged;
       const secret = password.secret?.reveal() ?? (nextPassword(facts) || password.substitute?.reveal());
