@@ -89,7 +89,8 @@ export const startNewHostSteps = (
       postconditions: [
         unitRuns(id),
         linkedWithAllPeers(id, ids),
-        ...sameNetworkSettings(all),
+        // Another version is only a warning, and a result with a warning would be waited for in vain.
+        ...sameNetworkSettings(all, { version: false }),
         sameRing(all),
         peerNamesUnique(all),
       ],
