@@ -1,8 +1,9 @@
 import { startsAtBoot, type UnitFacts } from '../../host/host-facts.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { FORK_SINCE, isOlderVersion } from '../../host/release.ts';
 import { ADOPT_COMMAND } from '../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup, launchOption, launchVariable } from '../../host/startup/startup.ts';
+import { unitStop } from '../../remote/unit.ts';
 import type { SavedState } from '../saved-state.ts';
 import { hostState } from '../saved-state.ts';
 import {
@@ -19,6 +20,7 @@ import {
   predictable,
   readsHosts,
   warn,
+  withCommands,
 } from './check.ts';
 import { checkHostFacts, isWeaveStopped, lookUpHost } from './host-lookup.ts';
 
@@ -121,6 +123,20 @@ export const weaveStopped = (id: HostAddress): Check =>
       ? null
       : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
   );
+
+/** Checks that weave has stayed stopped since an earlier step stopped it. A reboot starts it again, and that step is over. */
+export const weaveStillStopped = (host: HostConfig): Check => {
+  const stopped = weaveStopped(host.address);
+  return mandatory({
+    ...stopped,
+    run: (context) => {
+      const result = stopped.run(context);
+      if (result.level !== 'block') return result;
+      const because = `${result.because} It has started again since this change stopped it.`;
+      return withCommands({ ...result, because }, host.address, [`${unitStop(host).says}`]);
+    },
+  });
+};
 
 /**
  * Checks that a running weave was not started by hand, because `systemctl stop` would not stop it then. It blocks, too,

@@ -32,7 +32,7 @@ import {
   unitDisabled,
   unitRuns,
   warnIfNoUnit,
-  weaveStopped,
+  weaveStillStopped,
 } from '../checks/service.ts';
 import { dockerCompatible, willStart, willStillStart } from '../checks/start.ts';
 import { hasNoTombstone, tombstonedNames } from '../checks/tombstones.ts';
@@ -123,7 +123,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         preconditions: [
           ...othersAreSound,
           noAddressesOrphaned(stale),
-          mandatory(weaveStopped(id)),
+          weaveStillStopped(target),
           ...(member ? [] : [unitDisabled(id)]),
         ],
         confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },

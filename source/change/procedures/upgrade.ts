@@ -14,7 +14,6 @@ import {
   type CheckContext,
   check,
   combineChecks,
-  mandatory,
   readsOn,
   runChecks,
   warningsAs,
@@ -23,7 +22,7 @@ import {
 import { warnOfContainerOutage } from '../checks/containers.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/peers.ts';
 import { checkRule } from '../checks/reports.ts';
-import { lockHeldOn, weaveStopped } from '../checks/service.ts';
+import { lockHeldOn, weaveStillStopped } from '../checks/service.ts';
 import { willStartAnyVersion } from '../checks/start.ts';
 import { warnOfRiskyStart } from '../checks/startup.ts';
 import {
@@ -127,7 +126,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
     title: `Replace the script on ${id}`,
     why: 'The other script stays beside it.',
     on: id,
-    preconditions: [mandatory(weaveStopped(id)), targetScriptPresent([id], target), lockHeldOn(id)],
+    preconditions: [weaveStillStopped(peer), targetScriptPresent([id], target), lockHeldOn(id)],
     action: commandAction(
       (context) => swapScript(peer, target.place, targetReleaseOnHost(context, id, target).digest),
       [EXIT_HOST_UNCHANGED],
