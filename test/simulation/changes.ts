@@ -1,6 +1,11 @@
+import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { formerAddress } from './world/addresses.ts';
+import { modeOf } from './world/files.ts';
 import type { Host } from './world/host.ts';
+import { passwordIn } from './world/programs.ts';
 
 /** A change as a person means it. The judge knows a change by this, and not by what the console makes of it. */
 export type Wish = Omit<ChangeRequest, 'reason' | 'params'> & {
@@ -9,8 +14,8 @@ export type Wish = Omit<ChangeRequest, 'reason' | 'params'> & {
   readonly leaving?: readonly string[];
   /** Whether it may be left between two peers, with the lock free. */
   readonly mayRest?: true;
-  /** Whether a peer is as this change must leave it. */
-  readonly isDoneOn?: (host: Host) => boolean;
+  /** Whether a peer is as this change must leave it. `accepted`: the checks whose warnings people accepted. */
+  readonly isDoneOn?: (host: Host, accepted: ReadonlySet<string>) => boolean;
 };
 
 /** Returns the wish for the addresses that an event names. */
@@ -27,6 +32,31 @@ const upgrade = (args: Wish['args']): Wish => ({
   isDoneOn: runs('2.9.0'),
 });
 
+const PASSWORD_FILE = 'test/simulation/files/password';
+
+const passwordInUse = ({ machine }: Host) => machine.host.weaver?.options.password;
+
+const hasNewPassword = (host: Host): boolean =>
+  ![null, passwordIn(host.atDusk.file)].includes(passwordIn(host.environmentFile)) &&
+  passwordInUse(host) === passwordIn(host.environmentFile) &&
+  modeOf(host.machine.files, hostPaths.environmentFile) === '600';
+
+const set = (name: string, value: string, isApplied = (_: Host) => true): Wish => ({
+  kind: 'set',
+  target: null,
+  args: { settings: [`${name}=${value}`] },
+  isDoneOn: (host) => host.machine.host.weaver?.options.variables?.[name] === value && isApplied(host),
+});
+
+const wasRestarted = ({ machine, atDusk }: Host): boolean => machine.host.weaver !== atDusk.weaver;
+
+/** Whether a peer is as the rollback of `set` or `password` must leave it. */
+export const isRestored = (host: Host): boolean =>
+  host.environmentFile === host.atDusk.file &&
+  passwordInUse(host) === passwordIn(host.atDusk.file) &&
+  host.machine.host.path.mtu === host.atDusk.mtu &&
+  isDeepStrictEqual(host.weaver?.options.variables, host.atDusk.weaver?.options.variables);
+
 /** The changes that name hosts, by their verbs. */
 export const hostChanges = {
   add: (target, ...newHosts) => ({ kind: 'add-peer', target, newHosts, joining: [target, ...newHosts] }),
@@ -41,15 +71,46 @@ export const hostChanges = {
   remove: (target) => ({ kind: 'remove-peer', target, leaving: [target] }),
   'remove-dead': (target) => ({ kind: 'reclaim-peer', target, leaving: [target] }),
   sync: (target) => ({ kind: 'align', target }),
-  restart: (target) => ({ kind: 'restart-peer', target }),
+  restart: (target) => ({
+    kind: 'restart-peer',
+    target,
+    isDoneOn: (host) => host.address !== target || wasRestarted(host),
+  }),
+  maintain: (target) => ({ kind: 'restart-peer', target, args: { maintenance: true } }),
   reset: (target) => ({ kind: 'wipe-peer', target }),
 } satisfies Record<string, Meaning>;
 
 /** The changes of all peers, by their verbs. Files are named from the project's folder. */
 export const clusterChanges = {
   create: () => ({ kind: 'bootstrap', target: null }),
+  'create-encrypted': () => ({
+    kind: 'bootstrap',
+    target: null,
+    args: { encrypt: true, range: '10.40.0.0/16' },
+    isDoneOn: (host) => hasNewPassword(host) && host.machine.host.weaver?.options.range === '10.40.0.0/16',
+  }),
   heal: () => ({ kind: 'heal-split', target: null }),
-  'restart-all': () => ({ kind: 'restart-all', target: null }),
+  'restart-all': () => ({ kind: 'restart-all', target: null, isDoneOn: wasRestarted }),
+  'restart-together': () => ({ kind: 'restart-together', target: null, isDoneOn: wasRestarted }),
+  password: () => ({ kind: 'password', target: null, isDoneOn: hasNewPassword }),
+  'password-from-file': () => ({
+    kind: 'password',
+    target: null,
+    args: { passwordFile: PASSWORD_FILE },
+    isDoneOn: (host, accepted) =>
+      hasNewPassword(host) &&
+      (accepted.has('password-substitute') ||
+        `${passwordInUse(host)}\n` === readFileSync(PASSWORD_FILE, 'utf8')),
+  }),
+  'password-off': () => ({
+    kind: 'password-off',
+    target: null,
+    isDoneOn: (host) => !passwordInUse(host) && passwordIn(host.environmentFile) === null,
+  }),
+  'set-rolling': () => set('WEAVE_DEBUG', '1'),
+  'set-together': () => set('WEAVE_PORT', '6790'),
+  'set-mtu': () =>
+    set('WEAVE_MTU', '1300', ({ machine: { host } }) => host.bridge === null || host.path.mtu === 1300),
   upgrade: () => upgrade({ download: '2.9.0' }),
   'upgrade-from-file': () => upgrade({ from: 'test/simulation/files/weave' }),
   'roll-back': () => ({ kind: 'upgrade-back', target: null, mayRest: true, isDoneOn: runs('2.8.1') }),

@@ -1,5 +1,5 @@
 import { runChecks } from '../../source/change/checks/check.ts';
-import { optionalReason } from '../../source/change/steps/step.ts';
+import { optionalReason, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Turn } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
@@ -45,6 +45,8 @@ export const drive = async (
     [place, since] = [now, process.now()];
     log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${phase.why}` : ''}`);
     if (run.ended?.how === 'finished') history.finished(turn.change);
+    // A yes for later steps ends at the first fault.
+    if (['blocked', 'failed', 'uncertain'].includes(phase?.phase ?? '')) turn.permits = [];
     if (run.ended?.how === 'paused') history.paused(turn.change);
     if (run.isGivenUp && turn.givesUp) history.end(turn.change.id);
     if (phase?.phase !== 'running' || !step || !run.context) return;
@@ -67,13 +69,18 @@ export const drive = async (
       }
       if (['reset', 'evidence'].includes(step.id))
         for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);
-      const group = process.random() < 0.8;
-      turn.permits = steps
-        .filter(
-          (one) => one.action.kind === 'command' && (one === step || (group && phase.shown.has(one.id))),
-        )
-        .map(({ id, on }) => ({ on, command: id === step.id ? phase.command : null }));
-      return change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group });
+      const [group, rest] = [process.random() < 0.8, process.random() < 0.5];
+      const isLater = (one: Step) =>
+        ((group || rest) && phase.shown.has(one.id)) || (rest && step.group?.isTurn && one.group?.isTurn);
+      turn.permits = [
+        ...(phase.command ? [{ on: stepHosts(step)[0] ?? null, command: phase.command }] : []),
+        ...(phase.alongside ?? []),
+        ...steps
+          .slice(run.at + 1)
+          .flatMap((one) => (one.action.kind === 'command' && isLater(one) ? stepHosts(one) : []))
+          .map((on) => ({ on, command: null })),
+      ];
+      return change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group, rest });
     }
     if (process.random() < 0.1) change.send({ kind: 'confirmed', confirmationId: run.lastNumber, typed });
 
@@ -81,6 +88,7 @@ export const drive = async (
     for (const { check, level, because } of phase.phase === 'blocked' ? open : []) {
       if (level !== 'warn' || run.acknowledged.get(`${step.id}/${check}`) === because) continue;
       accepted.add(because);
+      history.accepted.add(check);
       log.say(`${turn.who} accepts: ${because}`);
       change.send({ kind: 'acknowledged', check });
     }
@@ -95,7 +103,8 @@ export const drive = async (
       log.count('people', 'retried');
       return change.send({ kind: 'retry' });
     }
-    const why = () => `${place}: ${open.map(({ because }) => because).join(' ')}`;
+    const why = () =>
+      `${place}: ${open.flatMap(({ because, details = [] }) => [because, ...details]).join(' ')}`;
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
     if (skips && !isUnderWay && waited > 3_000 && optionalReason(step, run.context) !== null) {
       log.count('people', 'skipped');

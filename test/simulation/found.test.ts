@@ -60,6 +60,21 @@ it.each([
     'The traffic of 10.0.0.3 10.0.0.4 is not known',
   ],
   [
+    'a host is added while an upgrade rests, and the peers run two versions',
+    'seed 1025 peers 3; 0s upgrade cleo; ran:unit-start#1+6s pause cleo; ran:lock-release#1+0.1s add ben h4',
+    'ben sees finished',
+  ],
+  [
+    'an upgrade says how to go on if a reboot has started the peer that it stopped',
+    'seed 621 peers 3; 70s upgrade anna; sent:script-swap#1 reboot receiver 25s; sent:script-swap#1 crash sender',
+    'dora sees finished',
+  ],
+  [
+    'a cluster with a chosen range is created on hosts that have no file yet',
+    'seed 1 peers 2 spares 0 new strict; 1s create-encrypted anna',
+    'anna sees finished',
+  ],
+  [
     'the limit: a peer of a bare majority hides an unfinished change',
     'seed 10029 peers 3; 0s drift h1; 0s reboot h3 80s; 70s sync anna h1; sent:write-unit#1 lie-unlocked receiver 40s; sent:write-unit#1 pause sender; sent:write-unit#1+11s sync ben h1',
     'ben began align',

@@ -94,13 +94,14 @@ export const generate = (seed: number): Schedule => {
     },
   ];
   const lines = [
-    `seed ${seed} peers ${peers} spares ${spares}${traits && ` ${traits}`}${verb === 'create' ? '' : pick('', '', ' encrypted')}`,
+    `seed ${seed} peers ${peers} spares ${spares}${traits && ` ${traits}`}${traits === 'new' ? '' : pick('', '', ' encrypted')}`,
     ...before,
     ...some(0.15, pick(`0s reboot ${other} ${pick(80, 900)}s`, `0s kill ${other} 900s`)),
     `${EVENING}s ${work('anna')}`,
     ...Array.from({ length: pick(1, 1, 2, 2, 3) }, () => pick(...incidents)(atCommand())).flat(),
     ...some(verb === 'remove-dead' ? 0.2 : 0, `300s reset cleo ${target}`),
     ...some(verb.startsWith('upgrade') ? 0.3 : 0, ...rollBack(atCommand())),
+    ...some(/^(?:password|set)/.test(verb) ? 0.4 : 0, `${atCommand()}+${pick(0.1, 2, 4)}s restore sender`),
     ...some(0.2, `0s containers ${pick(target, 'all')}`),
     ...some(
       0.25,

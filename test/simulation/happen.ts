@@ -22,6 +22,7 @@ export const happen = (
     case 'resume':
     case 'unlock':
     case 'pause':
+    case 'restore':
     case 'watch':
       person?.[verb](lasts);
       break;

@@ -39,6 +39,7 @@ const withoutRegistry = ({ target, other, pick, some }: Cast) =>
   some(0.4, `0s offline ${pick(target, `${target},${other}`)}`);
 
 const JOIN = ['unit-enable-now', 'write-environment'];
+const TOGETHER = ['unit-restart', 'write-environment'];
 const TURN = ['unit-stop', 'script-swap', 'unit-start'];
 
 /** Each plot, with how often it is chosen. */
@@ -94,7 +95,23 @@ export const plots: readonly (readonly [weight: number, plot: (cast: Cast) => Pl
       commands: ['unit-stop', 'unit-start'],
     }),
   ],
-  [3, () => ({ verb: 'create', spares: 0, traits: 'new', commands: ['weave-prime', ...JOIN] })],
+  [1, ({ target }) => ({ verb: 'maintain', hosts: target, commands: ['unit-stop', 'unit-start'] })],
+  [1, () => ({ verb: 'restart-all', commands: ['unit-stop', 'unit-start'] })],
+  [2, () => ({ verb: 'restart-together', commands: ['unit-restart'] })],
+  [4, ({ pick }) => ({ verb: pick('password', 'password-from-file'), commands: TOGETHER })],
+  [1, () => ({ verb: 'password-off', traits: 'encrypted', commands: TOGETHER })],
+  [1, () => ({ verb: 'set-rolling', commands: ['unit-stop', 'unit-start', 'write-environment'] })],
+  [1, () => ({ verb: 'set-together', commands: TOGETHER })],
+  [2, () => ({ verb: 'set-mtu', commands: [...TOGETHER, 'bridge-mtu'] })],
+  [
+    3,
+    ({ pick }) => ({
+      verb: pick('create', 'create-encrypted'),
+      spares: 0,
+      traits: 'new',
+      commands: ['weave-prime', ...JOIN],
+    }),
+  ],
   [3, () => ({ verb: 'heal', traits: 'apart', commands: ['weave-wipe', 'unit-stop', 'unit-enable-now'] })],
   [
     2,

@@ -13,7 +13,7 @@ export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as
 /** The verbs by what follows them. docs/simulation.md says what they do. */
 const forms = {
   'WHO HOSTS': keysOf(hostChanges),
-  WHO: [...keysOf(clusterChanges), 'resume', 'unlock', 'pause', 'give-up', 'crash'],
+  WHO: [...keysOf(clusterChanges), 'resume', 'unlock', 'pause', 'give-up', 'restore', 'crash'],
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],

@@ -9,6 +9,7 @@ import { systemClock } from '../../source/disk/clock.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import { downloadUrl } from '../../source/host/release.ts';
+import { setBridgeMtu } from '../../source/remote/bridge.ts';
 import { type Command, revealInput } from '../../source/remote/command.ts';
 import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../source/remote/edit-file.ts';
 import { fence } from '../../source/remote/lock/fence.ts';
@@ -32,7 +33,7 @@ import { sha256 } from '../simulation/world/programs.ts';
 import { inventoryAt } from '../support/change-console.ts';
 
 /** What depends on the time, the account or the machine that runs the test. */
-const LOCAL = ['at', 'clock', 'disk', 'user', 'root', 'sudo', 'tools'];
+const LOCAL = ['at', 'clock', 'disk', 'user', 'root', 'sudo', 'tools', 'dockerPath', 'startedAt'];
 
 const isKnown = (value: unknown): value is { value: { digest: unknown } } =>
   typeof value === 'object' && value !== null && 'value' in value;
@@ -92,11 +93,19 @@ const changeTour = async (by: 'script' | 'model') => {
     if (value instanceof Map) return Object.fromEntries(value);
     return typeof value === 'string' ? value.replaceAll(files.root, '') : value;
   };
-  const questions = { ask: stage.addresses, ports: true, starts: true, attached: true, upgrade: true };
+  const questions = {
+    ask: stage.addresses,
+    ports: true,
+    starts: true,
+    attached: true,
+    upgrade: true,
+    launch: true,
+    backups: true,
+  };
   const step = async (command: Command) => {
     const { code } = await run(command);
     const read = await Promise.all(
-      [undefined, questions].map((asks) => run(readHostCommand(peer, 'salt', asks))),
+      [undefined, questions].map((asks) => run(readHostCommand(peer, 'two', asks))),
     );
     const facts = JSON.parse(
       JSON.stringify(
@@ -147,8 +156,12 @@ const changeTour = async (by: 'script' | 'model') => {
     unit.unitEnable(peer),
     unit.unitEnableNow(peer),
     ...upgradeTour(peer),
-    writeEnvironmentFile(peer, sha256(file), 'two', new Secret(`${file}WEAVE_PASSWORD='a b'\n`), '600'),
+    writeEnvironmentFile(peer, sha256(file), 'two', new Secret(`${file}WEAVE_PASSWORD='a b'\n`), 'private'),
     unit.unitStart(peer),
+    setBridgeMtu(peer, 1300),
+    unit.unitRestart(peer),
+    setBridgeMtu(peer, 'default'),
+    weave.unitAndWeaveRestart(peer),
   ])
     await step(command);
   return seen;

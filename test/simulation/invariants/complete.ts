@@ -1,5 +1,6 @@
 import { passesPackets } from '../../../source/demo/world/path.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
+import { isRestored } from '../changes.ts';
 import type { Person, Site } from '../person.ts';
 import type { Host } from '../world/host.ts';
 import { listIn } from './files.ts';
@@ -20,7 +21,9 @@ const flawsOf = ({ hosts, history }: Site): readonly string[] => {
     'has its containers cut off': ({ machine }) => passesPackets(machine.host),
     'has a wrong PEERS': (host) => `${listIn(host.environmentFile)?.sort()}` === `${addresses}`,
     'is locked': ({ lock }) => lock.record === null,
-    'lacks the result of the change': (host) => wish?.isDoneOn?.(host) ?? true,
+    'lacks the result of the change': (host) =>
+      wish &&
+      (history.restored.has(wish) ? isRestored(host) : (wish.isDoneOn?.(host, history.accepted) ?? true)),
   };
   const strays = hosts.filter((host) => !peers.includes(host) && host.weaver);
   return [

@@ -4,7 +4,10 @@ import type { Host } from '../world/host.ts';
 import { type History, lockFileOn, named } from './history.ts';
 
 export const listIn = (text: string | null | undefined) =>
-  /^PEERS="(.*)"$/m.exec(text ?? '')?.[1]?.split(' ');
+  /^PEERS="(.*)"$/m
+    .exec(text ?? '')?.[1]
+    ?.split(' ')
+    .filter((word) => /^[\d.]+$/.test(word));
 
 /** PEERS never loses a peer that wasn't removed. A new file must name all peers. */
 export const peersKept = (hosts: readonly Host[], { members, removed }: History, log: Log) => {

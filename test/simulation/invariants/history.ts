@@ -11,6 +11,10 @@ export class History {
   readonly wishes = new Map<string, Wish>();
   /** The wishes whose change ended as done. */
   readonly granted = new Set<Wish>();
+  /** The wishes whose change a person has switched to its rollback. */
+  readonly restored = new Set<Wish>();
+  /** The checks whose warnings people have accepted. */
+  readonly accepted = new Set<string>();
   /** Changes of which a command has run, and that nobody has finished or given up. */
   readonly inFlight = new Map<string, Change>();
   readonly #ended = new Set<string>();

@@ -27,6 +27,16 @@ const startForReset = ({ kind, wish: { target } }: Change, { hosts }: Site): voi
   if (stillOwns || machine.host.volume !== null) void machine.start();
 };
 
+/** Stops weave where the console says so: it has started again in the middle of a change. False if there is no such advice. */
+const stopAsAdvised = (obstacle: string | null, { hosts }: Site): boolean => {
+  const named = hosts.filter(
+    ({ address }) =>
+      obstacle?.includes(`Weave on ${address} is not stopped`) && obstacle.includes('systemctl stop'),
+  );
+  for (const { machine } of named) void machine.stop();
+  return named.length > 0;
+};
+
 /** The faults are over. A new console must show what is wrong, resume what was left, and finish it on a sound cluster. */
 export const morning = async (dora: Person, site: Site, untilDone: () => Promise<void>): Promise<void> => {
   const { hosts, history, log } = site;
@@ -39,6 +49,11 @@ export const morning = async (dora: Person, site: Site, untilDone: () => Promise
   startForReset(left, site);
   dora.resume();
   await untilDone();
+  if (stopAsAdvised(dora.obstacle, site)) {
+    log.count('people', 'stopped weave by hand');
+    dora.resume();
+    await untilDone();
+  }
   const isRefused = dora.turn?.change.id !== left.id;
   const voters = hosts.map(lockFileOn).find((file) => file?.id === left.id)?.peers;
   if (isRefused && [...history.halfway].some((host) => voters?.includes(host) === false))

@@ -5,17 +5,23 @@ import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { editExit } from '../../../source/remote/edit-file.ts';
 import { EXIT_PEER_MAY_BE_ALIVE, EXIT_TOMBSTONE_CONFLICT } from '../../../source/remote/tombstones.ts';
 import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
-import { rewrite } from './files.ts';
+import { modeOf, rewrite } from './files.ts';
 import { call, linesOf, type Script, sha256 } from './programs.ts';
 import { upgradeScripts } from './upgrade-scripts.ts';
 
-/** Without content in the input, the file goes. */
-const swapFile = ({ files }: Machine, path: string, input: string, mode?: string): Result => {
-  const [base, size, ...content] = input.split('\n');
-  const old = files.read(path);
+/** Without content in the input, the file goes. The first edit of the change `id` keeps the old one. */
+const swapFile = (
+  { files }: Machine,
+  [path = '', id, mode]: readonly (string | undefined)[],
+  input: string,
+): Result => {
+  const [base, size, ...lines] = input.split('\n');
+  const [old, content, backup] = [files.read(path), lines.join('\n'), `${path}.weave-console-${id}`];
   if (base !== (old === null ? 'missing' : sha256(old))) return result(editExit.changed);
-  if (mode === 'private') files.write(path, content.join('\n'), 0o600);
-  else if (size) rewrite(files, path, content.join('\n'), mode);
+  if (content === old && (mode !== 'private' || modeOf(files, path) === '600')) return result(0);
+  if (old !== null && !files.has(backup)) rewrite(files, backup, old, modeOf(files, path));
+  if (mode === 'private') files.write(path, content, 0o600);
+  else if (size) rewrite(files, path, content, mode);
   else files.remove(path);
   return result(0);
 };
@@ -58,12 +64,12 @@ const reset = async (machine: Machine, args: readonly string[]) => {
 /** What the scripts of `source/remote` do to a host, by the name of their command. */
 export const changeScripts: Readonly<Record<string, Script>> = {
   ...upgradeScripts,
-  'write-environment': (machine, [path = '', _id, mode, ...marks], input) => {
-    const ended = swapFile(machine, path, input, mode);
+  'write-environment': (machine, [path, id, mode, ...marks], input) => {
+    const ended = swapFile(machine, [path, id, mode], input);
     return ended.code === 0 && marks.length > 0 ? unmark(machine, marks) : ended;
   },
-  'retire-environment': (machine, [path = ''], input) => swapFile(machine, path, input),
-  'write-unit': (machine, _, input) => swapFile(machine, hostPaths.unit, input),
+  'retire-environment': swapFile,
+  'write-unit': (machine, _, input) => swapFile(machine, [hostPaths.unit, 'unit'], input),
   'unit-enable': systemctl,
   'unit-enable-now': systemctl,
   'unit-disable': systemctl,
@@ -72,6 +78,17 @@ export const changeScripts: Readonly<Record<string, Script>> = {
   'weave-stop': async (machine, [, , , unit = '']) => {
     const stopped = await call(machine, 'systemctl', 'stop', '--', unit);
     return stopped.code === 0 ? call(machine, 'weave', 'stop') : stopped;
+  },
+  'unit-restart': systemctl,
+  'weave-restart': async (machine, [, , , unit = '']) => {
+    await call(machine, 'systemctl', 'stop', '--', unit);
+    await call(machine, 'weave', 'stop');
+    machine.resetFailed();
+    return call(machine, 'systemctl', 'start', '--', unit);
+  },
+  'bridge-mtu': ({ host }, [, , , , mtu]) => {
+    if (host.bridge !== null) host.path.mtu = mtu === 'default' ? 65_535 : Number(mtu);
+    return result(0);
   },
   'weave-connect': weave,
   'weave-forget': weave,

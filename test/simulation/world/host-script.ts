@@ -58,16 +58,29 @@ const withoutPassword = (file: string, salt: string): string => {
   );
 };
 
-const fileFields = ({ files }: Machine, path: string, salt: string, isDeep: boolean): string => {
+/** What a change reads of a file. */
+const wholeFile = ({ files }: Machine, path: string): string => {
   const file = files.read(path);
-  let out = is('configured-file', path) + is('file', `environment ${path}`);
-  if (isDeep) out += is('file-path', path) + flag('file-writable', true);
-  if (isDeep && file !== null)
-    out +=
-      is('file-mode', `${modeOf(files, path)}`) +
-      is('file-digest', sha256(file)) +
-      is('file-content', `${file}.`);
-  return out + (file === null ? '! environment missing\n' : withoutPassword(file, salt)) + is('file', 'end');
+  const out = is('file-path', path) + flag('file-writable', true);
+  if (file === null) return `${out}! environment missing\n`;
+  return (
+    out +
+    is('file-mode', `${modeOf(files, path)}`) +
+    is('file-digest', sha256(file)) +
+    is('file-content', `${file}.`)
+  );
+};
+
+const fileFields = (machine: Machine, path: string, salt: string, questions: readonly string[]): string => {
+  const file = machine.files.read(path);
+  const backup = `${path}.weave-console-${salt}`;
+  return [
+    is('configured-file', path) + is('file', `environment ${path}`),
+    questions.length > 0 ? wholeFile(machine, path) : '',
+    file === null ? '! environment missing\n' : withoutPassword(file, salt),
+    questions.includes('--backups') ? is('file', `unit ${backup}`) + wholeFile(machine, backup) : '',
+    is('file', 'end'),
+  ].join('');
 };
 
 /** What only a change asks. */
@@ -89,6 +102,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): str
     const all = new Set([`weave:${scriptVersion}`, `weaveexec:${scriptVersion}`, ...pulled]);
     out += flag('images-known', true) + is('image', [...all].join('\n'));
   }
+  if (deep.includes('ssh')) out += is('ssh-connection', `10.9.0.1 50000 ${machine.host.address} 22`);
   if (/starts|upgrade/.test(deep)) out += is('iptables', 'iptables v1.8.9 (nf_tables)');
   for (let at = 0; at < asked.length; at += 3) {
     const [entry, address = '', port] = asked.slice(at);
@@ -121,9 +135,10 @@ export const hostScript = async (
     `${HOST_BEGIN}\n`,
     is('hostname', host.name) + is('user', 'root') + is('uid', '0'),
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
-    unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, isDeep),
+    unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
     container ? is('container', container) : flag('container-absent', true),
     runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',
+    runningWeaver(host)?.options.variables?.WEAVE_DEBUG ? flag('container-debug', true) : '',
     salt && password ? is('running-password-digest', sha256(`${salt} ${password}`)) : '',
     is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
       is('script-version', machine.scriptVersion),
@@ -137,6 +152,9 @@ export const hostScript = async (
     flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
     is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
     isDeep ? flag('running', isBusy) + inspect(machine, questions) : '',
+    container && questions[0]?.includes('launch')
+      ? is('container-launch', `${config.join('\n').trimEnd()}.`)
+      : '',
     is('clock-ms', `${Math.round(world.epoch + world.now)}`),
     `${HOST_END}\n`,
   ].join('');

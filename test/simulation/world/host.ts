@@ -3,7 +3,7 @@ import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { openTestEndpoint } from '../../../source/demo/machine/test-endpoint.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { weaveIsNotRunning } from '../../../source/demo/programs/docker-containers.ts';
-import { runningWeaver } from '../../../source/demo/world/host.ts';
+import { runningWeaver, type Weaver } from '../../../source/demo/world/host.ts';
 import { buildWeaveReport } from '../../../source/demo/world/report.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { EXIT_FENCED, FENCE_WORD } from '../../../source/remote/lock/files.ts';
@@ -32,6 +32,8 @@ export class Host {
   readonly machine: Machine;
   readonly id: string;
   readonly address: string;
+  /** How the night found it. */
+  readonly atDusk: { readonly file: string | null; readonly weaver: Weaver | null; readonly mtu: number };
   readonly lock = new LockPeer();
   /** Commands that write wait here before they start, as behind a slow sudo. */
   readonly stall: Gate;
@@ -45,6 +47,7 @@ export class Host {
     this.machine = machine;
     this.id = machine.host.id;
     this.address = machine.host.address;
+    this.atDusk = { file: this.environmentFile, weaver: this.weaver, mtu: machine.host.path.mtu };
     this.stall = new Gate(machine.world.timeline);
     machine.world.onChange(() => machine.host.up || this.lock.reboot());
   }
