@@ -3,7 +3,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import { captureBeforeRestart, clusterSettled, ownersReachable, sameRing } from '../checks/addresses.ts';
-import { mandatory, onlyInPlan } from '../checks/check.ts';
+import { onlyInPlan } from '../checks/check.ts';
 import { warnOfContainersAtReset } from '../checks/containers.ts';
 import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
 import { canRunAsRoot, dockerRuns, weaveFullyRemoved } from '../checks/hosts.ts';
