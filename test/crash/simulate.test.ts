@@ -22,6 +22,8 @@ const searches: Record<keyof typeof plants, readonly [invariant: string, seed: n
   'short-list': ['peers-kept', 5],
   'green-header': ['verdict', 70],
   'quiet-end': ['proved', 1],
+  'password-on-record': ['secret', 1],
+  'rest-after-fault': ['confirmed', 1],
 };
 
 const printedIn = (stdout: string): string => /--schedule '(.*)'$/m.exec(stdout)?.[1] ?? '';

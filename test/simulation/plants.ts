@@ -14,7 +14,7 @@ export const plants = {
     wrong: 'const majorityOf = (count: number) => Math.ceil(count / 2);',
   },
   'no-fence': {
-    file: 'source/session/change/effect-runner.ts',
+    file: 'source/session/change/send-commands.ts',
     right: 'fence.wrap(command)',
     wrong: 'command',
   },
@@ -31,10 +31,10 @@ export const plants = {
     wrong: "mark.run === '' &&",
   },
   'short-list': {
-    file: 'source/change/procedures/add.ts',
-    right: 'extendedPeerList(context, ids, id, entry)',
+    file: 'source/change/steps/join.ts',
+    right: 'nextPeerList(context, ids, added, leaving)',
     wrong:
-      'extendedPeerList(context, ids, id, entry).filter((one) => !findSilentPeers(context, ids).includes(one))',
+      'nextPeerList(context, ids, added, leaving).filter((one) => !findSilentPeers(context, ids).includes(one))',
     unguard: {
       file: 'source/change/steps/look-ahead.ts',
       right: 'if (found.length === 0) return null;',
@@ -53,6 +53,17 @@ export const plants = {
     file: 'source/change/steps/prove-traffic.ts',
     right: 'test && describeTrafficFaults(test, context)',
     wrong: '[]',
+  },
+  'password-on-record': {
+    file: 'source/change/procedures/password-params.ts',
+    right: "saved: passwordState.write({ source: chosen || args.askPassword ? 'chosen' : 'generated' }),",
+    wrong: "saved: { ...passwordState.write({ source: 'chosen' }), hint: [chosen?.reveal() ?? ''] },",
+  },
+  // "The rest without asking" goes on after a step was blocked.
+  'rest-after-fault': {
+    file: 'source/change/engine/evaluate-step.ts',
+    right: "withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks })",
+    wrong: "withPhase(run, { phase: 'blocked', since, checks })",
   },
 } satisfies Record<string, Plant>;
 
