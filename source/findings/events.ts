@@ -17,7 +17,7 @@ import { currentReport } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { type PeerState, stateFromReport, wasRead } from '../host/peer-state.ts';
 import { containerLosses } from './container-events.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, fixCommand } from './finding.ts';
 import { collectFindings, describeHealth, isBeingFixed, SEVERITY_RANK } from './index.ts';
 import { SYMPTOM_IDS } from './symptoms.ts';
 
@@ -74,9 +74,11 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
 function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const [before, now] = [previous.memory.members, next.memory.members];
   if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
+  // A move takes the old address out of the config before it is out of PEERS.
+  const isWatched = (id: HostAddress) => allHosts(next).some(({ peer }) => peer.address === id);
   const eventsFor = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
     view.peers
-      .filter(({ id }) => !other.has(id))
+      .filter(({ id }) => !other.has(id) && isWatched(id))
       .map(({ id }) => toViewChange(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
   return [
     ...eventsFor(previous, now, 'is no longer in PEERS'),
@@ -244,6 +246,9 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   const findings = collectFindings(view);
   // Most findings leave out the target of a running change.
   if (finding.peers.some((id) => id === change?.target)) return false;
+  // A move goes by other findings once the config has the new address.
+  const { suggestedChange: fix } = finding;
+  if (fix?.args && findings.some(({ suggestedChange: other }) => other && fixCommand(other) === fixCommand(fix))) return false;
   const kind = kindOf(finding);
   const same = findings.filter((other) => kindOf(other) === kind);
   if (finding.peers.length === 0) return same.length === 0;

@@ -1,7 +1,10 @@
+import type { CheckContext } from '../../source/change/checks/check.ts';
+import type { Procedure } from '../../source/change/procedure.ts';
 import { planPage } from '../../source/change/describe/plan.ts';
+import type { Arguments, Lookups, StoredParams } from '../../source/change/params.ts';
 import { planChange } from '../../source/change/planning.ts';
-import type { ChangeKind } from '../../source/change/procedures/index.ts';
-import { resolveTarget } from '../../source/cli/find-host.ts';
+import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
+import { resolveHost, resolveTarget } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
@@ -59,11 +62,13 @@ export class WatchedBench extends Bench {
     );
     const hostAt = (entry: string) =>
       this.world.resolve(this.dns.get(entry) ?? (/^\d/.test(entry) ? entry : ''));
+    const reach = (to: ReturnType<typeof hostAt>) =>
+      to?.up && !this.world.reaches(id, to.id) ? 'timeout' : to?.weaver ? 'open' : 'refused';
     return (this.world.host(id).weaver ? inspectionOf : spareOf)(id, {
       at: this.world.now,
       file: { ...file, resolved },
       resolves: new Map(asked.map((entry) => [entry, hostAt(entry) !== null])),
-      reaches: new Map(asked.map((entry) => [entry, hostAt(entry)?.weaver ? 'open' : 'refused'])),
+      reaches: new Map(asked.map((entry) => [entry, reach(hostAt(entry))])),
       ...this.facts.get(id),
     });
   }
@@ -90,20 +95,38 @@ export class WatchedBench extends Bench {
     return collectFindings(this.view()).map(({ title }) => title);
   }
 
+  /** The parameters for these arguments, of a procedure that finds them in the view. Throws UsageProblem. */
+  params(kind: ChangeKind, args: Arguments = {}): StoredParams {
+    const [view, inventory] = [this.view(), inventoryOf(...this.config.values())];
+    const lookups = { view, inventory, findHost: (word: string) => resolveHost(word, inventory, view) };
+    return procedures[kind].params?.resolve(args, lookups as Lookups) as StoredParams;
+  }
+
+  /** What checks see now. Each host is asked about the entries that the procedure wants to know about. */
+  context(procedure: Procedure, view = this.view()): CheckContext {
+    const readings = [...this.config]
+      .filter(([, peer]) => procedure.hosts.some(({ address }) => address === peer.address))
+      .map(
+        ([id, { address }]) => [address, this.#read(id, procedure.readHost(address, { view }).args)] as const,
+      );
+    return { now: this.world.now, view, readings: new Map(readings), saved: procedure.initialState };
+  }
+
+  /** The procedure of a change of the whole cluster, as it would be planned now. */
+  procedure(kind: ChangeKind, params: StoredParams): Procedure {
+    const cluster = { inventory: inventoryOf(...this.config.values()), view: this.view() };
+    const procedure = planChange(kind, null, cluster, params);
+    if (typeof procedure === 'string') throw new Error(procedure);
+    return procedure;
+  }
+
   /** What `weave-console plan` prints. */
   plan(kind: ChangeKind, word?: string): string {
     const [view, inventory] = [this.view(), inventoryOf(...this.config.values())];
     const target = word === undefined ? null : resolveTarget(kind, word, inventory, view);
     const procedure = planChange(kind, target, { inventory, view });
     if (typeof procedure === 'string') return procedure;
-    const readings = [...this.config]
-      .filter(([, peer]) => procedure.hosts.some(({ address }) => address === peer.address))
-      .map(
-        ([id, { address }]) => [address, this.#read(id, procedure.readHost(address, { view }).args)] as const,
-      );
-    return planPage(procedure, { now: this.world.now, view, readings: new Map(readings), saved: {} }).join(
-      '\n',
-    );
+    return planPage(procedure, this.context(procedure, view)).join('\n');
   }
 }
 

@@ -6,19 +6,20 @@ import { hostPart } from '../../host/address.ts';
 import type { AddressChange, HostAddress } from '../../host/inventory.ts';
 import { areLinked, type PeerName, type PeerRef, type PeerReport } from '../../weave/peer-report.ts';
 import {
-  block,
   type Check,
   type CheckContext,
   type CheckIssue,
   check,
+  checkFactory,
   inconclusive,
   mandatory,
   readsHosts,
   warn,
 } from './check.ts';
 import { lookUpHost } from './host-lookup.ts';
+import { hostsReachable } from './hosts.ts';
 import { hostPeerList } from './peer-lists.ts';
-import { answeringPeerReports, checkAvailableReports, peerCheck } from './reports.ts';
+import { answeringPeerReports, checkAvailableReports, noAnswerIssue, peerCheck } from './reports.ts';
 
 /** A peer that has moved: its entry in the config, its addresses, its former peer name if known, and the other peers. */
 export type MovedPeer = AddressChange & {
@@ -39,6 +40,16 @@ const peersLinkedAt = (reports: readonly HostReport[], address: string): readonl
 
 /** Returns the random number that a weave got at its start, as a report has it. A clone has the same name, but not this. */
 const incarnation = ({ peers }: PeerReport, name: PeerName) => peers.find((peer) => peer.name === name)?.uid;
+
+/** Creates a check of the moved peer's report. All such checks give the same one reason if there is no report. */
+const movedPeerCheck = checkFactory<HostAddress, PeerReport>(
+  (context, id, run) => {
+    const { report } = lookUpHost(context, id);
+    const reached = hostsReachable([id]).run(context);
+    return reached.level !== 'pass' ? reached : report === null ? noAnswerIssue(context, id) : run(report);
+  },
+  (id) => [id],
+);
 
 /** Returns the doubt about a peer whose former name nobody knows. Its link to itself at the old address removes it. */
 const unknownNameIssue = (
@@ -62,7 +73,7 @@ export const isSamePeer = (moved: MovedPeer): Check => {
   const { host, from, to, name, others } = moved;
   const there = `The host at the new address ${to}`;
   return mandatory(
-    peerCheck(block)(host, 'same-peer', 'The same peer answers at the new address', (own, context) => {
+    movedPeerCheck(host, 'same-peer', 'The same peer answers at the new address', (own, context) => {
       if (name !== null && own.name !== name)
         return `${there} is ${label(own)} (${own.name}), and not the peer that has moved (${name}). Check the address.`;
       if (others.length === 0) return null;
@@ -83,7 +94,7 @@ export const isSamePeer = (moved: MovedPeer): Check => {
 
 /** Checks that the new address leads to the peer. If SSH connects to another one, only the links of the others show that. */
 export const hasNewAddress = ({ host, to, others }: MovedPeer): Check =>
-  peerCheck(inconclusive)(host, 'new-address', 'The peer has the new address', (own, context) =>
+  movedPeerCheck(host, 'new-address', 'The peer has the new address', (own, context) =>
     lookUpHost(context, host).state?.peer.host === to ||
     peersLinkedAt(answeringPeerReports(context, others), to).some(({ name }) => name === own.name)
       ? null

@@ -3,9 +3,8 @@ import { portSuffix } from '../../host/address.ts';
 import { type HostConfig, withNewAddress } from '../../host/inventory.ts';
 import { weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses.ts';
-import { type CheckContext, mandatory, onlyInPlan } from '../checks/check.ts';
+import { type CheckContext, onlyInPlan } from '../checks/check.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
-import { hostsReachable } from '../checks/hosts.ts';
 import { linkedWithAllPeers } from '../checks/links.ts';
 import {
   dialsNewAddress,
@@ -89,7 +88,6 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
       preCheck({
         why: 'The same peer must answer at the new address, and the others must reach it there.',
         preconditions: [
-          mandatory(hostsReachable([id])),
           isSamePeer(moved),
           hasNewAddress(moved),
           ...warnOfAbsentPeers(others, () => 'Run this move again when it is back.'),

@@ -89,7 +89,12 @@ export const findMoves = memoize((view: ClusterView): readonly Move[] => {
     const member = peers.find(({ id }) => id === hostOf(from));
     if (member?.name) {
       const now = linked.find(({ name }) => name === member.name && !directory.shared.has(name));
-      const isAway = member.id === from ? member.state === 'silent' : member.reported !== null;
+      // SSH may take another way to the host. A firewall mostly causes a timeout, and an unused address has no route.
+      const hasNoRoute = reports.some(({ report }) =>
+        report.connections.some(({ address, fault }) => fault === 'no-route' && hostPart(address) === from),
+      );
+      const answers = member.reported !== null;
+      const isAway = member.id === from ? member.state === 'silent' || (answers && hasNoRoute) : answers;
       return now && isAway ? [{ ...now, host: member.id, from, isSure: true }] : [];
     }
     const [now, ...more] = strangers;
@@ -97,7 +102,8 @@ export const findMoves = memoize((view: ClusterView): readonly Move[] => {
     // A host that refuses is still there, and a listed stranger is just a peer that the config lacks.
     const refuses = faults.some(({ address, fault }) => fault === 'refused' && hostPart(address) === from);
     if (refuses || isListed(view, now.to)) return [];
-    const host = member ? member.state === 'silent' && member.id : spareNamed(now.name)?.peer.address;
+    const spare = spareNamed(now.name) ?? outside.find((host) => host.peer.address === now.to && !currentReport(host));
+    const host = member ? member.state === 'silent' && member.id : spare?.peer.address;
     return host ? [{ ...now, host, from, isSure: false }] : [];
   });
 });

@@ -20,6 +20,7 @@ import {
   peerStatus,
 } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { findMoves } from '../../cluster/members/moves.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { isPartition } from '../../findings/unreachable-owners.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -251,7 +252,11 @@ const specialKeys: readonly KeyBinding[] = [
         return clusterChangeLabel('remove old name')(where);
       const label = peerChangeLabel('remove dead', aliveRefusal)(where);
       // A stopped peer should more likely be started, so the bar doesn't offer this key. It still works.
-      return typeof label === 'string' && selectedPeer(where)?.state === 'stopped' ? '' : label;
+      // Nor for one that has probably moved.
+      const isAlive =
+        selectedPeer(where)?.state === 'stopped' ||
+        findMoves(where.context.model.view).some(({ host }) => host === where.target);
+      return typeof label === 'string' && isAlive ? '' : label;
     },
     ...planKeyFields(removeDeadPeer.kind),
     run: (ui) =>
