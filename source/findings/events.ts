@@ -1,5 +1,5 @@
 import { listNames } from '../base/text/formatting.ts';
-import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
+import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
 import {
   appearsDown,
   describePeer,
@@ -11,6 +11,7 @@ import {
   type StyledText,
 } from '../cluster/describe/peer-status.ts';
 import { linkState } from '../cluster/link-states.ts';
+import { findMoves } from '../cluster/members/moves.ts';
 import { hasStaleData } from '../cluster/members/removed-peers.ts';
 import { withoutRetry } from '../host/connection-problem.ts';
 import { currentReport } from '../host/host-state.ts';
@@ -75,10 +76,10 @@ function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewC
   const [before, now] = [previous.memory.members, next.memory.members];
   if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
   // A move takes the old address out of the config before it is out of PEERS.
-  const isWatched = (id: HostAddress) => allHosts(next).some(({ peer }) => peer.address === id);
+  const isMoving = (id: HostAddress) => findMoves(next).some(({ from }) => from === id);
   const eventsFor = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
     view.peers
-      .filter(({ id }) => !other.has(id) && isWatched(id))
+      .filter(({ id }) => !other.has(id) && !isMoving(id))
       .map(({ id }) => toViewChange(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
   return [
     ...eventsFor(previous, now, 'is no longer in PEERS'),
@@ -248,7 +249,11 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   if (finding.peers.some((id) => id === change?.target)) return false;
   // A move goes by other findings once the config has the new address.
   const { suggestedChange: fix } = finding;
-  if (fix?.args && findings.some(({ suggestedChange: other }) => other && fixCommand(other) === fixCommand(fix))) return false;
+  if (
+    fix?.args &&
+    findings.some(({ suggestedChange: other }) => other && fixCommand(other) === fixCommand(fix))
+  )
+    return false;
   const kind = kindOf(finding);
   const same = findings.filter((other) => kindOf(other) === kind);
   if (finding.peers.length === 0) return same.length === 0;

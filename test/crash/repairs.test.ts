@@ -27,9 +27,11 @@ describe('a repair whose console is killed in each step', () => {
     const { end } = await killConsoles(site, { kind: 'heal-split', target: null, reason: 'T-1' }, points);
     expect(end.how).toBe('finished');
     expect(site.done).toEqual(
-      ['systemctl stop -- weave.service', 'weave reset --force', 'systemctl enable --now -- weave.service'].flatMap(
-        (command) => [`${h4} ${command}`, `${h5} ${command}`],
-      ),
+      [
+        'systemctl stop -- weave.service',
+        'weave reset --force',
+        'systemctl enable --now -- weave.service',
+      ].flatMap((command) => [`${h4} ${command}`, `${h5} ${command}`]),
     );
     await expectReset(site, addresses(5), h5);
   });
@@ -47,7 +49,12 @@ describe('a repair whose console is killed in each step', () => {
       { step: `forget:${to}`, when: 'running' },
       summary,
     ];
-    const request = { kind: 'move-peer', target: null, reason: 'T-1', args: { host: from, address: to } } as const;
+    const request = {
+      kind: 'move-peer',
+      target: null,
+      reason: 'T-1',
+      args: { host: from, address: to },
+    } as const;
     const { end } = await killConsoles(site, request, points);
     expect(end.how).toBe('finished');
     expect(site.done).toEqual(moveCommands(site.demo));

@@ -20,7 +20,7 @@ describe('a person who presses the key that a finding offers', () => {
     screen.type('H');
     await screen.until(/Keep the side of: _/);
     await typeOut(screen, 'h2');
-    await screen.until(/Heal the split: reset h1\?/);
+    await screen.until(/Reset h1\. Keep h2/);
     await walk(screen);
     expect(await statusAfter(demo)).toMatchObject(healthy(addresses(2)));
   });

@@ -23,7 +23,10 @@ export const trustNewAddress = (demo: DemoCluster): void => {
   appendFileSync(file, `${line?.replace(from, to)}\n`);
 };
 
-const membersAfter = (demo: DemoCluster) => [...demo.peers.slice(0, -1).map(({ address }) => address), moveOf(demo).to];
+const membersAfter = (demo: DemoCluster) => [
+  ...demo.peers.slice(0, -1).map(({ address }) => address),
+  moveOf(demo).to,
+];
 
 /** The commands of a move, each once. */
 export const moveCommands = (demo: DemoCluster): readonly string[] => {
@@ -38,6 +41,8 @@ export const expectMoved = async (site: Site): Promise<void> => {
   for (const on of members) expect(fileOn(site, on, 'etc/sysconfig/weave')).toBe(environmentOf(members));
   for (const { direct } of demo.stage.world.weavers()) expect(direct).toEqual(members);
   const { hosts } = inventoryAt(demo.configFile);
-  expect(hosts.slice(0, members.length).map(({ address, host }) => [address, host])).toEqual(members.map((one) => [one, one]));
+  expect(hosts.slice(0, members.length).map(({ address, host }) => [address, host])).toEqual(
+    members.map((one) => [one, one]),
+  );
   expect(await statusAfter(demo)).toMatchObject(healthy(members));
 };

@@ -1,8 +1,8 @@
 import type { CheckContext } from '../../source/change/checks/check.ts';
-import type { Procedure } from '../../source/change/procedure.ts';
 import { planPage } from '../../source/change/describe/plan.ts';
 import type { Arguments, Lookups, StoredParams } from '../../source/change/params.ts';
 import { planChange } from '../../source/change/planning.ts';
+import type { Procedure } from '../../source/change/procedure.ts';
 import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
 import { resolveHost, resolveTarget } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';

@@ -6,7 +6,8 @@ import { runCli } from '../support/cli.ts';
 import { expectMoved, moveCommands, moveOf, trustNewAddress } from '../support/moved-host.ts';
 
 const { openSite, openConsole, closeConsole } = changeTest();
-const move = (host: string, address: string) => ({ kind: 'move-peer', target: null, reason: 'T-7', args: { host, address } }) as const;
+const move = (host: string, address: string) =>
+  ({ kind: 'move-peer', target: null, reason: 'T-7', args: { host, address } }) as const;
 
 describe('moving a peer', () => {
   it('corrects the peers, and later only the config of a colleague', async () => {
@@ -20,7 +21,9 @@ describe('moving a peer', () => {
     await closeConsole(anna);
     await expectMoved(site);
     writeFileSync(configFile, oldConfig);
-    expect(await run(openConsole('ben'), move(from, to), { expects: ['same-peer'] })).toMatchObject({ how: 'finished' });
+    expect(await run(openConsole('ben'), move(from, to), { expects: ['same-peer'] })).toMatchObject({
+      how: 'finished',
+    });
     expect(site.done).toEqual(moveCommands(site.demo));
     await expectMoved(site);
   });
@@ -42,7 +45,10 @@ describe('moving a peer', () => {
     const watched = () => session.snapshot().inventory.hosts[2]?.address;
     await service.prepare(null);
     const request = move(from, to);
-    const plan = service.plan({ ...request, params: await service.resolveParams(request.kind, request.args) });
+    const plan = service.plan({
+      ...request,
+      params: await service.resolveParams(request.kind, request.args),
+    });
     expect(watched()).toBe(to);
     if (plan.ok) plan.maintenance.send({ kind: 'pause' });
     await expect.poll(watched).toBe(from);

@@ -51,8 +51,8 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
   const canJoin = (peer: HostConfig) =>
     joinChecks({ peer, others: kept, absent: reset.filter((id) => id !== peer.address) });
   return {
-    title: `Heal the split: reset ${names}`,
-    about: [`The side of ${listNames(kept)} is kept, and its weave keeps running.`],
+    title: 'Heal the split',
+    about: [`Reset ${names}. Keep ${listNames(kept)}, where weave keeps running.`],
     hosts: [...staying, ...side],
     resetHosts: reset,
     steps: (saved) => [

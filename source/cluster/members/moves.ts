@@ -102,7 +102,8 @@ export const findMoves = memoize((view: ClusterView): readonly Move[] => {
     // A host that refuses is still there, and a listed stranger is just a peer that the config lacks.
     const refuses = faults.some(({ address, fault }) => fault === 'refused' && hostPart(address) === from);
     if (refuses || isListed(view, now.to)) return [];
-    const spare = spareNamed(now.name) ?? outside.find((host) => host.peer.address === now.to && !currentReport(host));
+    const spare =
+      spareNamed(now.name) ?? outside.find((host) => host.peer.address === now.to && !currentReport(host));
     const host = member ? member.state === 'silent' && member.id : spare?.peer.address;
     return host ? [{ ...now, host, from, isSure: false }] : [];
   });

@@ -27,7 +27,10 @@ const inactive = unitOf({ active: 'inactive', sub: 'dead' });
 const stop = (bench: WatchedBench, ...hosts: readonly string[]): WatchedBench => {
   for (const id of hosts) {
     bench.world.exit(id, 0);
-    bench.facts.set(id, { unit: inactive, container: known({ status: 'exited', exitCode: 0, restartPolicy: 'no' }) });
+    bench.facts.set(id, {
+      unit: inactive,
+      container: known({ status: 'exited', exitCode: 0, restartPolicy: 'no' }),
+    });
   }
   bench.pass(5);
   return bench;
@@ -60,7 +63,7 @@ const planned = (bench: WatchedBench, keep?: string) =>
   bench.procedure('heal-split', bench.params('heal-split', { keep }));
 
 describe('the side to reset', () => {
-  const after = (bench: WatchedBench, happens: (bench: WatchedBench) => void): WatchedBench => {
+  const later = (bench: WatchedBench, happens: (bench: WatchedBench) => void): WatchedBench => {
     happens(bench);
     bench.pass(120);
     return bench;
@@ -70,17 +73,22 @@ describe('the side to reset', () => {
     ['may come first in the config', () => splitInto('h1', 'h2 h3'), undefined, 'h1'],
     ['is all but the largest of three', () => splitInto('h1 h2', 'h3 h4 h5', 'h6'), undefined, 'h1 h2 h6'],
     ['is the one that a person does not name', threeAgainstTwo, 'h5', 'h1 h2 h3'],
-    ['includes a stopped peer that owns addresses there', () => stop(threeAgainstTwo(), 'h5'), undefined, 'h4 h5'],
+    [
+      'includes a stopped peer that owns addresses there',
+      () => stop(threeAgainstTwo(), 'h5'),
+      undefined,
+      'h4 h5',
+    ],
     [
       'leaves out a peer that is down',
-      () => after(threeAgainstTwo(), ({ world }) => world.powerOff('h5')),
+      () => later(threeAgainstTwo(), ({ world }) => world.powerOff('h5')),
       undefined,
       'h4',
     ],
     [
       'is a peer that lost its data and started alone, although it is an owner on both sides',
       () =>
-        after(clusterOf(3), (bench) => {
+        later(clusterOf(3), (bench) => {
           bench.world.wipe('h3');
           bench.world.cut(['h1', 'h2'], ['h3']);
           bench.create(['h3']).world.heal();
@@ -98,13 +106,13 @@ describe('the side to reset', () => {
     ['is chosen by a person in a tie', () => splitInto('h1 h2', 'h3 h4'), 'h4', 'h1 h2'],
     [
       'is not chosen if a peer that is down could make it a tie',
-      () => after(splitInto('h1 h2', 'h3 h4'), ({ world }) => world.powerOff('h4')),
+      () => later(splitInto('h1 h2', 'h3 h4'), ({ world }) => world.powerOff('h4')),
       undefined,
       'No side is clearly the largest: h1 h2 | h3. Name a peer of the side to keep: weave-console heal --keep h1, or weave-console heal --keep h3',
     ],
     [
       'is never one that only the network has cut off',
-      () => after(clusterOf(5), ({ world }) => world.cut(['h1', 'h2', 'h3'], ['h4', 'h5'])),
+      () => later(clusterOf(5), ({ world }) => world.cut(['h1', 'h2', 'h3'], ['h4', 'h5'])),
       'h1',
       "The peers were not seeded apart, they only can't reach each other: h1 h2 h3 | h4 h5. Reset no peer. They join by themselves once the cause is gone, which weave-console status names.",
     ],
@@ -120,7 +128,9 @@ describe('the side to reset', () => {
 
   it('stays in a lock record that has no room for the containers of 50 peers', () => {
     const reset = Array.from({ length: 50 }, (_, at) => `10.77.100.${100 + at}`);
-    const containers = Object.fromEntries(reset.map((id) => [`attached:${id}`, ['c'.repeat(200), 'd'.repeat(200)]]));
+    const containers = Object.fromEntries(
+      reset.map((id) => [`attached:${id}`, ['c'.repeat(200), 'd'.repeat(200)]]),
+    );
     const saved = boundedNotes({ ...containers, ...storeSides({ keep: host('h1'), reset }).saved });
     expect(healParams.restore({ saved })?.reset).toEqual(reset);
   });
@@ -157,8 +167,18 @@ describe('the steps of a heal, after it was planned for h4 and h5', () => {
       },
       'block whole-side !',
     ],
-    ['stop nothing once the kept side is gone', `stop:${h4}`, (bench) => stop(bench, 'h1', 'h2', 'h3'), 'block kept-side !, unknown same-ring !, unknown no-partition'],
-    ['reset no peer while another of its side runs', `wipe:${h4}`, (bench) => stop(bench, 'h4'), 'block side-stopped !'],
+    [
+      'stop nothing once the kept side is gone',
+      `stop:${h4}`,
+      (bench) => stop(bench, 'h1', 'h2', 'h3'),
+      'block kept-side !, unknown same-ring !, unknown no-partition',
+    ],
+    [
+      'reset no peer while another of its side runs',
+      `wipe:${h4}`,
+      (bench) => stop(bench, 'h4'),
+      'block side-stopped !',
+    ],
     ['reset a peer once its whole side is stopped', `wipe:${h4}`, stopped, ''],
     [
       "reset no peer while another of its side can't be read",
@@ -166,7 +186,12 @@ describe('the steps of a heal, after it was planned for h4 and h5', () => {
       (bench) => stopped(bench).world.powerOff('h5'),
       'unknown side-stopped !',
     ],
-    ['start no peer while another has its old data', `start:${h4}`, (bench) => wipe(stopped(bench), 'h4'), 'block old-data-gone'],
+    [
+      'start no peer while another has its old data',
+      `start:${h4}`,
+      (bench) => wipe(stopped(bench), 'h4'),
+      'block old-data-gone',
+    ],
     ['start a peer once its whole side is reset', `start:${h4}`, (bench) => wipe(bench, 'h4', 'h5'), ''],
   ])('%s', (_, step, happens, expected) => {
     const bench = threeAgainstTwo();
@@ -191,7 +216,11 @@ describe('the steps of a heal, after it was planned for h4 and h5', () => {
   });
 
   it.each([
-    ['adds what a short list lacks, and keeps its options', `--no-dns ${h4} ${h5}`, `+ PEERS="--no-dns ${h4} ${h5} ${ids(3).map(host).join(' ')}"`],
+    [
+      'adds what a short list lacks, and keeps its options',
+      `--no-dns ${h4} ${h5}`,
+      `+ PEERS="--no-dns ${h4} ${h5} ${ids(3).map(host).join(' ')}"`,
+    ],
     ['leaves a list without its own host as it is', ['h1', 'h2', 'h3', 'h5'].map(host).join(' '), undefined],
   ])('correct PEERS: it %s', (_, list, added) => {
     const bench = threeAgainstTwo();
@@ -210,7 +239,9 @@ describe('the plan of a heal', () => {
     bench.facts.set('h5', { containers: containersOf([container('db', { method: 'attach' })]) });
     const procedure = planned(bench);
     expect(planPage(procedure, bench.context(procedure)).filter((line) => line.startsWith('▲'))).toEqual([
-      expect.stringMatching(/2 containers on h4 h5 will lose the weave network: web db\..* must be created anew: web\.$/),
+      expect.stringMatching(
+        /2 containers on h4 h5 will lose the weave network: web db\..* must be created anew: web\.$/,
+      ),
     ]);
   });
 
@@ -223,8 +254,16 @@ describe('the plan of a heal', () => {
 
 describe('the finding of a split', () => {
   it.each([
-    ['offers the heal', ['h1 h2 h3', 'h4 h5'], { remedy: 'Heal the split: keep h1 h2 h3, reset h4 h5.', fix: { kind: 'heal-split' } }],
-    ['counts the sides', ['h1 h2 h3', 'h4', 'h5'], { title: '3 clusters: h1 h2 h3 | h4 | h5', fix: { kind: 'heal-split' } }],
+    [
+      'offers the heal',
+      ['h1 h2 h3', 'h4 h5'],
+      { remedy: 'Heal the split: keep h1 h2 h3, reset h4 h5.', fix: { kind: 'heal-split' } },
+    ],
+    [
+      'counts the sides',
+      ['h1 h2 h3', 'h4', 'h5'],
+      { title: '3 clusters: h1 h2 h3 | h4 | h5', fix: { kind: 'heal-split' } },
+    ],
     [
       'has a command for each side of a tie',
       ['h1', 'h2'],

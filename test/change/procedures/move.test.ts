@@ -49,7 +49,8 @@ const resolved = (bench: WatchedBench, word: string, address: string): string =>
 
 describe('the arguments of a move', () => {
   const usual = `${from} to ${to} as ${to}`;
-  const noAddress = (word: string) => `${JSON.stringify(word)} is not the IPv4 address of a host, such as 10.0.0.18.`;
+  const noAddress = (word: string) =>
+    `${JSON.stringify(word)} is not the IPv4 address of a host, such as 10.0.0.18.`;
   it.each<readonly [string, () => WatchedBench, string, string, string]>([
     ['name the host by its old address', lost, from, to, usual],
     ['name it as the others know it', lost, 'h5', to, usual],
@@ -63,19 +64,46 @@ describe('the arguments of a move', () => {
       to,
       `SSH reaches h5 at its old address ${from}. Correct that first, in your ssh_config or with: weave-console config edit`,
     ],
-    ['never give it the address of another peer', lost, from, host('h3'), `${host('h3')} is the address of another peer, h3. Check the new address of ${from}.`],
+    [
+      'never give it the address of another peer',
+      lost,
+      from,
+      host('h3'),
+      `${host('h3')} is the address of another peer, h3. Check the new address of ${from}.`,
+    ],
     ['are not the same twice', lost, from, from, `${from} is named twice. Name the old address first.`],
-    ['must change something', () => clusterOf(3), 'h2', host('h2'), `h2 is known at ${host('h2')} already. If a peer still has its old address, name that.`],
-    ['name a host that is known', () => clusterOf(1), 'h9', to, `test has no host "h9". It has: ${host('h1')}.`],
+    [
+      'must change something',
+      () => clusterOf(3),
+      'h2',
+      host('h2'),
+      `h2 is known at ${host('h2')} already. If a peer still has its old address, name that.`,
+    ],
+    [
+      'name a host that is known',
+      () => clusterOf(1),
+      'h9',
+      to,
+      `test has no host "h9". It has: ${host('h1')}.`,
+    ],
     ...['10.77.0.256', '10.77.0.025', '0.0.0.0', '127.0.0.1', 'h8', '10.77.0.25:6783', '10.77.0.25"\n'].map(
-      (word) => [`don't take ${JSON.stringify(word)} as an address`, () => clusterOf(1), 'h1', word, noAddress(word)] as const,
+      (word) =>
+        [
+          `don't take ${JSON.stringify(word)} as an address`,
+          () => clusterOf(1),
+          'h1',
+          word,
+          noAddress(word),
+        ] as const,
     ),
   ])('%s', (_, bench, word, address, expected) => {
     expect(resolved(bench(), word, address)).toBe(expected);
   });
 
   it('are not restored from a lock record that has no address in them', () => {
-    expect(moveParams.restore(storeMove({ from, to: '-oProxyCommand=x', host: to, name: null }))).toBeUndefined();
+    expect(
+      moveParams.restore(storeMove({ from, to: '-oProxyCommand=x', host: to, name: null })),
+    ).toBeUndefined();
   });
 });
 
@@ -86,7 +114,12 @@ describe('the pre-check of a move', () => {
     ['passes for a peer that remembers the old address as its own', moved, () => ({}), ''],
     ['warns if nobody knows who had the old address', restarted, () => ({}), 'warn same-peer !'],
     ['blocks for another peer', moved, (bench) => ({ name: nameOf(bench, 'h4') }), 'block same-peer !'],
-    ['blocks if a peer is still linked from the old address', moved, () => ({ from: host('h4') }), 'block same-peer !'],
+    [
+      'blocks if a peer is still linked from the old address',
+      moved,
+      () => ({ from: host('h4') }),
+      'block same-peer !',
+    ],
     [
       'blocks for a host without weave',
       moved,
@@ -121,14 +154,18 @@ describe('the pre-check of a move', () => {
     ],
   ])('%s', (_, create, given, expected) => {
     const bench = create();
-    const procedure = bench.procedure('move-peer', storeMove({ from, to, host: to, name: null, ...given(bench) }));
+    const procedure = bench.procedure(
+      'move-peer',
+      storeMove({ from, to, host: to, name: null, ...given(bench) }),
+    );
     expect(issues(procedure, 'preflight', bench.context(procedure))).toBe(expected);
   });
 });
 
 describe('the steps of a move', () => {
   const h1 = host('h1');
-  const planned = (bench: WatchedBench) => bench.procedure('move-peer', storeMove({ from, to, host: to, name: null }));
+  const planned = (bench: WatchedBench) =>
+    bench.procedure('move-peer', storeMove({ from, to, host: to, name: null }));
 
   it.each([
     ['in its place', `${from} ${h1}`, `${to} ${h1}`],
@@ -139,7 +176,9 @@ describe('the steps of a move', () => {
     const bench = moved();
     bench.lists.set('h1', before);
     const procedure = planned(bench);
-    expect(stepOf(procedure, `list:${h1}`).diff?.(bench.context(procedure))?.lines.at(-1)).toBe(`+ PEERS="${after}"`);
+    expect(stepOf(procedure, `list:${h1}`).diff?.(bench.context(procedure))?.lines.at(-1)).toBe(
+      `+ PEERS="${after}"`,
+    );
   });
 
   it('connect and forget with exactly the port that weave has', () => {
@@ -152,7 +191,10 @@ describe('the steps of a move', () => {
       `weave connect ${to}:6783`,
       `weave forget ${from}:6783`,
     ]);
-    expect(steps.map((id) => missing(procedure, id, context))).toEqual(['block dials-new:h1', 'block forgot-old:h1']);
+    expect(steps.map((id) => missing(procedure, id, context))).toEqual([
+      'block dials-new:h1',
+      'block forgot-old:h1',
+    ]);
   });
 
   it('end with a warning while a PEERS has the old address', () => {
@@ -164,12 +206,22 @@ describe('the steps of a move', () => {
 
 describe('the config after a move', () => {
   it.each([
-    ['has the new address in the same place, with its settings', [{ address: from, port: 2222 }, { address: 'h1' }], [{ address: to, port: 2222 }, { address: 'h1' }]],
+    [
+      'has the new address in the same place, with its settings',
+      [{ address: from, port: 2222 }, { address: 'h1' }],
+      [{ address: to, port: 2222 }, { address: 'h1' }],
+    ],
     ['lets SSH follow', [{ address: from, host: from }], [{ address: to, host: to }]],
     ['keeps another way for SSH', [{ address: from, host: 'h5.mgmt' }], [{ address: to, host: 'h5.mgmt' }]],
-    ['has the new address only once', [{ address: from }, { address: to, port: 22 }], [{ address: to, port: 22 }]],
+    [
+      'has the new address only once',
+      [{ address: from }, { address: to, port: 22 }],
+      [{ address: to, port: 22 }],
+    ],
   ])('%s', (_, before: readonly { address: string }[], after) => {
-    expect(afterAddressChange(before, { from, to }, (old) => withNewAddress(old, { from, to }))).toEqual(after);
+    expect(afterAddressChange(before, { from, to }, (old) => withNewAddress(old, { from, to }))).toEqual(
+      after,
+    );
   });
 });
 
@@ -191,6 +243,10 @@ describe('the finding of a moved host', () => {
     const before = bench.view();
     bench.config.delete('h15');
     bench.config.set('h5', inventoryPeer({ address: to }));
-    expect(viewChanges(before, bench.view()).map(({ text }) => text).join('\n')).not.toMatch(/Solved|no longer in PEERS/);
+    expect(
+      viewChanges(before, bench.view())
+        .map(({ text }) => text)
+        .join('\n'),
+    ).not.toMatch(/Solved|no longer in PEERS/);
   });
 });
