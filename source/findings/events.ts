@@ -1,5 +1,5 @@
 import { listNames } from '../base/text/formatting.ts';
-import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import {
   appearsDown,
   describePeer,
