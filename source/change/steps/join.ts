@@ -125,7 +125,7 @@ export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
   const newHost = (id: HostAddress, saved: SavedState): NewHost => ({
     host: requireHost(hosts, id),
     source: ids.find((one) => one === changeState.read(saved).copySource) ?? ids[0] ?? '',
-    stepId: (name) => (isSingle ? name : `${name}:${id}`),
+    isOneOfSeveral: !isSingle,
   });
   const firstList = (context: CheckContext, { host, source }: NewHost, saved: SavedState) =>
     [

@@ -24,46 +24,58 @@ export type NewHost = {
   readonly host: HostConfig;
   /** The peer whose files it gets. */
   readonly source: HostAddress;
-  /** Returns the id of its step with this name. */
-  readonly stepId: (name: string) => string;
+  /** Whether other hosts join in the same change. */
+  readonly isOneOfSeveral: boolean;
 };
+
+/** Returns the id of a new host's step. That of a single host is the one that all releases have stored. */
+const stepId = ({ host, isOneOfSeveral }: NewHost, name: string): string =>
+  isOneOfSeveral ? `${name}:${host.address}` : name;
 
 /** Returns the steps that give a new host the environment files and the unit of a peer. `list` returns its PEERS. */
 export const configureNewHostSteps = (
   run: string,
-  { host, source: from, stepId }: NewHost,
+  newHost: NewHost,
   list: (context: CheckContext) => readonly string[],
   group: Step['group'],
-): readonly Step[] => [
-  copyEnvironmentFileStep(run, host, {
-    from,
-    list,
-    id: stepId('write-file'),
-    why: 'All other settings are copied from the peers.',
-    group,
-  }),
-  ...copyExtraEnvironmentFileSteps(run, host, { from, group }),
-  ...(host.siteUnit
-    ? [installUnitStep(run, host, { id: stepId('unit'), group })]
-    : copyUnitSteps(run, host, { id: stepId('unit'), from, part: 'launch', group })),
-];
+): readonly Step[] => {
+  const { host, source: from } = newHost;
+  return [
+    copyEnvironmentFileStep(run, host, {
+      from,
+      list,
+      id: stepId(newHost, 'write-file'),
+      why: 'All other settings are copied from the peers.',
+      group,
+    }),
+    ...copyExtraEnvironmentFileSteps(run, host, { from, group }),
+    ...(host.siteUnit
+      ? [installUnitStep(run, host, { id: stepId(newHost, 'unit'), group })]
+      : copyUnitSteps(run, host, { id: stepId(newHost, 'unit'), from, part: 'launch', group })),
+  ];
+};
 
 /**
  * Returns the steps that start weave on a new host, and wait until it is linked with the peers `ids` and knows who owns
  * which addresses. `more` adds to the step that starts it.
  */
 export const startNewHostSteps = (
-  { host, source, stepId }: NewHost,
+  newHost: NewHost,
   ids: readonly HostAddress[],
   { preconditions = [], ...more }: Partial<Step>,
 ): readonly Step[] => {
+  const { host, source, isOneOfSeveral } = newHost;
   const id = host.address;
   const all = [...ids, id];
-  const group = { id: stepId('start'), title: () => `Start weave on ${id}` };
+  const group = {
+    id: stepId(newHost, 'start'),
+    title: () => `Start weave on ${id}`,
+    isTurn: isOneOfSeveral || undefined,
+  };
   return [
     step({
       ...startWeaveFields(host),
-      id: stepId('launch'),
+      id: stepId(newHost, 'launch'),
       action: commandAction((context) => {
         const { facts } = lookUpHost(context, source);
         const copied = (name: string) =>
@@ -99,7 +111,7 @@ export const startNewHostSteps = (
       ...more,
     }),
     primeStep(host, all, {
-      id: stepId('prime'),
+      id: stepId(newHost, 'prime'),
       why: 'Not needed where the new peer knows the addresses already.',
       group,
       preconditions: [unitRuns(id), linkedWithAllPeers(id, ids), mandatory(sameRing(ids))],
