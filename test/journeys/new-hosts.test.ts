@@ -12,6 +12,7 @@ it('adds two hosts that are typed into the list, with one question for all files
   screen.type(addresses(4, 5).join(' '));
   await screen.until(/Address: 127\.77\.0\.14 127\.77\.0\.15/);
   screen.type('\r');
+  await screen.until(/Add h4 .* h5 .*\?/);
   expect((await walk(screen)).steps).toBe(5);
   const members = addresses(1, 2, 3, 4, 5);
   expect(await statusAfter(demo)).toMatchObject(healthy(members));
@@ -35,6 +36,7 @@ it('replaces a running peer from the list of actions', async (test) => {
   screen.type('127.77.0.14');
   await screen.until(/Address: 127\.77\.0\.14/);
   screen.type('\r');
+  await screen.until(/Replace h1 .* with h4/);
   await walk(screen);
   expect(await statusAfter(demo)).toMatchObject(healthy(addresses(2, 3, 4)));
 });
@@ -51,7 +53,7 @@ it('replaces a dead peer, and then lists the dead host last among those to add',
   screen.type('\r');
   await screen.until(/a add/);
   screen.type('a');
-  await screen.until(/▸ h5 +127\.77\.0\.15\n +other hosts.*\n.*127\.77\.0\.13 +removed as dead/);
+  await screen.until(/▸ h5 +127\.77\.0\.15 *\n +other hosts.*\n +h3 +127\.77\.0\.13 +removed as dead/);
 });
 
 it('refuses a host that is named twice before the console opens', async (test) => {

@@ -56,7 +56,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
     ? (['warning', 'finished with problems'] as const)
     : endings[record.end];
   const isDone = record.end === 'finished';
-  const said = `${record.title.replace(/ \([^)]*\)$/, '')}: ${record.result}.`;
+  const said = `${record.title.replace(/ \([^)]*\)/g, '')}: ${record.result}.`;
   const facts: readonly LabeledValue[] = [
     ...recordFacts(record),
     ...(isDone ? doneFacts(record) : []),

@@ -80,7 +80,7 @@ const stepsWithWork = ({ procedure, phases, saved, context }: Run): readonly Ste
       ((isOpen || phase.phase === 'skipped') && step.autoSkipReason?.(saved) != null) ||
       (isOpen &&
         step.on !== null &&
-        !changed.has(step.on) &&
+        (step.isRare || !changed.has(step.on)) &&
         context !== null &&
         isAlreadyDone(step, context));
     if (isIdle) return false;

@@ -12,6 +12,7 @@ import { commandAction, nothingToUndo, perPeerFields, type Step, step } from './
 // that before weave runs there. It is safe once rmpeer has run, because the name then owns nothing and the host has no data.
 
 const state = defineState({ isReused: flagField('name-reused') });
+const isReused = ({ saved }: CheckContext): boolean => state.read(saved).isReused === true;
 
 /** Returns the saved state that says whether weave on the host `id` runs with the peer name that was removed. */
 export const captureReusedName = (context: CheckContext, id: HostAddress): SavedState => {
@@ -22,8 +23,13 @@ export const captureReusedName = (context: CheckContext, id: HostAddress): Saved
 /** Returns the check, changed so that it passes once a new peer has the removed name. */
 export const unlessNameReused = (one: Check): Check => ({
   ...one,
-  run: (context) =>
-    state.read(context.saved).isReused ? pass('The new peer has the removed peer name') : one.run(context),
+  run: (context) => (isReused(context) ? pass('The new peer has the removed peer name') : one.run(context)),
+});
+
+/** Returns the check, changed so that it passes until a new peer has the removed name. */
+const ifNameReused = (one: Check): Check => ({
+  ...one,
+  run: (context) => (isReused(context) ? one.run(context) : pass('The new peer has another peer name')),
 });
 
 /** Returns the step that deletes the tombstone of the removed name on `peer`, if the new peer `id` has that name. */
@@ -32,12 +38,12 @@ export const unmarkReusedNameStep = (peer: HostConfig, id: HostAddress): Step =>
     ...perPeerFields('unmark', peer.address, (who) => `Unmark the peer name of ${id} on ${who}`),
     why: `${id} got the peer name that was removed, and has no old data.`,
     optional: `a peer with the mark keeps warning of ${id}`,
-    autoSkipReason: (saved) => (state.read(saved).isReused ? null : `${id} has another peer name`),
+    isRare: true,
     preconditions: canRunAsRoot(peer.address),
     action: commandAction(({ saved }) => {
       const { peerName } = removalState.read(saved);
       return peerName && isPeerName(peerName) ? removeTombstones(peer, [peerName]) : null;
     }, tombstonesUnchangedCodes),
-    postconditions: [removedNameUnmarked(peer.address)],
+    postconditions: [ifNameReused(removedNameUnmarked(peer.address))],
     undo: nothingToUndo('the mark is only a warning'),
   });

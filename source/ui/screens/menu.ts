@@ -30,7 +30,8 @@ export type MenuItem = {
 /** Returns the items of the menu that adds hosts. Hosts that are gone come last, so that Enter never means one of them. */
 const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
   const ids = view.outside.map(({ peer }) => peer.address);
-  const isDead = (id: HostAddress) => view.removed.some(({ address }) => address === id);
+  const tombstone = (id: HostAddress) => view.removed.find(({ address }) => address === id);
+  const isDead = (id: HostAddress) => tombstone(id) !== undefined;
   // A dead peer that owned no addresses leaves no tombstone.
   const away = view.outside.flatMap((host) =>
     !isDead(host.peer.address) &&
@@ -41,7 +42,7 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
   );
   const spares = ids.filter((id) => !isDead(id) && !away.includes(id));
   const item = (id: HostAddress, ...notes: readonly string[]): MenuItem => ({
-    label: [...new Set([hostDisplayName(view, id), id, ...notes])].join('  '),
+    label: [...new Set([tombstone(id)?.nickname || hostDisplayName(view, id), id, ...notes])].join('  '),
     run: (ui) => openPlanToAdd(ui, [id]),
   });
   const all: MenuItem = {

@@ -132,6 +132,15 @@ describe('replacing a reinstalled peer', () => {
     why: { kind: 'host-key', text: 'It has changed.', layer: 'ssh' },
   } as const;
   const saved = savedBy(replace, world());
+  const mark = {
+    name: NAME,
+    address: 'no-host.invalid',
+    nickname: 'h5',
+    at: null,
+    run: 'r1',
+    executor: host('h1'),
+    begun: true,
+  };
 
   it.each<[string, string, Changes]>([
     ['its new host key is not accepted yet', 'block host-reached !', { hosts: { h5: changedKey } }],
@@ -158,15 +167,20 @@ describe('replacing a reinstalled peer', () => {
     expect(issues(replace, 'rmpeer', { ...world(), doneByHand: new Map() }, saved)).toContain('warn said !');
   });
 
-  it.each<[string, string, string | null]>([
-    ['deletes the mark if weave starts with the removed name', NAME, null],
-    ['keeps the mark if it has another name', 'aa:bb:cc:dd:ee:ff', '10.77.0.15 has another peer name'],
-  ])('%s', (_, name, skipped) => {
-    const started = { ...world({ reports: { h5: { ...returned, name } } }), saved };
+  it.each<[string, string, string]>([
+    ['deletes the mark if weave starts with the removed name', NAME, 'block name-unmarked:h1'],
+    ['keeps the mark if it has another name', 'aa:bb:cc:dd:ee:ff', ''],
+  ])('%s', (_, name, open) => {
+    const started = {
+      ...world({
+        reports: { h5: { ...returned, name } },
+        hosts: { h1: { file, reclaimed: { known: true, value: [mark] } } },
+      }),
+      saved,
+    };
     const after: SavedState = { ...saved, ...stepOf(replace, 'launch', saved).saveState?.(started) };
     const id = `unmark:${host('h1')}`;
-    expect(stepOf(replace, id, after).autoSkipReason?.(after)).toBe(skipped);
-    expect(missing(replace, id, started, after)).toBe('');
-    expect(issues(replace, 'summary', started, after).includes('taken-over')).toBe(skipped !== null);
+    expect(missing(replace, id, started, after)).toBe(open);
+    expect(issues(replace, 'summary', started, after).includes('taken-over')).toBe(open === '');
   });
 });
