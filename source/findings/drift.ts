@@ -21,6 +21,7 @@ import {
 } from '../cluster/rules/consistency-rules.ts';
 import { activePeerListRule, peerListRule } from '../cluster/rules/peer-list-rules.ts';
 import { describeProblems, failedResults, type Rule } from '../cluster/rules/rule.ts';
+import { isIpv4 } from '../host/address.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { upgradeProgress } from '../host/release.ts';
 import { adoptionObstacle } from '../host/startup/peer-list-obstacles.ts';
@@ -180,6 +181,15 @@ export const reportDrift = memoize((context: FindingContext): readonly RawFindin
   return found.filter((one) => one.id !== 'password-mismatch' || one === worst);
 });
 
+/** Returns a hint for a config that a colleague's move has left behind: it has one lost host, and lacks one peer. */
+const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): string => {
+  const lost = spares.filter(({ id, host }) => isIpv4(id) && host.reading?.kind === 'none');
+  const [[from], [to = '']] = [lost, lacking];
+  return from && lost.length === 1 && lacking.length === 1 && isIpv4(to)
+    ? ` If it is the new address of ${from.id}: weave-console move ${from.id} ${to}.`
+    : '';
+};
+
 /** Reports peers that PEERS names, but that the config of this console doesn't have. */
 export const reportUnconfiguredPeers = (context: FindingContext): RawFinding | [] => {
   const { missingInConfig, elsewhere, quorum } = context;
@@ -197,6 +207,6 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding | [
     peers: [],
     title: `${listNames(hosts)} ${is} not in the config here`,
     because: `${where} names ${it}.${isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : ''}`,
-    remedy: `Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.`,
+    remedy: `Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
   };
 };

@@ -203,10 +203,17 @@ export function App(props: AppProps) {
   useEffect(() => props.onNeed(frame.need), [props.onNeed, frame.need]);
 
   const change = changeSnapshot(maintenance.state);
-  useLoginQuestions(questions, at, change !== null && pendingConfirmationId(change) !== null, {
-    ...ui,
-    close: () => update(goBack),
-  });
+  const awaitsConfirmation = change !== null && pendingConfirmationId(change) !== null;
+  const isLockBusy = maintenance.state.lock.busy !== null;
+  useLoginQuestions(
+    questions,
+    at,
+    { awaitsConfirmation, isLockBusy },
+    {
+      ...ui,
+      close: () => update(goBack),
+    },
+  );
   useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {

@@ -1,7 +1,10 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { healthy, openJourney, statusAfter, typeOut, walk } from '../support/change-journey.ts';
 import { addresses } from '../support/change-test.ts';
 import { moveOf } from '../support/moved-host.ts';
+import { openScreen } from '../support/pty.ts';
 
 describe('a person who presses the key that a finding offers', () => {
   it('heals a split', async ({ onTestFinished }) => {
@@ -35,4 +38,34 @@ describe('a person who presses the key that a finding offers', () => {
     expect((await walk(screen)).steps).toBe(2);
     expect(await statusAfter(demo)).toMatchObject(healthy([...addresses(4), moveOf(demo).to]));
   });
+});
+
+it('asks whoever resumes a move about the host key of the new address', async ({ onTestFinished }) => {
+  const { demo, screen, end } = await openJourney({ scenario: 'moved-host', peers: 3 });
+  onTestFinished(end);
+  const knownHosts = join(demo.configFile, '../known_hosts');
+  const before = readFileSync(knownHosts);
+  await screen.until(/M {2}move/);
+  screen.type('M');
+  await screen.until(/Trust the host key/);
+  screen.type('y');
+  await walk(screen, { upTo: /Update the connections/ });
+  screen.kill();
+  await screen.ended;
+  writeFileSync(knownHosts, before);
+  const other = openScreen(
+    ['resume', '--config', demo.configFile],
+    { columns: 140, rows: 44 },
+    {
+      XDG_STATE_HOME: join(demo.configFile, '../ben'),
+    },
+  );
+  onTestFinished(() => other.kill());
+  await other.until(/u {2}resume/);
+  other.type('u');
+  await other.until(/Trust the host key/);
+  other.type('y');
+  await other.until(/Update the connections of 3 peers\?/);
+  await walk(other);
+  expect(await statusAfter(demo)).toMatchObject(healthy([...addresses(2), moveOf(demo).to]));
 });

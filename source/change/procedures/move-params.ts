@@ -3,7 +3,7 @@ import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { listEntryFor } from '../../cluster/members/list-entries.ts';
-import { findMoves, listedAddresses } from '../../cluster/members/moves.ts';
+import { findMoves, isListed, listedAddresses } from '../../cluster/members/moves.ts';
 import { hostPart, isIp, isLoopback } from '../../host/address.ts';
 import { currentReport } from '../../host/host-state.ts';
 import type { AddressChange, HostAddress } from '../../host/inventory.ts';
@@ -86,11 +86,8 @@ const resolveMove = (
   const [before, there] = [seen?.host ?? hostOf(from), hostOf(to)];
   const nameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
   const name = seen && (seen.isSure || word !== from) ? seen.name : nameOf(before);
-  const areBothListed = view.peers.some(({ host }) =>
-    [from, to].every((one) => listedAddresses(host).includes(one)),
-  );
   const isSame = there === before || (name !== null && nameOf(there) === name);
-  if (areBothListed && !isSame)
+  if (isListed(view, from, to) && !isSame)
     throw new UsageProblem(
       `${to} is the address of another peer${there === null ? '' : `, ${hostDisplayName(view, there)}`}. Check the new address of ${word}.`,
     );

@@ -33,8 +33,9 @@ const NO_ANSWER: readonly (ConnectionFault | null)[] = [null, 'no-route', 'timeo
 export const listedAddresses = (host: HostState): readonly string[] =>
   (launchPeers(currentHost(host).facts) ?? currentReport(host)?.targets ?? []).map(hostPart);
 
-const isListed = ({ peers }: ClusterView, address: string): boolean =>
-  peers.some(({ host }) => listedAddresses(host).includes(address));
+/** Whether PEERS of some member has all of these addresses. */
+export const isListed = ({ peers }: ClusterView, ...addresses: readonly string[]): boolean =>
+  peers.some(({ host }) => addresses.every((address) => listedAddresses(host).includes(address)));
 
 /** Whether a connection has got past its handshake. */
 export const isLive = ({ state }: Connection): boolean => state === 'established' || state === 'pending';
@@ -99,9 +100,9 @@ export const findMoves = memoize((view: ClusterView): readonly Move[] => {
     }
     const [now, ...more] = strangers;
     if (now === undefined || more.length > 0 || dead.length > 1 || hasLostOwner) return [];
-    // A host that refuses is still there, and a listed stranger is just a peer that the config lacks.
+    // A host that refuses is still there, and a stranger that is listed beside it is just a peer that the config lacks.
     const refuses = faults.some(({ address, fault }) => fault === 'refused' && hostPart(address) === from);
-    if (refuses || isListed(view, now.to)) return [];
+    if (refuses || isListed(view, from, now.to)) return [];
     const spare =
       spareNamed(now.name) ?? outside.find((host) => host.peer.address === now.to && !currentReport(host));
     const host = member ? member.state === 'silent' && member.id : spare?.peer.address;

@@ -56,12 +56,15 @@ export const createAddressFollower = ({
     const next = await withAddressChange(inventory, change, movedHost);
     if (next === inventory) return;
     session.setInventory(next);
+    // Until it has answered, the host is a spare, and these are polled rarely.
+    const endPolling = session.pollForChange([change.to]);
     await waitUntil(session, () => {
       const hosts = allHosts(session.snapshot().view);
       const host = hosts.find(({ peer }) => peer.address === change.to);
       return (host?.poll && host.reading && hosts.every(({ peer }) => peer.address !== change.from)) || null;
     });
     await untilLoggedIn(session);
+    endPolling();
   };
 
   /** Goes back to the old address, if the move with these parameters is still only planned. */
