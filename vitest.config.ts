@@ -2,7 +2,11 @@ import { configDefaults, defineConfig } from 'vitest/config';
 import { skipReporter } from './test/support/skip-reporter.ts';
 
 /** These folders start real programs, built once before, and mostly wait. */
-const started = { smoke: ['test/smoke'], system: ['test/system', 'test/journeys'], crash: ['test/crash'] };
+const started = {
+  smoke: ['test/smoke'],
+  system: ['test/system', 'test/journeys', 'test/advice'],
+  crash: ['test/crash'],
+};
 const below = (folders: readonly string[]): string[] =>
   folders.map((folder) => `${folder}/**/*.test.{ts,tsx}`);
 

@@ -13,6 +13,7 @@ import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-vi
 import { hostDisplayName } from '../cluster/describe/peer-status.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
+import { describeLikelyCause } from '../findings/likely-cause.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { RemoteShell } from '../ports.ts';
 import { addressChangeOf, withAddressChange } from '../session/change/address-change.ts';
@@ -112,7 +113,13 @@ const runPlanCommand = async (
         ]
       : [advice, [formatCommandLine(typedWords(typed), {}), inventory.naming ?? []].flat().join(' ')];
     if (commands) print(...planScripts(procedure, context));
-    else print(...planPage(procedure, context), '', `Nothing was changed. ${next}`, `  ${line}`);
+    else
+      print(
+        ...planPage(procedure, context, describeLikelyCause(view, procedure)),
+        '',
+        `Nothing was changed. ${next}`,
+        `  ${line}`,
+      );
     if (isLocked(lock)) return exitCode.locked;
     return blocked ? exitCode.degraded : exitCode.done;
   };

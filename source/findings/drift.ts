@@ -34,9 +34,11 @@ import {
   linkErrorText,
   peersAtFault,
   type RawFinding,
+  ruleFailsOn,
   suggestChange,
 } from './finding.ts';
 import { lacksFullList } from './launch-setup.ts';
+import { adviseOnLockedOutPeers } from './password-advice.ts';
 
 /** Describes the finding that is made if a rule fails. */
 type Alarm = {
@@ -168,6 +170,17 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFi
       : suggestedChange && !isOutvoted && (rule !== activePeerListRule || level === 'info')
         ? suggestChange(suggestedChange, suggestedChange === restartPeer.kind ? differing[0] : null)
         : undefined,
+    ...(refused === 'password' &&
+      isCut &&
+      !isOutvoted &&
+      !isTogether &&
+      adviseOnLockedOutPeers(context, peers)),
+    ...(rule === activePeerListRule &&
+      !isOutvoted &&
+      ruleFailsOn(context, peerListRule, peers) && {
+        remedy: `Sync the config first. ${rule.action}`,
+        suggestedChange: suggestChange(syncConfig.kind, null),
+      }),
   });
 };
 

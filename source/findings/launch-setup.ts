@@ -17,7 +17,9 @@ import {
 } from '../host/startup/peer-list-obstacles.ts';
 import { groupObstacles } from '../host/startup/start-obstacles.ts';
 import { analyzeStartup, launchOption } from '../host/startup/startup.ts';
+import { unitName } from '../remote/unit.ts';
 import {
+  adviceWithCommands,
   type FindingContext,
   findingAbout,
   findMember,
@@ -131,7 +133,10 @@ export const reportLaunchOutsideUnit = (context: FindingContext): readonly RawFi
       severity: context.peers.some(hasUnit) ? 'warning' : 'info',
       title: `Weave was started by hand on ${listNames(byHand)}`,
       because: `Its unit is not active, so ${isOff ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
-      remedy: 'At a good moment run weave stop there, then start it by its unit.',
+      ...adviceWithCommands('At a good moment, stop it and start it by its unit, on one host at a time:', [
+        'weave stop',
+        `systemctl start ${unitName(findMember(context, byHand[0])?.host.peer.unit ?? 'weave.service')}`,
+      ]),
       suggestedChange: suggestChange(restartPeer.kind, context.peers.some(hasUnit) ? byHand[0] : undefined),
     }),
     // If all units are the same, this is on purpose.

@@ -15,6 +15,7 @@ import {
   routeObstacle,
 } from '../host/startup/start-obstacles.ts';
 import {
+  adviceWithCommands,
   excerpt,
   type FindingContext,
   findingAbout,
@@ -70,7 +71,7 @@ const leftoverObstacle = (host: AnyHost): Obstacle | null => {
   if (parts.length === 0 || !isOff(host) || ('state' in host && host.unit?.load !== 'not-found')) return null;
   return possibleObstacle(
     () => `It still has ${parts.join(', ')}, and with it the old name and addresses.`,
-    'If nobody needs it: weave reset --force there, before weave starts.',
+    'If nobody needs it, run there before weave starts:',
   );
 };
 
@@ -126,6 +127,11 @@ export const reportStartObstacles = (context: FindingContext): readonly RawFindi
       (who) => `A route on ${who} overlaps the IP range`,
       (host) => routeOverlapObstacle(host, range),
     ),
-    ...reportObstacles(context, 'leftover', (who) => `${who} has old weave data`, leftoverObstacle),
+    ...reportObstacles(context, 'leftover', (who) => `${who} has old weave data`, leftoverObstacle).map(
+      (found) => ({
+        ...found,
+        ...adviceWithCommands(found.remedy, ['weave reset --force']),
+      }),
+    ),
   ];
 };

@@ -39,7 +39,7 @@ const diagnose = (
       return hosts.some((id) => others.some((other) => findMissingLink(context.missingLinks, id, other)))
         ? [
             'No test packet came back, and weave has no working link between these hosts.',
-            `Open its TCP port and ${udp}.`,
+            'Mend that link first: another finding has its cause.',
           ]
         : [
             'No test packet came back, although weave says that its links are up. Either a filter on a host drops the packets, or UDP between the hosts is lost, which weave notices only after a minute.',

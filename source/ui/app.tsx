@@ -4,6 +4,7 @@ import { memoize } from '../base/memoize.ts';
 import { errorMessage } from '../base/text/formatting.ts';
 import { describeChange } from '../change/describe/describe.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
+import { describeLikelyCause } from '../findings/likely-cause.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
 import type { Model } from '../session/model.ts';
@@ -110,6 +111,7 @@ export function App(props: AppProps) {
             lock: lock.view,
             keepsLog: !model.inventory.copy,
             starting: planned === null ? null : lock.busy,
+            likelyCause: () => (change ? describeLikelyCause(model.view, change.run.procedure) : []),
             fits: fitsOnScreen(columns, height),
           };
           return {

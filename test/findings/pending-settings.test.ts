@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { runChecks } from '../../source/change/checks/check.ts';
 import { isPlanBlocked, planPage } from '../../source/change/describe/plan.ts';
 import { planChange } from '../../source/change/planning.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
@@ -205,7 +206,11 @@ describe('another IP range in the files', () => {
   it.each<[ChangeKind]>([['restart-peer'], ['restart-all'], ['wipe-peer']])(
     'blocks %s, and is said once',
     (kind) => {
-      const { world, procedure, text } = planned({ files: RANGE }, kind);
+      const { world, procedure } = planned({ files: RANGE }, kind);
+      const results = runChecks(procedure.steps({})[0]?.preconditions ?? [], world);
+      const text = [
+        ...new Set(results.flatMap(({ level, because }) => (level === 'block' ? because : []))),
+      ].join(' ');
       expect(isPlanBlocked(procedure, world)).toBe(true);
       expect(text.match(/give weave the IP range 10\.50\.0\.0\/16/g)).toHaveLength(1);
     },

@@ -1,4 +1,5 @@
 import { describeChange } from '../../source/change/describe/describe.ts';
+import { describeLikelyCause } from '../../source/findings/likely-cause.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
 import { createPainter } from '../../source/ui/canvas/spans.ts';
@@ -52,6 +53,7 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
         : describeChange(change.run, change.steps, change.now, {
             ticket: shown.ticket ?? '',
             log: change.log,
+            likelyCause: () => describeLikelyCause(shown.model.view, change.run.procedure),
             fits: fitsOnScreen(columns, rows - 1),
           }),
     lock: { ...unknownLock, view: { kind: 'free' }, ...shown.lock },

@@ -1,12 +1,12 @@
 const WITH_HOST = 'add|remove|remove-dead|reset|restart|sync|prime';
-const WITHOUT_HOST = 'adopt|create|upgrade|heal|status|lock|resume';
+const WITHOUT_HOST = 'adopt|create|upgrade|heal|password|status|lock|resume';
 const WORD = String.raw`[\w\[][\w.:/\[\]-]*(?<![.:])`;
 
 const CLUSTER_OPTION = ' --(?:config|cluster|peers|user|port|jump|identity)\\b';
 
 /** Matches a command of this program inside a sentence, with its arguments. The group captures a cluster option behind it. */
 const COMMAND = new RegExp(
-  String.raw`weave-console (?:(?:${WITH_HOST})(?: ${WORD})?|move ${WORD} ${WORD}|(?:${WITHOUT_HOST})(?: --back| --(?:from|keep) ${WORD})?)(?![\w-])(${CLUSTER_OPTION})?`,
+  String.raw`weave-console (?:restart --(?:all|together)|(?:${WITH_HOST})(?: ${WORD})?|(?:move|replace) ${WORD} ${WORD}|set(?: --unset)? ${WORD}(?:=${WORD})?|(?:${WITHOUT_HOST})(?: --back| --off| --(?:from|download|keep) ${WORD})?)(?![\w-])(${CLUSTER_OPTION})?`,
   'g',
 );
 

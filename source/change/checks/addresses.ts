@@ -180,7 +180,7 @@ export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): C
       return inconclusive(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
     return owned === 0
       ? null
-      : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again.`;
+      : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join anew: weave-console replace ${id} ${id}.`;
   });
 
 /** Checks that the peer answers with its saved peer name. Under another name it would not own its addresses. */

@@ -34,6 +34,8 @@ type CheckResult = {
   readonly details?: readonly string[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
+  /** Set if the change is not meant for this case at all. Other failures then only follow from that, and are not shown. */
+  readonly isWrongChange?: true;
   /** Set if the result is unknown only because the host has not been read yet. */
   readonly unread?: true;
 };
@@ -85,6 +87,8 @@ export const pass = (because: string): CheckResult => ({ level: 'pass', because 
 export const warn = (because: string): CheckResult => ({ level: 'warn', because });
 /** Returns a result that stops the step. */
 export const block = (because: string): CheckResult => ({ level: 'block', because });
+/** Returns a result that stops a change which is not meant for this case. Its sentence names the one that is. */
+export const wrongChange = (because: string): CheckResult => ({ ...block(because), isWrongChange: true });
 /** Returns the result for a condition that could not be checked. It stops the step, too. */
 export const inconclusive = (because: string): CheckResult => ({ level: 'unknown', because });
 /** Returns an unknown result whose only cause is that the host has not been read yet. */

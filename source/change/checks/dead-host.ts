@@ -17,6 +17,7 @@ import {
   readsHosts,
   unreadResult,
   warn,
+  wrongChange,
 } from './check.ts';
 import {
   findDeadPeerName,
@@ -69,7 +70,7 @@ const hostShowsNoLife = (id: HostAddress): Check =>
       if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
       const advice = adviceIfAlive(context, id);
       if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
-        return `Weave on ${id} answers, so it lives. ${advice}`;
+        return wrongChange(`Weave on ${id} answers, so it lives. ${advice}`);
       if (silence === null) return noAnswerIssue(context, id);
       return livenessIssue(
         id,

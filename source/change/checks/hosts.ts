@@ -25,6 +25,7 @@ import {
   unreadResult,
   warn,
   withCommands,
+  wrongChange,
 } from './check.ts';
 import { checkHostFacts, lookUpHost, readableHosts, unreadableHostIssue, whyNotRead } from './host-lookup.ts';
 import type { PeerEntries } from './network.ts';
@@ -234,10 +235,14 @@ export const clocksInSync = (ids: readonly HostAddress[]): Check =>
 export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
   checkEachHost(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
     const { report } = lookUpHost(context, id);
-    if (report !== null)
-      return hasRing(report)
-        ? `Weave on ${id} belongs to a cluster already.`
-        : `Weave runs on ${id} already. Stop and reset it first.`;
+    if (report !== null) {
+      const running = answeringPeerReports(context, ids);
+      return wrongChange(
+        running.some((one) => hasRing(one.report))
+          ? `Weave on ${listNames(running)} belongs to a cluster already. To give that another peer: weave-console add HOST.`
+          : `Weave runs on ${listNames(running)} already, and has no addresses yet. To finish that cluster: weave-console prime ${running[0]?.id}.`,
+      );
+    }
     return checkHostFacts(context, id, ({ unit, container }) => {
       if (!container.known)
         return inconclusive(`Whether weave runs on ${id} is not known: ${container.because}.`);

@@ -4,6 +4,7 @@ import { detectPartition } from '../../cluster/link-states.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { areLinked, hasFault, isLinked } from '../../weave/peer-report.ts';
 import { removalState } from '../saved-state.ts';
+import { describeMove, startFirst } from './absent-peer.ts';
 import { block, type Check, check, inconclusive, mandatoryCheck, readsHosts, warn } from './check.ts';
 import { lookUpHost, presentPeers, removedPeerName, whyNotRead } from './host-lookup.ts';
 import { unlessOnlyPeer } from './peers.ts';
@@ -18,13 +19,20 @@ import {
 
 /** Checks that the peers that answer all see each other, directly or through other peers. */
 export const noPartition = (ids: readonly HostAddress[]): Check =>
-  reportsCheck(ids, 'no-partition', 'All peers see each other', (reports) => {
+  reportsCheck(ids, 'no-partition', 'All peers see each other', (reports, { view }) => {
     const { state, parts } = detectPartition(reports);
     if (state === 'whole') return null;
     const isByPassword =
       reports.some(({ report }) => hasFault(report, 'password')) ||
       new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1;
-    const advice = isByPassword ? 'They run with different passwords.' : 'Fix the network between them.';
+    // Weave itself refuses links between peers that disagree on addresses, over a network that works.
+    const isByAddresses =
+      view.returned.some(({ isStale }) => isStale) ||
+      reports.some(({ report }) => hasFault(report, 'seeded-apart') || hasFault(report, 'ring-conflict'));
+    const otherwise = isByAddresses
+      ? 'They disagree on who owns which addresses.'
+      : 'Fix the network between them.';
+    const advice = isByPassword ? 'They run with different passwords.' : otherwise;
     return `The cluster is partitioned: ${parts.map(listNames).join(' | ')}. ${advice}`;
   });
 
@@ -92,11 +100,14 @@ export const runsForHandover = (id: HostAddress): Check =>
           seeing.length === 0
             ? `If the host is dead for good: weave-console remove-dead ${id}.`
             : `${namesWithVerb(seeing, 'still sees', 'still see')} it, so it lives: fix SSH first.`;
-        return `${id} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`;
+        return (
+          describeMove(context, id) ??
+          `${id} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`
+        );
       }
       const container = lastFacts?.container;
       return container?.known && container.value.status !== 'running'
-        ? `Weave is stopped on ${id}. Start it first (systemctl start), so that it can hand its addresses over.`
+        ? startFirst(context, id, `Weave is stopped on ${id}, and can't hand its addresses over.`)
         : noAnswerIssue(context, id, block, ' Fix or restart it first (systemctl restart).');
     }),
   );

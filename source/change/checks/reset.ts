@@ -5,6 +5,7 @@ import { hasStaleRing, isProvenConflict } from '../../cluster/ipam/ring-conflict
 import { hasStaleData } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { countOwnedAddresses, ringEntries } from '../../weave/peer-report.ts';
+import { startFirst } from './absent-peer.ts';
 import { describeRingDisagreement, maxReportedAddressCount, sameRing } from './addresses.ts';
 import {
   type Check,
@@ -14,6 +15,7 @@ import {
   inconclusive,
   mandatoryCheck,
   warn,
+  wrongChange,
 } from './check.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
 import { lookUpHost, weavePeerName } from './host-lookup.ts';
@@ -133,7 +135,9 @@ const issueFromOwnReport = (
       ? null
       : `${describeRingDisagreement(own, theirs)}. That may pass: check again in a minute.`;
   return member || countOwnedAddresses(theirs.report, own.report.name) > 0
-    ? `${id} agrees with the other peers, so its data is not stale. To remove it: weave-console remove ${id}.`
+    ? wrongChange(
+        `${id} agrees with the other peers, so its data is not stale. To remove it: weave-console remove ${id}.`,
+      )
     : null;
 };
 
@@ -174,9 +178,7 @@ export const dataIsStale = (stale: ResetTarget): Check =>
     if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
     const share = addressCountByOthers(context, stale, other);
     if (share === null) return possibleOwnerIssue(context, stale);
-    return share > 0
-      ? `${id} is down and owns ${share} addresses. Start it (systemctl start), and check again.`
-      : null;
+    return share > 0 ? startFirst(context, id, `${id} is down and owns ${share} addresses.`) : null;
   });
 
 /**

@@ -156,7 +156,9 @@ export const managedBySystemd = (id: HostAddress): Check =>
         endsAfterLaunch(context, id) ||
         restartsByDocker(context, id) ||
         lookUpHost(context, id).unit?.load === 'not-found';
-      return isFine ? null : `Weave on ${id} was started by hand. Run weave stop there first.`;
+      return isFine
+        ? null
+        : withCommands(block(`Weave on ${id} was started by hand. Stop it first.`), id, ['weave stop']);
     },
   );
 

@@ -3,6 +3,7 @@ import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { isIpv4, rangesOverlap } from '../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
+import { describeMove } from './absent-peer.ts';
 import {
   type Check,
   type CheckContext,
@@ -32,7 +33,8 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
           const host = lookUpHost(context, id);
           return host.problem === null
             ? checkHostFacts(context, id, () => null)
-            : `${id} is away: ${whyNotRead(host)} ${consequence} Bring it back first. If it is gone for good: weave-console remove-dead ${id}.`;
+            : (describeMove(context, id) ??
+                `${id} is away: ${whyNotRead(host)} ${consequence} Bring it back first. If it is gone for good: weave-console remove-dead ${id}.`);
         }),
       ]);
     }),

@@ -1,3 +1,4 @@
+import type { CheckRecord } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
@@ -18,8 +19,32 @@ import {
 import { titleOfChange } from './titles.ts';
 import { warningsPanel } from './warnings.ts';
 
+/** How many failed checks the panel shows. */
+const MOST_SENTENCES = 4;
+
+/**
+ * Returns the failed and unknown results that are worth showing. Unknown ones mostly follow from failed ones, and all follow
+ * from one that says that this is the wrong change.
+ */
+export const blocksToShow = (blocks: readonly CheckRecord[]): readonly CheckRecord[] =>
+  [blocks.filter(({ isWrongChange }) => isWrongChange), blocks.filter(({ level }) => level === 'block')].find(
+    ({ length }) => length > 0,
+  ) ?? blocks;
+
+/** Whether one of these results has a command that helps, of this program or for a host. */
+export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
+  blocks.some(({ because, details }) => details !== undefined || /weave-console (?!history)/.test(because));
+
+/** What the panel of a blocked step needs to know from outside the change. */
+export type BlockedOptions = {
+  /** Whether a panel fits on the screen. Warnings that don't fit are shown after the others. */
+  readonly fits?: (panel: Panel) => boolean;
+  /** Returns the lines about the finding that may be why a plan is blocked. */
+  readonly likelyCause?: () => readonly string[];
+};
+
 /** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, its warnings. */
-export const blockedPanel = (run: Run, step: Step, fits?: (panel: Panel) => boolean): Panel => {
+export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: BlockedOptions): Panel => {
   const open = currentUnresolvedChecks(run);
   const isPlan = run.lock.kind === 'none';
   const leave = leaveAction(run);
@@ -30,9 +55,9 @@ export const blockedPanel = (run: Run, step: Step, fits?: (panel: Panel) => bool
     return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));
   });
   if (asksPerson) return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
-  // Unknown results mostly follow from failed checks, so they are shown only if no check failed.
-  const certain = blocks.filter(({ level }) => level === 'block');
-  const sentences = new Map((certain.length > 0 ? certain : blocks).map((one) => [one.because, one.details]));
+  const shown = blocksToShow(blocks);
+  const sentences = new Map(shown.map((one) => [one.because, one.details]));
+  const cause = isPlan && !hasOwnAdvice(shown.slice(0, MOST_SENTENCES)) ? (likelyCause?.() ?? []) : [];
   const started = step.traffic?.only;
   const headline = started
     ? `Weave runs on ${started}, but its traffic is not proved`
@@ -44,8 +69,9 @@ export const blockedPanel = (run: Run, step: Step, fits?: (panel: Panel) => bool
       line(`✖ ${headline}`, { tone: 'critical' }),
       '',
       ...[...sentences]
-        .slice(0, 4)
+        .slice(0, MOST_SENTENCES)
         .flatMap(([text, details]) => [indentedLine(text), ...detailLines(details)]),
+      ...(cause.length === 0 ? [] : ['', ...detailLines(cause)]),
       ...lockHintLines(run, [...sentences].flat(2).join(' ')),
       '',
       isPlan

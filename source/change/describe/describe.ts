@@ -7,7 +7,7 @@ import type { Run } from '../engine/run.ts';
 import { currentStage, hostCount } from '../engine/stages.ts';
 import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../history/record.ts';
 import type { Step } from '../steps/step.ts';
-import { blockedPanel } from './blocked.ts';
+import { type BlockedOptions, blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
 import { leaveAction, line, linesWithHostNames, type Panel, panel } from './panel.ts';
 import { planPanel } from './plan.ts';
@@ -20,7 +20,7 @@ const currentStepPanel = (
   before: Run,
   steps: readonly Step[],
   now: Millis,
-  { ticket = '', fits }: PanelOptions,
+  { ticket = '', ...options }: PanelOptions,
 ): Panel => {
   const run = before.lock.kind === 'none' ? withPlannedState(before) : before;
   const step = steps[run.at];
@@ -52,7 +52,7 @@ const currentStepPanel = (
     case 'ready':
       return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
     case 'blocked':
-      return currentUnresolvedChecks(run).length === 0 ? checking() : blockedPanel(run, step, fits);
+      return currentUnresolvedChecks(run).length === 0 ? checking() : blockedPanel(run, step, options);
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':
@@ -69,7 +69,7 @@ const currentStepPanel = (
 };
 
 /** What a panel shows besides the state of the run. */
-type PanelOptions = {
+type PanelOptions = BlockedOptions & {
   /** The ticket of a plan; null while it is being typed. */
   ticket?: string | null;
   /** What is being done to start a plan, such as taking the lock. */
@@ -78,8 +78,6 @@ type PanelOptions = {
   /** False for a copy of a cluster, as in a rehearsal, whose log is discarded. */
   keepsLog?: boolean;
   lock?: ObservedLock;
-  /** Whether a panel fits on the screen. Warnings that don't fit are shown after the others. */
-  fits?: (panel: Panel) => boolean;
 };
 
 /** Builds the panel that shows the state of a change or plan: its question, its progress, what blocks it, or its result. */

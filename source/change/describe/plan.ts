@@ -8,6 +8,7 @@ import type { Run } from '../engine/run.ts';
 import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
 import { optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
+import { blocksToShow, hasOwnAdvice } from './blocked.ts';
 import { detailLines, effectLines, hasKnownEffect, stripDemoFolder } from './effects.ts';
 import {
   cancelAction,
@@ -121,21 +122,28 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
 };
 
 /** Lists the checks that block, are unknown or warn, and counts those that passed. */
-const checkSummaryLines = (run: Run, checks: readonly CheckRecord[]): readonly string[] => {
+const checkSummaryLines = (
+  run: Run,
+  checks: readonly CheckRecord[],
+  likelyCause: readonly string[],
+): readonly string[] => {
+  const failed = checks.filter(({ level }) => level === 'block' || level === 'unknown');
+  const shown = failed.some(({ isWrongChange }) => isWrongChange) ? blocksToShow(failed) : failed;
   const resultLines = (sign: string, { because, details }: CheckRecord) => [
     formatForDisplay(run, `${sign} ${because}`),
     ...linesWithHostNames(run, detailLines(details)).map(({ text }) => `  ${text}`),
   ];
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
     [
-      ...new Map(checks.filter((one) => one.level === level).map((one) => [one.because, one])).values(),
+      ...new Map(shown.filter((one) => one.level === level).map((one) => [one.because, one])).values(),
     ].flatMap((one) => resultLines(sign, one));
   const passed = checks.filter(({ level }) => level === 'pass').length;
   return [
     ...sentences('block', '✖ blocked:'),
     ...sentences('unknown', '? not known:'),
-    ...groupWarnings(run, checks).flatMap(({ shown, alsoOf }) => [
-      ...resultLines('▲ warning:', shown),
+    ...(failed.length === 0 || hasOwnAdvice(shown) ? [] : likelyCause.map((text) => `  ${text}`)),
+    ...groupWarnings(run, checks).flatMap(({ shown: warning, alsoOf }) => [
+      ...resultLines('▲ warning:', warning),
       ...(alsoOf.length === 0 ? [] : [`  The same is true of ${alsoOf.join(' ')}.`]),
     ]),
     `✔ ${passed === checks.length ? '' : `${passed} of `}${checks.length} checks passed`,
@@ -153,8 +161,12 @@ const runFirstPreconditions = (procedure: Procedure, context: CheckContext): rea
 const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
   withPlannedState({ ...openPlan(procedure, context.now)[0], context });
 
-/** Returns the lines that `plan` prints: what blocks the change now, and what each step does. */
-export const planPage = (procedure: Procedure, context: CheckContext): readonly string[] => {
+/** Returns the lines that `plan` prints: what blocks the change now, and what each step does. `likelyCause` is about the finding that may be why it is blocked. */
+export const planPage = (
+  procedure: Procedure,
+  context: CheckContext,
+  likelyCause: readonly string[] = [],
+): readonly string[] => {
   const run = plannedRun(procedure, context);
   const steps = procedure.steps(run.saved);
   const stages = buildStages(run);
@@ -164,7 +176,7 @@ export const planPage = (procedure: Procedure, context: CheckContext): readonly 
     `${fullTitle(run)}?`,
     ...aboutLines(run).map((line) => `  ${formatForDisplay(run, line)}`),
     '',
-    ...checkSummaryLines(run, runFirstPreconditions(procedure, context)),
+    ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause),
     '',
     ...stages.flatMap((stage) => [
       `${stageNumber(stages, stage) ?? ' '}  ${formatForDisplay(run, stage.title)}${stage.note && ` (${stage.note})`}`,

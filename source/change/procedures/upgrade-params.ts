@@ -5,6 +5,7 @@ import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import {
+  compareNumerically,
   downloadUrl,
   isOlderVersion,
   isVersion,
@@ -196,6 +197,13 @@ const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<R
   );
   if (source && peers.some(({ version }) => version !== source.release.version)) return source;
   if (orNewest && outdatedVersion(lookups.view) !== null) return fromDownload(NEWEST_VERSION, lookups);
+  const newest = peers
+    .map(({ version }) => version)
+    .filter(isVersion)
+    .sort(compareNumerically)
+    .at(-1);
+  if (newest && upgradeProgress(peers) !== null)
+    throw new UsageProblem(`No new script waits. Go on with weave-console upgrade --download ${newest}.`);
   throw new UsageProblem(
     orNewest
       ? 'No upgrade is paused. Press U again, and type a version, file or host.'

@@ -12,6 +12,7 @@ import {
   isVersion,
   LAST_WITH_LEGACY,
   NEWER_API_SINCE,
+  NEWEST_VERSION,
 } from '../release.ts';
 import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
 
@@ -111,7 +112,7 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
   if (isOlderVersion(weave, NEWER_API_SINCE))
     return fatalObstacle(
       refuses('1.18'),
-      `Install weave ${NEWER_API_SINCE} or later first: weave-console upgrade.`,
+      `Install weave ${NEWER_API_SINCE} or later first: weave-console upgrade --download ${NEWEST_VERSION}.`,
     );
   // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
   const refused = [set, isApiPassed ? set : null].map((api) => api ?? DEFAULT_API).find((api) => !takes(api));

@@ -287,7 +287,7 @@ const specialKeys: readonly KeyBinding[] = [
     run: askReplacement,
   },
   {
-    on: ['grid'],
+    on: ['grid', 'findings', 'traffic'],
     help: 'create a cluster of new hosts',
     label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : null),
     ...planKeyFields(createCluster.kind),

@@ -126,7 +126,7 @@ it('names in PEERS that resolve block nothing', () => {
 
 it('says one sentence for all hosts', () => {
   expect(said(all, 'docker-fits', each(docker('27.3.1', '1.24')))).toBe(
-    "Weave 2.8.1 can't start with Docker 27.3.1 on h1 h2 h3 h4 h5: client version 1.18 is too old. Install weave 2.8.3 or later first: weave-console upgrade.",
+    "Weave 2.8.1 can't start with Docker 27.3.1 on h1 h2 h3 h4 h5: client version 1.18 is too old. Install weave 2.8.3 or later first: weave-console upgrade --download 2.9.0.",
   );
   expect(said(all, 'resolves', each(file({ unresolved: ['b', 'a'] })))).toMatch(
     /^a b don't resolve on h1 h2 h3 h4 h5 by/,

@@ -1,5 +1,5 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
-import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { INACTIVE, type Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { editExit } from '../../../source/remote/edit-file.ts';
@@ -75,6 +75,14 @@ export const changeScripts: Readonly<Record<string, Script>> = {
   'unit-disable': systemctl,
   'unit-start': systemctl,
   'unit-stop': systemctl,
+  'unit-take-over': async (machine, [, , , unit = '', start, restarts]) => {
+    const enabled = await call(machine, 'systemctl', 'enable', '--', unit);
+    if (enabled.code !== 0) return enabled;
+    if (restarts === 'no') await call(machine, 'docker', 'update', '--restart=no', 'weave');
+    if (start !== '-')
+      machine.unit = { ...INACTIVE, active: 'active', sub: start === 'attached' ? 'running' : 'exited' };
+    return result(0);
+  },
   'weave-stop': async (machine, [, , , unit = '']) => {
     const stopped = await call(machine, 'systemctl', 'stop', '--', unit);
     return stopped.code === 0 ? call(machine, 'weave', 'stop') : stopped;

@@ -1,0 +1,35 @@
+import { endSentence } from '../base/text/formatting.ts';
+import { addClusterOptions } from '../base/text/printed-commands.ts';
+import type { Procedure } from '../change/procedure.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import { withHostNames } from '../cluster/describe/peer-status.ts';
+import { type Finding, fixCommand, remedyLines } from './finding.ts';
+import { collectFindings } from './index.ts';
+
+/** Returns the worst finding, as the likely cause of a blocked plan. One that this very plan is meant to fix doesn't count. */
+export const findLikelyCause = (
+  view: ClusterView,
+  { kind, target }: Pick<Procedure, 'kind' | 'target'>,
+): Finding | undefined =>
+  collectFindings(view).find(
+    ({ suggestedChange: own }) => own?.kind !== kind || (own.target ?? target) !== target,
+  );
+
+/**
+ * Returns the lines that name the likely cause of a blocked plan, and what to do about it. A check only sees that a link or
+ * a peer is missing; the findings know why. A line that begins with a space is a command.
+ */
+export const describeLikelyCause = (
+  view: ClusterView,
+  plan: Pick<Procedure, 'kind' | 'target'>,
+): readonly string[] => {
+  const finding = findLikelyCause(view, plan);
+  if (finding === undefined) return [];
+  const { title, remedy, fix } = finding;
+  const command = fix && addClusterOptions(withHostNames(view, fixCommand(fix)), view.naming);
+  return [
+    `The cause may be this finding: ${endSentence(title)}`,
+    ...remedyLines(finding, remedy),
+    ...(command && !remedy.includes(command) ? [`  ${command}`] : []),
+  ];
+};

@@ -1,0 +1,152 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { takesNewHosts } from '../../source/change/procedure.ts';
+import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
+import { scenarioNames } from '../../source/demo/scenario-names.ts';
+import type { Finding } from '../../source/findings/finding.ts';
+import type { ChangeRequest } from '../../source/session/change/model.ts';
+import { type Plan, readPlan } from './changes.ts';
+import { adviceOfFinding, adviceOfPlan, followAndWait, unblock } from './follow.ts';
+import { openSite, type Site } from './site.ts';
+import { faults, mistakes, notFollowed, type Row, scenarios } from './situations.ts';
+
+// Advice is a promise: a person who does what a finding or a blocked plan says, and nothing else, gets rid of it.
+
+/** The advice of an effect, which sends a person to the finding of its cause. */
+const SEE_CAUSE = /^Mend that link first/;
+
+const adviceName = (site: Site, finding: Finding): string =>
+  SEE_CAUSE.test(finding.remedy) ? 'see the cause' : adviceOfFinding(site, finding).name;
+
+/** Follows the advice of the worst finding until none is left. No advice may be needed twice in a row. */
+const cureAll = async (site: Site): Promise<void> => {
+  for (;;) {
+    const findings = await site.findings();
+    const worst = findings.find(({ remedy }) => !SEE_CAUSE.test(remedy));
+    if (worst === undefined) return expect(findings).toEqual([]);
+    const advice = adviceOfFinding(site, worst);
+    expect(site.followed.at(-1), `${worst.title}. ${worst.remedy}`).not.toBe(advice.name);
+    expect(site.followed.length, site.followed.join(', ')).toBeLessThan(8);
+    await followAndWait(site, advice);
+  }
+};
+
+/** Every change, on the first and on the last peer. The last one is the odd one in most scenarios. */
+const everyChange = ({ configured, stage }: Site): readonly ChangeRequest[] => {
+  const [addresses, spare] = [configured.slice(0, stage.peers.length), configured.slice(stage.peers.length)];
+  return changeKinds.flatMap((kind) => {
+    const spec = procedures[kind];
+    const peers = addresses.filter((_, at) => at === 0 || at === addresses.length - 1);
+    const targets = spec.scope === 'cluster' ? [null] : spec.scope === 'spare' ? spare : peers;
+    const newHosts = takesNewHosts(spec, 0) ? [] : spare;
+    return spec.isChosen
+      ? []
+      : targets.map((target) => ({ kind, target, newHosts, reason: '', args: spec.params?.example }));
+  });
+};
+
+const blockedPlans = async (site: Site): Promise<readonly Plan[]> =>
+  (await site.complete(Promise.all(everyChange(site).map((request) => readPlan(site, request))))).flatMap(
+    (plan) => (typeof plan !== 'string' && plan.blocks.length > 0 ? plan : []),
+  );
+
+const isWrongChange = ({ blocks }: Plan): boolean => blocks.some((one) => one.isWrongChange);
+
+/** Follows each different advice of a situation from its start, and then all that is left. */
+const keepsPromises = async (open: () => Promise<Site>, row: Row, withPlans = false): Promise<void> => {
+  const first = await open();
+  const findings = await first.findings();
+  const names = findings.map((finding) => adviceName(first, finding));
+  expect(findings.map(({ id }, at) => `${id}: ${names[at]}`)).toEqual(row);
+  const plans = withPlans ? (await blockedPlans(first)).filter((plan) => !isWrongChange(plan)) : [];
+  const byAdvice = Map.groupBy(plans, (plan) => adviceOfPlan(first, plan).name);
+  const ways = [...new Set([...names, ...byAdvice.keys()])].filter((name) => name !== 'see the cause');
+  for (const way of ways) {
+    const site = way === ways[0] ? first : await open();
+    const own = (await site.findings()).filter((finding) => adviceName(site, finding) === way);
+    if (own[0]) await followAndWait(site, adviceOfFinding(site, own[0]));
+    const isStillThere = ({ request: { target } }: Plan) =>
+      !site.configured.slice(0, site.stage.peers.length).includes(target ?? '') ||
+      site.session.snapshot().view.peers.some(({ id }) => id === target);
+    for (const plan of byAdvice.get(way) ?? []) if (isStillThere(plan)) await unblock(site, plan.request);
+    await cureAll(site);
+    site.close();
+  }
+  first.close();
+};
+
+describe('the advice of all findings and blocked plans helps in the scenario', () => {
+  it.each(scenarioNames)('%s', (name) =>
+    keepsPromises(
+      async () => {
+        const site = await openSite(name);
+        await site.pass(60_000);
+        await site.testTraffic();
+        return site;
+      },
+      scenarios[name],
+      true,
+    ),
+  );
+});
+
+it('a plan of the wrong change names the right one, and that runs', async () => {
+  const first = await openSite('healthy', 3);
+  const plans = await blockedPlans(first);
+  const byAdvice = Map.groupBy(plans, (plan) => adviceOfPlan(first, plan).name);
+  first.close();
+  expect([...byAdvice.keys()].sort()).toEqual(['add h4', 'remove h1', 'remove h3']);
+  for (const [plan] of byAdvice.values()) {
+    const site = await openSite('healthy', 3);
+    const again = plan && (await site.complete(readPlan(site, plan.request)));
+    await followAndWait(site, adviceOfPlan(site, again as Plan));
+    expect(await site.findings()).toEqual([]);
+    site.close();
+  }
+});
+
+describe('the advice of all findings helps after the fault', () => {
+  it.each(Object.entries(faults))('%s', (verb, row) =>
+    keepsPromises(async () => {
+      const site = await openSite('containers', 3);
+      await site.complete(site.faults.run(verb === 'cut' ? verb : `${verb} h2`));
+      await site.pass(120_000);
+      await site.testTraffic();
+      return site;
+    }, row),
+  );
+});
+
+describe('the advice of all findings helps after the mistake:', () => {
+  it.each(Object.entries(mistakes))('%s', (_, { make, row }) =>
+    keepsPromises(async () => {
+      const site = await openSite('healthy', 3);
+      await site.complete(Promise.resolve(make(site.stage)));
+      await site.pass(120_000);
+      return site;
+    }, row),
+  );
+});
+
+describe('there is a row', () => {
+  it("for each fault in the demo's menu", async () => {
+    const site = await openSite('containers', 3);
+    site.close();
+    const verbs = site.faults.items().map(({ id }) => id.replace(/ .*/, ''));
+    expect([...new Set(verbs)].sort()).toEqual(Object.keys(faults).sort());
+  });
+
+  it('or a reason for each finding', () => {
+    const table = readFileSync('docs/findings.md', 'utf8').split('## All findings')[1] ?? '';
+    const ids = table
+      .split('\n')
+      .flatMap((row) => /^\| (?!id )([a-z, -]+) \|/.exec(row)?.[1]?.split(', ') ?? []);
+    const rows = [
+      ...Object.values(scenarios),
+      ...Object.values(faults),
+      ...Object.values(mistakes).map(({ row }) => row),
+    ];
+    const followed = new Set(rows.flat().map((one) => one.replace(/:.*/, '')));
+    expect([...followed, ...Object.values(notFollowed).flat()].sort()).toEqual(ids.sort());
+  });
+});

@@ -1,0 +1,190 @@
+import { documentedUnit, hostPaths } from '../../source/demo/machine/files.ts';
+import type { Machine } from '../../source/demo/machine/machine.ts';
+import { standInScript } from '../../source/demo/sandbox/scripts.ts';
+import type { ScenarioName } from '../../source/demo/scenario-names.ts';
+import type { Stage } from '../../source/demo/stage.ts';
+
+/**
+ * What a console finds in a situation: each finding's id, and what its advice leads a person to do. That is a change as it is
+ * typed, the commands that are pasted, or the name of some work in `by-hand.ts`.
+ */
+export type Row = readonly string[];
+
+export const scenarios: Readonly<Record<ScenarioName, Row>> = {
+  healthy: [],
+  idle: ['not-primed: prime h1'],
+  'waiting-for-quorum': ['tcp-refused: restart h3', 'awaiting-consensus: restart h3'],
+  partition: ['owner-unreachable: fix the network', 'traffic-blocked: see the cause'],
+  'dead-peer': ['owner-unreachable: remove-dead h5'],
+  'stopped-peer': ['tcp-refused: restart h5'],
+  drift: ['list-drift: sync h1', 'unit-not-enabled: sync h1', 'list-drift: sync h1'],
+  'not-uniform': ['not-uniform: adopt'],
+  'seeded-apart': ['seeded-apart: heal', 'traffic-blocked: see the cause'],
+  'moved-host': ['not-in-config: move 10.0.0.5 127.78.0.15'],
+  clones: [
+    'name-collision: systemctl stop weave.service; weave stop; rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id; weave reset --force; systemctl start weave.service',
+  ],
+  'fresh-hosts': ['not-primed: create'],
+  'returned-peer': ['removed-came-back: reset h5'],
+  'old-weave': [],
+  containers: [],
+  'cut-off': ['forward-blocked: restart h2', 'traffic-large-packets: let large packets pass'],
+  'slow-links': [],
+  big: [],
+};
+
+const ATTACH = 'container-detached: weave attach 10.46.0.1/12 db-2';
+
+/** The faults of the demo's menu, on h2 of three peers with containers. */
+export const faults: Readonly<Record<string, Row>> = {
+  cut: ['owner-unreachable: fix the network', 'traffic-blocked: see the cause'],
+  kill: ['unit-failed: restart h2'],
+  stop: ['tcp-refused: restart h2'],
+  off: ['owner-unreachable: remove-dead h2'],
+  reboot: [ATTACH],
+  hang: ['weaver-hangs: restart h2'],
+  udp: ['traffic-blocked: see the cause', 'udp-blocked: open UDP'],
+  drop: [],
+  mute: ['unseen: mend SSH'],
+  prime: [],
+  'stop-docker': ['tcp-refused: restart h2'],
+  upgrade: ['docker-mismatch: upgrade --download 2.9.0'],
+  flush: ['forward-blocked: restart h2'],
+  'drop-rule': ['forward-blocked: iptables -I DOCKER-USER -i weave -o weave -j ACCEPT'],
+  'bridge-down': ['bridge-broken: ip link set weave up'],
+  'delete-bridge': ['bridge-broken: restart h2'],
+  'lose-large': ['traffic-large-packets: let large packets pass'],
+  mtu: ['mtu-differs: set WEAVE_MTU=1300', ATTACH, 'list-drift: sync h1'],
+  'fill-conntrack': ['conntrack-full: sysctl -w net.netfilter.nf_conntrack_max=524288'],
+  'remove-name': ['container-name-lost: weave dns-add web-2 -h web-2.weave.local'],
+  'restart-attached': [ATTACH],
+};
+
+const edit = ({ files }: Machine, change: (text: string) => string): void =>
+  files.write(hostPaths.environmentFile, change(files.read(hostPaths.environmentFile) ?? ''));
+const setting = (line: string) => (machine: Machine) => edit(machine, (text) => `${text}${line}\n`);
+const option = (word: string) => (machine: Machine) =>
+  edit(machine, (text) => text.replace('PEERS="', `$&${word} `));
+const restart = (machine: Machine) => machine.stop().then(() => machine.start());
+
+type Work = (machine: Machine, stage: Stage) => unknown;
+
+const on =
+  (id: string, ...works: readonly Work[]) =>
+  async (stage: Stage) => {
+    for (const work of works) await work(stage.machine(id), stage);
+  };
+const onAll = (work: (machine: Machine) => void) => (stage: Stage) => stage.peers.map(work);
+
+const install: Work = (machine, stage) => stage.install(machine);
+const password = setting('WEAVE_PASSWORD=typed-in-by-hand');
+
+/** What people do by hand to three healthy peers and the spare h4. The demo has no scenario for these. */
+export const mistakes: Readonly<
+  Record<string, { readonly make: (stage: Stage) => unknown; readonly row: Row }>
+> = {
+  'a password in one file': { make: on('h2', password), row: ['password-mismatch: sync h1'] },
+  'a password in all files': { make: onAll(password), row: ['password-mismatch: restart --together'] },
+  'one peer restarted with a password': {
+    make: on('h2', password, restart),
+    row: ['password-mismatch: sync h1'],
+  },
+  'one peer restarted with the password of all files': {
+    make: (stage) => on('h2', () => onAll(password)(stage), restart)(stage),
+    row: ['password-mismatch: restart --together'],
+  },
+  'an MTU in all files': { make: onAll(setting('WEAVE_MTU=1300')), row: ['mtu-pending: set WEAVE_MTU=1300'] },
+  'an option in all files': { make: onAll(option('--conn-limit=50')), row: ['settings-pending: restart h1'] },
+  'another range in one file': {
+    make: on('h2', option('--ipalloc-range=10.99.0.0/16')),
+    row: ['range-pending: put the range back', 'list-drift: sync h1'],
+  },
+  'a peer restarted with a short list': {
+    make: on('h2', (machine, stage) => stage.writeList(machine, stage.addresses.slice(0, 2)), restart),
+    row: ['list-drift: sync h1', 'list-drift: sync h1'],
+  },
+  'Restart= in one unit': {
+    make: on('h2', ({ files }) =>
+      files.write(hostPaths.unit, documentedUnit.replace('[Install]', 'Restart=always\n$&')),
+    ),
+    row: ['list-drift: sync h1'],
+  },
+  'weave launch by hand': {
+    make: on('h2', async (machine, { world }) => {
+      const { weaver, id } = machine.host;
+      await machine.stop();
+      if (weaver) world.launch(id, weaver.options, weaver.version);
+    }),
+    row: ['launched-by-hand: weave stop; systemctl start weave.service'],
+  },
+  'one peer upgraded': {
+    make: on(
+      'h2',
+      (machine) => machine.stop(),
+      ({ files, host }) => {
+        files.write('bin/weave', standInScript('weave', '2.9.0'), 0o755);
+        host.weaver = null;
+      },
+      restart,
+    ),
+    row: ['version-skew: upgrade'],
+  },
+  'weave started on the spare': { make: on('h4', install, restart), row: ['not-in-peers: remove h4'] },
+  'weave tried on the spare, and stopped': {
+    make: on(
+      'h4',
+      install,
+      (machine, stage) => stage.writeList(machine, []),
+      restart,
+      (machine) => machine.stop(),
+      ({ files }) =>
+        [hostPaths.unit, hostPaths.wants, hostPaths.environmentFile].map((path) => files.remove(path)),
+    ),
+    row: ['leftover: weave reset --force'],
+  },
+  'a peer reinstalled': {
+    make: on(
+      'h2',
+      (machine) => machine.stop(),
+      ({ host, world }) => world.wipe(host.id),
+      ({ files }) =>
+        [hostPaths.unit, hostPaths.wants, hostPaths.environmentFile].map((path) => files.remove(path)),
+    ),
+    row: ['tcp-refused: remove-dead h2', 'list-drift: sync h1', 'list-drift: sync h1'],
+  },
+};
+
+/** The findings whose advice no row follows, by the reason. A new finding needs a row above, or a place here. */
+export const notFollowed: Readonly<Record<string, readonly string[]>> = {
+  'it passes by itself, or gives way to the finding of its cause': [
+    'link-missing',
+    'not-ready',
+    'being-changed',
+  ],
+  'it is mended in the config of the console': ['other-cluster'],
+  'another tool runs weave, or a person must rewrite the unit': ['unsupported-setup', 'setup-unclear'],
+  'the simulated hosts cannot show it': [
+    'dns-blocked',
+    'dns-fails',
+    'traffic-lossy',
+    'traffic-tcp-blocked',
+    'clock-skew',
+    'link-refused',
+    'tcp-timeout',
+    'tcp-no-route',
+    'file-misread',
+    'list-unresolvable',
+    'range-overlap',
+  ],
+  'no situation here leads to it yet': [
+    'container-off-bridge',
+    'quorum-too-big',
+    'quorum-too-small',
+    'ring-divergence',
+    'all-owners-unreachable',
+    'address-wait',
+    'range-full',
+    'range-mismatch',
+    'restart-policy',
+  ],
+};
