@@ -50,9 +50,12 @@ const stepEffectLines = (run: Run, step: Step): readonly PanelLine[] => {
     return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.length} lines`)];
   if (diff.length > 0) return diff.map(diffLine);
   const commands = run.context === null ? [] : stepCommands(step, run.context);
-  return [...new Set(commands.flatMap(({ command }) => command.says ?? []))].map((says) =>
-    verbatimLine(`$ ${says}`),
-  );
+  const alike = groupsBy(commands, ({ command }) => command.says);
+  return alike.flatMap((same) => {
+    const { says } = same[0].command;
+    const where = alike.length > 1 ? `   # ${formatStepHosts(run, same)}` : '';
+    return says === undefined ? [] : verbatimLine(`$ ${says}${where}`);
+  });
 };
 
 /** Whether a step has an instruction, a diff or a command to show. */

@@ -64,7 +64,7 @@ const failureLines = (run: Run, steps: readonly Step[]): readonly string[] => {
 export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const isTyped = step.confirm.kind === 'type';
   const group = askedSteps(run, step, phase);
-  const many = isHostByHost(group);
+  const many = isHostByHost(group) && group.every(({ on }) => on !== null);
   const later = formatStepHosts(run, laterTurns(run, step, phase.shown));
   const host = hostName(run, step.on ?? '');
   const title = stepsTitle(run, group);

@@ -1,7 +1,7 @@
 import type { Millis } from '../../base/time.ts';
 import { changeState } from '../saved-state.ts';
 import { type Step, stepHosts } from '../steps/step.ts';
-import type { Run, StepPhase } from './run.ts';
+import type { Run, RunJournalEntry, StepPhase } from './run.ts';
 import {
   allSteps,
   enterStep,
@@ -23,6 +23,14 @@ export const canRestore = (run: Run): boolean =>
   run.lock.kind === 'held' &&
   run.phases[run.at]?.phase !== 'running';
 
+/** Returns what the log must say of the step at which a rollback begins. A failure is on record already. */
+const givenUpEntries = ({ sent, phases, at }: Run, { id: step }: Step): readonly RunJournalEntry[] => {
+  if (!sent.has(step)) return [{ kind: 'skipped', step, check: '', reason: 'the change is rolled back' }];
+  return phases[at]?.phase === 'verifying'
+    ? [{ kind: 'uncertain', step, why: 'The change was rolled back before the result was seen.' }]
+    : [];
+};
+
 /**
  * Gives up the current step, and enters the first step of the procedure's `rollback`, which a person then confirms. The lock is
  * kept throughout, so that nobody else meets the broken cluster.
@@ -39,6 +47,5 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
     (_, index): StepPhase => (index < at ? { phase: 'done', already: false } : { phase: 'waiting' }),
   );
   const [next, effects] = enterStep({ ...run, saved, at, phases, confirmedGroup: null, pausing: false }, now);
-  const reason = 'the change is rolled back';
-  return withEffects(next, journalEffect({ kind: 'skipped', step: step.id, check: '', reason }), ...effects);
+  return withEffects(next, ...givenUpEntries(run, step).map(journalEffect), ...effects);
 };

@@ -58,7 +58,8 @@ const withDetails = (note: RunJournalEntry, run: Run): RunJournalEntry => {
   const phase = run.phases[run.at];
   if (note.kind === 'not-verified' && phase?.phase === 'failed') return { ...note, changed: phase.changed };
   // A resumed change may begin with this line.
-  if (note.kind === 'uncertain') return { ...note, title: currentStageTitle(run) };
+  if (note.kind === 'uncertain' && note.step === currentStep(run)?.id)
+    return { ...note, title: currentStageTitle(run) };
   return note.kind === 'override'
     ? { ...note, problem: run.overridden.get(`${note.step}/${note.check}`)?.because }
     : note;

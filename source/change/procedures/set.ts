@@ -55,7 +55,7 @@ const buildChecklist = ({
   const rolling = rollingRestart(members, { pauseForReboot: rollout === 'reboot' });
   const turn = (peer: HostConfig, steps: readonly Step[]): readonly Step[] => {
     const [id, [stop]] = [peer.address, steps];
-    const group = stop?.group && { ...stop.group, title: () => `${what} on ${id}, and restart it` };
+    const group = stop?.group && { ...stop.group, title: () => `${what} on ${id} and restart it` };
     // The file waits for the same checks as the stop, so that it isn't left ahead of the running weave.
     const files = write(peer, {
       why: 'Its containers lose the weave network until it is back.',
@@ -77,7 +77,7 @@ const buildChecklist = ({
     ];
   };
   const together = restartTogether(members, 'It would keep the old value, and be cut off.');
-  const apply = { id: 'apply', title: () => `Set the MTU, and restart ${all.length} peers together` };
+  const apply = { id: 'apply', title: () => `Set the MTU and restart ${all.length} peers together` };
   const togetherSteps = [
     ...members.flatMap((peer) =>
       write(peer, { group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers` } }),

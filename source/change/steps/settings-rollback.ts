@@ -26,8 +26,9 @@ export const settingsRollbackSteps = (
   const present = members.filter(({ address }) => !absentPeers.includes(address));
   const restarted = present.filter(({ address }) => restartedPeers.includes(address));
   const all = hostAddresses(members);
-  const title = `Restore the old files${restarted.length > 0 ? ', and restart weave' : ''}`;
+  const title = `Restore the old files${restarted.length > 0 ? ' and restart weave' : ''}`;
   const shared = {
+    why: 'The peers run with the settings from before this change again.',
     group: { id: 'rollback', title: () => title },
     undo: nothingToUndo('this is the rollback'),
   };
