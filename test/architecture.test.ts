@@ -98,7 +98,7 @@ describe('the layers', () => {
       ({ path, from }) =>
         isPure(path) &&
         !from.startsWith('.') &&
-        !['zod', 'zod/v4/core', 'string-width', 'slice-ansi'].includes(from),
+        !['zod', 'zod/v4/core', 'string-width', 'slice-ansi', 'leven'].includes(from),
     );
     expect(impure.map(({ path, from }) => `${path} -> ${from}`)).toEqual([]);
   });

@@ -5,13 +5,13 @@ import { endState, type SavedState } from '../../source/change/saved-state.ts';
 import type { TrafficTest } from '../../source/cluster/traffic/traffic-test.ts';
 import type { Container, HostContainers } from '../../source/host/containers.ts';
 import { container, containersOf, failing, trafficTestOf } from '../support/containers.ts';
-import { changeOf, five, worldAt } from '../support/steps.ts';
+import { changeOf, five, maintenanceOf, worldAt } from '../support/steps.ts';
 import { host, stepOf } from '../support/world.ts';
 
 const healthy = worldAt('18-golden-add/0-before');
 const ids = five.map(host);
 const [H2, H4, H5] = [host('h2'), host('h4'), host('h5')];
-const restart = changeOf('restart-peer', five, 'h2');
+const restart = maintenanceOf(five, 'h2');
 const named = (text: string) => text.replaceAll(/10\.77\.0\.1(\d)/g, 'h$1');
 
 const tested = (test: TrafficTest, saved: SavedState = {}, context = healthy()): CheckContext => ({
@@ -161,7 +161,8 @@ describe('containers', () => {
     ],
   ])('get one warning before %s', (_, kind, target, expected) => {
     const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });
-    expect(said('preflight', 'containers', context, changeOf(kind, five, target))).toBe(`warn: ${expected}`);
+    const change = kind.startsWith('restart') ? maintenanceOf(five, target) : changeOf(kind, five, target);
+    expect(said('preflight', 'containers', context, change)).toBe(`warn: ${expected}`);
   });
 
   it('are counted first, however many there are', () => {

@@ -114,7 +114,7 @@ const cases: Readonly<Record<string, Case>> = {
     expectState: (at) => expectDeadRemoved(at, [h1, h2, h3], h3, nameOfDead(at)),
   },
   'restarting a peer whose host is rebooted': {
-    change: { kind: 'restart-peer', target: h2 },
+    change: { kind: 'restart-peer', target: h2, args: { maintenance: true } },
     demo: { peers: 3 },
     // Weave doesn't start with the host, so the console has to start it.
     prepare: ({ demo }) => demo.stage.machine('h2').files.remove(hostPaths.wants),

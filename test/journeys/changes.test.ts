@@ -123,7 +123,7 @@ describe.concurrent('a person at the keyboard', () => {
       // The cursor is on the peer with the worst finding.
       await screen.until(new RegExp(`Enter ${name} details.*R start ${name}`));
       screen.type('R');
-      await walk(screen, { warning: /./, skips: /Patch or reboot/ });
+      await walk(screen, { warning: /./ });
     }
     await screen.until(/quorum ok: 5 of 5/);
     await expectPeers(demo, 1, 2, 3, 4, 5);

@@ -32,6 +32,15 @@ const openDemo = (...args: readonly string[]) => {
   return { screen, folder: path };
 };
 
+/** Opens the plan of a restart, chooses the wait for work on the host, and goes on until weave is stopped. */
+const stopForMaintenance = async (screen: ReturnType<typeof openScreen>) => {
+  screen.type('R');
+  await walk(screen, { upTo: /Restart h1/ });
+  screen.type('m');
+  await screen.until(/m restart only/);
+  await walk(screen, { upTo: /Patch or reboot/ });
+};
+
 const whereItStands =
   /Restart h1 \(127\.77\.0\.11\): not finished\.\s+done: Stop weave on h1\s+step \d of \d, Patch or reboot [\s\S]*It was not started\./;
 
@@ -62,8 +71,7 @@ describe('leaving', needs('Linux'), () => {
   it('a change in the demo asks first, then says where the change stands', async () => {
     const { screen } = openDemo('--peers', '3', '--speed', '10');
     await screen.until(/quorum ok: 3 of 3/);
-    screen.type('R');
-    await walk(screen, { upTo: /Patch or reboot/ });
+    await stopForMaintenance(screen);
     screen.type(keys.ctrlC);
     await screen.until(/Leave with a change in progress\?[\s\S]*Anyone can resume it/);
     screen.type('y');
@@ -77,8 +85,7 @@ describe('leaving', needs('Linux'), () => {
     const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
     onTestFinished(end);
     await screen.until(/quorum ok: 3 of 3/);
-    screen.type('R');
-    await walk(screen, { upTo: /Patch or reboot/ });
+    await stopForMaintenance(screen);
     screen.kill('SIGTERM');
     expect(await screen.ended).toBe(143);
     expect(gaveBack(screen.raw())).toBe(true);

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { setBridgeMtu } from '../../source/remote/bridge.ts';
 import { type Command, commandLine } from '../../source/remote/command.ts';
 import {
   EXIT_PEER_MAY_BE_ALIVE,
@@ -10,11 +11,12 @@ import {
   rmpeerNotRunCodes,
   weaveRmpeer,
 } from '../../source/remote/tombstones.ts';
-import { hasPlainUnitPaths, unitDisable, unitStop, unitText } from '../../source/remote/unit.ts';
+import { hasPlainUnitPaths, unitDisable, unitRestart, unitStop, unitText } from '../../source/remote/unit.ts';
 import {
   EXIT_WEAVE_MAY_RUN,
   isWeaveAddress,
   primeNotStartedCodes,
+  unitAndWeaveRestart,
   weaveConnect,
   weaveForget,
   weavePrime,
@@ -36,6 +38,15 @@ it.each<[Command, string]>([
   [
     weaveForget(inventoryPeer({ weave: "/opt/we'ave $(reboot)" }), ['host3', '10.0.0.3:6783']),
     `weave-forget '/opt/we'\\''ave $(reboot)' 127.0.0.1:6784 /etc/sysconfig/weave weave.service forget host3 10.0.0.3:6783`,
+  ],
+  [unitRestart(peer), 'unit-restart restart -- weave.service'],
+  [
+    unitAndWeaveRestart(peer),
+    'weave-restart /usr/local/bin/weave 127.0.0.1:6784 /etc/sysconfig/weave weave.service',
+  ],
+  [
+    setBridgeMtu(peer, 1300),
+    "bridge-mtu /usr/local/bin/weave 127.0.0.1:6784 /etc/sysconfig/weave weave.service 1300 '{{.Id}} {{.State.Pid}}'",
   ],
   [unitStop(inventoryPeer({ unit: 'weave' })), 'unit-stop stop -- weave.service'],
   [

@@ -24,6 +24,7 @@ import { trafficTestOf } from './containers.ts';
 import { down } from './host-mesh.ts';
 import { modelOf } from './models.ts';
 import { addStage, five, playAdd, playRemove, removeStage, type Stage, six } from './recorded-changes.ts';
+import { exampleParams } from './steps.ts';
 import { host, peer, worldOf } from './world.ts';
 
 type Sent = Extract<RunEffect, { kind: 'run' }>;
@@ -276,7 +277,7 @@ export function playMaintenance(
       return last;
     },
     prepare: over.prepare ?? (async () => {}),
-    resolveParams: () => Promise.reject(new Error('No upgrade is played.')),
+    resolveParams: async (kind) => exampleParams(kind).params,
     forget: () => {},
     plan: noted('plan', over.plan ?? ((request) => open(request, { plan: true }))),
     lock: over.lock ?? (async () => ({ kind: 'free' })),

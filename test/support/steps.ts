@@ -177,6 +177,18 @@ export const changeOf = (
     newHosts: newHosts.map(peer),
   });
 
+/** A restart of one of these members, or of all, that waits for work on each host. */
+export const maintenanceOf = (members: readonly string[], target: string | null = null): Procedure =>
+  buildProcedure(
+    procedures[target ? 'restart-peer' : 'restart-all'],
+    members.map(peer),
+    target ? peer(target) : null,
+    'r1',
+    {
+      params: { saved: { 'arg:maintenance': ['true'] } },
+    },
+  );
+
 /** These issues, and perhaps more; none if there are none here. */
 export const including = (expected: string): unknown =>
   expected === '' ? '' : expect.stringContaining(expected);

@@ -6,7 +6,7 @@ import { runPreconditions, stepCommand } from '../../source/change/engine/evalua
 import { plannedState } from '../../source/change/engine/open-run.ts';
 import { takesNewHosts } from '../../source/change/procedure.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
-import type { Step } from '../../source/change/steps/step.ts';
+import { type Step, stepHosts } from '../../source/change/steps/step.ts';
 import { loadCluster } from '../../source/cli/choose-cluster.ts';
 import { connect } from '../../source/cli/connect.ts';
 import { preparePlan } from '../../source/cli/plan.ts';
@@ -37,7 +37,7 @@ const plans = [
   ...targets,
   ...changeKinds
     // Changes with several hosts are made of the same steps.
-    .filter((kind) => !targets.has(kind) && takesNewHosts(procedures[kind], 0))
+    .filter((kind) => !targets.has(kind) && !procedures[kind].isChosen && takesNewHosts(procedures[kind], 0))
     .map((kind) => [kind, procedures[kind].scope === 'cluster' ? null : '127.77.0.13'] as const),
 ];
 
@@ -62,7 +62,7 @@ const stepLines = (step: Step, context: CheckContext): string[] => {
   const confirm = step.confirm.kind === 'key' ? 'y' : `type ${step.confirm.word}`;
   const preview = step.diff?.(context)?.lines ?? [];
   return [
-    `  ${step.id} on ${step.on ?? 'no host'}: ${isDone ? 'done already' : `${confirm}; ${commandWords(step, context)}`}`,
+    `  ${step.id} on ${stepHosts(step).join(' ') || 'no host'}: ${isDone ? 'done already' : `${confirm}; ${commandWords(step, context)}`}`,
     ...(isDone
       ? []
       : [

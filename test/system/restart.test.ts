@@ -9,8 +9,8 @@ import { addresses, begin, changeTest, run } from '../support/change-test.ts';
 const { openSite, openConsole } = changeTest();
 const three = addresses(3);
 const [h1, h2 = ''] = three;
-const restart = { kind: 'restart-peer', target: h2, reason: 'T-1' } as const;
-const restartAll = { kind: 'restart-all', target: null, reason: 'T-2' } as const;
+const restart = { kind: 'restart-peer', target: h2, reason: 'T-1', args: { maintenance: true } } as const;
+const restartAll = { kind: 'restart-all', target: null, reason: 'T-2', args: { maintenance: true } } as const;
 const stopAndStart = (host: string | undefined) =>
   ['stop', 'start'].map((verb) => `${host} systemctl ${verb} -- weave.service`);
 

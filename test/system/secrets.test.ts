@@ -207,7 +207,7 @@ describe('secrets of every kind', () => {
     await change({ kind: 'remove-peer', target: h4, reason: 'T-5' });
     await change({ kind: 'add-peer', target: h4, reason: 'T-2' });
     expect(fileOn(at, h4, 'etc/sysconfig/weave')).toContain('horse-battery');
-    await change({ kind: 'restart-peer', target: h2, reason: 'T-3' }, { skips: /^work/ });
+    await change({ kind: 'restart-peer', target: h2, reason: 'T-3' });
     // Now they differ in all that may be secret.
     const four = [h1, h2, h3, h4].join(' ');
     const odd = `PEERS="${four}"\n${password('wrong-zebra')}${others.replace('pw-ostrich', 'wrong-zebra')}`;

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Secret } from '../../source/base/text/secret.ts';
 import { runningWeaver } from '../../source/demo/world/host.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import { PASSWORD, randomSetup, type Setup } from '../setups/generate.ts';
@@ -74,5 +75,23 @@ it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
       await machine(h1).sleep(120_000);
     }
     if (isLast) await tried(other);
+  },
+);
+
+it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
+  'a change of the settings is refused with nothing changed, or done: seed %i, %j',
+  async (seed, setup) => {
+    const { site, attempt } = await siteWith(setup);
+    const change: Change =
+      seed % 2 === 0
+        ? { kind: 'password', target: null, args: { typed: new Secret('another-one') } }
+        : { kind: 'set', target: null, args: { settings: ['WEAVE_MTU=1280'] } };
+    const { isRefused, text, log } = await attempt(change);
+    const values = site.demo.stage.world
+      .weavers()
+      .map(({ options }) => (seed % 2 === 0 ? options.password : options.mtu));
+    if (isRefused) expect(site.heard.filter(({ line }) => line.includes('fenced-'))).toEqual([]);
+    else expect(values).toEqual(Array(3).fill(seed % 2 === 0 ? 'another-one' : 1280));
+    expect(text + JSON.stringify(log)).not.toMatch(new RegExp(`${PASSWORD}|another-one`));
   },
 );

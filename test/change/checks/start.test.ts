@@ -10,7 +10,7 @@ import {
   iptablesObstacle,
   withCopiedFiles,
 } from '../../../source/host/startup/start-obstacles.ts';
-import { changeOf, five, including, issues, withIpam, worldAt } from '../../support/steps.ts';
+import { changeOf, five, including, issues, maintenanceOf, withIpam, worldAt } from '../../support/steps.ts';
 import { containerFacts, known, startFacts } from '../../support/watches.ts';
 import {
   factsOf,
@@ -24,8 +24,8 @@ import {
 } from '../../support/world.ts';
 
 const [restart, all, reset] = [
-  changeOf('restart-peer', five, 'h2'),
-  changeOf('restart-all', five),
+  maintenanceOf(five, 'h2'),
+  maintenanceOf(five),
   changeOf('wipe-peer', five, 'h2'),
 ];
 const each = <T>(value: T) => Object.fromEntries(five.map((name) => [name, value]));

@@ -13,6 +13,7 @@ import {
   five,
   including,
   issues,
+  maintenanceOf,
   missing,
   readArguments,
   withEntries,
@@ -37,8 +38,8 @@ import {
 } from '../../support/world.ts';
 
 const known = <T>(value: T) => ({ known: true, value }) as const;
-const one = changeOf('restart-peer', five, 'h2');
-const all = changeOf('restart-all', five);
+const one = maintenanceOf(five, 'h2');
+const all = maintenanceOf(five);
 const id = host('h2');
 const healthy = worldAt('18-golden-add/0-before');
 type Changes = NonNullable<Parameters<typeof healthy>[0]>;
@@ -327,7 +328,7 @@ it('reads little from a host that is worked on', () => {
 
 describe('as two peers of a real cluster did', () => {
   const two = ['h1', 'h2'];
-  const restart = changeOf('restart-peer', two, 'h2');
+  const restart = maintenanceOf(two, 'h2');
   const trace = (folder: string, ...names: string[]) => tracedAll(`20-restart/${folder}`, ...names);
   const hostAt = (boot: string, runs: boolean) =>
     inspectionOf('h2', {
@@ -415,4 +416,11 @@ describe('as two peers of a real cluster did', () => {
     }
     expect(buildChangeRecord(change.snapshot().log)?.result).toBe('finished, but traffic fails');
   });
+});
+
+it('asks one question for stop and start, unless the plan waits for work on the host', () => {
+  const questions = (procedure: typeof one) =>
+    planPage(procedure, healthy()).flatMap((line) => /^\d+ +(.*)/.exec(line)?.[1] ?? []);
+  expect(questions(changeOf('restart-peer', five, 'h2'))).toEqual(['Restart weave on h2']);
+  expect(questions(one)).toEqual(['Stop weave on h2', 'Patch or reboot h2 (optional)', 'Start weave on h2']);
 });

@@ -13,7 +13,7 @@ import { imageOwner, releaseImages } from '../../../source/demo/releases.ts';
 import type { StartFacts } from '../../../source/host/host-facts.ts';
 import { describeReleaseDefaults, upgradeProgress } from '../../../source/host/release.ts';
 import type { UpgradeFacts } from '../../../source/host/upgrade-facts.ts';
-import { changeOf, five, issues, worldAt } from '../../support/steps.ts';
+import { changeOf, five, issues, maintenanceOf, worldAt } from '../../support/steps.ts';
 import { factsOf, host, peer, stepOf } from '../../support/world.ts';
 
 const release = (version: string) => ({
@@ -138,7 +138,7 @@ it.each([
   ['2.9.0', '29.3.0', "won't start with it. Set DOCKER_API_VERSION=1.40"],
   ['2.9.0', '29.0.1', "won't start with it. Set DOCKER_API_VERSION=1.44"],
 ])('the work on a host with weave %s tells of an update to Docker %s', (value, dockerUpdate, verdict) => {
-  const restart = changeOf('restart-peer', five, 'h3');
+  const restart = maintenanceOf(five, 'h3');
   const context = cluster({ hosts: { h3: { dockerUpdate, scriptVersion: { known: true, value } } } });
   expect(stepOf(restart, 'work', plannedState(restart, context)).action).toMatchObject({
     instruction: expect.stringContaining(

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Secret } from '../../../source/base/text/secret.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
+import { setBridgeMtu } from '../../../source/remote/bridge.ts';
 import type { Command } from '../../../source/remote/command.ts';
 import {
   retireEnvironmentFile,
@@ -158,6 +159,9 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   await testTraffic('containers');
   await change('containers, weave stopped', unit.unitStop(b), endpoint(b));
   await change('containers, weave started', unit.unitStart(b));
+  await change('containers, weave restarted', unit.unitRestart(b), weave.unitAndWeaveRestart(b));
+  await change('another MTU', setBridgeMtu(b, 1300));
+  await change('default MTU', setBridgeMtu(b, 'default'));
   for (const work of ['remove-name', 'restart-attached', 'drop-rule', 'delete-rule', 'flush'] as const) {
     await hosts.byHand(b, work);
     await ask(work, b, readHostCommand(b));
