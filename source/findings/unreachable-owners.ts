@@ -129,7 +129,7 @@ const reportDownOwners = (
         ? alreadyRemovedAdvice(marked)
         : isLastOfTwo
           ? `Check the host itself: it may only be cut off. If it is dead for good: weave-console remove-dead ${other}.`
-          : 'Fix the host or its network. If it is dead for good, remove it, or replace it with another host.',
+          : 'Fix the host or its network. If it is dead for good, remove or replace it.',
       // Several missing peers may be a partition, and so may one of two.
       suggestedChange: suggestChange(removeDeadPeer.kind, !marked && isOnlyOne ? known[0] : undefined),
     },

@@ -272,6 +272,8 @@ export const openSession = (parts: SessionParts): Session => {
     filesRead: () => {
       const since = change === null && lastChange !== null ? lastChange.endedAt : Number.NEGATIVE_INFINITY;
       const { peers, outside } = model.view;
+      // A host that was just added is in the next view.
+      if (peers.length + outside.length < hosts.size) return false;
       return peers.every(wasReadSince(since)) && outside.every((host) => wasRead({ host }));
     },
     stop: async () => {

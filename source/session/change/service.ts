@@ -8,7 +8,7 @@ import {
   isChangeKind,
   procedures,
 } from '../../change/procedures/index.ts';
-import { allHosts, changedHosts } from '../../cluster/cluster-view.ts';
+import { changedHosts } from '../../cluster/cluster-view.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
@@ -113,10 +113,6 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const { inventory } = session.snapshot();
       session.setInventory({ ...inventory, hosts: [...inventory.hosts, host] });
       temporaryHosts.add(target);
-      await waitUntil(
-        session,
-        () => allHosts(session.snapshot().view).some(({ peer }) => peer.address === target) || null,
-      );
     }
     await untilFilesRead(session, clock);
   };

@@ -283,7 +283,8 @@ const specialKeys: readonly KeyBinding[] = [
     starts: replacePeer.kind,
     on: ['grid'],
     help: 'replace a peer with another host',
-    label: (where) => (hasNoClusterYet(where) ? null : peerChangeLabel('replace', {})(where)),
+    // It has no key, so only the list of actions offers it.
+    label: (where) => (hasNoClusterYet(where) || !selectedPeer(where) ? null : clusterChangeLabel('')(where)),
     run: askReplacement,
   },
   {
