@@ -74,6 +74,9 @@ it.each<Case>([
     const night = (...events: string[]) => strictNight(head, before, `90s ${change}`, ...events);
     const faultless = await play(parseSchedule(night()));
     expect(faultless.violation).toBeNull();
+    expect(faultless.lines.some((line) => line.includes('comes to restore:'))).toBe(
+      before.includes('restore'),
+    );
     const moments = momentsIn(faultless);
     expect(moments.length).toBeGreaterThan(4);
 

@@ -1,4 +1,5 @@
 import { runChecks } from '../../source/change/checks/check.ts';
+import { stepsSkippedTogether } from '../../source/change/engine/run-steps.ts';
 import { optionalReason, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Turn } from './invariants/commands.ts';
@@ -108,6 +109,7 @@ export const drive = async (
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
     if (skips && !isUnderWay && waited > 3_000 && optionalReason(step, run.context) !== null) {
       log.count('people', 'skipped');
+      for (const one of stepsSkippedTogether(run, step)) history.skipped.add(one.on);
       log.say(`${turn.who} skips ${why()}`);
       return skip();
     }

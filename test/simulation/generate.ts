@@ -24,7 +24,11 @@ export const generate = (seed: number): Schedule => {
     pick(
       ...[`add ${who} ${spare}`, `sync ${who} ${peer()}`, work(who)].flatMap((line) => [line, line]),
       ...['remove', 'remove-dead', 'restart'].map((verb) => `${verb} ${who} ${peer()}`),
-      pick(`reset ${who} ${target}`, `restart-all ${who}`),
+      pick(
+        `reset ${who} ${target}`,
+        `reset ${who} ${target}`,
+        ...['restart-all', 'restart-together', 'password'].map((verb) => `${verb} ${who}`),
+      ),
     );
 
   const atCommand = () =>

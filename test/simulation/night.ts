@@ -10,6 +10,7 @@ import { History } from './invariants/history.ts';
 import { watchLinks } from './invariants/links.ts';
 import { morning } from './invariants/morning.ts';
 import { oneOwner } from './invariants/owners.ts';
+import { resultJudge } from './invariants/result.ts';
 import { watchSecrets } from './invariants/secrets.ts';
 import { watchTraffic } from './invariants/traffic.ts';
 import { verdictAgrees } from './invariants/verdict.ts';
@@ -37,6 +38,7 @@ export const playNight = async (schedule: Schedule): Promise<Log> => {
   const log = new Log(() => world.now - dusk);
   const history = new History(hosts.slice(0, peers));
   const judgeCommand = commandJudge(hosts, history, log);
+  const judgeResult = resultJudge(hosts, history, log);
   const links = watchLinks(cluster, log);
   const traffic = watchTraffic(cluster, history, log);
   const secrets = watchSecrets(hosts, log);
@@ -79,7 +81,7 @@ export const playNight = async (schedule: Schedule): Promise<Log> => {
 
   const onEntry = (person: Person, entry: JournalEntry): void => {
     secrets.logged(entry);
-    if (person.turn) traffic.judge(person.turn.change, entry);
+    for (const judge of [traffic.judge, judgeResult]) if (person.turn) judge(person.turn.change, entry);
     if (entry.kind === 'arrived') {
       log.say(`${person.name} comes to ${entry.step}`);
       pass('seen:step', person);

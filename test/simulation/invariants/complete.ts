@@ -1,11 +1,11 @@
 import { passesPackets } from '../../../source/demo/world/path.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
-import { isRestored } from '../changes.ts';
 import type { Person, Site } from '../person.ts';
 import type { Host } from '../world/host.ts';
 import { listIn } from './files.ts';
 import { named } from './history.ts';
 import { FIRST_LOOK, troublesOf } from './owners.ts';
+import { hasResult } from './result.ts';
 
 /** What is missing from a healthy cluster with the result of the last change that was asked for. */
 const flawsOf = ({ hosts, history }: Site): readonly string[] => {
@@ -21,9 +21,7 @@ const flawsOf = ({ hosts, history }: Site): readonly string[] => {
     'has its containers cut off': ({ machine }) => passesPackets(machine.host),
     'has a wrong PEERS': (host) => `${listIn(host.environmentFile)?.sort()}` === `${addresses}`,
     'is locked': ({ lock }) => lock.record === null,
-    'lacks the result of the change': (host) =>
-      wish &&
-      (history.restored.has(wish) ? isRestored(host) : (wish.isDoneOn?.(host, history.accepted) ?? true)),
+    'lacks the result of the change': (host) => wish && hasResult(host, wish, history),
   };
   const strays = hosts.filter((host) => !peers.includes(host) && host.weaver);
   return [

@@ -15,6 +15,8 @@ export class History {
   readonly restored = new Set<Wish>();
   /** The checks whose warnings people have accepted. */
   readonly accepted = new Set<string>();
+  /** The hosts on which a person has skipped a command. */
+  readonly skipped = new Set<string | null>();
   /** Changes of which a command has run, and that nobody has finished or given up. */
   readonly inFlight = new Map<string, Change>();
   readonly #ended = new Set<string>();

@@ -4,6 +4,7 @@ import type { Plugin } from 'esbuild';
 
 /** Pure functions of the product that a night calls again and again with the same texts or facts, by their files. */
 const pureFunctions: Readonly<Record<string, readonly string[]>> = {
+  'change/planning.ts': ['preCheckBlockReason'],
   'host/read-host-facts.ts': ['readHostFacts'],
   'host/predicted-facts.ts': ['withEnvironmentFile', 'withUnitFile'],
   'host/files/environment-file.ts': ['parseEnvironmentFile'],
@@ -32,17 +33,20 @@ const pureFunctions: Readonly<Record<string, readonly string[]>> = {
   'weave/read-report.ts': ['sortReportRows'],
 };
 
-/** Readings that differ only in the time are parsed once, as the product's polling does. It reads the clock by itself. */
-const ARGUMENTS: Readonly<Record<string, string>> = {
-  readHostFacts: "(text, file) => known(text.replace(/^= clock-ms .*/m, '= clock-ms 0'), file)",
+/** What stands for the arguments of a function, where some of them differ only in the time. */
+const KEYS: Readonly<Record<string, string>> = {
+  // The product's polling does the same, and reads the clock by itself.
+  readHostFacts: "(text, file) => [text.replace(/^= clock-ms .*/m, ''), file]",
+  // It decides whether a finding offers a key. No invariant reads that, so it runs again only when a host has new answers.
+  preCheckBlockReason: `(view, ...rest) => [view.change, ...rest, ...[...view.peers.map(({ host }) => host), ...view.outside]
+    .map(({ peer, poll, reading }) => [peer, poll?.report ?? poll?.why?.kind, reading?.facts ?? reading?.kind])]`,
 };
 
 const withMemory = (file: string, text: string, name: string): string => {
   const declaration = new RegExp(`^(export )?const ${name} =`, 'm');
   if (!declaration.test(text))
     throw new Error(`${file} has no const ${name}. Update test/simulation/speed/pure-functions.ts.`);
-  const known = `remember((...args) => ${name}Anew(...args))`;
-  const wrapped = ARGUMENTS[name] ? `((known) => ${ARGUMENTS[name]})(${known})` : known;
+  const wrapped = `remember((...args) => ${name}Anew(...args), ${KEYS[name]})`;
   return text.replace(declaration, `$1const ${name} = ${wrapped}; const ${name}Anew =`);
 };
 

@@ -14,12 +14,15 @@ const below = (node: Node, key: unknown): Node => {
 };
 
 /** Wraps a pure function, so that it runs once for the same arguments. Lists are the same if their items are. */
-export const remember = (compute: (...args: unknown[]) => unknown) => {
+export const remember = (
+  compute: (...args: unknown[]) => unknown,
+  keysOf?: (...args: unknown[]) => unknown[],
+) => {
   const root: Node = {};
   roots.push(root);
   return (...args: unknown[]): unknown => {
     let node = root;
-    for (const argument of args) {
+    for (const argument of keysOf ? keysOf(...args) : args) {
       if (Array.isArray(argument)) {
         node = below(below(node, Array), argument.length);
         for (const item of argument) node = below(node, item);
