@@ -75,6 +75,11 @@ it.each([
     'anna sees finished',
   ],
   [
+    'a rollback restarts a peer that has rebooted with the new password',
+    'seed 1 peers 3 strict; 1s password anna; ran:write-environment#1 reboot h1 1s; ran:write-environment#1 pause anna; 40s resume ben; seen:step#5 restore ben',
+    'ben sends unit-restart to h1',
+  ],
+  [
     'the limit: a peer of a bare majority hides an unfinished change',
     'seed 10029 peers 3; 0s drift h1; 0s reboot h3 80s; 70s sync anna h1; sent:write-unit#1 lie-unlocked receiver 40s; sent:write-unit#1 pause sender; sent:write-unit#1+11s sync ben h1',
     'ben began align',

@@ -75,6 +75,12 @@ const startOf = (context: CheckContext, id: HostAddress) => lookUpHost(context, 
 export const captureStarts = (context: CheckContext, step: string, ids: readonly HostAddress[]): SavedState =>
   startsState(step).write({ before: ids.flatMap((id) => startOf(context, id) ?? []) });
 
+/** Whether weave is known to have been started on this host since `captureStarts`. */
+export const wasStartedSince = (context: CheckContext, step: string, id: HostAddress): boolean => {
+  const [{ before }, start] = [startsState(step).read(context.saved), startOf(context, id)];
+  return Boolean(before && start && !before.includes(start));
+};
+
 /** Checks that weave was started on all these hosts since `captureStarts`. */
 export const allRestarted = (step: string, ids: readonly HostAddress[]): Check =>
   readsHosts(

@@ -20,7 +20,7 @@ import { type Checklist, defineProcedure, type ProcedureInput } from '../procedu
 import { defineState, flagField } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
-import { settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
+import { captureForRollback, settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { type NewPassword, passwordParams, warnOfSubstitute } from './password-params.ts';
 
@@ -59,7 +59,7 @@ const buildChecklist = (
       passwordReachesWeave(all, wanted),
       ...(password ? [warnOfWeakEncryption(all)] : []),
     ],
-    saveState: restart.saveState,
+    saveState: (context) => ({ ...restart.saveState(context), ...captureForRollback(context, all) }),
   });
   const steps = [
     check,

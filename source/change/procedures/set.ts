@@ -12,7 +12,7 @@ import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { bridgesHaveMtu, currentMtu, setMtuStep } from '../steps/mtu.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
-import { settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
+import { captureForRollback, settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
 import { type SettingsChange, setParams } from './set-params.ts';
 
@@ -110,6 +110,7 @@ const buildChecklist = ({
     ],
     saveState: (context) => ({
       ...restart.saveState(context),
+      ...captureForRollback(context, all),
       ...setState.write({
         settled: all.filter((id) => hasValuesInUse(context, id, values)),
         oldMtu: (mtu && mostCommon(all.map((id) => currentMtu(context, id)))) ?? undefined,

@@ -1,8 +1,10 @@
-import type { HostConfig } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { Mtu } from '../../remote/bridge.ts';
 import { clusterSettled, sameRing } from '../checks/addresses.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { passwordInUse } from '../checks/password.ts';
 import { allPeersAnswer, sameNetworkSettings } from '../checks/peers.ts';
+import { captureStarts, wasStartedSince } from '../checks/together.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { restoreSettingsSteps } from './edit-settings.ts';
 import { setMtuStep } from './mtu.ts';
@@ -12,9 +14,27 @@ import { finalCheck, hostAddresses, nothingToUndo, type Step } from './step.ts';
 /** The `undo` text of a step that the rollback undoes. Copying one file back by hand would not be enough. */
 export const UNDO_BY_ROLLBACK = 'Roll the whole change back with b.';
 
+/** Returns what the pre-check saves for the rollback: when weave was started on each peer. */
+export const captureForRollback = (context: CheckContext, ids: readonly HostAddress[]): SavedState =>
+  captureStarts(context, 'change', ids);
+
+/** Makes the step that restores a file note a peer that has started meanwhile, as by a reboot: it may run with the new file. */
+const notingRestart = (restore: Step): Step => ({
+  ...restore,
+  saveState: (context) => {
+    const { on } = restore;
+    const { restartedPeers = [] } = changeState.read(context.saved);
+    const isNew = on !== null && !restartedPeers.includes(on) && wasStartedSince(context, 'change', on);
+    return {
+      ...restore.saveState?.(context),
+      ...(isNew && changeState.write({ restartedPeers: [...restartedPeers, on] })),
+    };
+  },
+});
+
 /**
  * Returns the steps after the pre-check that roll back a change of the settings, as one question. They restore the old files,
- * and the `oldMtu` if that was changed, and restart the peers that the change had restarted.
+ * and the `oldMtu` if that was changed, and restart the peers that were started since the change began.
  */
 export const settingsRollbackSteps = (
   run: string,
@@ -33,7 +53,7 @@ export const settingsRollbackSteps = (
     undo: nothingToUndo('this is the rollback'),
   };
   return [
-    ...restoreSettingsSteps(run, members, shared),
+    ...restoreSettingsSteps(run, members, shared).map(notingRestart),
     ...(oldMtu === undefined ? [] : [setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared })]),
     restartTogetherStep(restarted, all, {
       id: 'restart-back',

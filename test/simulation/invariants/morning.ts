@@ -13,6 +13,11 @@ const needsRepair = ({ kind, wish }: Change, { hosts, history }: Site): string |
     kind === 'bootstrap' || history.stopped.has(one) ? !one.machine.host.up : !one.weaver;
   if (others.some(({ address }) => history.halfway.has(address)))
     return 'another change was unlocked halfway';
+  if (
+    history.restored.has(wish) &&
+    hosts.some((one) => history.skipped.has(one.address) && one.environmentFile !== one.atDusk.file)
+  )
+    return 'a peer was left out of the rollback';
   if (others.some((one) => history.members.has(one.address) && isDown(one))) return 'a peer is down';
   if (others.some(({ address, weaver }) => history.removed.has(address) && weaver))
     return 'a dead peer is back';
