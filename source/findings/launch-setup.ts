@@ -151,13 +151,17 @@ export const reportLaunchOutsideUnit = (context: FindingContext): readonly RawFi
       ...restarts,
       title: `Docker restarts weave on ${listNames(byUnit)}`,
       because: `${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch.`,
-      remedy: 'Add --no-restart after weave launch there, and restart weave at a good moment.',
+      ...adviceWithCommands(
+        'Add --no-restart after weave launch there by hand. Weave needs a restart afterwards. First run:',
+        ['systemctl daemon-reload'],
+      ),
     }),
     ...findingAbout(byLaunch, {
       ...restarts,
       title: `Docker restarts weave on ${listNames(byLaunch)}`,
       because: 'Its container was launched without --no-restart.',
       remedy: 'At a good moment restart weave by its unit.',
+      suggestedChange: suggestChange(restartPeer.kind, byLaunch[0]),
     }),
   ];
 };

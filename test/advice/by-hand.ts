@@ -1,4 +1,5 @@
 import { hostPaths } from '../../source/demo/machine/files.ts';
+import type { Machine } from '../../source/demo/machine/machine.ts';
 import type { Finding } from '../../source/findings/finding.ts';
 import { MUTE_LASTS, type Site } from './site.ts';
 
@@ -9,15 +10,21 @@ type Work = {
   readonly work: (site: Site, finding: Finding) => Promise<unknown>;
 };
 
-/** Runs a cure from the demo's menu of faults on the hosts that the finding is about. */
-const cure =
-  (verb: string): Work['work'] =>
-  ({ faults, stage }, { peers }) =>
+/** Does some work on each host that the finding is about. */
+const onEach =
+  (work: (machine: Machine, site: Site) => unknown): Work['work'] =>
+  (site, { peers }) =>
     Promise.all(
-      stage.peers.flatMap(({ host }) =>
-        peers.includes(host.address) ? faults.run(`${verb} ${host.id}`) : [],
-      ),
+      site.stage.peers.filter(({ host }) => peers.includes(host.address)).map((one) => work(one, site)),
     );
+
+/** Runs a cure from the demo's menu of faults. */
+const cure = (verb: string) => onEach(({ host }, { faults }) => faults.run(`${verb} ${host.id}`));
+
+const replaceIn = ({ files }: Machine, path: string, old: RegExp, text: string): void =>
+  files.write(path, (files.read(path) ?? '').replace(old, text));
+
+const RANGE = /(?<=--ipalloc-range=)\S+/;
 
 export const byHand: readonly Work[] = [
   { name: 'fix the network', says: /^Fix the network/, work: ({ faults }) => faults.run('heal') },
@@ -25,16 +32,22 @@ export const byHand: readonly Work[] = [
   { name: 'let large packets pass', says: /^Correct the MTU of the network/, work: cure('pass-large') },
   {
     name: 'put the range back',
-    says: /^Set --ipalloc-range \S+ there/,
-    work: async ({ stage }, { peers, remedy }) => {
-      for (const { files } of stage.peers.filter(({ host }) => peers.includes(host.address))) {
-        const text = files.read(hostPaths.environmentFile) ?? '';
-        files.write(
-          hostPaths.environmentFile,
-          text.replace(/(?<=--ipalloc-range=)\S+/, remedy.split(' ')[2] ?? ''),
-        );
-      }
-    },
+    says: /^Set --ipalloc-range 10\.32\.0\.0\/12 there/,
+    work: onEach((machine) => replaceIn(machine, hostPaths.environmentFile, RANGE, '10.32.0.0/12')),
+  },
+  {
+    name: 'start with the same range',
+    says: /^Start every peer with the same --ipalloc-range/,
+    work: onEach(async (machine) => {
+      replaceIn(machine, hostPaths.environmentFile, /--ipalloc-range=\S+ /, '');
+      await machine.stop();
+      await machine.start();
+    }),
+  },
+  {
+    name: 'add --no-restart',
+    says: /^Add --no-restart after weave launch/,
+    work: onEach((machine) => replaceIn(machine, hostPaths.unit, /weave launch/, '$& --no-restart')),
   },
   { name: 'mend SSH', says: /^Check routes and VPN/, work: ({ clock }) => clock.sleep(MUTE_LASTS) },
 ];

@@ -68,9 +68,10 @@ const PATIENCE = 180_000;
 
 /**
  * Starts a plan and confirms each step. It pastes the commands that a warning has, and never overrides or retries. Throws with
- * the box if the change doesn't finish, or if a warning of the plan comes again.
+ * the box if the change doesn't finish, or if a warning of the plan comes again. Returns the warnings that were not in the plan.
  */
-export const carryOut = async (site: Site, plan: Plan): Promise<void> => {
+export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[]> => {
+  const late: string[] = [];
   const accepted = accept(site, plan.change);
   const begun = await site.service.begin(plan.request, undefined, plan.change.snapshot().run);
   plan.change.send({ kind: 'pause' });
@@ -96,7 +97,7 @@ export const carryOut = async (site: Site, plan: Plan): Promise<void> => {
     if (warnings.some(({ because, mandatory }) => !mandatory && accepted.includes(because)))
       throw fail('A warning of the plan comes again.');
     const lost = warnings.find(({ check, details }) => check === 'containers-back' && details);
-    if (lost === undefined) accept(site, change);
+    if (lost === undefined) late.push(...accept(site, change));
     else {
       await pasteAll(site, lost.details ?? []);
       await site.clock.sleep(15_000);
@@ -106,4 +107,5 @@ export const carryOut = async (site: Site, plan: Plan): Promise<void> => {
   }
   await change.ended;
   if (change.snapshot().run.ended?.how !== 'finished') throw fail('It is not finished.');
+  return late;
 };

@@ -3,6 +3,8 @@ import type { Machine } from '../../source/demo/machine/machine.ts';
 import { standInScript } from '../../source/demo/sandbox/scripts.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import type { Stage } from '../../source/demo/stage.ts';
+import { runContainer } from '../../source/demo/world/containers.ts';
+import { takeOverAddresses } from '../../source/demo/world/ipam.ts';
 
 /**
  * What a console finds in a situation: each finding's id, and what its advice leads a person to do. That is a change as it is
@@ -142,6 +144,35 @@ export const mistakes: Readonly<
     ),
     row: ['leftover: weave reset --force'],
   },
+  'a unit without --no-restart': {
+    make: (stage) =>
+      Promise.all(
+        stage.peers.map((machine) => {
+          machine.files.write(hostPaths.unit, documentedUnit.replace('--no-restart ', ''));
+          return restart(machine);
+        }),
+      ),
+    row: ['restart-policy: add --no-restart'],
+  },
+  'a peer restarted with another range': {
+    make: on('h2', option('--ipalloc-range=10.99.0.0/16'), restart),
+    row: ['range-mismatch: start with the same range', 'list-drift: sync h1'],
+  },
+  'rmpeer of a peer that lives': {
+    make: on(
+      'h1',
+      ({ host }, { world }) =>
+        host.weaver && takeOverAddresses(world, host.weaver, world.host('h2').bridge ?? ''),
+    ),
+    row: ['ring-divergence: reset h2'],
+  },
+  'a container taken off the bridge': {
+    make: on('h2', ({ world, host }) => {
+      runContainer(world, host, { name: 'web', method: 'proxy', restartPolicy: 'no' });
+      for (const container of host.containers) container.link = 'off-bridge';
+    }),
+    row: ['container-off-bridge: ip link set vethwepl70007 master weave up'],
+  },
   'a peer reinstalled': {
     make: on(
       'h2',
@@ -177,14 +208,10 @@ export const notFollowed: Readonly<Record<string, readonly string[]>> = {
     'range-overlap',
   ],
   'no situation here leads to it yet': [
-    'container-off-bridge',
     'quorum-too-big',
     'quorum-too-small',
-    'ring-divergence',
     'all-owners-unreachable',
     'address-wait',
     'range-full',
-    'range-mismatch',
-    'restart-policy',
   ],
 };

@@ -58,11 +58,12 @@ const screenText = ({ run, steps, output }: ChangeState): string =>
     ...[...(run.context?.unlocked ?? [])].map(([peer, why]) => `  not locked ${peer}: ${why}`),
   ].join('\n');
 
-/** Whether a check has this id, or is the one of a host by that name. */
+/** Whether a check has this id, or is the one of a host by that name. In a pre-check it may be that of a later step. */
 const is =
   (id: string | undefined) =>
   ({ check }: CheckRecord): boolean =>
-    id === '*' || check === id || check.startsWith(`${id}:`);
+    id === '*' ||
+    [check, check.replace(/^[^/]*\//, '')].some((one) => one === id || one.startsWith(`${id}:`));
 
 /** How long (ms) nothing may move before that is a failure: it ends a hang, and measures nothing. */
 const patience = 150_000;

@@ -1,5 +1,7 @@
 import { mostCommon } from '../../base/majority.ts';
 import { namesWithVerb } from '../../base/text/formatting.ts';
+import { passwordInUseRule } from '../../cluster/rules/consistency-rules.ts';
+import { failedResults } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import {
@@ -11,7 +13,7 @@ import {
   readsHosts,
   warn,
 } from './check.ts';
-import { lookUpHost } from './host-lookup.ts';
+import { lookUpHost, toRuleContext } from './host-lookup.ts';
 import { answeringPeerReports } from './reports.ts';
 
 /** Whether weave will encrypt after its next start; null if that is not known. */
@@ -28,13 +30,21 @@ const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): b
 
 /**
  * Checks that the files of `from`, which all hosts get, leave encryption as the running peers have it. Turning it off
- * blocks, and turning it on warns. Peers that encrypt refuse those that don't.
+ * blocks, and turning it on or another password warns. Peers that encrypt refuse those that don't.
  */
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
   readsHosts(
     [from],
     check('encryption-kept', 'The new settings fit the encryption of the running peers', (context) => {
       const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
+      if (now && later) {
+        const isNew = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
+        return isNew
+          ? warn(
+              `All get a WEAVE_PASSWORD that weave on ${from} doesn't use yet. Afterwards, run weave-console restart --together.`,
+            )
+          : null;
+      }
       if (now === null || later === null || now === later) return null;
       return now
         ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: weave-console password --off.`

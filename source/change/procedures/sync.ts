@@ -1,6 +1,6 @@
 import { syncSources } from '../../cluster/describe/config-table.ts';
 import { withLayoutOf } from '../../cluster/host-layout.ts';
-import { consistencyRules } from '../../cluster/rules/consistency-rules.ts';
+import { consistencyRules, passwordInUseRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { withUnitState } from '../../host/predicted-facts.ts';
 import { unitEnable, unitName } from '../../remote/unit.ts';
@@ -102,7 +102,10 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       finalCheck({
         why: 'Nothing was restarted: running peers keep their old settings until then.',
         preconditions: [
-          ...consistencyRules.map((rule) => checkRule(rule, ids, { level: warn, doubt: warn })),
+          // The plan has warned of a password that is not in use yet, and a finding says it from now on.
+          ...consistencyRules
+            .filter((rule) => rule !== passwordInUseRule)
+            .map((rule) => checkRule(rule, ids, { level: warn, doubt: warn })),
           warnOfOutdatedPeerLists(),
         ],
       }),

@@ -285,6 +285,6 @@ it('names in the end what was skipped, and what no file fixes', () => {
     { h2: (report) => ({ ...report, version: '2.8.0', targets: report.targets.slice(0, 2) }) },
   );
   expect(issues(sync, 'summary', given).replaceAll('warn same-', '')).toBe(
-    'lists, password, unit, boot, version, password-in-use, clock, targets',
+    'lists, password, unit, boot, version, clock, targets',
   );
 });
