@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
+import type { ChangeVerb } from './schedule.ts';
 import { formerAddress } from './world/addresses.ts';
 import { modeOf } from './world/files.ts';
 import type { Host } from './world/host.ts';
@@ -57,8 +58,8 @@ export const isRestored = (host: Host): boolean =>
   host.machine.host.path.mtu === host.atDusk.mtu &&
   isDeepStrictEqual(host.weaver?.options.variables, host.atDusk.weaver?.options.variables);
 
-/** The changes that name hosts, by their verbs. */
-export const hostChanges = {
+/** The changes, by their verbs. Files are named from the project's folder. */
+export const changes: Readonly<Record<ChangeVerb, Meaning>> = {
   add: (target, ...newHosts) => ({ kind: 'add-peer', target, newHosts, joining: [target, ...newHosts] }),
   replace: (target, next = target) => ({
     kind: 'replace-peer',
@@ -78,10 +79,6 @@ export const hostChanges = {
   }),
   maintain: (target) => ({ kind: 'restart-peer', target, args: { maintenance: true } }),
   reset: (target) => ({ kind: 'wipe-peer', target }),
-} satisfies Record<string, Meaning>;
-
-/** The changes of all peers, by their verbs. Files are named from the project's folder. */
-export const clusterChanges = {
   create: () => ({ kind: 'bootstrap', target: null }),
   'create-encrypted': () => ({
     kind: 'bootstrap',
@@ -114,9 +111,4 @@ export const clusterChanges = {
   upgrade: () => upgrade({ download: '2.9.0' }),
   'upgrade-from-file': () => upgrade({ from: 'test/simulation/files/weave' }),
   'roll-back': () => ({ kind: 'upgrade-back', target: null, mayRest: true, isDoneOn: runs('2.8.1') }),
-} satisfies Record<string, Meaning>;
-
-export const changes: Record<keyof typeof hostChanges | keyof typeof clusterChanges, Meaning> = {
-  ...hostChanges,
-  ...clusterChanges,
 };

@@ -1,11 +1,11 @@
-import type { changes } from './changes.ts';
+import type { ChangeVerb } from './schedule.ts';
 
 /** When the first console opens, in seconds. Weave has noticed by then what broke at 0. */
 export const EVENING = 70;
 
 /** The change that a night is about, and what leads up to it. */
 type Plot = {
-  readonly verb: keyof typeof changes;
+  readonly verb: ChangeVerb;
   readonly hosts?: string;
   readonly before?: readonly string[];
   /** The commands at which faults are most likely. The first is the one that can't be undone, if there is one. */

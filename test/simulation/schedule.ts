@@ -1,8 +1,34 @@
-import { clusterChanges, hostChanges } from './changes.ts';
-
 export const people = ['anna', 'ben', 'cleo'] as const;
 
-const keysOf = <T extends object>(table: T) => Object.keys(table) as (keyof T)[];
+/** The changes that name hosts, and those of all peers. `changes.ts` says what they mean. */
+export const hostChanges = [
+  'add',
+  'remove',
+  'remove-dead',
+  'replace',
+  'move',
+  'sync',
+  'restart',
+  'maintain',
+  'reset',
+] as const;
+export const clusterChanges = [
+  'create',
+  'create-encrypted',
+  'heal',
+  'restart-all',
+  'restart-together',
+  'password',
+  'password-from-file',
+  'password-off',
+  'set-rolling',
+  'set-together',
+  'set-mtu',
+  'upgrade',
+  'upgrade-from-file',
+  'roll-back',
+] as const;
+export type ChangeVerb = (typeof hostChanges | typeof clusterChanges)[number];
 
 export const lies = ['lie-stale', 'lie-garbage', 'lie-done', 'lie-peers', 'lie-unlocked'] as const;
 export type Lie = (typeof lies)[number];
@@ -12,8 +38,8 @@ export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as
 
 /** The verbs by what follows them. docs/simulation.md says what they do. */
 const forms = {
-  'WHO HOSTS': keysOf(hostChanges),
-  WHO: [...keysOf(clusterChanges), 'resume', 'unlock', 'pause', 'give-up', 'restore', 'crash'],
+  'WHO HOSTS': hostChanges,
+  WHO: [...clusterChanges, 'resume', 'unlock', 'pause', 'give-up', 'restore', 'crash'],
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],
