@@ -37,6 +37,7 @@ export const shortTitle = (title: string): string =>
 /** Whether the address between `left` and `right` is part of a longer one, or belongs to a command that takes no names. */
 const mustKeepAddress = (left: string, right: string): boolean =>
   /^[.:]?\d/.test(right) ||
+  /\bssh-keygen -R '?\[?$/.test(left) ||
   /\d\.?$|\b(?:old|new) address $|\bweave-console move (?:\S+ )?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(
     left,
   );

@@ -20,7 +20,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const dead = reclaimDeadPeer(plan);
   return {
     title: `Remove dead peer ${id}`,
-    afterwards: `${dead.reminder} To put another host in its place, add that one. Next time, weave-console replace does both in one change.`,
+    afterwards: `${dead.reminder} To put another host in its place, add that one. Next time, one change does both: weave-console replace OLD NEW.`,
     steps: (saved) => [
       preCheck({
         why: `Nobody may see ${id} any more, and all other peers must agree on its addresses.`,

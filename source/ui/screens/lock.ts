@@ -6,7 +6,7 @@ import {
   warningFacts,
 } from '../../change/describe/record.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
-import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
@@ -38,12 +38,12 @@ const currentStepTitle = (record: LockRecord | null): readonly string[] => {
 /** Says whether a command of the unfinished change still runs on a peer. */
 function describeRunningCommand(
   view: ClusterView,
-  { target }: LockRecord,
+  record: LockRecord,
   evidence: readonly LockEvidence[],
 ): string {
   if (evidence.some(({ running }) => running !== null)) return 'a command is still running on a peer';
   const unknown = evidence.flatMap(({ peer, lease }) => (lease === null ? peer : []));
-  if (target !== null && !evidence.some(({ peer }) => peer === target)) unknown.push(target);
+  unknown.push(...changedHosts(record).filter((id) => !evidence.some(({ peer }) => peer === id)));
   if (unknown.length === 0) return 'no command is running on any peer';
   return `not known whether a command still runs on ${unknown.map((id) => hostDisplayName(view, id)).join(' ')}`;
 }
