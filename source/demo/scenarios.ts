@@ -120,8 +120,12 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     await stage.pass(5000);
     await stage.complete(Promise.all(alone.map((machine) => machine.stop())));
     for (const machine of alone) stage.writeList(machine);
+    // One of two peers has no quorum with the whole list.
+    const single = others.length === 1 ? others : [];
+    for (const machine of single) stage.writeList(machine, [machine.host.address]);
     await stage.start(others);
     await primeAndUse(stage, others);
+    for (const machine of single) stage.writeList(machine);
     await stage.start(alone);
   },
   'moved-host': after(({ world, peers }) => {

@@ -196,7 +196,7 @@ export const reportDrift = memoize((context: FindingContext): readonly RawFindin
 
 /** Returns a hint for a config that a colleague's move has left behind: it has one lost host, and lacks one peer. */
 const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): string => {
-  const lost = spares.filter(({ id, host }) => isIpv4(id) && host.reading?.kind === 'none');
+  const lost = spares.filter(({ id, host }) => isIpv4(id) && host.reading?.kind !== 'facts');
   const [[from], [to = '']] = [lost, lacking];
   return from && lost.length === 1 && lacking.length === 1 && isIpv4(to)
     ? ` If it is the new address of ${from.id}: weave-console move ${from.id} ${to}.`

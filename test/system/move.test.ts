@@ -38,7 +38,7 @@ describe('moving a peer', () => {
     await expectMoved(site);
   });
 
-  it('goes back to the old address when its plan is closed', async () => {
+  it('plans although the login at the new address fails, and goes back to the old one when the plan is closed', async () => {
     const site = await openSite({ scenario: 'moved-host', peers: 3 });
     const { from, to } = moveOf(site.demo);
     const { service, session } = openConsole();

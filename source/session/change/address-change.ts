@@ -8,6 +8,7 @@ import {
   type Inventory,
   withNewAddress,
 } from '../../host/inventory.ts';
+import { wasRead } from '../../host/peer-state.ts';
 import { waitUntil } from '../emitter.ts';
 import { untilLoggedIn } from '../logins.ts';
 import type { ChangeServiceParts } from './model.ts';
@@ -58,12 +59,16 @@ export const createAddressFollower = ({
     session.setInventory(next);
     // Until it has answered, the host is a spare, and these are polled rarely.
     const endPolling = session.pollForChange([change.to]);
-    await waitUntil(session, () => {
+    const isRead = () => {
       const hosts = allHosts(session.snapshot().view);
       const host = hosts.find(({ peer }) => peer.address === change.to);
-      return (host?.poll && host.reading && hosts.every(({ peer }) => peer.address !== change.from)) || null;
-    });
+      return (
+        (host?.poll && wasRead({ host }) && hosts.every(({ peer }) => peer.address !== change.from)) || null
+      );
+    };
+    await waitUntil(session, isRead);
     await untilLoggedIn(session);
+    await waitUntil(session, isRead);
     endPolling();
   };
 
