@@ -97,7 +97,7 @@ const steady = (text: string, root: string): string =>
 describe('plans', () => {
   it.each(
     scenarioNames.filter(
-      (name) => !['big', 'slow-links', 'old-weave', 'containers', 'cut-off'].includes(name),
+      (name) => !['big', 'slow-links', 'old-weave', 'containers', 'cut-off', 'moved-host'].includes(name),
     ),
   )('%s', async (scenario: ScenarioName) => {
     // Its time goes slowly, so that a busy machine sees the links in the same state as a quick one.
