@@ -68,6 +68,8 @@ const buildChecklist = ({
         ...one,
         group,
         optional: undefined,
+        action:
+          one.action.kind === 'human' ? { ...one.action, instruction: `Reboot ${id} now.` } : one.action,
         autoSkipReason: (saved: SavedState) => unlessSettled([id])(saved),
         postconditions: [
           ...one.postconditions,
