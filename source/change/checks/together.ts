@@ -10,6 +10,7 @@ import {
   check,
   mandatoryCheck,
   mergeIssues,
+  pass,
   readsHosts,
   readsOn,
   withReads,
@@ -31,14 +32,23 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
           : `${namesWithVerb(unknown, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
         ...ids.map((id) => {
           const host = lookUpHost(context, id);
-          return host.problem === null
-            ? checkHostFacts(context, id, () => null)
-            : (describeMove(context, id) ??
-                `${id} is away: ${whyNotRead(host)} ${consequence} Bring it back first. If it is gone for good: weave-console remove-dead ${id}.`);
+          if (host.problem === null) return checkHostFacts(context, id, () => null);
+          const isLinked = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
+          const advice = isLinked
+            ? 'Weave runs there, so fix SSH first.'
+            : `Bring it back first. If it is gone for good: weave-console remove-dead ${id}.`;
+          return describeMove(context, id) ?? `${id} is away: ${whyNotRead(host)} ${consequence} ${advice}`;
         }),
       ]);
     }),
   );
+
+/** Returns the check, changed so that it is silent while a host can't be reached. `noPeerIsAway` blocks then, and says it once. */
+export const unlessPeerIsAway = (ids: readonly HostAddress[], one: Check): Check => ({
+  ...one,
+  run: (context) =>
+    ids.some((id) => lookUpHost(context, id).problem !== null) ? pass(one.title) : one.run(context),
+});
 
 /**
  * Checks that no SSH connection goes through the weave network, judged by its addresses and those of its jump hosts. If weave

@@ -16,6 +16,7 @@ import {
   passwordReachesWeave,
   warnOfWeakEncryption,
 } from '../checks/password.ts';
+import { defineParams } from '../params.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
@@ -137,6 +138,7 @@ export const removePassword = defineProcedure({
   description: 'turn encryption off',
   phrase: () => 'turn encryption off',
   scope: 'cluster',
+  params: { ...defineParams({ args: {}, example: {}, parse: () => null }), hidesWords: true },
   effect: 'restarts-all',
   build: (input) => buildChecklist(input, null),
 });

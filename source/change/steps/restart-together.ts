@@ -9,7 +9,7 @@ import {
   peerNameUnchanged,
   sameRing,
 } from '../checks/addresses.ts';
-import { type Check, type CheckContext, combineChecks } from '../checks/check.ts';
+import { type CheckContext, combineChecks } from '../checks/check.ts';
 import { warnOfContainerOutage } from '../checks/containers.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { noPartition } from '../checks/links.ts';
@@ -24,7 +24,13 @@ import {
 } from '../checks/service.ts';
 import { startFailureReason, willStart, willStillStart } from '../checks/start.ts';
 import { warnOfRiskyStart } from '../checks/startup.ts';
-import { allRestarted, captureStarts, noPeerIsAway, sshAvoidsWeave } from '../checks/together.ts';
+import {
+  allRestarted,
+  captureStarts,
+  noPeerIsAway,
+  sshAvoidsWeave,
+  unlessPeerIsAway,
+} from '../checks/together.ts';
 import type { SavedState } from '../saved-state.ts';
 import { comeBackChecks } from './restart.ts';
 import { hostAddresses, nothingToUndo, parallelAction, type Step, step } from './step.ts';
@@ -95,18 +101,20 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
   return {
     /** The checks for the procedure's `preCheck`. */
     preconditions: [
-      { ...nobodyIsAway, precedesLookAhead: true },
+      { ...nobodyIsAway, precedesLookAhead: true as const },
       sshAvoidsWeave(members),
-      ...warnOfAbsentPeers(all, () => 'It is started with the others.'),
-      combineChecks('under-unit', 'The unit runs weave on every host', all.map(managedBySystemd)),
-      comesBack,
-      sameRing(all, { orNone: true }),
-      peerNamesUnique(all),
-      ...willStart(all),
-      warnOfRiskyStart(all),
-      ...all.map(restartsWithSameVersion),
-      warnOfContainerOutage(all, { mayReboot: false, isTogether: true }),
-    ] satisfies readonly Check[],
+      ...[
+        ...warnOfAbsentPeers(all, () => 'It is started with the others.'),
+        combineChecks('under-unit', 'The unit runs weave on every host', all.map(managedBySystemd)),
+        comesBack,
+        sameRing(all, { orNone: true }),
+        peerNamesUnique(all),
+        ...willStart(all),
+        warnOfRiskyStart(all),
+        ...all.map(restartsWithSameVersion),
+        warnOfContainerOutage(all, { mayReboot: false, isTogether: true }),
+      ].map((one) => unlessPeerIsAway(all, one)),
+    ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
     saveState: (context: CheckContext): SavedState =>
       Object.assign(
