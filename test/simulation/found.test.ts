@@ -80,6 +80,11 @@ it.each([
     'ben sends unit-restart to h1',
   ],
   [
+    'a replacement is begun anew after the old peer has died',
+    'seed 2334 peers 4; 70s replace anna h1,h5; ran:write-environment#1 die h1; ran:write-environment#1 crash anna; 150s unlock cleo; 150s replace cleo h1,h5',
+    'cleo sees finished',
+  ],
+  [
     'the limit: a peer of a bare majority hides an unfinished change',
     'seed 10029 peers 3; 0s drift h1; 0s reboot h3 80s; 70s sync anna h1; sent:write-unit#1 lie-unlocked receiver 40s; sent:write-unit#1 pause sender; sent:write-unit#1+11s sync ben h1',
     'ben began align',

@@ -10,7 +10,7 @@ export const listIn = (text: string | null | undefined) =>
     .filter((word) => /^[\d.]+$/.test(word));
 
 /** PEERS never loses a peer that wasn't removed. A new file must name all peers. */
-export const peersKept = (hosts: readonly Host[], { members, removed }: History, log: Log) => {
+export const peersKept = (hosts: readonly Host[], { members, removed, inFlight }: History, log: Log) => {
   const files = new Map(hosts.map((host) => [host, host.environmentFile]));
   return (): void => {
     for (const host of hosts) {
@@ -18,7 +18,11 @@ export const peersKept = (hosts: readonly Host[], { members, removed }: History,
       if (now === before) continue;
       files.set(host, now);
       if (now === null && (removed.has(host.address) || host.isReinstalled)) continue;
-      const kept = [...removed, ...(listIn(now) ?? [])].map(formerAddress);
+      // The files of a successor are written before the old peer is removed, and weave starts there only afterwards.
+      const replaced = [...inFlight.values()].flatMap(({ wish: { joining, leaving = [] } }) =>
+        joining?.includes(host.address) && !host.weaver ? leaving : [],
+      );
+      const kept = [...removed, ...replaced, ...(listIn(now) ?? [])].map(formerAddress);
       const lost = (listIn(before) ?? [...members]).filter((one) => !kept.includes(formerAddress(one)));
       if (lost.length > 0)
         log.violate('peers-kept', `PEERS on ${host.id} lacks ${lost.join(' ')}, which nobody removed.`);
