@@ -14,16 +14,18 @@ const simulate = (...args: string[]) =>
   );
 
 /** Each search starts shortly before its first find. With another generator it only takes longer. */
-const searches: Record<keyof typeof plants, readonly [invariant: string, seed: number]> = {
-  'half-lock': ['locked', 20],
-  'no-fence': ['locked', 30],
+const searches: Record<
+  Exclude<keyof typeof plants, 'rest-after-fault'>,
+  readonly [invariant: string, seed: number]
+> = {
+  'half-lock': ['locked', 25],
+  'no-fence': ['locked', 46],
   'repeated-step': ['confirmed', 1],
-  'rmpeer-twice': ['rmpeer-once', 200],
-  'short-list': ['peers-kept', 5],
-  'green-header': ['verdict', 70],
-  'quiet-end': ['proved', 1],
-  'password-on-record': ['secret', 1],
-  'rest-after-fault': ['confirmed', 1],
+  'rmpeer-twice': ['rmpeer-once', 26],
+  'short-list': ['peers-kept', 16],
+  'green-header': ['verdict', 105],
+  'quiet-end': ['proved', 16],
+  'password-on-record': ['secret', 2],
 };
 
 const printedIn = (stdout: string): string => /--schedule '(.*)'$/m.exec(stdout)?.[1] ?? '';
@@ -36,8 +38,17 @@ it.each(Object.entries(searches))('finds the planted fault %s', async (plant, [i
   expect(withoutPlant.violation).toBeNull();
 });
 
+// Only a patient person sees a blocked step become ready, so a search would take long.
+it('notices the planted fault rest-after-fault', async () => {
+  const schedule = 'seed 3 peers 3 strict; 1s password anna; ran:write-environment#1 cut anna h2 2s';
+  expect((await simulate('--plant=rest-after-fault', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of confirmed: ',
+  );
+  expect((await playNight(parseSchedule(schedule))).violation).toBeNull();
+});
+
 it('prints a shorter schedule, and the command that repeats the failure', async () => {
-  const { stdout } = await simulate('--plant=short-list', '--seed=10');
+  const { stdout } = await simulate('--plant=short-list', '--seed=19');
   const schedule = printedIn(stdout);
   const { seed, events } = parseSchedule(schedule);
   expect(events.length).toBeLessThan(generate(seed).events.length);

@@ -66,6 +66,9 @@ export const generate = (seed: number): Schedule => {
 
   const rollBack = (when: string) => [`${when}+2s give-up sender`, `${when}+2s roll-back sender`];
 
+  /** A command waits on its host for longer than its console lives. */
+  const outlived = (when: string) => [`${when} stall receiver 12s`, `${when} crash sender`];
+
   const incidents: readonly ((when: string) => readonly string[])[] = [
     (when) => [`${when} ${pick('cut', 'cut', 'mute')} sender receiver ${pick('0s', time())}`],
     (when) => [`${when} ${hostFault(pick('receiver', peer()))}`],
@@ -115,6 +118,7 @@ export const generate = (seed: number): Schedule => {
       0.1,
       `${pick('sent', 'ran')}:traffic#${1 + random.below(3 * peers)} ${pick(consoleFault(), hostFault('receiver'))}`,
     ),
+    ...some(0.06, ...outlived(`sent:change#${1 + random.below(4)}`)),
   ];
   return parseSchedule(lines.join(';'));
 };
