@@ -53,12 +53,12 @@ export const findingDocument = ({
   suggestedChange: _,
   steps: _steps,
   subject: _subject,
+  fix,
   ...finding
-}: Finding): StatusDocument['findings'][number] => ({
-  ...finding,
-  peers: [...finding.peers],
-  ...(finding.fix && { mend: finding.fix }),
-});
+}: Finding): StatusDocument['findings'][number] => {
+  const change = fix && { kind: fix.kind, target: fix.target, ...(fix.args && { args: [...fix.args] }) };
+  return { ...finding, peers: [...finding.peers], ...(change && { fix: change, mend: change }) };
+};
 
 function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDocument['peers'][number] {
   const { poll, reading } = peer.host;

@@ -65,7 +65,7 @@ const fix = z
   .object({
     kind: z.enum(fixKinds).describe('The procedure that fixes it'),
     target: z.string().nullable().describe('The peer it is about; null for the whole cluster'),
-    args: z.array(z.string()).readonly().optional().describe('The further arguments of its command'),
+    args: z.array(z.string()).optional().describe('The further arguments of its command'),
   })
   .optional();
 

@@ -38,6 +38,8 @@ const plans = [
   ...changeKinds
     // Changes with several hosts are made of the same steps.
     .filter((kind) => !targets.has(kind) && !procedures[kind].isChosen && takesNewHosts(procedures[kind], 0))
+    // A move reads its host at an address that these connections lack. move.test.ts plans it.
+    .filter((kind) => !procedures[kind].params?.addressChange)
     .map((kind) => [kind, procedures[kind].scope === 'cluster' ? null : '127.77.0.13'] as const),
 ];
 
