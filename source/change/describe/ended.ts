@@ -26,15 +26,21 @@ const endings: Readonly<
 };
 
 /** Returns the rows for a finished change: what was changed, and what was skipped. */
-const doneFacts = ({ steps }: ChangeRecord): readonly LabeledValue[] => {
-  const changed = steps.filter(({ hosts, confirmed, wasDone, wasSkipped }) =>
-    wasDone ? hosts.length + confirmed.length > 0 : hosts.length > 0 && !wasSkipped,
+const doneFacts = ({ steps, opened, doneElsewhere }: ChangeRecord): readonly LabeledValue[] => {
+  const wasSentElsewhere = (title: string) => opened.handover?.mayHaveRun.includes(title) === true;
+  const changed = steps.filter(({ title, hosts, confirmed, wasDone, wasSkipped }) =>
+    wasDone
+      ? hosts.length + confirmed.length > 0 || wasSentElsewhere(title)
+      : hosts.length > 0 && !wasSkipped,
   );
   const leftOut = steps
     .filter(({ wasSkipped }) => wasSkipped)
     .map(({ title, wasDone }) => (wasDone ? `${title} (in part)` : title));
   return [
-    ['Changed', changed.map(({ title }) => title).join(', ') || 'nothing'],
+    [
+      'Changed',
+      changed.map(({ title }) => title).join(', ') || (doneElsewhere.length > 0 ? 'nothing more' : 'nothing'),
+    ],
     ['Skipped', leftOut.join(', ') || 'none'],
   ];
 };

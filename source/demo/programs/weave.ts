@@ -9,6 +9,19 @@ import { failure, lines, type Result, result, type StandIn, unknownCall } from '
 const emptyReply = failure(52, 'curl: (52) Empty reply from server');
 const notRunning = 'Weave is not running (ignore on Kubernetes).\n';
 
+/** Returns the warning of `weave stop` about the containers of the plugin; empty if there are none. */
+const pluginWarning = ({ containers }: Host): string => {
+  const ids = containers.flatMap(({ id, method, link }) =>
+    method === 'plugin' && link ? `  ${id.slice(0, 12)} ` : [],
+  );
+  const before = 'WARNING: the following containers are still attached to network "weave":';
+  const after = [
+    'Docker operations involving those containers may pause or fail',
+    'while Weave is not running',
+  ];
+  return ids.length === 0 ? '' : lines([before, ...ids, ...after]);
+};
+
 /** Calls `act` as soon as weave answers. If weave doesn't run, the script exits with `code`. */
 const withWeaver = async (
   machine: Machine,
@@ -119,9 +132,9 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
         result(0, `${takeOverAddresses(world, weaver, peer)} IPs taken over from ${peer}\n`),
       );
     case 'stop':
-      if (runningWeaver(host) === null) return result(0, '', notRunning);
+      if (runningWeaver(host) === null) return result(0, '', pluginWarning(host) + notRunning);
       world.exit(host.id, 0);
-      return result(0);
+      return result(0, '', pluginWarning(host));
     case 'reset':
       return reset(machine, args);
     default:
