@@ -9,19 +9,6 @@ import { failure, lines, type Result, result, type StandIn, unknownCall } from '
 const emptyReply = failure(52, 'curl: (52) Empty reply from server');
 const notRunning = 'Weave is not running (ignore on Kubernetes).\n';
 
-/** Returns the warning of `weave stop` about the containers of the plugin; empty if there are none. */
-const pluginWarning = ({ containers }: Host): string => {
-  const ids = containers.flatMap(({ id, method, link }) =>
-    method === 'plugin' && link ? `  ${id.slice(0, 12)} ` : [],
-  );
-  const before = 'WARNING: the following containers are still attached to network "weave":';
-  const after = [
-    'Docker operations involving those containers may pause or fail',
-    'while Weave is not running',
-  ];
-  return ids.length === 0 ? '' : lines([before, ...ids, ...after]);
-};
-
 /** Calls `act` as soon as weave answers. If weave doesn't run, the script exits with `code`. */
 const withWeaver = async (
   machine: Machine,
@@ -46,7 +33,7 @@ const resetRefused = failure(
   `unable to connect to docker: ${apiTooOldError('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOldError('1.18')}\n`,
 );
 
-/** Returns the warning of `weave reset` about containers of the plugin. */
+/** Returns the warning of `weave stop` and `weave reset` about containers of the plugin. */
 const pluginWarning = ({ containers }: Host): string => {
   const left = containers.filter(({ method, link }) => method === 'plugin' && link !== null);
   if (left.length === 0) return '';
