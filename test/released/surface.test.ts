@@ -9,7 +9,8 @@ import { configSchema } from '../../source/disk/config-schema.ts';
 import { statusSchema } from '../../source/findings/status-schema.ts';
 import { journalEntry } from '../../source/journal/entry.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
-import { exampleNewHosts, exampleParams } from '../support/steps.ts';
+import { exampleNewHosts, exampleParams, five } from '../support/steps.ts';
+import { peer } from '../support/world.ts';
 import { surfaceOf } from './surface.ts';
 
 const released = 'test/fixtures/released';
@@ -24,7 +25,9 @@ const today = surfaceOf({
   exitCodes: Object.values(exitCode),
   steps: changeKinds.flatMap((kind) =>
     buildProcedure(procedures[kind], members, target, 'run', {
-      ...exampleParams(kind),
+      // The lock records of releases have no parameters for a change that got some later.
+      ...(procedures[kind].params?.restore({ saved: {} }) ? {} : exampleParams(kind)),
+      knownHosts: [...members, ...five.map(peer)],
       newHosts: exampleNewHosts(kind, 'TARGET').map((address) => inventoryPeer({ address })),
     })
       .steps({})
