@@ -17,6 +17,7 @@ import { leaseCommand } from '../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../source/remote/lock/read.ts';
 import { type ExpectedRecord, removeRecord, swapRecord } from '../../source/remote/lock/swap.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
+import { unitTakeOver } from '../../source/remote/take-over.ts';
 import {
   addTombstone,
   removeTombstones,
@@ -162,6 +163,7 @@ const changeTour = async (by: 'script' | 'model') => {
     unit.unitRestart(peer),
     setBridgeMtu(peer, 'default'),
     weave.unitAndWeaveRestart(peer),
+    unitTakeOver(peer, { endsDockerRestarts: true, start: null }),
   ])
     await step(command);
   return seen;
