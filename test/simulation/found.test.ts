@@ -85,6 +85,11 @@ it.each([
     'cleo sees finished',
   ],
   [
+    'the only running peer is read again for the last traffic test',
+    'seed 1199 peers 3; 0s split h3 120s; 0s cut anna h3 120s; 0s kill h2 900s; 70s remove-dead anna h3; 73s bridge-down h1 90s',
+    'reclaim-peer leaves: ',
+  ],
+  [
     'the limit: a peer of a bare majority hides an unfinished change',
     'seed 10029 peers 3; 0s drift h1; 0s reboot h3 80s; 70s sync anna h1; sent:write-unit#1 lie-unlocked receiver 40s; sent:write-unit#1 pause sender; sent:write-unit#1+11s sync ben h1',
     'ben began align',

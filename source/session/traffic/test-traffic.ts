@@ -62,6 +62,8 @@ export const testTraffic = async (
   const found = await exchangePackets(withDetectedSetups(view, configs), pairs, ports);
 
   const suspects = new Set([
+    // A host without a partner sends no packet, so only its own facts can show a fault.
+    ...(pairs.length === 0 ? configs.map(({ address }) => address) : []),
     ...found.pairs.flatMap(({ from, to, result }) => (isFailure(result) ? [from, to] : [])),
     ...found.hosts.flatMap(({ id, notTested, dns }) => (notTested !== null || isDnsFailure(dns) ? id : [])),
     ...pathFaults.flatMap((fault) =>
