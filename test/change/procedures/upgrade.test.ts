@@ -133,7 +133,11 @@ it.each([
 
 it.each([
   ['2.8.1', '24.0.9', 'starts with it.'],
-  ['2.8.1', '25.0.0', "won't start with it. Install weave 2.8.3 or later first: weave-console upgrade."],
+  [
+    '2.8.1',
+    '25.0.0',
+    "won't start with it. Install weave 2.8.3 or later first: weave-console upgrade --download 2.9.0.",
+  ],
   ['2.9.0', '28.5.2', 'starts with it.'],
   ['2.9.0', '29.3.0', "won't start with it. Set DOCKER_API_VERSION=1.40"],
   ['2.9.0', '29.0.1', "won't start with it. Set DOCKER_API_VERSION=1.44"],
