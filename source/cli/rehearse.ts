@@ -26,6 +26,7 @@ import {
   numberParser,
   parseList,
 } from './options.ts';
+import { changeKindsByCommand } from './plan.ts';
 import type { RehearsalOptions } from './rehearsal-cluster.ts';
 import { replaySnapshot } from './replay.ts';
 import { takeSnapshot } from './snapshot.ts';
@@ -47,13 +48,17 @@ export const rehearseCommand = ({ program, start }: CommandLine): void => {
 const isFileName = (word: string): boolean => existsSync(word) || /\/|\.(json|snapshot)$/.test(word);
 
 /** Throws UsageProblem if a host or spare has no valid address, or if no host of the snapshot could be read. */
-const refuseUnusableSnapshot = ({ hosts }: Snapshot, spares: readonly string[]): void => {
+const refuseUnusableSnapshot = ({ hosts }: Snapshot, spares: readonly string[], from = ''): void => {
   const wrong = [...hosts.map(({ address }) => address), ...spares].find((address) => !isAddress(address));
   if (wrong !== undefined)
     throw new UsageProblem(`${JSON.stringify(wrong)} is not a host name or an IP address.`);
   const problems = hosts.flatMap(({ facts }) => ('problem' in facts ? facts.problem.text : []));
-  if (problems.length === hosts.length)
-    throw new UsageProblem(`No host could be read, so there is nothing to copy. ${problems[0]}`);
+  if (problems.length < hosts.length) return;
+  throw new UsageProblem(
+    changeKindsByCommand.has(from)
+      ? `rehearse takes a cluster, a peer or a snapshot. Leave out ${from}, and start that change in the console that opens.`
+      : `No host could be read, so there is nothing to copy. ${problems[0]}`,
+  );
 };
 
 /** Saves a snapshot in a new temporary folder, and returns its path. */
@@ -110,7 +115,7 @@ const runRehearseCommand = async ({
   );
   const named = given ? options : withNamedTarget(from, options);
   const snapshot = given?.snapshot ?? (await takeSnapshot(named));
-  refuseUnusableSnapshot(snapshot, options.spare ?? []);
+  refuseUnusableSnapshot(snapshot, options.spare ?? [], from);
   const file = given?.file ?? saveTemporarySnapshot(snapshot);
   const stored = replaySnapshot(snapshot);
   const real = await withPoll(stored, (view) => view);

@@ -31,7 +31,7 @@ const stageSummary = (run: Run, { steps }: Stage): string => {
   const [first] = steps;
   if (first?.action.kind === 'human') return optionalReason(first, run.context) === null ? '' : 'optional';
   // Several commands on one host are too long for a line.
-  if (first?.group?.isTurn) return '';
+  if (first?.group?.isTurn || (first?.weave === 'stops' && steps.at(-1)?.weave === 'starts')) return '';
   return (first && run.context && stepCommand(first, run.context)?.says) ?? '';
 };
 

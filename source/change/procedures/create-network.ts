@@ -20,7 +20,7 @@ import { checkHostFacts, lookUpHost, readableHosts } from '../checks/host-lookup
 import { linksEncrypted } from '../checks/password.ts';
 import { reportsCheck } from '../checks/reports.ts';
 import type { NetworkChoice } from './create-params.ts';
-import { warnOfSubstitute } from './password-params.ts';
+import { warnOfShortPassword, warnOfSubstitute } from './password-params.ts';
 
 /** Returns the parts of `create` that deal with the IP range and the encryption of the new cluster. */
 export const networkParts = (ids: readonly HostAddress[], { range, password }: NetworkChoice) => {
@@ -78,13 +78,26 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
         `Encryption: ${encryption}. To change it later, all peers must restart together.`,
       ];
     },
+    /** What the record says of the choices. */
+    afterwards:
+      [
+        range && `The IP range is ${range}.`,
+        password && 'Traffic is encrypted. The password is only in the environment file of each peer.',
+      ]
+        .filter(Boolean)
+        .join(' ') || undefined,
     /** Returns the checks of the pre-check, adapted to the chosen range and password. */
     preconditions: (usual: readonly Check[]): readonly Check[] => [
       ...usual.map((one) =>
         range && one.id === 'range-free' ? { ...one, run: rangeIsFree(range).run } : one,
       ),
       ...(range || password ? [readsHosts(ids, isNotSetAlready)] : []),
-      ...(password ? [warnOfSubstitute(password, (context) => Boolean(nextPassword(model(context))))] : []),
+      ...(password
+        ? [
+            warnOfShortPassword(password),
+            warnOfSubstitute(password, (context) => Boolean(nextPassword(model(context)))),
+          ]
+        : []),
     ],
     /** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
     edit: (text: string, context: CheckContext): string | null => {

@@ -55,7 +55,7 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
   return {
     about: () => [
       'Encrypt the traffic between the hosts?',
-      'yes: with a generated password. own: with a password that you type. no: as the files on the hosts say.',
+      'yes: with a generated password. own: with a password that you type. no: off, unless the files on the hosts have a password.',
     ],
     label: 'Encrypt (yes, own, no)',
     toArguments: (answer) => {

@@ -80,6 +80,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoi
   return {
     title: 'Create cluster',
     aboutHosts: network.describe,
+    afterwards: network.afterwards,
     choice: {
       does: 'choose the IP range and encryption',
       label: 'range, encryption',

@@ -54,7 +54,7 @@ const passwordQuestion = (args: Arguments): Prompt | undefined => {
   if (unconfirmed instanceof Secret)
     return hiddenPrompt('Type the new password once more.', 'Repeat it', (again) => {
       if (!again.same(unconfirmed))
-        throw new UsageProblem('That is another password. Try again, or press Esc.');
+        throw new UsageProblem('That is another password. Try again, or press Esc to start anew.');
       return { ...args, askPassword: false, passwordFile: undefined, unconfirmed: undefined, typed: again };
     });
   return askPassword
@@ -111,4 +111,17 @@ export const warnOfSubstitute = (
       : warn(
           'The password that was chosen for this change has reached no host. If you go on, a generated one is used instead.',
         ),
+  );
+
+/** A password with fewer characters gets a warning: whoever reaches weave's port can try to guess it. */
+const SHORTEST_SAFE = 12;
+
+/** Warns of a chosen password that is short. */
+export const warnOfShortPassword = ({ secret }: NewPassword): Check =>
+  check('password-length', 'The password is not short', () =>
+    secret && secret.reveal().length < SHORTEST_SAFE
+      ? warn(
+          `The password has fewer than ${SHORTEST_SAFE} characters, and may be guessed. A generated one is safer.`,
+        )
+      : null,
   );

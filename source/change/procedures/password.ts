@@ -23,7 +23,12 @@ import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
 import { captureForRollback, settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
-import { type NewPassword, passwordParams, warnOfSubstitute } from './password-params.ts';
+import {
+  type NewPassword,
+  passwordParams,
+  warnOfShortPassword,
+  warnOfSubstitute,
+} from './password-params.ts';
 
 /** `isOnFirstHost`: the first host has the new password in its files, from where whoever resumes reads it. */
 const passwordState = defineState({ isOnFirstHost: flagField('password-written') });
@@ -58,7 +63,7 @@ const buildChecklist = (
     preconditions: [
       ...restart.preconditions,
       passwordReachesWeave(all, wanted),
-      ...(password ? [warnOfWeakEncryption(all)] : []),
+      ...(password ? [warnOfWeakEncryption(all), warnOfShortPassword(password)] : []),
     ],
     saveState: (context) => ({ ...restart.saveState(context), ...captureForRollback(context, all) }),
   });
@@ -100,9 +105,13 @@ const buildChecklist = (
       OUTAGE,
     ],
     ...(password && {
+      aboutHosts: (context) =>
+        all.some((id) => lookUpHost(context, id).report?.encryption)
+          ? []
+          : ['Encryption is off now. This turns it on.'],
       choice: { does: 'type a password of your own', label: 'own password', args: { askPassword: true } },
       afterwards:
-        'The password is only in the environment file of each peer. The backups beside it have the old one.',
+        'The password is only in the environment file of each peer. The backups beside it have the old one, if there was one.',
     }),
     undo: `weave-console password${password ? ' --ask-password with the old one, or --off if there was none' : ''}.`,
     steps: () => steps,
@@ -121,6 +130,7 @@ export const setPassword = defineProcedure({
   phrase: () => 'set a new password',
   scope: 'cluster',
   params: passwordParams,
+  key: { name: 'E' },
   yieldsToCluster: true,
   effect: 'restarts-all',
   build: (input) => buildChecklist(input, input.params),

@@ -57,6 +57,7 @@ export const replacePeer = defineProcedure({
   phrase: (host, [next]) => (host === null ? 'replace a peer' : `replace ${host} with ${next}`),
   scope: 'member',
   newHosts: 'one',
+  key: { name: 'X' },
   yieldsToCluster: true,
   effect: 'removes',
   build: buildChecklist,

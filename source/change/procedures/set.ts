@@ -106,9 +106,9 @@ const buildChecklist = ({
   const check = preCheck({
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
+      warnOfDoubtfulValues(all, values),
       ...restart.preconditions,
       withReads(readsOn(all, 'launch'), valuesReachWeave(all, values)),
-      warnOfDoubtfulValues(all, values),
     ],
     saveState: (context) => ({
       ...restart.saveState(context),
@@ -119,9 +119,10 @@ const buildChecklist = ({
       }),
     }),
   });
+  const [onlyValue] = values.size === 1 ? values.values() : [];
   const hidden = names.filter((name) => !weaveSettings.get(name)?.shownAs);
   return {
-    title: `${what} on all peers`,
+    title: `${what}${onlyValue && onlyValue.length <= 24 ? ` to ${onlyValue}` : ''} on all peers`,
     about: [
       ...[...values].map(([name, value]) => (value === null ? `${name} is removed.` : `${name}=${value}`)),
       [...new Set(names.flatMap((name) => weaveSettings.get(name)?.why ?? [])), ROLLOUTS[rollout]].join(' '),
@@ -129,7 +130,7 @@ const buildChecklist = ({
         ? [`Weave doesn't show ${listNames(hidden)}, so the proof is its start from the new file.`]
         : []),
     ],
-    undo: 'weave-console set with the old values, or --unset. The diffs in the log have them.',
+    undo: `Set the old ${names.length > 1 ? 'values' : 'value'} again, which the log has. If there was none: weave-console set --unset ${names.join(' ')}`,
     steps: (saved) => [
       check,
       ...(isRolling ? rolling.steps(saved, turn) : togetherSteps),
@@ -162,6 +163,7 @@ export const setSettings = defineProcedure({
   phrase: () => 'change a setting',
   scope: 'cluster',
   params: setParams,
+  key: { name: 'V' },
   yieldsToCluster: true,
   effect: 'restarts-all',
   build: buildChecklist,

@@ -57,6 +57,7 @@ export const settingsRollbackSteps = (
     ...(oldMtu === undefined ? [] : [setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared })]),
     restartTogetherStep(restarted, all, {
       id: 'restart-back',
+      ...(restarted.length === 0 && { title: 'Restart weave with the old files' }),
       autoSkipReason: () => (restarted.length === 0 ? 'the change has restarted no peer' : null),
       postconditions: [passwordInUse(hostAddresses(restarted))],
       ...shared,

@@ -1,3 +1,4 @@
+import { listNames } from '../../base/text/formatting.ts';
 import { isOnlyWatching } from '../../change/engine/run-steps.ts';
 import { type Arguments, assignWords, type Prompt } from '../../change/params.ts';
 import { addPeer } from '../../change/procedures/add.ts';
@@ -96,9 +97,14 @@ export const askAddressToAdd = (ui: Ui) =>
 const askReplacement = (ui: Ui): void => {
   const { cursor } = ui.drawing();
   if (cursor === null) return;
-  const name = displayName(ui.session.snapshot().view, cursor);
+  const { view } = ui.session.snapshot();
+  const name = displayName(view, cursor);
+  const spares = view.outside.map(({ peer }) => hostDisplayName(view, peer.address));
   ui.ask({
-    about: [`Replace ${name} with which host? If ${name} was reinstalled, name it again.`],
+    about: [
+      `Replace ${name} with which host? If ${name} was reinstalled, name it again.`,
+      ...(spares.length > 0 ? [`Other hosts of the config: ${listNames(spares)}.`] : []),
+    ],
     prompt: 'Address',
     refuse: (text) => {
       const hosts = typedHosts(ui, text);
@@ -281,10 +287,15 @@ const specialKeys: readonly KeyBinding[] = [
   {
     keys: procedureKeys(replacePeer.kind),
     starts: replacePeer.kind,
-    on: ['grid'],
+    on: ['grid', 'peer', 'findings'],
     help: 'replace a peer with another host',
-    // It has no key, so only the list of actions offers it.
-    label: (where) => (hasNoClusterYet(where) || !selectedPeer(where) ? null : clusterChangeLabel('')(where)),
+    label: (where) => {
+      if (hasNoClusterYet(where) || !selectedPeer(where)) return null;
+      // The bar offers it only for a peer that is down. The key works for any.
+      const { view } = where.context.model;
+      const isDown = view.peers.some((peer) => peer.id === where.target && peerStatus(peer, view) === 'down');
+      return clusterChangeLabel(isDown ? 'replace' : '')(where);
+    },
     run: askReplacement,
   },
   {
