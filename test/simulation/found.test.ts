@@ -90,6 +90,11 @@ it.each([
     'reclaim-peer leaves: ',
   ],
   [
+    'the limit: a config with the old address of a moved host must be corrected before a resume',
+    'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s',
+    'the config here has 10.0.0.3 instead',
+  ],
+  [
     'the limit: a peer of a bare majority hides an unfinished change',
     'seed 10029 peers 3; 0s drift h1; 0s reboot h3 80s; 70s sync anna h1; sent:write-unit#1 lie-unlocked receiver 40s; sent:write-unit#1 pause sender; sent:write-unit#1+11s sync ben h1',
     'ben began align',

@@ -36,6 +36,14 @@ export const unfinished = async ({ service }: TestConsole): Promise<LockRecord> 
   }
 };
 
+/** Resumes what another console left, as soon as its lease has expired. */
+export const resume = async (console: TestConsole): Promise<ActiveChange> => {
+  for (;;) {
+    const got = await console.service.resume(await unfinished(console));
+    if (got.ok) return got.maintenance;
+  }
+};
+
 /** A demo cluster and consoles for it. All of them end after each test. */
 export const changeTest = () => {
   let site: Site | null = null;

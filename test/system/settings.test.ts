@@ -12,7 +12,7 @@ import { withGoal } from '../support/change-console.ts';
 import { drive } from '../support/change-driver.ts';
 import type { Site } from '../support/change-site.ts';
 import { environmentOf } from '../support/change-state.ts';
-import { addresses, begin, changeTest, run, unfinished } from '../support/change-test.ts';
+import { addresses, begin, changeTest, resume, run, unfinished } from '../support/change-test.ts';
 
 const { openSite, openConsole } = changeTest();
 const three = addresses(3);
@@ -83,10 +83,8 @@ describe('password', () => {
     change.send({ kind: 'pause' });
     await change.ended;
     const ben = openConsole('ben');
-    const record = await unfinished(ben);
-    expect(JSON.stringify(record)).not.toContain('#ü');
-    const resumed = await ben.service.resume(record);
-    expect(resumed.ok && (await drive(resumed.maintenance))).toMatchObject({ how: 'finished' });
+    expect(JSON.stringify(await unfinished(ben))).not.toContain('#ü');
+    expect(await drive(await resume(ben))).toMatchObject({ how: 'finished' });
     expect(running(site).map((options) => options?.password)).toEqual([ODD, ODD, ODD]);
   });
 

@@ -4,12 +4,10 @@ import { afterEach, expect, it } from 'vitest';
 import { listJournals, loadJournal } from '../../source/disk/journal.ts';
 import { serializeRecord } from '../../source/lock/record.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
-import type { ActiveChange } from '../../source/session/change/model.ts';
-import type { TestConsole } from '../support/change-console.ts';
 import { drive } from '../support/change-driver.ts';
 import { runConsole } from '../support/change-site.ts';
 import { environmentOf, expectRemoved } from '../support/change-state.ts';
-import { addresses, begin, changeTest, unfinished } from '../support/change-test.ts';
+import { addresses, begin, changeTest, resume, unfinished } from '../support/change-test.ts';
 import { runCli } from '../support/cli.ts';
 import { aRecord } from '../support/lock-record.ts';
 
@@ -18,14 +16,6 @@ const three = addresses(3);
 const [, h2 = '', h3 = '', h4 = ''] = addresses(4);
 const removal = { kind: 'remove-peer', target: h2, reason: 'T-5' } as const;
 const addition = { kind: 'add-peer', target: h4, reason: '' } as const;
-
-/** Resumes what another console left, as soon as its lease has expired. */
-const resume = async (console: TestConsole): Promise<ActiveChange> => {
-  for (;;) {
-    const got = await console.service.resume(await unfinished(console));
-    if (got.ok) return got.maintenance;
-  }
-};
 
 it('refuses a second change and names who holds the lock; a paused change can be resumed', async () => {
   const site = await openSite({ peers: 3 });

@@ -186,6 +186,12 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
         ? record.peers.flatMap((peer) => findHostConfig(peer) ?? [])
         : participatingHosts(kind);
       const added = hosts.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
+      const unknown = record.peers.filter((peer) => findHostConfig(peer) === null);
+      if (added.length > 0 && unknown.length > 0)
+        return refuse(
+          `This change has ${unknown.join(' ')}, and the config here has ${added.join(' ')} instead. If that host has moved, correct its address in the config, and resume then.`,
+          view,
+        );
       if (added.length > 0)
         return refuse(
           `${added.join(' ')} became a peer after ${record.who} started this, and was not checked. Force unlock, then start anew.`,

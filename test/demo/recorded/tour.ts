@@ -159,8 +159,8 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   await testTraffic('containers');
   await change('containers, weave stopped', unit.unitStop(b), endpoint(b));
   await change('containers, weave started', unit.unitStart(b));
-  for (const restart of [unit.unitRestart, weave.unitAndWeaveRestart])
-    await change('containers, weave restarted', restart(b));
+  await change('containers, weave restarted', unit.unitRestart(b));
+  await change('containers, weave restarted', weave.unitAndWeaveRestart(b));
   await change('another MTU', setBridgeMtu(b, 1300));
   await change('default MTU', setBridgeMtu(b, 'default'));
   for (const work of ['remove-name', 'restart-attached', 'drop-rule', 'delete-rule', 'flush'] as const) {

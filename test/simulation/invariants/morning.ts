@@ -63,6 +63,8 @@ export const morning = async (dora: Person, site: Site, untilDone: () => Promise
   const voters = hosts.map(lockFileOn).find((file) => file?.id === left.id)?.peers;
   if (isRefused && [...history.halfway].some((host) => voters?.includes(host) === false))
     log.count('limits met', 'resume refused for a peer that a force unlock left halfway');
+  else if (isRefused && dora.obstacle?.includes('If that host has moved, correct its address'))
+    log.count('limits met', 'resume refused for a config with the old address of a host');
   else if (isRefused) log.violate('resumable', `${left.kind} can't be resumed. ${dora.obstacle}`);
   else if (dora.obstacle === null) log.count('resumed in the morning', 'finished');
   else if (repair !== null) log.count('resumed in the morning', `blocked as ${repair}`);
