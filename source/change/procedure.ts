@@ -43,7 +43,10 @@ export type Checklist = {
    * The steps that undo the unfinished change, to which a person can switch at any step. They begin with the same pre-check,
    * which doesn't run again.
    */
-  readonly rollback?: Pick<Checklist, 'title' | 'steps'>;
+  readonly rollback?: Pick<Checklist, 'title' | 'steps'> & {
+    /** Whether the state before the change is one to go back to. By default it is. */
+    readonly isPossible?: (saved: SavedState) => boolean;
+  };
   /** What a person must remember when the change is done. */
   readonly afterwards?: string;
   /** How to undo the finished change, if that is not done by undoing each step. */

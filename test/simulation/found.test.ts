@@ -90,6 +90,11 @@ it.each([
     'reclaim-peer leaves: ',
   ],
   [
+    'a new password is not rolled back to files with different passwords',
+    'seed 4944 peers 3 encrypted; 70s password anna; ran:write-environment#1 crash sender; ran:write-environment#1+15s unlock cleo; ran:write-environment#1+15s password cleo; sent:change#7+4s restore sender',
+    'cleo sees finished',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s',
     'the config here has 10.0.0.3 instead',

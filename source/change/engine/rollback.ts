@@ -18,6 +18,7 @@ export const isRollingBack = ({ saved }: Pick<Run, 'saved'>): boolean =>
 /** Whether the operator may switch to the procedure's `rollback`: something was changed, the lock is held, and no command runs. */
 export const canRestore = (run: Run): boolean =>
   run.procedure.rollback !== undefined &&
+  run.procedure.rollback.isPossible?.(run.saved) !== false &&
   !isRollingBack(run) &&
   !hasChangedNothing(run) &&
   run.lock.kind === 'held' &&

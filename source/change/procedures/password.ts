@@ -21,7 +21,13 @@ import { type Checklist, defineProcedure, type ProcedureInput } from '../procedu
 import { defineState, flagField } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
-import { captureForRollback, settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
+import {
+  captureForRollback,
+  describeNoRollback,
+  isRollbackSafe,
+  settingsRollbackSteps,
+  undoByRollback,
+} from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import {
   type NewPassword,
@@ -31,7 +37,9 @@ import {
 } from './password-params.ts';
 
 /** `isOnFirstHost`: the first host has the new password in its files, from where whoever resumes reads it. */
-const passwordState = defineState({ isOnFirstHost: flagField('password-written') });
+const passwordState = defineState({
+  isOnFirstHost: flagField('password-written'),
+});
 
 /** Builds the steps that write a new password on all peers, or remove it if `password` is null, and restart them together. */
 const buildChecklist = (
@@ -65,14 +73,17 @@ const buildChecklist = (
       passwordReachesWeave(all, wanted),
       ...(password ? [warnOfWeakEncryption(all), warnOfShortPassword(password)] : []),
     ],
-    saveState: (context) => ({ ...restart.saveState(context), ...captureForRollback(context, all) }),
+    saveState: (context) => ({
+      ...restart.saveState(context),
+      ...captureForRollback(context, all),
+    }),
   });
   const steps = [
     check,
     ...members.flatMap((peer) =>
       editSettingsSteps(run, peer, {
         name: 'password',
-        undo: UNDO_BY_ROLLBACK,
+        undo: undoByRollback,
         title: `${verb} on ${peer.address}`,
         why: 'Nothing restarts yet. Until the next step, a peer that reboots is cut off.',
         group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers` },
@@ -89,7 +100,7 @@ const buildChecklist = (
     restart.step({
       preconditions: [passwordReachesWeave(all, wanted)],
       postconditions: result,
-      undo: UNDO_BY_ROLLBACK,
+      undo: undoByRollback,
     }),
     finalCheck({ preconditions: [...restart.finalChecks, ...result] }),
   ];
@@ -104,11 +115,13 @@ const buildChecklist = (
         : 'Anybody who reaches the port of weave can then join the network and read its traffic.',
       OUTAGE,
     ],
+    aboutHosts: (context) => [
+      ...(password && !all.some((id) => lookUpHost(context, id).report?.encryption)
+        ? ['Encryption is off now. This turns it on.']
+        : []),
+      ...describeNoRollback(context, all),
+    ],
     ...(password && {
-      aboutHosts: (context) =>
-        all.some((id) => lookUpHost(context, id).report?.encryption)
-          ? []
-          : ['Encryption is off now. This turns it on.'],
       choice: { does: 'type a password of your own', label: 'own password', args: { askPassword: true } },
       afterwards:
         'The password is only in the environment file of each peer. The backups beside it have the old one, if there was one.',
@@ -117,6 +130,7 @@ const buildChecklist = (
     steps: () => steps,
     rollback: {
       title: 'Roll back the change of the password',
+      isPossible: isRollbackSafe,
       steps: (saved) => [check, ...settingsRollbackSteps(run, members, saved)],
     },
   };

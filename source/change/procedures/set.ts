@@ -1,10 +1,12 @@
 import { mostCommon } from '../../base/majority.ts';
 import { listNames } from '../../base/text/formatting.ts';
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { compareNumerically } from '../../host/release.ts';
 import { assignVariables } from '../../host/startup/settings-edit.ts';
 import { type Rollout, weaveSettings } from '../../weave/settings.ts';
 import { readsOn, withReads } from '../checks/check.ts';
+import { checkRule } from '../checks/reports.ts';
 import { hasValuesInUse, valuesInUse, valuesReachWeave, warnOfDoubtfulValues } from '../checks/settings.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
@@ -12,7 +14,13 @@ import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { bridgesHaveMtu, currentMtu, setMtuStep } from '../steps/mtu.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
-import { captureForRollback, settingsRollbackSteps, UNDO_BY_ROLLBACK } from '../steps/settings-rollback.ts';
+import {
+  captureForRollback,
+  describeNoRollback,
+  isRollbackSafe,
+  settingsRollbackSteps,
+  undoByRollback,
+} from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
 import { type SettingsChange, setParams } from './set-params.ts';
 
@@ -46,7 +54,7 @@ const buildChecklist = ({
   const write = (peer: HostConfig, more: Partial<Step>) =>
     editSettingsSteps(run, peer, {
       ...more,
-      ...(rollout !== 'reboot' && { undo: UNDO_BY_ROLLBACK }),
+      ...(rollout !== 'reboot' && { undo: undoByRollback }),
       name: 'set',
       title: `${what} on ${peer.address}`,
       edit: () => assignVariables(values),
@@ -89,13 +97,13 @@ const buildChecklist = ({
           setMtuStep(members, mtu, {
             id: 'mtu',
             group: apply,
-            undo: UNDO_BY_ROLLBACK,
+            undo: undoByRollback,
           }),
         ]
       : []),
     together.step({
       group: mtu ? apply : undefined,
-      undo: UNDO_BY_ROLLBACK,
+      undo: undoByRollback,
       autoSkipReason: unlessSettled(all),
       postconditions: [valuesInUse(all, values)],
     }),
@@ -108,6 +116,7 @@ const buildChecklist = ({
     preconditions: [
       warnOfDoubtfulValues(all, values),
       ...restart.preconditions,
+      ...(isRolling ? [] : [checkRule(passwordRule, all)]),
       withReads(readsOn(all, 'launch'), valuesReachWeave(all, values)),
     ],
     saveState: (context) => ({
@@ -144,7 +153,9 @@ const buildChecklist = ({
     ],
     // A restart can't bring back what a reboot has changed.
     ...(rollout !== 'reboot' && {
+      aboutHosts: (context) => describeNoRollback(context, all),
       rollback: {
+        isPossible: isRollbackSafe,
         title: `Roll back the change of ${names.join(' and ')}`,
         steps: (saved) => [
           check,

@@ -1,22 +1,48 @@
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { nextPassword } from '../../host/startup/settings-edit.ts';
+import { launchVariable } from '../../host/startup/startup.ts';
 import type { Mtu } from '../../remote/bridge.ts';
 import { clusterSettled, sameRing } from '../checks/addresses.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { passwordInUse } from '../checks/password.ts';
 import { allPeersAnswer, sameNetworkSettings } from '../checks/peers.ts';
 import { captureStarts, wasStartedSince } from '../checks/together.ts';
-import { changeState, type SavedState } from '../saved-state.ts';
+import { changeState, defineState, flagField, type SavedState } from '../saved-state.ts';
 import { restoreSettingsSteps } from './edit-settings.ts';
 import { setMtuStep } from './mtu.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { finalCheck, hostAddresses, nothingToUndo, type Step } from './step.ts';
 
-/** The `undo` text of a step that the rollback undoes. Copying one file back by hand would not be enough. */
-export const UNDO_BY_ROLLBACK = 'Roll the whole change back with b.';
+/** `wouldSplit`: the old files differ in the password or the port, so peers that restart with them would refuse each other. */
+const rollbackState = defineState({ wouldSplit: flagField('old-files-differ') });
 
-/** Returns what the pre-check saves for the rollback: when weave was started on each peer. */
-export const captureForRollback = (context: CheckContext, ids: readonly HostAddress[]): SavedState =>
-  captureStarts(context, 'change', ids);
+const haveFilesThatSplit = (context: CheckContext, ids: readonly HostAddress[]): boolean =>
+  new Set(
+    ids.flatMap((id) => {
+      const { facts } = lookUpHost(context, id);
+      return facts ? JSON.stringify([nextPassword(facts), launchVariable(facts, 'WEAVE_PORT')]) : [];
+    }),
+  ).size > 1;
+
+/** Whether the files from before the change are a state to go back to. */
+export const isRollbackSafe = (saved: SavedState): boolean => !rollbackState.read(saved).wouldSplit;
+
+/** Returns the line of a plan that says why the change will have no rollback; none if it will have one. */
+export const describeNoRollback = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
+  haveFilesThatSplit(context, ids)
+    ? ["The files differ in password or port now, so this change can't be rolled back."]
+    : [];
+
+/** Returns the `undo` text of a step that the rollback undoes. Copying one file back by hand would not be enough. */
+export const undoByRollback = ({ saved }: CheckContext): string =>
+  isRollbackSafe(saved) ? 'Roll the whole change back with b.' : 'Finish this change, then make another.';
+
+/** Returns what the pre-check saves for the rollback: when weave was started on each peer, and whether the files agree. */
+export const captureForRollback = (context: CheckContext, ids: readonly HostAddress[]): SavedState => ({
+  ...captureStarts(context, 'change', ids),
+  ...rollbackState.write({ wouldSplit: haveFilesThatSplit(context, ids) || undefined }),
+});
 
 /** Makes the step that restores a file note a peer that has started meanwhile, as by a reboot: it may run with the new file. */
 const notingRestart = (restore: Step): Step => ({
