@@ -55,7 +55,7 @@ export type Checklist = {
   readonly target?: HostAddress | null;
   /** The hosts that the change may read and change. By default these are the members and the target. */
   readonly hosts?: readonly HostConfig[];
-  /** The hosts whose weave data it deletes, if that is not the target. They have no traffic to compare with. */
+  /** The hosts besides the target whose weave data the change deletes. The traffic test before the change leaves them out. */
   readonly resetHosts?: readonly HostAddress[];
   /** The address that the config here gets at the end. That is worth a run even if no peer needs a change. */
   readonly addressChange?: AddressChange;

@@ -63,7 +63,7 @@ export const findMissingLink = (
   b: HostAddress,
 ): MissingLink | undefined => byEnds(links).get(`${a} ${b}`) ?? byEnds(links).get(`${b} ${a}`);
 
-/** Returns the one of these peers that has the fewest links, or the last of several. It loses least by a reset. */
+/** Returns the peer with the fewest links, because resetting it breaks the fewest. In a tie, returns the last one. */
 export const leastLinkedPeer = (
   {
     peers,

@@ -93,7 +93,7 @@ export const passwordInUse = (ids: readonly HostAddress[]): Check =>
     ),
   );
 
-/** Checks that all peers report encryption as `isOn` says, and then that each link outside of trusted subnets is encrypted. */
+/** Checks that encryption is on, or off, on all peers. If it is on, each link must be encrypted, unless a host has --trusted-subnets. */
 export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Check =>
   check('links-encrypted', isOn ? 'The links are encrypted' : 'Encryption is off', (context) =>
     checkAllReports(context, ids, (reports) => {

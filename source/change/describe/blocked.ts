@@ -31,7 +31,7 @@ export const blocksToShow = (blocks: readonly CheckRecord[]): readonly CheckReco
     ({ length }) => length > 0,
   ) ?? blocks;
 
-/** Whether one of these results has a command that helps, of this program or for a host. */
+/** Whether a blocking check already tells the user what to run: a weave-console command, or shell commands for a host. */
 export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
   blocks.some(({ because, details }) => details !== undefined || /weave-console (?!history)/.test(because));
 

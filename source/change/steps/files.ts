@@ -107,7 +107,7 @@ type FileCopyOptions = Partial<Step> & {
   readonly path?: string;
   /** Returns the peer list that replaces the one in the copy. */
   readonly list?: (context: CheckContext) => readonly HostAddress[];
-  /** Returns the copy with further settings, or null if that can't be made. A file that gets a secret by it has mode 600. */
+  /** Edits the copied text before it is written; null if it can't. If the file gets WEAVE_PASSWORD, it also gets mode 600. */
   readonly edit?: (text: string, context: CheckContext) => string | null;
 };
 

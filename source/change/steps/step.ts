@@ -125,7 +125,7 @@ type StepSkipping = {
   readonly autoSkipReason?: (saved: SavedState) => string | null;
   /** The step whose work this one does if that has failed, and what its hosts then `couldNot`, such as `pull`. */
   readonly standsInFor?: { readonly step: string; readonly couldNot: string };
-  /** Set if no earlier step is expected to give it work, so that it is listed only once its postconditions fail. */
+  /** Set for a step that usually has nothing to do. Plans and progress hide it while its postconditions pass. */
   readonly isRare?: true;
   /** The title of the whole change if this step has nothing to do, such as `Start h2` for a restart of a stopped peer. */
   readonly changeTitleIfIdle?: string;
