@@ -7,7 +7,9 @@ import { FOLDER, type Recording, unconfigured } from './recordings.ts';
 
 const [name, addresses, ...sshOptions] = process.argv.slice(2);
 if (name === undefined || addresses === undefined) {
-  console.error('Usage: record.ts NAME ADDRESS,ADDRESS... [SSH OPTION...]. See docs/decisions/demo.md.');
+  console.error(
+    'Usage: record.ts NAME ADDRESS,ADDRESS... [SSH OPTION...]. See docs/development/decisions/demo.md.',
+  );
   process.exit(2);
 }
 

@@ -19,7 +19,9 @@ const scheduleIn = (text: string): Schedule => {
 };
 
 const { runs, seed, workers, plant, schedule } = new Command('npm run simulate --')
-  .description('Plays random nights of changes and faults in simulated time. See docs/simulation.md.')
+  .description(
+    'Plays random nights of changes and faults in simulated time. See docs/development/simulation.md.',
+  )
   .option('--runs <count>', 'how many schedules', whole(1, 10_000_000), 1_000)
   .option('--seed <number>', 'the seed of the first schedule; the others follow it', whole(0, 2 ** 32 - 1), 1)
   .option('--workers <count>', 'how many threads', whole(1, 64), Math.min(8, availableParallelism()))

@@ -36,7 +36,7 @@ export type Lie = (typeof lies)[number];
 /** The faults that cut the containers of a host off, while its router stays linked. */
 export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as const;
 
-/** The verbs by what follows them. docs/simulation.md says what they do. */
+/** The verbs by what follows them. docs/development/simulation.md says what they do. */
 const forms = {
   'WHO HOSTS': hostChanges,
   WHO: [...clusterChanges, 'resume', 'unlock', 'pause', 'give-up', 'restore', 'crash'],
@@ -62,7 +62,7 @@ export type Event = {
   readonly lasts: number;
 };
 
-/** What is special about a night. docs/simulation.md says what these mean. */
+/** What is special about a night. docs/development/simulation.md says what these mean. */
 const traits = ['new', 'apart', 'moved', 'encrypted', 'strict'] as const;
 
 /** How a night begins. `seed` decides what the events don't: names, latencies and the timers of weave. */

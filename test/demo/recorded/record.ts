@@ -11,7 +11,7 @@ const [version, first, second, ...sshOptions] = process.argv.slice(2);
 const release = releases.find((one) => one === version);
 if (release === undefined || first === undefined || second === undefined) {
   console.error(
-    `Usage: record.ts ${releases.join('|')} ADDRESS ADDRESS [SSH OPTION...]. See docs/decisions/demo.md.`,
+    `Usage: record.ts ${releases.join('|')} ADDRESS ADDRESS [SSH OPTION...]. See docs/development/decisions/demo.md.`,
   );
   process.exit(2);
 }

@@ -19,7 +19,7 @@ const inUse = (weave: Replay): void => {
   weave.shows(GOSSIP, '03-primed-5of5/b-with-ips');
 };
 
-/** What was done to the real clusters. docs/decisions/demo.md explains each exception. */
+/** What was done to the real clusters. docs/development/decisions/demo.md explains each exception. */
 const stories: Record<string, (weave: Replay) => void> = {
   'prime waits for a quorum': (weave) => {
     weave.start(ids(2), five);
