@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
-import type { Cleanup } from './cleanup.ts';
 import { CannotMeasure } from './processes.ts';
-import type { Site } from './site.ts';
+import { isLockKnown, type Lines } from './screen-signs.ts';
+import type { Site } from './site/site.ts';
 
 const built = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 
@@ -14,23 +15,19 @@ export const programs = {
   executable: [built(`release/weave-console-linux-${process.arch}`)],
 } as const;
 
+/** How a console is started. By default it is the package, in a terminal of 140x40. */
 export type Start = {
   readonly program?: keyof typeof programs;
-  /** Opens it elsewhere than on the grid. */
-  readonly command?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The config leaves something to ssh_config, so `ssh -G` runs for each host. */
-  readonly asksSsh?: boolean;
+  readonly terminal?: readonly [columns: number, rows: number];
 };
 
 /** The real console in a pseudo-terminal, seen through a terminal emulator. Times are ms. */
 export type ConsoleProcess = {
   /** From its start until `holds` is true of what the terminal shows; by the arrival of the bytes that made it so. */
-  until(what: string, holds: (lines: readonly string[]) => boolean, limit?: number): Promise<number>;
-  /** From `act` until `holds` is true of what the terminal shows; by the arrival of the bytes that made it so. */
-  after(act: () => void, what: string, holds: (lines: readonly string[]) => boolean): Promise<number>;
-  /** From writing `key` until the bytes arrived that moved the cursor's row. */
-  press(key: string): Promise<number>;
+  until(what: string, holds: (lines: Lines) => boolean): Promise<number>;
+  /** From writing `key` until the frame has arrived that `isAnswer` recognises, given the one before the key. */
+  press(key: string, isAnswer: (now: Lines, before: Lines) => boolean): Promise<number>;
   /** CPU ms that it has used so far, by the kernel's count. */
   cpu(): number;
   /** The most bytes that were resident so far. */
@@ -38,27 +35,22 @@ export type ConsoleProcess = {
   stop(): Promise<void>;
 };
 
-/** What stands after the cursor's sign; empty while no row has it. */
-const underCursor = (lines: readonly string[]): string =>
-  lines.find((line) => /^ ?▸ /.test(line))?.match(/127\.0\.\d+\.\d+/)?.[0] ?? '';
-
-/** Every peer has answered: the header counts answers until then, and shows the oldest one from then on. */
-export const fullGrid = (lines: readonly string[]): boolean => /healthy.* updated \d+/.test(lines[0] ?? '');
-export const anyFrame = (lines: readonly string[]): boolean => lines.some((line) => line !== '');
-
-/** Starts `weave-console` on `size` peers, at 140x40. */
+/** Starts `weave-console` on the cluster of a site. */
 export const startConsole = (
   site: Site,
-  size: number,
-  cleanup: Cleanup,
-  { program = 'package', command = [], env, asksSsh }: Start = {},
+  { program = 'package', env, terminal: [columns, rows] = [140, 40] }: Start = {},
 ): ConsoleProcess => {
   const [file, ...args] = programs[program];
-  const config = site.config(size, 2000, asksSsh);
-  const [columns, rows] = [140, 40];
   const terminal = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, scrollback: 0 });
+  // A frame comes in several chunks. Between these marks (synchronized output) the screen is half drawn.
+  let isDrawing = false;
+  for (const final of ['h', 'l'])
+    terminal.parser.registerCsiHandler({ prefix: '?', final }, ([mode]) => {
+      if (mode === 2026) isDrawing = final === 'h';
+      return false;
+    });
   const began = performance.now();
-  const pty = spawn(file, [...args, ...command, '--config', config], {
+  const pty = spawn(file, [...args, '--config', site.config], {
     cols: columns,
     rows,
     env: { ...site.env, ...env },
@@ -85,7 +77,7 @@ export const startConsole = (
     );
 
   /** When the bytes came after which `holds` was true. */
-  const moment = (what: string, holds: (now: readonly string[]) => boolean, limit: number): Promise<number> =>
+  const moment = (what: string, holds: (now: Lines) => boolean, limit: number): Promise<number> =>
     new Promise((resolve, reject) => {
       const done = (finish: () => void) => {
         clearTimeout(timer);
@@ -100,20 +92,14 @@ export const startConsole = (
         );
       const watch = (arrived: number) => {
         // What stands in the normal screen is not ours: an error, say.
-        if (terminal.buffer.active.type === 'alternate' && holds(lines())) done(() => resolve(arrived));
+        if (terminal.buffer.active.type === 'alternate' && !isDrawing && holds(lines()))
+          done(() => resolve(arrived));
         else if (over) fail('it ended before that');
       };
       const timer = setTimeout(() => fail(`not seen in ${limit} ms`), limit);
       watchers.add(watch);
       watch(performance.now());
     });
-
-  const after: ConsoleProcess['after'] = async (act, what, holds) => {
-    const shown = moment(what, holds, 5000);
-    const began = performance.now();
-    act();
-    return (await shown) - began;
-  };
 
   const stop = async () => {
     if (over) return;
@@ -122,21 +108,16 @@ export const startConsole = (
     await ended;
     clearTimeout(hard);
   };
-  cleanup.add(stop);
+  site.cleanup.add(stop);
   return {
     memory: () => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pty.pid}/status`, 'utf8'))?.[1]) * 1024,
-    until: async (what, holds, limit = 60_000) => (await moment(what, holds, limit)) - began,
-    after,
-    press: (key) => {
-      const before = underCursor(lines());
-      return after(
-        () => pty.write(key),
-        `${JSON.stringify(key)} moves the cursor`,
-        (now) => {
-          const at = underCursor(now);
-          return at !== '' && at !== before;
-        },
-      );
+    until: async (what, holds) => (await moment(what, holds, 20_000 + site.hosts.length * 400)) - began,
+    press: async (key, isAnswer) => {
+      const before = lines();
+      const shown = moment(`the answer to ${JSON.stringify(key)}`, (now) => isAnswer(now, before), 5000);
+      const pressed = performance.now();
+      pty.write(key);
+      return (await shown) - pressed;
     },
     cpu: () => {
       const stat = readFileSync(`/proc/${pty.pid}/stat`, 'utf8');
@@ -146,4 +127,23 @@ export const startConsole = (
     },
     stop,
   };
+};
+
+/** Returns the time that a console takes from its start to a screen of which `holds` is true, and stops it. */
+export const timeUntil = async (
+  site: Site,
+  holds: (lines: Lines) => boolean,
+  start?: Start,
+): Promise<number> => {
+  await site.rest();
+  const screen = startConsole(site, start);
+  return screen.until(holds.name, holds).finally(screen.stop);
+};
+
+/** Starts a console, and waits until it has read all hosts and the lock once. */
+export const settledConsole = async (site: Site, start?: Start): Promise<ConsoleProcess> => {
+  const screen = startConsole(site, start);
+  await screen.until('the lock', isLockKnown);
+  await sleep(3000);
+  return screen;
 };

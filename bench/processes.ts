@@ -1,6 +1,8 @@
 import { type ChildProcess, execFileSync, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** A measurement could not be made: told in one line, exit code 1. */
@@ -38,8 +40,9 @@ export const onOneCore = async <Result>(pid: number, work: () => Promise<Result>
 };
 
 /** Forks a module of this folder, by the same loader that runs this process. */
-export const forkModule = (module: string, args: readonly string[]): ChildProcess =>
+export const forkModule = (module: string, args: readonly string[], env = process.env): ChildProcess =>
   fork(fileURLToPath(new URL(module, import.meta.url)), [...args], {
+    env,
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
 
@@ -112,4 +115,13 @@ export const run = async (
     stdout: Buffer.concat(stdout).toString(),
     stderr: Buffer.concat(stderr).toString(),
   };
+};
+
+/** Returns the path of a program. Throws CannotMeasure with the Debian package that has it, if it is missing. */
+export const requireProgram = (name: string, debianPackage: string): string => {
+  const paths = (process.env.PATH ?? '').split(':').map((folder) => join(folder, name));
+  const found = paths.find((path) => existsSync(path));
+  if (found === undefined)
+    throw new CannotMeasure(`${name} is not installed: apt-get install ${debianPackage}`);
+  return found;
 };

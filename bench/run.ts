@@ -1,37 +1,65 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { Cleanup } from './cleanup.ts';
-import { planOf, usage } from './options.ts';
-import { CannotMeasure } from './processes.ts';
-import { measureAll } from './results.ts';
-import { startSite } from './site.ts';
-import { tablesOf } from './table.ts';
-import { needTools } from './tools.ts';
+import { describeMachine } from './machine.ts';
+import { withSection } from './markdown.ts';
+import { type PartName, parseOptions, usage } from './options.ts';
+import { grid } from './parts/grid.ts';
+import { growth } from './parts/growth.ts';
+import { idle } from './parts/idle.ts';
+import { keys } from './parts/keys.ts';
+import type { Bench, Part } from './parts/part.ts';
+import { refresh } from './parts/refresh.ts';
+import { start } from './parts/start.ts';
+import { CannotMeasure, run } from './processes.ts';
+import { withSite } from './site/site.ts';
+
+const parts: Readonly<Record<PartName, Part>> = { grid, refresh, start, keys, idle, growth };
+const inCheckout = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
+const page = inCheckout('docs/performance.md');
 
 const note = (text: string): void => {
   process.stderr.write(`bench: ${text}\n`);
 };
 
-const writeFigures = (tables: string): void => {
-  const page = new URL('../docs/performance.md', import.meta.url);
-  writeFileSync(page, readFileSync(page, 'utf8').replace(/(?<=## Figures\n).*?(?=\n## )/s, `\n${tables}\n`));
+const build = async (script: string, argument: string): Promise<void> => {
+  const { code, stderr } = await run(process.execPath, [inCheckout(script), argument], { limit: 300_000 });
+  if (code !== 0) throw new CannotMeasure(`${script} failed: ${stderr.trim()}`);
 };
 
 const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> => {
-  const plan = planOf(argv);
-  if (plan === null) {
+  const options = parseOptions(argv);
+  if (options === null) {
     process.stderr.write(usage);
     return 2;
   }
-  needTools();
-  const site = await startSite(
-    [...new Set([...plan.grown, ...plan.compared, plan.idleSize, plan.keySize, plan.primeSize])],
-    cleanup,
-  );
-  const results = await measureAll({ site, plan, cleanup }, note);
-  process.stdout.write(`${tablesOf(results)}\n`);
-  if (!plan.quick) writeFigures(tablesOf(results));
-  if (plan.json !== undefined) writeFileSync(plan.json, JSON.stringify(results, null, 2));
-  return 0;
+  // Later, the load is the bench's own.
+  const machine = describeMachine();
+  await build('scripts/build.ts', inCheckout('dist'));
+  if (options.parts.includes('start')) await build('scripts/build-binary.ts', process.arch);
+  const bench: Bench = {
+    isQuick: options.quick ?? false,
+    withSite: (size, work) => withSite(size, cleanup, work),
+  };
+  const results: Record<string, unknown> = { machine };
+  let code = 0;
+  for (const name of options.parts) {
+    const began = performance.now();
+    try {
+      const { values, text } = await parts[name](bench);
+      const section = `${text}\n\nMeasured by \`npm run bench -- ${name}\` on ${machine}.`;
+      process.stdout.write(`${section}\n\n`);
+      results[name] = values;
+      if (options.write) writeFileSync(page, withSection(readFileSync(page, 'utf8'), name, section));
+      if (options.json !== undefined) writeFileSync(options.json, JSON.stringify(results, null, 2));
+      note(`${name} took ${Math.round((performance.now() - began) / 1000)} s`);
+    } catch (error) {
+      if (stopping || !(error instanceof CannotMeasure)) throw error;
+      note(`${name} could not be measured: ${error.message}`);
+      code = 1;
+    }
+  }
+  return code;
 };
 
 const cleanup = new Cleanup();

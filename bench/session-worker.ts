@@ -2,10 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Millis } from '../source/base/time.ts';
 import { connect } from '../source/cli/connect.ts';
 import { loadConfig } from '../source/disk/config.ts';
-import { buildInventory } from '../source/disk/inventory.ts';
+import { readInventory } from '../source/disk/inventory.ts';
 import type { Model } from '../source/session/model.ts';
 import { openSession } from '../source/session/session.ts';
-import type { Refreshes } from './session.ts';
+import { createSshConfig } from '../source/ssh/ssh-config.ts';
+import { conditions } from './site/conditions.ts';
 import { repeat } from './stats.ts';
 
 // A session as the console opens it, without its screens.
@@ -13,7 +14,10 @@ import { repeat } from './stats.ts';
 const [file = ''] = process.argv.slice(2);
 const cluster = loadConfig(file)?.config.clusters.bench;
 if (cluster === undefined) throw new Error(`${file} has no cluster "bench"`);
-const inventory = buildInventory('bench', cluster);
+const hour = 3_600_000;
+const inventory = await (
+  await readInventory('bench', cluster, { interval: hour }, createSshConfig())
+).whole();
 
 const session = openSession((await connect(inventory)).parts);
 
@@ -30,9 +34,8 @@ const until = (holds: (model: Model) => boolean): Promise<Millis> =>
     look();
   });
 
-const refresh = async (): Promise<Millis> => {
-  // What the last one left behind, such as garbage, is over by then.
-  await sleep(60);
+const refresh = async (pause: Millis): Promise<Millis> => {
+  await sleep(pause);
   const began = performance.now();
   session.pollNow();
   const shown = await until(({ view }) =>
@@ -41,10 +44,13 @@ const refresh = async (): Promise<Millis> => {
   return shown - began;
 };
 
-process.on('message', async ({ times, isWhole }: Refreshes) => {
-  const end = isWhole ? session.pollForChange([]) : undefined;
-  process.send?.(await repeat(times, refresh).finally(end));
+process.on('message', async (times: number) => {
+  // This one catches up, so that each measured one finds what changes in one interval of the console.
+  await refresh(0);
+  process.send?.(await repeat(times, () => refresh(conditions.pollInterval)));
 });
 process.once('disconnect', () => process.exit(0));
 await until(session.filesRead);
+// The first ones compile code.
+await repeat(3, () => refresh(60));
 process.send?.([]);

@@ -1,24 +1,16 @@
-import type { Cleanup } from './cleanup.ts';
 import { end, forkModule, messagesOf } from './processes.ts';
-import type { Site } from './site.ts';
+import type { Site } from './site/site.ts';
 
-const hour = 3_600_000;
-
-/** `isWhole`: without summaries, as during a change. */
-export type Refreshes = { readonly times: number; readonly isWhole: boolean };
-
-/** Opens a session in a process of its own. It polls once, and then only for `refresh`, which gives the ms of each. */
-export const startSession = async (site: Site, size: number, cleanup: Cleanup) => {
-  const child = forkModule('session-worker.ts', [site.config(size, hour)]);
+/** Opens a session in a process of its own. It polls only for `refresh`, which returns the ms of each refresh. */
+export const startSession = async (site: Site) => {
+  const child = forkModule('session-worker.ts', [site.config], site.env);
   const stop = () => end(child);
-  cleanup.add(stop);
-  const messages = messagesOf<readonly number[]>(child, `the session on ${size} peers`);
-  const refresh = (times: number, isWhole = false): Promise<readonly number[]> => {
-    child.send({ times, isWhole } satisfies Refreshes);
+  site.cleanup.add(stop);
+  const messages = messagesOf<readonly number[]>(child, `the session on ${site.hosts.length} peers`);
+  const refresh = (times: number): Promise<readonly number[]> => {
+    child.send(times);
     return messages.next(120_000);
   };
   await messages.next(120_000);
-  // The first ones compile code, and end logins that were late.
-  await refresh(3);
   return { refresh, stop };
 };

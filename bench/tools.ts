@@ -1,101 +1,88 @@
 import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { projectionPath } from '../source/remote/report.ts';
-import { addressesOf } from './addresses.ts';
-import type { Cleanup } from './cleanup.ts';
-import { CannotMeasure, end, run } from './processes.ts';
-import type { Site } from './site.ts';
+import { CannotMeasure, end, forkModule, messagesOf, requireProgram, run } from './processes.ts';
+import type { Site } from './site/site.ts';
 
-/** A parallel ssh that an operator would reach for instead. */
+/** A parallel ssh that an operator would use instead of the console. */
 type Tool = {
-  readonly name: 'clush' | 'parallel-ssh';
-  readonly install: string;
-  /** Asks every peer once by curl, with a fan-out of all peers; resolves with the ms from its start to its end. */
-  ask(site: Site, size: number, masters: boolean): Promise<number>;
+  readonly name: string;
+  readonly debianPackage: string;
+  /** Returns the arguments that run a command on all hosts at once, with these options of `ssh`. */
+  readonly args: (site: Site, sshOptions: string) => readonly string[];
 };
 
-const limit = 60_000;
-
-/** The same bytes that the console asks for. All curls ask one peer's port: on a real cluster, too, it is one same URL. */
-const curl = (site: Site, size: number): string =>
-  `curl -q -sS -g --noproxy '*' -H 'Accept:' 'http://${addressesOf(size)[0]}:${site.statusPort}${projectionPath}'`;
-
-const asked = (tool: string, size: number, result: Awaited<ReturnType<typeof run>>): number => {
-  const answers = result.stdout.split('"Ready":true').length - 1;
-  if (answers === size) return result.took;
-  const errors = result.stderr.trim().split('\n').slice(0, 3).join(' | ');
-  throw new CannotMeasure(`${tool}: ${answers} of ${size} peers answered (exit ${result.code}): ${errors}`);
-};
-
-const clush: Tool = {
-  name: 'clush',
-  install: 'apt-get install clustershell',
-  ask: async (site, size, masters) => {
-    const where = [
-      '-w',
-      `127.0.${size}.[1-${size}]`,
-      '-f',
-      String(size),
-      '-o',
-      `-F ${site.sshConfig(masters)}`,
-    ];
-    return asked('clush', size, await run('clush', ['-q', '-N', ...where, curl(site, size)], { limit }));
+export const tools: readonly Tool[] = [
+  {
+    name: 'clush',
+    debianPackage: 'clustershell',
+    args: ({ hosts: { length } }, ssh) => ['-q', '-N', '-w', `h[1-${length}]`, '-f', `${length}`, '-o', ssh],
   },
-};
-
-const parallelSsh: Tool = {
-  name: 'parallel-ssh',
-  install: 'apt-get install pssh',
-  ask: async (site, size, masters) => {
-    const hosts = join(site.folder, `hosts-${size}`);
-    writeFileSync(hosts, `${addressesOf(size).join('\n')}\n`);
-    const how = [
-      '-h',
-      hosts,
-      '-p',
-      String(size),
-      '-t',
-      '0',
-      '--inline-stdout',
-      '-x',
-      `-F ${site.sshConfig(masters)}`,
-    ];
-    return asked('parallel-ssh', size, await run('parallel-ssh', [...how, curl(site, size)], { limit }));
+  {
+    name: 'parallel-ssh',
+    debianPackage: 'pssh',
+    args: ({ folder, hosts }, ssh) => {
+      const list = join(folder, 'hosts');
+      writeFileSync(list, hosts.map(({ name }) => `${name}\n`).join(''));
+      return ['-h', list, '-p', `${hosts.length}`, '-t', '0', '--inline-stdout', '-x', ssh];
+    },
   },
+];
+
+const limit = 120_000;
+
+/** Throws CannotMeasure unless all tools are installed. */
+export const requireTools = (): void => {
+  for (const { name, debianPackage } of [...tools, { name: 'curl', debianPackage: 'curl' }])
+    requireProgram(name, debianPackage);
 };
 
-const installed = (name: string): boolean =>
-  (process.env.PATH ?? '').split(':').some((folder) => folder !== '' && existsSync(join(folder, name)));
+const controlPath = ({ folder }: Site, name: string): string => join(folder, `${name}.socket`);
 
-export const tools: readonly Tool[] = [clush, parallelSsh];
-
-export const needTools = (): void => {
-  const missing = tools.find(({ name }) => !installed(name));
-  if (missing) throw new CannotMeasure(`${missing.name} is not installed: ${missing.install}`);
+/** Returns the time in which a tool fetches the console's report from all peers. `isKept`: over `keepConnections`. */
+export const timeTool = async ({ name, args }: Tool, site: Site, isKept: boolean): Promise<number> => {
+  const { hosts, weave, sshConfig } = site;
+  // clush takes no `%` among its options.
+  const keptConfig = join(site.folder, 'ssh_config_kept');
+  writeFileSync(keptConfig, `Include ${sshConfig}\nControlPath ${controlPath(site, '%n')}\n`);
+  const ssh = `-F ${isKept ? keptConfig : sshConfig} -oBatchMode=yes`;
+  // On a real cluster, too, the URL is the same on all hosts.
+  const curl = `${requireProgram('curl', 'curl')} -q -sS -g --noproxy '*' -H 'Accept:' 'http://${hosts[0]?.address}:${weave.port}${projectionPath}'`;
+  await site.rest();
+  const { code, took, stdout, stderr } = await run(name, [...args(site, ssh), curl], { limit });
+  const answers = stdout.split('"Ready":true').length - 1;
+  if (answers === hosts.length) return took;
+  const errors = stderr.trim().split('\n').slice(0, 3).join(' | ');
+  throw new CannotMeasure(`${name}: ${answers} of ${hosts.length} peers answered (exit ${code}): ${errors}`);
 };
 
-/**
- * Opens one ssh connection a peer and keeps it, as ControlMaster with ControlPersist does, so that the tools' refresh
- * starts from open connections as ours does. Resolves with the way to close them.
- */
-export const openMasters = async (
-  site: Site,
-  size: number,
-  cleanup: Cleanup,
-): Promise<() => Promise<void>> => {
-  const children = addressesOf(size).map((address) =>
-    spawn('ssh', ['-F', site.sshConfig(true), '-o', 'ControlMaster=yes', '-N', address], { stdio: 'ignore' }),
+/** Opens a connection to each peer and keeps it until the site ends, as ControlMaster with ControlPersist does. */
+export const keepConnections = async (site: Site): Promise<void> => {
+  const children = site.hosts.map(({ name }) =>
+    spawn('ssh', ['-F', site.sshConfig, '-MN', '-S', controlPath(site, name), name], { stdio: 'ignore' }),
   );
-  const close = async () => {
-    await Promise.all(children.map(end));
-  };
-  cleanup.add(close);
+  site.cleanup.add(async () => void (await Promise.all(children.map(end))));
   for (let waited = 0; waited < limit; waited += 100) {
-    if (addressesOf(size).every((address) => existsSync(site.controlPath(address)))) return close;
+    if (site.hosts.every(({ name }) => existsSync(controlPath(site, name)))) return;
     if (children.some((child) => child.exitCode !== null)) break;
     await sleep(100);
   }
-  throw new CannotMeasure(`ssh could not keep ${size} shared connections open`);
+  throw new CannotMeasure(`ssh could not keep ${site.hosts.length} connections open`);
+};
+
+/** Returns the time that the logins alone take: see logins-worker.ts. */
+export const timeBareLogins = async (site: Site): Promise<number> => {
+  const { hosts, jumpPort, sshd, identity } = site;
+  await site.rest();
+  const child = forkModule(
+    'logins-worker.ts',
+    [userInfo().username, identity, jumpPort, sshd.port, hosts.length].map(String),
+  );
+  site.cleanup.add(() => end(child));
+  return messagesOf<number>(child, 'the bare logins')
+    .next(limit)
+    .finally(() => end(child));
 };

@@ -1,20 +1,14 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, openSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cleanup } from './cleanup.ts';
-import { asAnotherMachine, CannotMeasure, end, run } from './processes.ts';
+import type { Cleanup } from '../cleanup.ts';
+import { asAnotherMachine, CannotMeasure, end, run } from '../processes.ts';
 
-/** A real sshd that answers on all of 127/8, and what a client needs to log in to it. */
-export type Sshd = {
-  readonly pid: number;
-  readonly port: number;
-  readonly user: string;
-  readonly identity: string;
-  readonly knownHosts: string;
-};
+/** A real sshd that runs. */
+export type Sshd = { readonly pid: number; readonly port: number };
 
 const binary = '/usr/sbin/sshd';
 const host = '127.0.0.1';
@@ -53,32 +47,29 @@ const privilegeSeparation = (): void => {
   if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true, mode: 0o755 });
 };
 
-/** Starts sshd with keys and settings of its own; nothing of the machine's own sshd is read or changed. */
-export const startSshd = async (
-  folder: string,
-  addresses: readonly string[],
-  cleanup: Cleanup,
-): Promise<Sshd> => {
+/** Makes the keys of the hosts and of the user in `folder`. Returns the user's key file, and the hosts' public key. */
+export const makeKeys = async (folder: string) => {
+  const [hostKey, identity] = [join(folder, 'host_key'), join(folder, 'id')];
+  await Promise.all([makeKey(hostKey), makeKey(identity)]);
+  return { identity, hostKey: readFileSync(`${hostKey}.pub`, 'utf8').split(' ').slice(0, 2).join(' ') };
+};
+
+/** Starts an sshd with the keys of `makeKeys`. Nothing of the machine's own sshd is read or changed. */
+export const startSshd = async (folder: string, role: 'jump' | 'peers', cleanup: Cleanup): Promise<Sshd> => {
   if (!existsSync(binary))
     throw new CannotMeasure(`${binary} is not installed. apt-get install openssh-server openssh-client`);
   const user = userInfo().username;
   const file = (name: string): string => join(folder, name);
-  await Promise.all([makeKey(file('host_key')), makeKey(file('id'))]);
+  const [config, logFile] = [file(`${role}.conf`), file(`${role}.log`)];
   const port = await freePort();
-  const hostKey = readFileSync(file('host_key.pub'), 'utf8').split(' ').slice(0, 2).join(' ');
-  writeFileSync(file('authorized_keys'), readFileSync(file('id.pub')), { mode: 0o600 });
   writeFileSync(
-    file('known_hosts'),
-    addresses.map((address) => `[${address}]:${port} ${hostKey}\n`).join(''),
-  );
-  writeFileSync(
-    file('sshd_config'),
+    config,
     [
       // It can listen on 16 addresses or on all; a login that does not come from loopback is refused.
-      `ListenAddress 0.0.0.0:${port}`,
+      `ListenAddress ${role === 'jump' ? host : '0.0.0.0'}:${port}`,
       `AllowUsers ${user}@127.0.0.0/8`,
       `HostKey ${file('host_key')}`,
-      `AuthorizedKeysFile ${file('authorized_keys')}`,
+      `AuthorizedKeysFile ${file('id.pub')}`,
       'PidFile none',
       'StrictModes no',
       'UsePAM no',
@@ -91,26 +82,22 @@ export const startSshd = async (
       'UseDNS no',
       'PrintMotd no',
       'PrintLastLog no',
-      // Not the pacing of one sshd is measured: a real cluster has one for each peer.
+      // A real cluster has an sshd for each peer. With the default, the jump host would drop logins of the other tools.
       'MaxStartups 1000',
       'MaxSessions 1000',
       'LogLevel ERROR',
       '',
     ].join('\n'),
   );
-  mkdirSync(file('home'));
-  // What this machine's own Docker and systemd say is not about a peer.
-  for (const tool of ['docker', 'systemctl']) symlinkSync('/bin/false', join(file('home'), tool));
   privilegeSeparation();
-  const log = openSync(file('sshd.log'), 'a');
-  const child = spawn(binary, ['-D', '-e', '-f', file('sshd_config')], { stdio: ['ignore', 'ignore', log] });
+  const log = openSync(logFile, 'a');
+  const child = spawn(binary, ['-D', '-e', '-f', config], { stdio: ['ignore', 'ignore', log] });
   cleanup.add(() => end(child));
   asAnotherMachine(child);
   for (let waited = 0; waited < 10_000; waited += 50) {
     if (child.exitCode !== null) break;
-    if (await answers(port))
-      return { pid: child.pid ?? 0, port, user, identity: file('id'), knownHosts: file('known_hosts') };
+    if (await answers(port)) return { pid: child.pid ?? 0, port };
     await sleep(50);
   }
-  throw new CannotMeasure(`sshd did not start: ${readFileSync(file('sshd.log'), 'utf8').trim()}`);
+  throw new CannotMeasure(`sshd did not start: ${readFileSync(logFile, 'utf8').trim()}`);
 };

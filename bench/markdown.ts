@@ -1,0 +1,18 @@
+/** Formats a measured number with three significant digits, or as a whole number if it has more. */
+export const figure = (value: number): string => value.toFixed(value >= 100 ? 0 : value >= 10 ? 1 : 2);
+
+/** Formats a Markdown table. Its first row is the head. */
+export const table = ([head = [], ...rows]: readonly (readonly string[])[]): string =>
+  [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
+
+/** Returns the text of a figure, marked if it misses its goal. */
+export const judged = (text: string, isMet: boolean): string => (isMet ? text : `${text}, **missed**`);
+
+/** Replaces what stands between the marks `<!-- NAME -->` and `<!-- end -->` of a page. Throws if they are missing. */
+export const withSection = (page: string, name: string, text: string): string => {
+  const mark = `<!-- ${name} -->`;
+  const from = page.indexOf(mark);
+  const to = page.indexOf('<!-- end -->', from);
+  if (from < 0 || to < 0) throw new Error(`The page has no marks ${mark} and <!-- end -->.`);
+  return `${page.slice(0, from)}${mark}\n${text}\n${page.slice(to)}`;
+};
