@@ -131,7 +131,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       member
         ? joinAfterWipeStep(restart, {
             preconditions: [...othersAreSound, weaveFullyRemoved(id), ...joinChecks(restart)],
-            title: `Start weave on ${id}: it joins again`,
+            title: `Start weave on ${id} to rejoin the cluster`,
             why: `${id} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
           })
         : retireEnvironmentFileStep(plan),
