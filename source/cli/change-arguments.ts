@@ -8,6 +8,8 @@ import type { ChangeKind } from '../change/procedures/index.ts';
 import { changeKinds, procedures } from '../change/procedures/index.ts';
 import { passwordSource } from '../disk/password.ts';
 import type { Inventory } from '../host/inventory.ts';
+import { splitClusterWord } from './cluster-argument.ts';
+import type { CommonOptions } from './options.ts';
 import { scriptReader } from './resolve-params.ts';
 
 /** A change as it was typed on the command line. */
@@ -46,13 +48,28 @@ export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[
   return command;
 };
 
+/** Returns the variant of `verb` that a flag among the options selects, or else `verb`. */
+const selectedKind = (verb: ChangeKind, options: object): ChangeKind =>
+  kindsOfCommand(verb).find((one) => (options as Arguments)[procedures[one].variant?.flag ?? '']) ?? verb;
+
+/** Splits the positional words of a change's command into the cluster, if the first one names it, and the rest. */
+export const splitClusterFromChange = <Options extends CommonOptions>(
+  verb: ChangeKind,
+  words: readonly string[],
+  options: Options,
+) => {
+  const spec = procedures[selectedKind(verb, options)];
+  const hosts = spec.scope === 'cluster' && spec.members !== 'new' ? 0 : 1;
+  return splitClusterWord(words, options, hosts + positionalSpecs(spec.params?.args).length);
+};
+
 /**
  * Parses the positional words and options of a change's command. A flag may select a variant of `verb` as the kind.
  * Throws UsageProblem for the mistakes that can be found without connecting to a host.
  */
 export const parseChange = (verb: ChangeKind, words: readonly string[], options: object): TypedChange => {
   const given = options as Arguments;
-  const kind = kindsOfCommand(verb).find((one) => given[procedures[one].variant?.flag ?? '']) ?? verb;
+  const kind = selectedKind(verb, options);
   const { scope, params, command, members } = procedures[kind];
   if (params === undefined) return { kind, hosts: words, args: {} };
   const hosts = members === 'new' ? words : scope === 'cluster' ? [] : words.slice(0, 1);

@@ -1,3 +1,4 @@
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { positionalSpecs } from '../change/params.ts';
 import { takesNewHosts } from '../change/procedure.ts';
 import { type ChangeKind, procedures } from '../change/procedures/index.ts';
@@ -10,13 +11,16 @@ import {
   hostWords,
   kindsOfCommand,
   parseChange,
+  splitClusterFromChange,
   typedWords,
 } from './change-arguments.ts';
-import { clusterForChange, isClusterName, loadCluster, refuseReadOnly } from './choose-cluster.ts';
+import { clusterForChange, loadCluster, refuseReadOnly } from './choose-cluster.ts';
+import { isClusterName, splitClusterWord } from './cluster-argument.ts';
 import { openCluster } from './default-command.ts';
 import { findHostsForConsole, findTarget, findTargetForConsole } from './find-host.ts';
 import {
   addCommonOptions,
+  allowClusterWord,
   type CommandLine,
   type CommonOptions,
   formatCommandLine,
@@ -54,14 +58,16 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
         'without a terminal: peers that you know to be away, with commas',
         parseList,
       );
-    command.action(() =>
+    allowClusterWord(command).action(() =>
       start(runChangeCommand, { ...command.opts<{ reason: string }>(), verb, hosts: command.args }),
     );
   }
   addCommonOptions(program.command('resume'))
     .description('resume an unfinished change')
-    .argument('[ADDRESS]', 'not needed: the lock knows the host')
-    .action((_: string | undefined, options: CommonOptions) => start(runResumeCommand, options));
+    .argument('[CLUSTER]', 'a cluster of the config file; a host is not needed, because the lock knows it')
+    .action((word: string | undefined, options: CommonOptions) =>
+      start((all) => runResumeCommand(splitClusterWord([word ?? []].flat(), all, 0).options), options),
+    );
 };
 
 type ChangeOptions = CommonOptions & {
@@ -71,13 +77,16 @@ type ChangeOptions = CommonOptions & {
 };
 
 /** Runs the command of a change: opens the console, usually at its plan. Only `prime` also runs without a terminal. */
-const runChangeCommand = async (options: ChangeOptions): Promise<number> => {
-  const { verb, reason } = options;
+const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
+  const { verb, reason } = given;
+  const { options, words: ownWords } = splitClusterFromChange(verb, given.hosts, given);
   const { command, yieldsToCluster } = procedures[verb];
   if (yieldsToCluster && reason === '' && isClusterName(command, options))
     return openCluster({ ...options, cluster: command });
-  const typed = parseChange(verb, options.hosts, options);
+  const typed = parseChange(verb, ownWords, options);
   const { kind, hosts, args } = typed;
+  if (kind === primePeer.kind && hosts.length > 1)
+    throw new UsageProblem(`prime: one host at a time. Leave out ${hosts.slice(1).join(' ')}.`);
   if (kind === primePeer.kind && !detectTerminal(process, options).interactive)
     return primeWithoutTerminal(options, hosts[0] ?? null);
   const plan = formatCommandLine(['plan', ...typedWords(typed)], options);

@@ -1,18 +1,22 @@
+import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { clean } from '../base/text/clean.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type ChangeKind, procedures } from '../change/procedures/index.ts';
-import { loadConfig } from '../disk/config.ts';
+import { type ConfigEntries, type ConfigEntry, loadConfigEntries, noSuchCluster } from '../disk/config.ts';
+import { isAddress } from '../disk/config-schema.ts';
 import type { Overrides } from '../disk/inventory.ts';
 import { pollHostOnce } from '../session/polling/poll-once.ts';
 import { type Cluster, clusterFromPeers, configuredCluster } from './cluster.ts';
+import { configuredEntries, typedOptions, withNamedTarget } from './cluster-argument.ts';
 import { connect, printWaitNotice } from './connect.ts';
 import { isHostName } from './find-host.ts';
-import { type CommonOptions, formatClusterOptions } from './options.ts';
+import { type CommonOptions, formatClusterOptions, formatCommandLine } from './options.ts';
 
-/** The cluster that was asked for, or the names to choose from. */
+/** The cluster that was asked for, or the config with the clusters to choose from. */
 type Choice =
   | { readonly kind: 'one'; readonly cluster: Cluster }
-  | { readonly kind: 'several'; readonly names: readonly string[] };
+  | { readonly kind: 'several'; readonly config: ConfigEntries };
 
 /** Returns the options of the command line that override settings of the config. */
 const configOverrides = (options: CommonOptions): Overrides => {
@@ -22,37 +26,9 @@ const configOverrides = (options: CommonOptions): Overrides => {
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 };
 
-/**
- * Whether `word` is the name of a cluster in the config, while no option chooses a cluster. `weave-console WORD` can
- * then open that cluster, although a command has the same name.
- */
-export const isClusterName = (word: string, options: CommonOptions): boolean =>
-  options.cluster === undefined &&
-  options.peers === undefined &&
-  Object.hasOwn(loadConfig(options.config)?.config.clusters ?? {}, word);
-
-/**
- * Returns the options with a positional word added: as `cluster` if the config has a cluster of that name and
- * `--cluster` isn't given, otherwise as a `[USER@]HOST` in `peers`. Throws UsageProblem if `--peers` is given, too.
- */
-export const withNamedTarget = (word: string | undefined, options: CommonOptions): CommonOptions => {
-  if (word === undefined) return options;
-  if (options.peers !== undefined) throw new UsageProblem(`Name either ${word} or --peers, not both.`);
-  const { clusters = {} } = (options.cluster === undefined && loadConfig(options.config)?.config) || {};
-  if (Object.hasOwn(clusters, word)) return { ...options, cluster: word };
-  const [, user = options.user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
-  return { ...options, peers: [host], user };
-};
-
-/**
- * Finds the cluster by `--peers`, `--config` and `--cluster`. If the config has several clusters and none is named,
- * returns their names to choose from. Throws UsageProblem if there is no such cluster.
- */
-export const chooseCluster = async (options: CommonOptions): Promise<Choice> => {
-  const over = configOverrides(options);
-  if (options.peers !== undefined)
-    return { kind: 'one', cluster: await clusterFromPeers(options.peers, options, over) };
-  const loaded = loadConfig(options.config);
+/** Loads the clusters of the config file. Throws UsageProblem if there is none. */
+export const requireClusters = ({ config }: Pick<CommonOptions, 'config'>): ConfigEntries => {
+  const loaded = loadConfigEntries(config);
   if (loaded === null)
     throw new UsageProblem(
       'No cluster is configured yet.\n' +
@@ -61,24 +37,82 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
         '  weave-console --peers 10.0.0.11,...                   open these peers\n' +
         '  weave-console config add NAME --hosts 10.0.0.11,...   save them as a cluster',
     );
-  const { path, config, stored } = loaded;
-  const names = Object.keys(config.clusters);
-  if (names.length === 0)
-    throw new UsageProblem(`${path}: there is no cluster in it yet. To add one: weave-console config add`);
-  if (options.cluster === undefined && names.length > 1) return { kind: 'several', names };
-  const name = options.cluster ?? names[0] ?? '';
-  const cluster = names.includes(name) ? config.clusters[name] : undefined;
-  if (cluster === undefined)
+  if (loaded.entries.length === 0)
     throw new UsageProblem(
-      `${path}: there is no cluster ${JSON.stringify(name)}. It has: ${names.join(', ')}.`,
+      `${loaded.path}: there is no cluster in it yet. To add one: weave-console config add`,
     );
+  return loaded;
+};
+
+/** Builds the `Cluster` for an entry of the config file at `path`. Throws UsageProblem if it or ssh_config is wrong. */
+export const clusterFromEntry = async (
+  path: string,
+  entry: ConfigEntry,
+  options: CommonOptions,
+): Promise<Cluster> => {
+  if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
+  const { name, config, spares } = entry;
   // Printed commands must get past a cluster that has the name of a command.
   const isHidden =
     ['traffic', 'find'].includes(name) ||
     Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
-  const named = isHidden ? configOverrides({ ...options, cluster: name }) : over;
-  const spares = stored.clusters[name]?.spares?.map(({ address }) => address);
-  return { kind: 'one', cluster: { ...(await configuredCluster(path, name, cluster, named)), spares } };
+  const over = configOverrides(isHidden ? { ...options, cluster: name } : options);
+  return { ...(await configuredCluster(path, name, config, over)), spares };
+};
+
+/**
+ * Finds the cluster by `--peers`, `--config` and `--cluster`. If the config has several clusters and none is named,
+ * returns them to choose from. Throws UsageProblem if there is no such cluster.
+ */
+export const chooseCluster = async (options: CommonOptions): Promise<Choice> => {
+  const { peers, cluster: name } = options;
+  if (peers !== undefined)
+    return { kind: 'one', cluster: await clusterFromPeers(peers, options, configOverrides(options)) };
+  const config = requireClusters(options);
+  const { path, entries } = config;
+  if (name === undefined && entries.length > 1) return { kind: 'several', config };
+  const entry = entries.find((one) => name === undefined || one.name === name);
+  if (entry !== undefined) return { kind: 'one', cluster: await clusterFromEntry(path, entry, options) };
+  const origin = options.isClusterFromEnvironment ? ' The name comes from WEAVE_CONSOLE_CLUSTER.' : '';
+  throw new UsageProblem(
+    noSuchCluster(
+      path,
+      name ?? '',
+      entries.map((one) => one.name),
+    ) + origin,
+  );
+};
+
+/** Whether the name of the first host resolves. Behind a jump host or proxy it is assumed to, since only that one can tell. */
+export const canResolveHost = async (options: CommonOptions): Promise<boolean> => {
+  const choice = await chooseCluster(options);
+  const [host] = choice.kind === 'one' ? choice.cluster.inventory.hosts : [];
+  if (host === undefined || host.jump.length > 0 || host.ssh?.hasProxyCommand || host.unresolved) return true;
+  return lookup(host.host).then(Boolean, () => false);
+};
+
+/**
+ * Returns the options of a command with its argument `target` added: a cluster of the config, or any peer. Throws
+ * UsageProblem if it is neither, so that a mistyped name isn't reported as a cluster that doesn't answer.
+ */
+export const withClusterArgument = async <Options extends CommonOptions & { readonly target?: string }>(
+  options: Options,
+): Promise<Options> => {
+  const { target, cluster } = typedOptions(options);
+  if (target === undefined || target === cluster) return options;
+  const word = JSON.stringify(clean(target, 100));
+  if (cluster !== undefined) throw new UsageProblem(`Name either ${word} or --cluster, not both.`);
+  const named = withNamedTarget(target, options);
+  if (named.peers === undefined || (named.peers.every(isAddress) && (await canResolveHost(named))))
+    return named;
+  const names = clean(
+    configuredEntries(options)
+      .map(({ name }) => name)
+      .join(', '),
+  );
+  throw new UsageProblem(
+    `${word} is neither a cluster of the config nor a host that can be found.${names && ` The config has: ${names}.`}`,
+  );
 };
 
 /**
@@ -88,7 +122,10 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
 export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several')
-    throw new UsageProblem(`Which cluster? Add --cluster NAME: ${choice.names.join(', ')}.`);
+    throw new UsageProblem(
+      `Which cluster? Add --cluster NAME: ${clean(choice.config.entries.map(({ name }) => name).join(', '))}. ` +
+        `To see the state of all: ${formatCommandLine(['status', '--all'], options)}`,
+    );
   if (choice.cluster.late.length > 0) printWaitNotice('Still reading ssh_config.');
   const cluster = { ...choice.cluster, inventory: await choice.cluster.whole(), late: [] };
   const [host] = cluster.inventory.hosts;

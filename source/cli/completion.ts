@@ -1,5 +1,8 @@
-import { Argument, type Command } from 'commander';
-import { loadConfig } from '../disk/config.ts';
+import { Argument } from 'commander';
+import { expandHome } from '../disk/files.ts';
+import { journalFolder, readHeadings } from '../disk/journal.ts';
+import { configuredEntries } from './cluster-argument.ts';
+import { complete, type LocalNames } from './complete.ts';
 import type { CommandLine } from './options.ts';
 import { printAndSucceed } from './terminal.ts';
 
@@ -35,38 +38,26 @@ export const completionCommand = ({ program, start }: CommandLine): void => {
     .command('complete', { hidden: true })
     .argument('[WORDS...]')
     .action((words: string[]) =>
-      start(() => printAndSucceed(...complete(program, words, clusterNames)), { words }),
+      start(
+        () =>
+          printAndSucceed(
+            ...complete(program, words, localNames, process.env.WEAVE_CONSOLE_CLUSTER || undefined),
+          ),
+        { words },
+      ),
     );
 };
 
-/** Returns the names of the configured clusters, except those with characters that a shell could interpret. */
-const clusterNames = (): readonly string[] =>
-  Object.keys(loadConfig()?.config.clusters ?? {}).filter((name) => /^[\w.-]+$/.test(name));
-
-/** Returns the completions for the last of `words`, which may be incomplete. */
-export const complete = (
-  program: Command,
-  words: readonly string[],
-  clusters: () => readonly string[],
-): readonly string[] => {
-  let command = program;
-  let open: Command['options'][number] | undefined;
-  for (const word of words.slice(0, -1)) {
-    const option = open ? undefined : command.options.find(({ short, long }) => [short, long].includes(word));
-    const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
-    if (!open && !option && next) command = next;
-    open = option?.required ? option : undefined;
+/** Returns the result of `read`, or nothing if it throws: Tab must never print an error. */
+const orNothing = <T>(read: () => readonly T[]): readonly T[] => {
+  try {
+    return read();
+  } catch {
+    return [];
   }
-  const help = command.createHelp();
-  const offered =
-    open === undefined
-      ? [
-          ...help.visibleCommands(command).map((one) => one.name()),
-          ...command.registeredArguments.flatMap(({ argChoices = [] }) => argChoices),
-          ...help.visibleOptions(command).map(({ long }) => long ?? ''),
-        ]
-      : open.long === '--cluster'
-        ? clusters()
-        : (open.argChoices ?? []);
-  return offered.filter((word) => word.startsWith(words.at(-1) ?? ''));
+};
+
+const localNames: LocalNames = {
+  clusters: (config) => orNothing(() => configuredEntries({ config: config && expandHome(config) })),
+  logs: () => orNothing(() => readHeadings(journalFolder())),
 };

@@ -6,10 +6,17 @@ import { type Command, Option } from 'commander';
 import { decodeFile } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { configPath, decodeConfig, loadConfig, parseConfig, readConfigFile } from '../disk/config.ts';
+import {
+  configPath,
+  decodeConfig,
+  loadConfig,
+  loadConfigEntries,
+  parseConfig,
+  readConfigFile,
+} from '../disk/config.ts';
 import { type ClusterConfig, colors } from '../disk/config-schema.ts';
 import { describeFileError } from '../disk/files.ts';
-import { addCluster, replaceConfig } from '../disk/save-config.ts';
+import { addCluster, removeCluster, replaceConfig } from '../disk/save-config.ts';
 import { addSshOptions, type CommandLine, formatCommandLine, parseList } from './options.ts';
 import { printAndSucceed, requireTerminal } from './terminal.ts';
 
@@ -40,7 +47,7 @@ type HostListOptions = { readonly [list in 'hosts' | 'peers' | 'spares']?: reado
 const legacyListOption = (flags: string): Option =>
   new Option(flags).argParser(parseList).conflicts('hosts').hideHelp();
 
-/** Registers `config` with its subcommands `list`, `path`, `edit` and `add`. */
+/** Registers `config` with its subcommands `list`, `path`, `edit`, `add` and `remove`. */
 export const configCommand = ({ program, start }: CommandLine): void => {
   const group = program.command('config').description('the clusters that this console knows');
   const add = (name: string): Command => group.command(name).option('--config <FILE>', 'another config file');
@@ -50,7 +57,7 @@ export const configCommand = ({ program, start }: CommandLine): void => {
   add('path')
     .description('where the config file is')
     .action((file: FileOption) =>
-      start(({ config }) => printAndSucceed(loadConfig(config)?.path ?? configPath()), file),
+      start(({ config }) => printAndSucceed(loadConfigEntries(config)?.path ?? configPath()), file),
     );
   add('edit')
     .description('open the config file in your editor, and save it only if it is valid')
@@ -74,6 +81,12 @@ export const configCommand = ({ program, start }: CommandLine): void => {
       const added = { name, hosts: [...hosts, ...spares], settings, ...(config && { config }) };
       start((input) => printAndSucceed(...addToConfig(input)), added);
     });
+  add('remove')
+    .description('take a cluster out of the config file; connects to no host')
+    .argument('<CLUSTER>', 'its name')
+    .action((name: string, file: FileOption) =>
+      start((input) => printAndSucceed(...removeFromConfig(input)), { ...file, name }),
+    );
 };
 
 /** Returns the output of `config list`: one line for each cluster, with its hosts. */
@@ -90,6 +103,19 @@ export const listClusters = ({ config }: FileOption): readonly string[] => {
 export const addToConfig = ({ name, hosts, settings, config }: NewCluster): readonly string[] => {
   const { path } = addCluster(name, { ...settings, hosts: hosts.map((address) => ({ address })) }, config);
   return [`Saved ${name} in ${path}. To open it:`, `  ${formatCommandLine([], { cluster: name, config })}`];
+};
+
+/** Removes a cluster from the config file, and returns the lines to print. They have its entry, so that nothing is lost. */
+export const removeFromConfig = ({
+  name,
+  config,
+}: FileOption & { readonly name: string }): readonly string[] => {
+  const { path, entry } = removeCluster(name, config);
+  return [
+    clean(`Removed ${name} from ${path}. No host was changed, and its history stays.`),
+    `To get it back, paste this into "clusters" with ${formatCommandLine(['config', 'edit'], { config })}:`,
+    `  ${clean(`${JSON.stringify(name)}: ${JSON.stringify(entry)}`)}`,
+  ];
 };
 
 /** Puts a copy for the editor into a folder of its own, and returns its path. Throws UsageProblem. */

@@ -1,6 +1,6 @@
-import { lookup } from 'node:dns/promises';
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { chooseCluster, withNamedTarget } from './choose-cluster.ts';
+import { canResolveHost, chooseCluster } from './choose-cluster.ts';
+import { typedOptions, withNamedTarget } from './cluster-argument.ts';
 import { exitCode } from './exit-code.ts';
 import { type CommonOptions, formatCommandLine, resumeCommand } from './options.ts';
 import { requireTerminal } from './terminal.ts';
@@ -18,7 +18,11 @@ export const openCluster = async (options: CommonOptions): Promise<number> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several') {
     const { chooseName } = await import('../ui/choose.tsx');
-    const cluster = await chooseName('Which cluster?', choice.names, terminal);
+    const cluster = await chooseName(
+      'Which cluster?',
+      choice.config.entries.map(({ name }) => name),
+      terminal,
+    );
     return cluster === null ? exitCode.unfinished : openCluster({ ...options, cluster });
   }
   const { openConsole } = await import('./open-console.tsx');
@@ -44,15 +48,7 @@ export const openNamed = async ({
       `${JSON.stringify(word)} is neither a command nor a host that can be found. ` +
         (similar === ''
           ? 'To list the commands: weave-console --help'
-          : `Did you mean ${similar}? If it is a host: ${formatCommandLine([], { ...options, peers: [word] })}`),
+          : `Did you mean ${similar}? If it is a host: ${formatCommandLine([], { ...typedOptions(options), peers: [word] })}`),
     );
   return openCluster(named);
-};
-
-/** Whether the host's name resolves. Behind a jump host or proxy it is assumed to, since only that one can tell. */
-const canResolveHost = async (options: CommonOptions): Promise<boolean> => {
-  const choice = await chooseCluster(options);
-  const [host] = choice.kind === 'one' ? choice.cluster.inventory.hosts : [];
-  if (host === undefined || host.jump.length > 0 || host.ssh?.hasProxyCommand || host.unresolved) return true;
-  return lookup(host.host).then(Boolean, () => false);
 };

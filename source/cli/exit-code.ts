@@ -1,6 +1,6 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { collectFindings } from '../findings/index.ts';
 import type { StatusDocument } from '../findings/status-schema.ts';
+import { judgeCluster, type Verdict } from '../findings/verdict.ts';
 
 /** The exit codes of the program. docs/reference.md lists them, too. */
 export const exitCode = {
@@ -26,25 +26,16 @@ Exit codes:
      or a check blocks the plan
   4  no quorum, or prime is waiting`;
 
-/**
- * Returns the exit code of `status` for this cluster view and lock state. The lock of a running change
- * doesn't affect the code, but an abandoned or unreadable lock counts as degraded.
- */
-export const statusExitCode = (view: ClusterView, lock: StatusDocument['lock']['state']): number => {
-  const polls = view.peers.map(({ host }) => host.poll);
-  const isAnswered = view.peers.some(
-    ({ host: { poll, reading } }) =>
-      reading?.kind === 'facts' || (poll !== null && (poll.kind !== 'silent' || poll.why.layer === 'weave')),
-  );
-  const isShutOut = polls.every(
-    (poll) => poll?.kind === 'silent' && (poll.why.kind === 'auth' || poll.why.kind === 'host-key'),
-  );
-  if (!isAnswered) return isShutOut ? exitCode.usage : exitCode.noAnswer;
-  const { ipam, mesh } = view.quorum;
-  if (ipam.phase === 'awaiting-consensus' || mesh.connected < mesh.majority) return exitCode.noQuorum;
-  const isUnfinished = lock === 'left-behind' || lock === 'unreadable';
-  const isUnready = view.peers.some(({ state }) => state !== 'ready');
-  return isUnfinished || isUnready || collectFindings(view).some(({ severity }) => severity !== 'info')
-    ? exitCode.degraded
-    : exitCode.done;
+/** The exit code of `status` for each verdict. */
+export const verdictExitCodes: Readonly<Record<Verdict, number>> = {
+  'no-quorum': exitCode.noQuorum,
+  'no-answer': exitCode.noAnswer,
+  degraded: exitCode.degraded,
+  'no-login': exitCode.usage,
+  'bad-config': exitCode.usage,
+  healthy: exitCode.done,
 };
+
+/** Returns the exit code of `status` for this cluster view and lock state. */
+export const statusExitCode = (view: ClusterView, lock: StatusDocument['lock']['state']): number =>
+  verdictExitCodes[judgeCluster(view, lock)];

@@ -11,11 +11,12 @@ import {
 import { nameWithAddress } from '../cluster/describe/peer-status.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { findDocument, searchResult } from '../findings/find-document.ts';
-import { isClusterName, loadCluster } from './choose-cluster.ts';
+import { loadCluster } from './choose-cluster.ts';
+import { isClusterName, splitClusterWord } from './cluster-argument.ts';
 import { connect, withPoll } from './connect.ts';
 import { openCluster } from './default-command.ts';
 import { exitCode } from './exit-code.ts';
-import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
+import { addCommonOptions, allowClusterWord, type CommandLine, type CommonOptions } from './options.ts';
 import { replaySnapshot, snapshotOption } from './replay.ts';
 import { print } from './terminal.ts';
 import { formatTable } from './text-table.ts';
@@ -24,12 +25,12 @@ type Options = CommonOptions & { readonly json?: boolean; readonly snapshot?: st
 
 /** Registers `find`, which says on which host a container runs. */
 export const findCommand = ({ program, start }: CommandLine): void => {
-  addCommonOptions(program.command('find'))
+  const command = addCommonOptions(program.command('find'))
     .description('say on which host a container runs')
     .argument('[QUERY]', 'its address, name, DNS name or id, or a part of one')
     .addOption(new Option('--json', 'as JSON (schema/find.schema.json)'))
-    .addOption(snapshotOption())
-    .action((query: string | undefined, options: Options) => start(runFind, { ...options, query }));
+    .addOption(snapshotOption());
+  allowClusterWord(command).action(() => start(runFind, { ...command.opts<Options>(), words: command.args }));
 };
 
 const findPage = (view: ClusterView, search: ContainerSearch): readonly string[] => {
@@ -53,10 +54,17 @@ const findPage = (view: ClusterView, search: ContainerSearch): readonly string[]
 
 const EXIT_CODES = { found: exitCode.done, 'not-found': exitCode.failed, unknown: exitCode.resultUnknown };
 
-const runFind = async ({
-  query: typed,
-  ...options
-}: Options & { readonly query: string | undefined }): Promise<number> => {
+const runFind = async (given: Options & { readonly words: readonly string[] }): Promise<number> => {
+  // A single word is always the query: a container may have the name of a cluster.
+  const hasCluster = given.words.length > 1 && given.snapshot === undefined;
+  const { options, words } = hasCluster
+    ? splitClusterWord(given.words, given, 0)
+    : { options: given, words: given.words };
+  const [typed, ...more] = words;
+  if (more.length > 0)
+    throw new UsageProblem(
+      `find takes one query, and before it at most a cluster of the config. Leave out ${clean(more.join(' '), 100)}.`,
+    );
   const { json, snapshot } = options;
   if (typed === undefined && !json && snapshot === undefined && isClusterName('find', options))
     return openCluster({ ...options, cluster: 'find' });

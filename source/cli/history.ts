@@ -1,56 +1,121 @@
-import { Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { clean } from '../base/text/clean.ts';
 import { listNames, plural } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { changeMarkdown, changePage, formatIsoMinute } from '../change/describe/record.ts';
-import { buildChangeRecord } from '../change/history/record.ts';
-import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
+import { buildChangeRecord, type ChangeRecord } from '../change/history/record.ts';
+import { type JournalHeading, journalFolder, loadJournal, readHeadings } from '../disk/journal.ts';
+import { changeDocument, type HistoryDocument } from '../findings/history-document.ts';
+import { configuredEntries, typedOptions } from './cluster-argument.ts';
 import { exitCode } from './exit-code.ts';
-import type { CommandLine } from './options.ts';
+import { addConfigOptions, allowClusterWord, type CommandLine, type CommonOptions } from './options.ts';
 import { print } from './terminal.ts';
 
-type Options = { readonly markdown?: boolean; readonly json?: boolean };
+/** Which changes `history` is about: those of one cluster, those of the demo, or by default all real ones. */
+type Scope = Pick<CommonOptions, 'cluster' | 'config' | 'isClusterFromEnvironment'> & {
+  readonly demo?: boolean;
+};
+
+type Options = Scope & { readonly markdown?: boolean; readonly json?: boolean; readonly target?: string };
+
+/** The word that stands for the newest change in `history show`. */
+export const LAST_CHANGE = 'last';
+
+const addScopeOptions = (command: Command): Command =>
+  addConfigOptions(command).option('--demo', 'the changes in the demo, which are left out otherwise');
 
 /** Registers `history` and `history show`, which print the logs of past changes. */
 export const historyCommand = ({ program, start }: CommandLine): void => {
-  const history = program
-    .command('history')
+  const history = addScopeOptions(program.command('history'))
     .description('list past changes that were made from this machine')
-    .action(() => start(listChanges, {}));
-  history
-    .command('show')
-    .argument('<ID>', 'or its beginning')
+    .argument('[CLUSTER]', 'only the changes of this cluster')
+    .option('--json', 'as JSON (schema/history.schema.json)')
+    .action((target: string | undefined, options: Options) => start(listChanges, { ...options, target }));
+  const show = addScopeOptions(history.command('show'))
+    .argument('<ID>', `or its beginning, or "${LAST_CHANGE}" for the newest change`)
     .description('one change: what was confirmed, by whom, and what it did')
     .addOption(new Option('--markdown', 'for a ticket').conflicts('json'))
-    .option('--json', 'the whole log, one entry a line')
-    .action((id: string, options: Options) => start(printChange, { ...options, id }));
+    .option('--json', 'the whole log, one entry a line');
+  allowClusterWord(show).action((_: string, options: Options) => {
+    if (show.args.length > 2) show.error("error: too many arguments for 'show'. It takes [CLUSTER] ID.");
+    const [id = '', target] = show.args.toReversed();
+    start(printChange, { ...history.opts<Options>(), ...options, id, target });
+  });
 };
 
-const listChanges = (): number => {
+/** Returns the logs within a scope, newest first. A log whose cluster can't be read may belong to any cluster. */
+export const selectLogs = (headings: readonly JournalHeading[], scope: Scope): readonly JournalHeading[] => {
+  const { cluster, demo = false } = scope.demo ? typedOptions(scope) : scope;
+  return headings
+    .filter((log) =>
+      cluster === undefined
+        ? log.isDemo === demo
+        : (log.cluster ?? cluster) === cluster && (log.isDemo || !demo),
+    )
+    .toReversed();
+};
+
+/** Returns the scope that a command line asks for. Throws UsageProblem if neither a log nor the config has its cluster. */
+const readScope = (options: Options, headings: readonly JournalHeading[]): Scope => {
+  const typed = typedOptions(options);
+  const { target } = options;
+  if (target !== undefined && (typed.cluster ?? target) !== target)
+    throw new UsageProblem(`Name either "${clean(target, 100)}" or --cluster, not both.`);
+  const scope = target !== undefined ? { ...typed, cluster: target } : options.demo ? typed : options;
+  const { cluster } = scope;
+  if (cluster === undefined || headings.some((log) => log.cluster === cluster)) return scope;
+  if (configuredEntries(options).some(({ name }) => name === cluster)) return scope;
+  const origin = scope.isClusterFromEnvironment ? ' The name comes from WEAVE_CONSOLE_CLUSTER.' : '';
+  throw new UsageProblem(`Neither the config nor a log has a cluster "${clean(cluster, 100)}".${origin}`);
+};
+
+const noChangeText = (scope: Scope, headings: readonly JournalHeading[]): string => {
+  const { cluster, demo } = scope;
+  if (cluster !== undefined) return `No change of ${clean(cluster, 100)} was made from this machine yet.`;
+  if (demo) return 'No change was made in the demo yet.';
+  return headings.length > 0
+    ? 'No real change was made from this machine yet. For the changes in the demo, add --demo.'
+    : 'No change was made from this machine yet.';
+};
+
+const listChanges = (options: Options): number => {
   const folder = journalFolder();
-  const runs = [...listJournals(folder)].reverse();
-  if (runs.length === 0) print('No change was made from this machine yet.');
-  for (const run of runs) {
+  const headings = readHeadings(folder);
+  const scope = readScope(options, headings);
+  const logs = selectLogs(headings, scope);
+  const document: HistoryDocument = { schema: 1, changes: [], unreadable: [] };
+  if (logs.length === 0 && !options.json) print(noChangeText(scope, headings));
+  for (const { run } of logs) {
     // The reader has seen enough, as in `history | head`.
     if (process.stdout.errored) break;
     const { entries = [], problems: [problem] = [] } = loadJournal(folder, run) ?? {};
     const record = buildChangeRecord(entries);
     if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
-    if (record === null) print(`${run}  can't be read`);
-    else {
-      const { opened, title, result } = record;
-      const reason = opened.reason === '' ? '' : `  (${opened.reason})`;
-      print(
-        clean(`${run}  ${formatIsoMinute(opened.at)}  ${opened.cluster}  ${title}: ${result}${reason}`, 500),
-      );
-    }
+    if (!options.json) print(changeLine(run, record));
+    else if (record === null) document.unreadable.push(run);
+    else document.changes.push(changeDocument(run, record));
   }
+  if (options.json) print(JSON.stringify(document, null, 2));
   return exitCode.done;
 };
 
-const printChange = ({ id, markdown, json }: Options & { readonly id: string }): number => {
-  const folder = journalFolder();
-  const found = listJournals(folder).filter((run) => run.startsWith(id));
+const changeLine = (run: string, record: ChangeRecord | null): string => {
+  if (record === null) return `${run}  can't be read`;
+  const { opened, title, result } = record;
+  const reason = opened.reason === '' ? '' : `  (${opened.reason})`;
+  return clean(`${run}  ${formatIsoMinute(opened.at)}  ${opened.cluster}  ${title}: ${result}${reason}`, 500);
+};
+
+/** Returns the whole id of the change that `id` names. An id is unique, so only `last` depends on the scope. */
+const findChange = (id: string, options: Options, headings: readonly JournalHeading[]): string => {
+  if (id === LAST_CHANGE) {
+    const scope = readScope(options, headings);
+    const [newest] = selectLogs(headings, scope);
+    if (newest === undefined) throw new UsageProblem(noChangeText(scope, headings));
+    return newest.run;
+  }
+  if (options.target !== undefined) readScope(options, headings);
+  const found = headings.map(({ run }) => run).filter((run) => run.startsWith(id));
   const [run] = found;
   if (run === undefined)
     throw new UsageProblem(`There is no change "${clean(id, 80)}". To list all: weave-console history`);
@@ -58,6 +123,13 @@ const printChange = ({ id, markdown, json }: Options & { readonly id: string }):
     throw new UsageProblem(
       `${plural(found.length, 'change')} begin with "${clean(id, 80)}": ${listNames(found)}. Type more of the id.`,
     );
+  return run;
+};
+
+const printChange = (options: Options & { readonly id: string }): number => {
+  const { id, markdown, json } = options;
+  const folder = journalFolder();
+  const run = findChange(id, options, readHeadings(folder));
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
   const record = buildChangeRecord(entries);
   if (json) print(...entries.map((entry) => JSON.stringify(entry)));

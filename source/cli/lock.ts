@@ -21,29 +21,38 @@ import { waitUntil } from '../session/emitter.ts';
 import { readLockStatus } from '../session/lock/lock-client.ts';
 import { notInConfig, readPeerLock } from '../session/lock/lock-effects.ts';
 import { localIdentity } from '../ssh/local-identity.ts';
-import { loadCluster, refuseReadOnly } from './choose-cluster.ts';
+import { loadCluster, refuseReadOnly, withClusterArgument } from './choose-cluster.ts';
 import { type Connections, withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
-import { addCommonOptions, type CommandLine, type CommonOptions, formatCommandLine } from './options.ts';
+import {
+  addClusterArgument,
+  addCommonOptions,
+  type CommandLine,
+  type CommonOptions,
+  formatCommandLine,
+} from './options.ts';
 import { createChangeService, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
 
-type UnlockOptions = CommonOptions & { readonly id: string; readonly reason: string };
+type LockOptions = CommonOptions & { readonly target?: string };
+type UnlockOptions = LockOptions & { readonly id: string; readonly reason: string };
 
 /** Registers `lock` and `unlock`, and their former names `lock show` and `lock break`. */
 export const lockCommands = ({ program, start }: CommandLine): void => {
   const lock = program.command('lock');
   for (const command of [lock, lock.command('show', { hidden: true })])
-    addCommonOptions(command)
+    addClusterArgument(addCommonOptions(command))
       .description('print who is changing the cluster, or what is unfinished')
-      .usage('[options]')
-      .action((options: CommonOptions) => start(showLock, options));
+      .usage('[options] [CLUSTER]')
+      .action((target: string | undefined, options: CommonOptions) =>
+        start(showLock, { ...options, target }),
+      );
   for (const command of [program.command('unlock'), lock.command('break', { hidden: true })])
-    addCommonOptions(command)
+    addClusterArgument(addCommonOptions(command))
       .description('force unlock: give up an unfinished change')
       .requiredOption('--id <SIX>', 'the first six characters of the lock, as lock prints them')
       .requiredOption('--reason <TEXT>', 'why: it is written to every peer')
-      .action((options: UnlockOptions) => start(unlock, options));
+      .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));
 };
 
 /** Reads the cluster's lock from its peers without taking it. A host that `view` shows as unreadable isn't asked again. */
@@ -132,7 +141,8 @@ export const lockPage = (
   return lines;
 };
 
-const showLock = async (options: CommonOptions): Promise<number> => {
+const showLock = async (given: LockOptions): Promise<number> => {
+  const options = await withClusterArgument(given);
   const { inventory } = await loadCluster(options);
   return withPoll(inventory, async (view, read) => {
     const lock = refuseNewerLock(await readLock(inventory, view, read));
@@ -141,7 +151,8 @@ const showLock = async (options: CommonOptions): Promise<number> => {
   });
 };
 
-const unlock = async (options: UnlockOptions): Promise<number> => {
+const unlock = async (given: UnlockOptions): Promise<number> => {
+  const options = await withClusterArgument(given);
   const cluster = await loadCluster(options);
   refuseReadOnly(cluster);
   return withSession(cluster.inventory, async (session, connections) => {
@@ -159,7 +170,7 @@ const unlock = async (options: UnlockOptions): Promise<number> => {
     const nameOf: HostNameLookup = (peer) => hostNameOf(session.snapshot().view, peer);
     if (answer.lock !== null) print(...lockPage(answer.lock, nameOf, options));
     if (answer.shortage?.whyNot === null)
-      print('If the missing peers are dead: open weave-console, then l, x and o.');
+      print(`If the missing peers are dead: open ${formatCommandLine([], options)}, then l, x and o.`);
     return answer.lock?.kind === 'free' ? exitCode.done : exitCode.locked;
   });
 };

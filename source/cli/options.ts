@@ -7,6 +7,8 @@ import { quote } from '../remote/quote.ts';
 /** Options that every command for a cluster takes. */
 export type CommonOptions = Overrides & {
   readonly cluster?: string;
+  /** Set if `cluster` comes from WEAVE_CONSOLE_CLUSTER, so that a typed name takes its place. */
+  readonly isClusterFromEnvironment?: true;
   readonly config?: string;
   readonly peers?: readonly string[];
   /** False with `--no-color`. */
@@ -85,16 +87,31 @@ export const addSshOptions = (command: Command): Command =>
       (file: string, before: readonly string[] = []) => [...before, file],
     );
 
+/** Adds the options that select a cluster of a config file to a command. */
+export const addConfigOptions = (command: Command): Command =>
+  command
+    .option('--cluster <NAME>', 'a cluster of the config file (or set WEAVE_CONSOLE_CLUSTER)')
+    .option('--config <FILE>', 'another config file');
+
 /** Adds all options of a command that works on a cluster: which cluster, SSH and display. */
 export const addCommonOptions = (command: Command): Command =>
   addDisplayOptions(
     addSshOptions(
-      command
-        .option('--cluster <NAME>', 'a cluster of the config file')
-        .option('--config <FILE>', 'another config file')
-        .option('--peers <LIST>', 'addresses of the peers, with commas, instead of a config file', parseList),
+      addConfigOptions(command).option(
+        '--peers <LIST>',
+        'addresses of the peers, with commas, instead of a config file',
+        parseList,
+      ),
     ).option('--read-only', 'look only: nothing can be changed'),
   );
+
+/** Adds the argument that names the cluster to a command that has no arguments of its own. */
+export const addClusterArgument = (command: Command): Command =>
+  command.argument('[CLUSTER]', 'a cluster of the config file, or any peer as [USER@]HOST');
+
+/** Lets the name of a cluster stand before the arguments of a command, which must then count its arguments itself. */
+export const allowClusterWord = (command: Command): Command =>
+  command.allowExcessArguments().usage(command.usage().replace('[options]', '[options] [CLUSTER]'));
 
 /** Formats `weave-console WORDS` for printing, with the options that lead to the same cluster. */
 export const formatCommandLine = (

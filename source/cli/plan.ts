@@ -26,10 +26,12 @@ import {
   hostWords,
   kindsOfCommand,
   parseChange,
+  splitClusterFromChange,
   typedWords,
 } from './change-arguments.ts';
 import { clusterForChange, loadCluster } from './choose-cluster.ts';
 import type { Cluster } from './cluster.ts';
+import { splitClusterWord } from './cluster-argument.ts';
 import { withPoll } from './connect.ts';
 import { differencesSince } from './differences.ts';
 import { exitCode } from './exit-code.ts';
@@ -58,6 +60,7 @@ export const planCommand = ({ program, start }: CommandLine): void => {
   change.argChoices = changeCommandNames;
   addDeclaredOptions(addCommonOptions(program.command('plan')), changeKinds)
     .description('print what a change would do; changes nothing')
+    .usage('[options] <CHANGE> [CLUSTER] [HOST...]')
     .addArgument(change)
     .argument('[HOST...]', 'address or name, or the arguments of that change')
     .option('--commands', 'the scripts exactly as they are sent')
@@ -77,20 +80,31 @@ const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
         throw new UsageProblem(`${syntax.split(' ')[0]} is only for ${procedures[kind].command}.`);
 };
 
-/** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
-const runPlanCommand = async (
-  options: Options & { readonly word: string; readonly hosts: readonly string[] },
-): Promise<number> => {
-  const { word, commands } = options;
+type PlanOptions = Options & { readonly word: string; readonly hosts: readonly string[] };
+
+/** Returns the change that the words of `plan` name, and its own words. A cluster may stand before or after the change. */
+const readPlanWords = (given: PlanOptions) => {
+  const all = [given.word, ...given.hosts];
+  const first = changeKindsByCommand.has(given.word)
+    ? { options: given, words: all }
+    : splitClusterWord(all, given, 0);
+  const [word = given.word, ...rest] = first.words;
   const verb = changeKindsByCommand.get(word);
   if (verb === undefined)
     throw new UsageProblem(`There is no change "${word}". There is: ${changeCommandNames.join(', ')}.`);
+  return { word, verb, ...splitClusterFromChange(verb, rest, first.options) };
+};
+
+/** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
+const runPlanCommand = async (given: PlanOptions): Promise<number> => {
+  const { word, verb, options, words: ownWords } = readPlanWords(given);
+  const { commands } = options;
   refuseForeignOptions(verb, options);
-  const parsed = parseChange(verb, options.hosts, options);
+  const parsed = parseChange(verb, ownWords, options);
   const since = options.since === undefined ? null : loadSnapshot(options.since);
   const known = await loadCluster(options);
   const hosts =
-    word === syncConfig.alias && options.hosts.length === 0
+    word === syncConfig.alias && ownWords.length === 0
       ? await withPoll(known.inventory, findMostTypicalPeer)
       : parsed.hosts;
   const typed = { ...parsed, hosts };

@@ -1,5 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { changeCommands } from './change.ts';
+import { withClusterFromEnvironment } from './cluster-argument.ts';
 import { completionCommand } from './completion.ts';
 import { configCommand } from './config.ts';
 import { openCluster, openNamed } from './default-command.ts';
@@ -26,6 +27,10 @@ export type ParsedCommand = {
 const commandPath = (command: Command): string =>
   command.parent?.parent ? `${commandPath(command.parent)} ${command.name()}` : command.name();
 
+const clusterHelp = `
+With several clusters in the config, name one after the command: status prod,
+restart prod h2. Or use --cluster prod, or set WEAVE_CONSOLE_CLUSTER.`;
+
 /** Builds the Commander program with all commands and options. `write` receives help and error texts. */
 export const createProgram = (
   version: string,
@@ -47,7 +52,7 @@ export const createProgram = (
         ].join(' '),
     })
     .showHelpAfterError('(--help lists the commands and options)')
-    .addHelpText('after', exitCodeHelp);
+    .addHelpText('after', `${clusterHelp}\n${exitCodeHelp}`);
   // Commands take over the settings above, so they come after them.
   for (const add of [
     statusCommand,
@@ -98,7 +103,12 @@ const withListedCommands = (text: string, { commands }: Command): string =>
  */
 export const parseArgv = (argv: readonly string[], version: string): ParsedCommand => {
   const options = parseConsoleOptions(argv);
-  if (options !== null) return { command: 'console', input: options, run: () => openCluster(options) };
+  if (options !== null)
+    return {
+      command: 'console',
+      input: options,
+      run: () => openCluster(withClusterFromEnvironment(options)),
+    };
   let job: ParsedCommand | null = null;
   let path = 'console';
   let output = '';
@@ -109,7 +119,7 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
     const before = program.opts<CommonOptions>();
     const color = before.color && (input as Partial<CommonOptions>).color !== false;
     const all = { ...before, ...input, color, ...(before.bell === false && { bell: false }) };
-    job = { command: path, input: all, run: () => run(all) };
+    job = { command: path, input: all, run: () => run(withClusterFromEnvironment(all)) };
   };
   const program: Command = createProgram(version, write, start).hook('preAction', (_, command) => {
     path = commandPath(command);

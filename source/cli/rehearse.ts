@@ -13,7 +13,7 @@ import { quote } from '../remote/quote.ts';
 import { isLocked } from '../session/change/lock-view.ts';
 import type { Snapshot } from '../snapshot/format.ts';
 import { typedWords } from './change-arguments.ts';
-import { withNamedTarget } from './choose-cluster.ts';
+import { typedOptions, withNamedTarget } from './cluster-argument.ts';
 import { withPoll } from './connect.ts';
 import { compareUntilSettled, describeDifferences } from './differences.ts';
 import { exitCode } from './exit-code.ts';
@@ -113,7 +113,7 @@ const runRehearseCommand = async ({
     'rehearse',
     `To print what a change would do: ${formatCommandLine(['plan', 'CHANGE'], options)}`,
   );
-  const named = given ? options : withNamedTarget(from, options);
+  const named = given ? typedOptions(options) : withNamedTarget(from, options);
   const snapshot = given?.snapshot ?? (await takeSnapshot(named));
   refuseUnusableSnapshot(snapshot, options.spare ?? [], from);
   const file = given?.file ?? saveTemporarySnapshot(snapshot);

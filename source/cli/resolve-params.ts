@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
 import { decodeLossless } from '../base/text/bytes.ts';
+import { addClusterOptions } from '../base/text/printed-commands.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { Arguments, ScriptReader, StoredParams } from '../change/params.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
 import { procedures } from '../change/procedures/index.ts';
@@ -31,7 +33,13 @@ type ReadableCluster = {
  * Turns the typed arguments of a change into its parameters; undefined if this kind of change has none. It may read
  * from the hosts, but changes nothing. Throws UsageProblem if the arguments are wrong.
  */
-export const resolveParams = async (
+export const resolveParams: typeof resolveArguments = (kind, args, cluster) =>
+  resolveArguments(kind, args, cluster).catch((error: unknown) => {
+    if (!(error instanceof UsageProblem)) throw error;
+    throw new UsageProblem(addClusterOptions(error.message, cluster.view.naming));
+  });
+
+const resolveArguments = async (
   kind: ChangeKind,
   args: Arguments | undefined,
   { inventory, view, read }: ReadableCluster,

@@ -6,6 +6,7 @@ import { journalFolder, openJournal } from '../disk/journal.ts';
 import { saveLastTraffic } from '../disk/last-traffic.ts';
 import type { Inventory } from '../host/inventory.ts';
 import { wasRead } from '../host/peer-state.ts';
+import type { Journal } from '../ports.ts';
 import type { ChangeService } from '../session/change/model.ts';
 import { openChangeService } from '../session/change/service.ts';
 import { createLockClient } from '../session/lock/lock-client.ts';
@@ -48,6 +49,20 @@ export const createTrafficKeeper =
   (test: TrafficTest): void =>
     saveLastTraffic(session.snapshot().inventory, test);
 
+/** Whether this is a demo cluster, also one that `demo --headless` runs. No real peer has a loopback address. */
+const isDemoCluster = ({ cluster, hosts }: Inventory): boolean =>
+  cluster.startsWith('demo-') && hosts.some(({ address }) => address.startsWith('127.77.'));
+
+/** Opens the log of a change. That of a demo cluster is marked, which keeps it out of `history`. */
+const openLog = (inventory: Inventory, run: string): Journal => {
+  const log = openJournal(journalFolder(), run);
+  if (!isDemoCluster(inventory)) return log;
+  return {
+    ...log,
+    append: (entry) => log.append(entry.kind === 'opened' ? { ...entry, demo: true } : entry),
+  };
+};
+
 /**
  * Creates the service that plans and runs changes, with the real clock, lock client and log files. `resume`: what to
  * tell a person who wants to resume a change. `onTrafficTested`: what becomes of the traffic tests of a change.
@@ -67,7 +82,7 @@ export const createChangeService = (
     change,
     resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read }),
     stranger: hostAt,
-    openJournal: (run) => openJournal(journalFolder(), run),
+    openJournal: (run) => openLog(session.snapshot().inventory, run),
     ...localIdentity(),
     version: packageJson.version,
     resume,

@@ -6,6 +6,7 @@ import { plural } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { changeEvents } from '../change/describe/events.ts';
 import { buildChangeRecord } from '../change/history/record.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
 import { loadLastTraffic } from '../disk/last-traffic.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
@@ -23,10 +24,12 @@ import {
   type SnapshotHost,
 } from '../snapshot/format.ts';
 import { removeSecrets } from '../snapshot/remove-secrets.ts';
-import { loadCluster, withNamedTarget } from './choose-cluster.ts';
-import { type Connections, connect, printWaitNotice } from './connect.ts';
+import { loadCluster } from './choose-cluster.ts';
+import { withNamedTarget } from './cluster-argument.ts';
+import { type Connections, connect, printWaitNotice, withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
 import {
+  addClusterArgument,
   addCommonOptions,
   addDisplayOptions,
   type CommandLine,
@@ -44,9 +47,8 @@ type Options = CommonOptions & {
 
 /** Registers `snapshot`, which saves the state of a cluster in a file, and `open`, which shows such a file. */
 export const snapshotCommands = ({ program, start }: CommandLine): void => {
-  addCommonOptions(program.command('snapshot'))
+  addClusterArgument(addCommonOptions(program.command('snapshot')))
     .description('save the state of the cluster, without secrets')
-    .argument('[HOST]', 'any peer, or a cluster of the config file')
     .requiredOption('-o, --output <FILE>', 'a new file')
     .option('--watch <SECONDS>', 'first collect events for so long', numberParser('SECONDS', 1, 86_400, true))
     .option('--anonymous', 'replace names and addresses')
@@ -98,12 +100,27 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
   });
 };
 
+/** Counts the peers and the spares that answered, each apart: `4 of 5 peers and 2 of 2 spares`. */
+const countAnswers = ({ hosts }: Snapshot, { peers, outside }: ClusterView): string => {
+  const answered = hosts.filter(({ facts, report }) => 'lines' in facts || 'json' in report);
+  const count = (ids: readonly string[], noun: string) =>
+    `${answered.filter(({ address }) => ids.includes(address)).length} of ${plural(ids.length, noun)}`;
+  const spares = outside.map(({ peer }) => peer.address);
+  return (
+    count(
+      peers.map(({ id }) => id),
+      'peer',
+    ) + (spares.length > 0 ? ` and ${count(spares, 'spare')}` : '')
+  );
+};
+
 /** Returns the lines that tell a person what a snapshot contains, before it is written. */
 const describeContents = (
-  { cluster, hosts, events, traffic }: Snapshot,
+  { cluster, events, traffic }: Snapshot,
+  answers: string,
   isAnonymous: boolean,
 ): readonly string[] => [
-  `${cluster}: ${hosts.filter(({ facts, report }) => 'lines' in facts || 'json' in report).length} of ${hosts.length} hosts answered. The snapshot has:`,
+  `${cluster}: ${answers} answered. The snapshot has:`,
   "  weave's reports: peers, links, address range and shares",
   '  PEERS, settings and launch lines without secrets, unit states, versions and the lock',
   `  the containers on weave with their names, ids, addresses and DNS names${traffic ? ', and the last traffic test' : ''}`,
@@ -118,7 +135,8 @@ const runSnapshot = async (options: Options & { readonly host: string | undefine
   const { output, host, anonymous: isAnonymous = false } = options;
   if (existsSync(output)) throw new UsageProblem(`${output} exists already. Name a new file.`);
   const taken = await takeSnapshot(withNamedTarget(host, options), options.watch);
-  print(...describeContents(taken, isAnonymous));
+  const answers = await withPoll(replaySnapshot(taken), (view) => countAnswers(taken, view));
+  print(...describeContents(taken, answers, isAnonymous));
   if (detectTerminal(process, options).interactive && !(await askYesNo(`Write ${output}?`))) {
     print('Nothing was written.');
     return exitCode.unfinished;

@@ -1,156 +1,101 @@
 import { Option } from 'commander';
-import { upperFirst } from '../base/text/formatting.ts';
-import { addClusterOptions } from '../base/text/printed-commands.ts';
-import type { Clock } from '../base/time.ts';
-import { addPeer } from '../change/procedures/add.ts';
-import { runningChange } from '../change/procedures/index.ts';
-import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
-import { addedHosts } from '../cluster/cluster-view.ts';
-import { currentContainerCount, formatKnownCount } from '../cluster/containers.ts';
-import {
-  describeQuorum,
-  describeRow,
-  hostDisplayName,
-  withHostNames,
-} from '../cluster/describe/peer-status.ts';
-import { describeAddressUse, peerAddressUse } from '../cluster/ipam/address-use.ts';
-import { describeLastTest, describeUnchecked } from '../cluster/traffic/describe.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import { hostDisplayName } from '../cluster/describe/peer-status.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
-import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadLastTraffic } from '../disk/last-traffic.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
-import { type Finding, fixCommand, remedyLines } from '../findings/finding.ts';
-import { collectFindings, describeHealth } from '../findings/index.ts';
-import { statusDocument } from '../findings/status-document.ts';
-import {
-  adviceGivenLock,
-  isLocked,
-  type LockView,
-  lockDocument,
-  lockLine,
-} from '../session/change/lock-view.ts';
+import { formatMetrics } from '../findings/metrics.ts';
+import { type LockView, lockDocument, lockLine } from '../session/change/lock-view.ts';
 import type { ClusterEvent, Session } from '../session/model.ts';
-import { loadCluster } from './choose-cluster.ts';
-import { type Connections, connect, withPoll } from './connect.ts';
+import { loadCluster, withClusterArgument } from './choose-cluster.ts';
+import { typedOptions } from './cluster-argument.ts';
+import { type Connections, connect } from './connect.ts';
 import { statusExitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
-import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
+import {
+  addClusterArgument,
+  addCommonOptions,
+  type CommandLine,
+  type CommonOptions,
+  formatCommandLine,
+} from './options.ts';
+import { readStatus, runningAdd, toDocument, toMeasured } from './read-status.ts';
 import { replaySnapshot, snapshotOption } from './replay.ts';
 import { createFirstReadCheck, withSession } from './session.ts';
+import { printAllClusters } from './status-all.ts';
+import { statusPage } from './status-page.ts';
 import { print, untilStopped } from './terminal.ts';
-import { formatTable } from './text-table.ts';
+
+const formats = ['text', 'json', 'prometheus'] as const;
 
 type Options = CommonOptions & {
+  readonly target?: string;
+  readonly all?: boolean;
   readonly once?: boolean;
   readonly watch?: boolean;
   readonly json?: boolean;
+  readonly format?: (typeof formats)[number];
   readonly snapshot?: string;
 };
 
-/** Registers `status`, which prints the state of the cluster as text or JSON, once or continuously. */
+/** Registers `status`, which prints the state of one cluster or of all, as text, JSON or metrics. */
 export const statusCommand = ({ program, start }: CommandLine): void => {
-  addCommonOptions(program.command('status'))
+  addClusterArgument(addCommonOptions(program.command('status')))
     .description('print the state of the cluster')
+    .option('--all', 'one line for each cluster of the config, worst first')
     .addOption(new Option('--once', 'check once (default without a terminal)').conflicts('watch'))
     .option('--watch', 'go on, and print what changes')
+    .addOption(
+      new Option('--format <FORMAT>', 'how to print it').choices(formats).conflicts(['json', 'plain']),
+    )
     .addOption(new Option('--json', 'as JSON (schema/status.schema.json)').conflicts('plain'))
     .option('--plain', 'as text (default)')
     .addOption(snapshotOption())
-    .action((options: Options) => start(runStatus, options));
+    .action((target: string | undefined, options: Options) => start(runStatus, { ...options, target }));
 };
 
-const runStatus = async (options: Options): Promise<number> => {
-  const { once = false, json = false } = options;
-  if (options.snapshot !== undefined)
-    return printStatus(replaySnapshot(loadSnapshot(options.snapshot)), json);
-  const { inventory } = await loadCluster(options);
-  const isWatch = options.watch ?? (!once && !json && process.stdout.isTTY === true);
-  if (!isWatch) return printStatus(await connect(inventory), json);
+/** Throws UsageProblem for options that contradict each other. Commander can't: some may stand before the command. */
+const refuseContradictions = (options: Options): void => {
+  const { all, watch, format, target, cluster, peers, snapshot } = typedOptions(options);
+  if (all && (target ?? cluster ?? peers ?? snapshot) !== undefined)
+    throw new UsageProblem(
+      '--all is for all clusters of the config. Name either one cluster or --all, not both.',
+    );
+  if (all && watch)
+    throw new UsageProblem(
+      `--all checks once. To watch all clusters, open the overview: ${formatCommandLine([], typedOptions(options))}`,
+    );
+  if (watch && format === 'prometheus')
+    throw new UsageProblem(
+      '--format prometheus checks once. Leave out --watch, and run it from cron or a timer.',
+    );
+  if (target !== undefined && snapshot !== undefined)
+    throw new UsageProblem('Name either a cluster or --snapshot, not both.');
+};
+
+const runStatus = async (given: Options): Promise<number> => {
+  refuseContradictions(given);
+  const { once = false, format = given.json ? 'json' : 'text', snapshot } = given;
+  if (given.all) return printAllClusters(typedOptions(given), format);
+  if (snapshot !== undefined) return printStatus(replaySnapshot(loadSnapshot(snapshot)), format);
+  const { inventory } = await loadCluster(await withClusterArgument(given));
+  const isWatch = given.watch ?? (!once && format === 'text' && process.stdout.isTTY === true);
+  if (!isWatch) return printStatus(await connect(inventory), format);
   const stopped = untilStopped();
-  return withSession(inventory, (session, { read }) => stopped.finally(watchStatus(session, read, json)));
-};
-
-/** Returns the lines of a finding as `status` prints it, after an empty one. */
-export const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
-  const { severity, title, because, fix, blocked } = finding;
-  const remedy = adviceGivenLock(lock, finding, (id) => hostDisplayName(view, id), {
-    see: 'weave-console lock',
-    resume: 'weave-console resume',
-  });
-  return [
-    '',
-    `${severity === 'info' ? 'note' : severity}: ${title}`,
-    `  ${because}`,
-    ...remedyLines(finding, remedy).map((text) => `  ${text}`),
-    ...(fix && !isLocked(lock) ? [`  fix: ${fixCommand(fix)}`] : []),
-    ...(blocked && !isLocked(lock) ? [`  blocked now: ${blocked}`] : []),
-  ].map((line) => addClusterOptions(line, view.naming));
-};
-
-/** All that `status` prints at one moment. */
-type Status = {
-  readonly view: ClusterView;
-  readonly lock: LockView;
-  readonly lastTraffic: TrafficTest | null;
-  readonly clock: Clock;
-};
-
-const hasFailed = (test: TrafficTest | null): boolean => test !== null && trafficVerdict(test) === 'failed';
-
-const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly string[] => [
-  `${view.cluster}: ${describeHealth(view).text}${describeHealth(view).tone === 'good' && hasFailed(lastTraffic) ? ', but the last traffic test failed' : ''}`,
-  describeQuorum(view).text,
-  addClusterOptions(
-    lockLine(lock, (id) => hostDisplayName(view, id)),
-    view.naming,
-  ),
-  '',
-  ...formatTable([
-    ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION', 'CONTAINERS', 'USED', 'FREE'],
-    ...view.peers.map((peer) => {
-      const { name, address, state, links, share, files } = describeRow(view, peer);
-      const { used, free } = peerAddressUse(view, peer);
-      const counts = [currentContainerCount(peer.host), used, free].map(formatKnownCount);
-      return [name, address, state.text, links, share, files.text, peer.version ?? '-', ...counts];
-    }),
-  ]),
-  '',
-  ...describeAddressUse(view),
-  `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.${hasFailed(lastTraffic) ? addClusterOptions(' To test again: weave-console traffic', view.naming) : ''}`,
-  ...describeUnchecked(view).flatMap((text) => ['', withHostNames(view, text)]),
-  ...collectFindings(view).flatMap((finding) => findingLines(finding, view, lock)),
-];
-
-const formatJson = ({ view, lock, lastTraffic, clock }: Status, space?: number): string => {
-  const at = new Date(clock.wall()).toISOString();
-  const document = statusDocument(view, { at, now: clock.now(), lock: lockDocument(lock), lastTraffic });
-  return JSON.stringify(document, null, space);
-};
-
-/**
- * Returns the running change as far as it adds hosts, so that these aren't reported as unknown peers. What other changes
- * do is real, and stays in the status.
- */
-const runningAdd = (lock: LockView): RunningChange | null => {
-  const record = lock.kind === 'held' ? lock.record : null;
-  const [target, ...newHosts] = addedHosts(
-    record && runningChange(record.procedure, record.target, record.newHosts),
+  return withSession(inventory, (session, { read }) =>
+    stopped.finally(watchStatus(session, read, format === 'json')),
   );
-  return target === undefined ? null : runningChange(addPeer.kind, target, newHosts);
 };
 
-const printStatus = (connections: Connections, asJson: boolean): Promise<number> =>
-  withPoll(connections, async (polled, read) => {
-    const { inventory, clock } = connections.parts;
-    if (inventory.copy?.kind === 'snapshot' && !asJson) print(`Snapshot of ${inventory.copy.takenAt}`);
-    const lock = await readLock(inventory, polled, read);
-    const view = { ...polled, change: runningAdd(lock) };
-    const lastTraffic = inventory.copy ? (connections.parts.lastTraffic ?? null) : loadLastTraffic(inventory);
-    const status = { view, lock, lastTraffic, clock };
-    print(...(asJson ? [formatJson(status, 2)] : statusPage(status)));
-    return statusExitCode(view, lockDocument(lock).state);
-  });
+const printStatus = async (connections: Connections, format: Options['format']): Promise<number> => {
+  const { copy } = connections.parts.inventory;
+  const status = await readStatus(connections);
+  if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
+  else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
+  else print(...(copy?.kind === 'snapshot' ? [`Snapshot of ${copy.takenAt}`] : []), ...statusPage(status));
+  return statusExitCode(status.view, lockDocument(status.lock).state);
+};
 
 /** Formats an event: `2026-11-22T12:00:00.000Z 10.0.0.11: ...` */
 const eventText = ({ wall, peer, text }: ClusterEvent): string =>
@@ -187,7 +132,7 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
     }
     if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
     const status = { view: { ...view, change: runningAdd(lock) }, lock, lastTraffic, clock: systemClock };
-    if (asJson) print(formatJson(status));
+    if (asJson) print(JSON.stringify(toDocument(status)));
     else if (printedAt === null) print(...statusPage(status));
     else {
       const fresh = events.filter(({ at }) => at > lastEvent);

@@ -14,29 +14,34 @@ import { saveLastTraffic } from '../disk/last-traffic.ts';
 import { trafficDocument, trafficFindings } from '../findings/traffic-document.ts';
 import type { LockView } from '../session/change/lock-view.ts';
 import { testTraffic } from '../session/traffic/test-traffic.ts';
-import { isClusterName, loadCluster } from './choose-cluster.ts';
+import { loadCluster, withClusterArgument } from './choose-cluster.ts';
+import { isClusterName } from './cluster-argument.ts';
 import { connect, withPoll } from './connect.ts';
 import { openCluster } from './default-command.ts';
 import { exitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import type { CommandLine, CommonOptions } from './options.ts';
-import { addCommonOptions } from './options.ts';
-import { findingLines } from './status.ts';
+import { addClusterArgument, addCommonOptions } from './options.ts';
+import { findingLines } from './status-page.ts';
 import { print } from './terminal.ts';
 import { formatTable } from './text-table.ts';
 
-type Options = CommonOptions & { readonly allPairs?: boolean; readonly json?: boolean };
+type Options = CommonOptions & {
+  readonly allPairs?: boolean;
+  readonly json?: boolean;
+  readonly target?: string;
+};
 
 /** Registers `traffic`, which tests with real packets whether containers can reach other hosts. */
 export const trafficCommand = ({ program, start }: CommandLine): void => {
-  addCommonOptions(program.command('traffic'))
+  addClusterArgument(addCommonOptions(program.command('traffic')))
     .description('test whether containers can reach other hosts')
     .option(
       '--all-pairs',
       `test every pair of hosts (default up to ${MAX_HOSTS_FOR_ALL_PAIRS} peers, else a sample)`,
     )
     .option('--json', 'as JSON (schema/traffic.schema.json)')
-    .action((options: Options) => start(runTraffic, options));
+    .action((target: string | undefined, options: Options) => start(runTraffic, { ...options, target }));
 };
 
 const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): readonly string[] => {
@@ -58,7 +63,8 @@ const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): read
 
 const EXIT_CODES = { ok: exitCode.done, failed: exitCode.degraded, unknown: exitCode.resultUnknown };
 
-const runTraffic = async (options: Options): Promise<number> => {
+const runTraffic = async (given: Options): Promise<number> => {
+  const options = await withClusterArgument(given);
   if (!options.json && !options.allPairs && isClusterName('traffic', options))
     return openCluster({ ...options, cluster: 'traffic' });
   const { inventory } = await loadCluster(options);

@@ -10,6 +10,7 @@ import { formatFieldPath } from '../base/text/json.ts';
 import { findJsonMistake } from '../base/text/json-mistake.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import {
+  type ClusterConfig,
   type ConfigFile,
   configSchema,
   hostLists,
@@ -81,7 +82,8 @@ export const decodeConfig = (bytes: Uint8Array, path: string): string => {
   );
 };
 
-const parseStored = (raw: string, path: string): StoredConfig => {
+/** Parses the text of a config file as JSON of a format that this version reads. Throws UsageProblem. */
+const parseJson = (raw: string, path: string): unknown => {
   const text = raw.replace(/^\uFEFF/, '');
   const mistake = findJsonMistake(text);
   if (mistake !== null)
@@ -94,12 +96,30 @@ const parseStored = (raw: string, path: string): StoredConfig => {
     throw new UsageProblem(
       `${path}: schema is ${schema}: a newer weave-console wrote this file, and this one reads 1.\nNothing was changed. Update weave-console.`,
     );
+  return json;
+};
+
+const validate = (json: unknown, path: string): StoredConfig => {
   const read = configSchema.safeParse(json, { error: expectedValue, jitless: true });
   if (read.success) return read.data;
   const lines = describeIssues(read.error.issues).slice(0, 20);
   throw new UsageProblem(
     `${path}: ${lines.length === 1 ? 'a setting is wrong' : 'settings are wrong'}:\n${lines.join('\n')}\n${nextStep}`,
   );
+};
+
+const parseStored = (text: string, path: string): StoredConfig => validate(parseJson(text, path), path);
+
+/** A config file whose frame is valid. The entries of its clusters are as they were written, and may be wrong. */
+export type UncheckedConfig = { readonly schema: 1; readonly clusters: Readonly<Record<string, unknown>> };
+
+/** Parses the text of a config file, and validates all but the entries of its clusters. Throws UsageProblem. */
+export const parseUncheckedConfig = (text: string, path: string): UncheckedConfig => {
+  const json = parseJson(text, path) as UncheckedConfig | null;
+  const clusters = json?.clusters;
+  const hasEntries = typeof clusters === 'object' && clusters !== null && !Array.isArray(clusters);
+  validate(hasEntries ? { ...json, clusters: {} } : json, path);
+  return json as UncheckedConfig;
 };
 
 /** Parses and validates the text of a config file. Throws UsageProblem with the file name and each wrong field. */
@@ -120,17 +140,19 @@ export const configPath = (
   return join(folder, 'weave-console', ...(platform === 'win32' ? ['Config'] : []), 'config.json');
 };
 
-const openStore = (file: string): Conf<StoredConfig> => {
+type Parser<T> = (text: string, path: string) => T;
+
+const openStore = <T extends Record<string, unknown>>(file: string, parse: Parser<T>): Conf<T> => {
   // `conf` reads the file again for each access.
-  let stored: StoredConfig | undefined;
-  return new Conf<StoredConfig>({
+  let stored: T | undefined;
+  return new Conf<T>({
     projectName: 'weave-console',
     projectSuffix: '',
     configFileMode: 0o600,
     cwd: dirname(file),
     configName: basename(file, extname(file)),
     fileExtension: extname(file).slice(1),
-    deserialize: (text) => (stored ??= parseStored(text, file)),
+    deserialize: (text) => (stored ??= parse(text, file)),
   });
 };
 
@@ -154,25 +176,81 @@ export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void =
     throw new UsageProblem([`${path}: a unit can't be used:`, ...wrong, nextStep].join('\n'));
 };
 
-/**
- * Loads and validates the config file `file`, by default the user's own. Returns null only if no `file` is given and
- * the user has no config yet. Throws UsageProblem if `file` is missing, or if the config is unreadable or invalid.
- */
-export const loadConfig = (file?: string): LoadedConfig | null => {
+/** The content of each config that came through a pipe, which can be read only once. */
+const pipedConfigs = new Map<string, Buffer>();
+
+/** Reads and parses the config file `file`, by default the user's own. Returns null if that one doesn't exist yet. */
+const loadFile = <T extends Record<string, unknown>>(file: string | undefined, parse: Parser<T>) => {
   const path = file === undefined ? configPath() : resolve(file);
-  const bytes = readConfigFile(path, { pipes: true });
+  const bytes = pipedConfigs.get(path) ?? readConfigFile(path, { pipes: true });
   if (bytes === null) {
     if (file === undefined) return null;
     throw new UsageProblem(`${path}: there is no such config file.`);
   }
   const text = decodeConfig(bytes, path);
   try {
+    const isFile = statSync(path).isFile();
+    if (!isFile) pipedConfigs.set(path, bytes);
     // `conf` takes neither a pipe nor UTF-16.
-    const isPlain = statSync(path).isFile() && detectUtf16(bytes) === null;
-    const stored = isPlain ? { ...openStore(path).store } : parseStored(text, path);
-    checkUnitFiles(stored, path);
-    return { path, stored, config: migrateConfig(stored) };
+    const isPlain = isFile && detectUtf16(bytes) === null;
+    return { path, stored: isPlain ? { ...openStore(path, parse).store } : parse(text, path) };
   } catch (error) {
     throw error instanceof UsageProblem ? error : unusable(path, error);
   }
+};
+
+/**
+ * Loads and validates the whole config file `file`, by default the user's own. Returns null only if no `file` is given
+ * and the user has no config yet. Throws UsageProblem if `file` is missing, or if the config is unreadable or invalid.
+ */
+export const loadConfig = (file?: string): LoadedConfig | null => {
+  const loaded = loadFile(file, parseStored);
+  if (loaded === null) return null;
+  checkUnitFiles(loaded.stored, loaded.path);
+  return { ...loaded, config: migrateConfig(loaded.stored) };
+};
+
+/** One cluster of the config file: its settings, or the message that says what is wrong with them. */
+export type ConfigEntry = { readonly name: string } & (
+  | {
+      readonly problem?: undefined;
+      readonly config: ClusterConfig;
+      /** Hosts that a config of format 1 keeps out of a new cluster. */
+      readonly spares?: readonly string[];
+    }
+  | { readonly problem: string }
+);
+
+/** Validates the entry of one cluster by itself, and converts it to the current format. */
+export const checkEntry = (name: string, entry: unknown, path: string): ConfigEntry => {
+  try {
+    const stored = validate({ schema: 1, clusters: { [name]: entry } }, path);
+    checkUnitFiles(stored, path);
+    const config = migrateConfig(stored).clusters[name] as ClusterConfig;
+    return { name, config, spares: stored.clusters[name]?.spares?.map(({ address }) => address) };
+  } catch (error) {
+    if (!(error instanceof UsageProblem)) throw error;
+    return { name, problem: error.message };
+  }
+};
+
+/** Returns the message that the config file at `path`, whose clusters are `names`, has none called `name`. */
+export const noSuchCluster = (path: string, name: string, names: readonly string[]): string =>
+  `${path}: there is no cluster ${JSON.stringify(clean(name, 100))}.${names.length > 0 ? ` It has: ${clean(names.join(', '))}.` : ''}`;
+
+/** The clusters of a config file, in its order. */
+export type ConfigEntries = { readonly path: string; readonly entries: readonly ConfigEntry[] };
+
+/**
+ * Loads the config file like `loadConfig`, but validates each cluster by itself, so that a mistake in one entry doesn't
+ * keep the other clusters from being used.
+ */
+export const loadConfigEntries = (file?: string): ConfigEntries | null => {
+  const loaded = loadFile(file, parseUncheckedConfig);
+  if (loaded === null) return null;
+  const { path, stored } = loaded;
+  return {
+    path,
+    entries: Object.entries(stored.clusters).map(([name, entry]) => checkEntry(name, entry, path)),
+  };
 };

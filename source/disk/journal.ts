@@ -68,7 +68,12 @@ export const openJournal = (folder: string, run: string) => {
 };
 
 /** What the first line of a log says. `cluster` is null if that line can't be read. */
-type Heading = { readonly run: string; readonly began: string; readonly cluster: string | null };
+export type JournalHeading = {
+  readonly run: string;
+  readonly began: string;
+  readonly cluster: string | null;
+  readonly isDemo: boolean;
+};
 
 /** Reads the first line of a file, or its beginning if it is longer than `buffer`. Empty if it can't be read. */
 const firstLine = (path: string, buffer: Buffer): string => {
@@ -97,18 +102,20 @@ const listIds = (folder: string): readonly string[] => {
   }
 };
 
-/** Reads the headings of all logs, oldest first. The dates of the files don't count: a copy or a restore changes them. */
-const readHeadings = (folder: string): readonly Heading[] => {
+/**
+ * Reads the headings of all logs, oldest first. The dates of the files don't count: a copy or a restore changes them.
+ * Throws UsageProblem if the folder can't be read.
+ */
+export const readHeadings = (folder: string): readonly JournalHeading[] => {
   // Enough for a first line that lists 1,000 members.
   const buffer = Buffer.allocUnsafe(32_768);
   return listIds(folder)
     .map((run) => {
-      const { at, cluster } = Object(tryParseJson(firstLine(journalPath(folder, run), buffer))) as Record<
-        string,
-        unknown
-      >;
+      const { at, cluster, demo } = Object(
+        tryParseJson(firstLine(journalPath(folder, run), buffer)),
+      ) as Record<string, unknown>;
       const began = typeof at === 'string' ? at : timeInUniqueId(run);
-      return { run, began, cluster: typeof cluster === 'string' ? cluster : null };
+      return { run, began, cluster: typeof cluster === 'string' ? cluster : null, isDemo: demo === true };
     })
     .sort((a, b) => (`${a.began} ${a.run}` < `${b.began} ${b.run}` ? -1 : 1));
 };

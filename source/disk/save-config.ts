@@ -16,13 +16,16 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type AddressChange, afterAddressChange, withNewAddress } from '../host/inventory.ts';
 import {
   CONFIG_BYTES,
+  checkEntry,
   checkUnitFiles,
   configPath,
   decodeConfig,
+  noSuchCluster,
   parseConfig,
+  parseUncheckedConfig,
   readConfigFile,
 } from './config.ts';
-import type { ClusterConfig, ConfigFile, HostEntry } from './config-schema.ts';
+import type { ClusterConfig, HostEntry } from './config-schema.ts';
 import {
   blockBriefly,
   copyOwnership,
@@ -124,39 +127,71 @@ export const replaceConfig = (
   }
 };
 
-/** Applies `change` to the config file, again if somebody else wrote to it meanwhile. */
-const changeConfig = (path: string, change: (config: ConfigFile | null) => ConfigFile): ConfigFile => {
+type Clusters = Readonly<Record<string, unknown>>;
+
+/**
+ * Applies `change` to the clusters of the config file, again if somebody else wrote to it meanwhile. Valid entries get
+ * the current format, and wrong ones stay as they were written.
+ */
+const changeClusters = (path: string, change: (clusters: Clusters) => Clusters): void => {
   while (true) {
     const bytes = readConfigFile(path);
     const text = bytes && decodeConfig(bytes, path);
-    const before = text === null ? null : parseConfig(text, path);
-    const next = change(before);
-    if (JSON.stringify(next) === JSON.stringify(before)) return next;
-    if (replaceConfig(path, `${JSON.stringify(next, null, 2)}\n`, text)) return next;
+    const before = Object.fromEntries(
+      Object.entries(text === null ? {} : parseUncheckedConfig(text, path).clusters).map(
+        ([name, written]) => {
+          const entry = checkEntry(name, written, path);
+          return [name, entry.problem === undefined ? entry.config : written];
+        },
+      ),
+    );
+    const clusters = change(before);
+    if (JSON.stringify(clusters) === JSON.stringify(before)) return;
+    if (replaceConfig(path, `${JSON.stringify({ schema: 1, clusters }, null, 2)}\n`, text)) return;
   }
 };
 
-/** Adds a host to a cluster of the config file, unless it is there. Throws UsageProblem if the cluster is gone. */
-export const addHost = (path: string, name: string, host: HostEntry): void => {
-  changeConfig(path, (config) => {
-    const cluster = config?.clusters[name];
-    if (cluster === undefined)
+/** Changes the hosts of one cluster of the config file. Throws UsageProblem if its entry is gone or wrong. */
+const changeHosts = (
+  path: string,
+  name: string,
+  change: (hosts: ClusterConfig['hosts']) => readonly HostEntry[],
+): void =>
+  changeClusters(path, (clusters) => {
+    if (!Object.hasOwn(clusters, name))
       throw new UsageProblem(`${path}: there is no cluster ${JSON.stringify(name)} any more.`);
-    if (cluster.hosts.some(({ address }) => address === host.address)) return config as ConfigFile;
-    const hosts = [...cluster.hosts, host];
-    return { schema: 1, clusters: { ...config?.clusters, [name]: { ...cluster, hosts } } };
+    const entry = checkEntry(name, clusters[name], path);
+    if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
+    return { ...clusters, [name]: { ...entry.config, hosts: change(entry.config.hosts) } };
   });
-};
+
+/** Adds a host to a cluster of the config file, unless it is there. Throws UsageProblem if the cluster is gone. */
+export const addHost = (path: string, name: string, host: HostEntry): void =>
+  changeHosts(path, name, (hosts) =>
+    hosts.some(({ address }) => address === host.address) ? hosts : [...hosts, host],
+  );
 
 /** Gives a host of a cluster in the config file its new address. Throws UsageProblem if the cluster is gone. */
-export const moveHost = (path: string, name: string, change: AddressChange): void => {
-  changeConfig(path, (config) => {
-    const cluster = config?.clusters[name];
-    if (cluster === undefined)
-      throw new UsageProblem(`${path}: there is no cluster ${JSON.stringify(name)} any more.`);
-    const hosts = afterAddressChange(cluster.hosts, change, (old) => withNewAddress(old, change));
-    return { schema: 1, clusters: { ...config?.clusters, [name]: { ...cluster, hosts } } };
+export const moveHost = (path: string, name: string, change: AddressChange): void =>
+  changeHosts(path, name, (hosts) => afterAddressChange(hosts, change, (old) => withNewAddress(old, change)));
+
+/**
+ * Removes a cluster from `file`, or from the user's own config file, also if its entry is wrong. Returns the path and the
+ * removed entry. Throws UsageProblem if there is no such cluster, or the file can't be written.
+ */
+export const removeCluster = (
+  name: string,
+  file?: string,
+): { readonly path: string; readonly entry: unknown } => {
+  const path = file === undefined ? configPath() : resolve(file);
+  let entry: unknown;
+  changeClusters(path, (clusters) => {
+    if (!Object.hasOwn(clusters, name))
+      throw new UsageProblem(`${noSuchCluster(path, name, Object.keys(clusters))} Nothing was changed.`);
+    entry = clusters[name];
+    return Object.fromEntries(Object.entries(clusters).filter(([other]) => other !== name));
   });
+  return { path, entry };
 };
 
 /**
@@ -172,8 +207,7 @@ export const addCluster = (
 ): { readonly path: string; readonly name: string } => {
   const path = file === undefined ? configPath() : resolve(file);
   let free = name;
-  changeConfig(path, (before) => {
-    const taken = before?.clusters ?? {};
+  changeClusters(path, (taken) => {
     free = name;
     if (anyName) for (let next = 2; Object.hasOwn(taken, free); next++) free = `${name}-${next}`;
     if (Object.hasOwn(taken, free))
@@ -182,7 +216,7 @@ export const addCluster = (
       );
     const next = parseConfig(JSON.stringify({ schema: 1, clusters: { ...taken, [free]: cluster } }), path);
     checkUnitFiles(next, path);
-    return next;
+    return next.clusters;
   });
   return { path, name: free };
 };

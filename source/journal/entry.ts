@@ -57,6 +57,8 @@ const opened = entrySchema('opened', {
   version: text,
   reason: text,
   lock: text,
+  /** Set if the cluster was a demo cluster, whose changes `history` leaves out. */
+  demo: z.literal(true).optional(),
   /** Epoch of the lock: plus 1 for each resume or takeover. */
   epoch: z.int().optional(),
   /** Peers that were missing when a person continued without a majority. */

@@ -20,7 +20,10 @@ it('takes the only cluster or the one that is named, or asks', async () => {
   const two = write('two.json', { prod: { hosts: [{ address: 'a' }] }, test: { hosts: [{ address: 'b' }] } });
   expect((await loadCluster({ config: one, color })).inventory.cluster).toBe('prod');
   expect((await loadCluster({ config: two, cluster: 'test', color })).inventory.cluster).toBe('test');
-  expect(await chooseCluster({ config: two, color })).toEqual({ kind: 'several', names: ['prod', 'test'] });
+  expect(await chooseCluster({ config: two, color })).toMatchObject({
+    kind: 'several',
+    config: { entries: [{ name: 'prod' }, { name: 'test' }] },
+  });
   await expect(loadCluster({ config: two, color })).rejects.toThrow('Add --cluster NAME: prod, test');
   await expect(loadCluster({ config: two, cluster: 'constructor', color })).rejects.toThrow(
     'there is no cluster "constructor". It has: prod, test',

@@ -1,8 +1,8 @@
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { main } from '../../source/cli/main.ts';
 import { makeKey, temporaryFolder } from '../support/keys.ts';
+import { runMain } from '../support/run-main.ts';
 import { sshHome } from '../support/ssh-home.ts';
 import { type Ssh2Server, startSsh2Server } from '../support/ssh2-server.ts';
 
@@ -10,8 +10,6 @@ const { path: folder, remove } = temporaryFolder();
 let server: Ssh2Server;
 beforeAll(async () => {
   server = await startSsh2Server();
-  process.stdout.setMaxListeners(100);
-  process.stderr.setMaxListeners(100);
 });
 afterEach(() => void vi.unstubAllEnvs());
 afterAll(async () => {
@@ -33,18 +31,8 @@ const allFiles = () =>
 const refused = async (text: string): Promise<string> => {
   const path = file('config.json', text);
   const before = allFiles();
-  let said = '';
-  const keep = (piece: unknown, ...rest: unknown[]): boolean => {
-    said += String(piece);
-    const done = rest.at(-1);
-    if (typeof done === 'function') done();
-    return true;
-  };
-  const spies = [process.stdout, process.stderr].map((stream) =>
-    vi.spyOn(stream, 'write').mockImplementation(keep),
-  );
-  const code = await main(['status', '--once', '--config', path]);
-  for (const spy of spies) spy.mockRestore();
+  const { code, stdout, stderr } = await runMain('status', '--once', '--config', path);
+  const said = stdout + stderr;
   expect(code, said).toBe(2);
   expect(allFiles()).toEqual(before);
   return said.replace(/\s+/g, ' ');

@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { findContainers } from '../../source/cluster/containers.ts';
 import { findDocument, findSchema } from '../../source/findings/find-document.ts';
+import { historySchema } from '../../source/findings/history-document.ts';
+import { statusAllSchema } from '../../source/findings/status-all-schema.ts';
 import { statusDocument } from '../../source/findings/status-document.ts';
 import { statusSchema } from '../../source/findings/status-schema.ts';
 import { trafficDocument, trafficSchema } from '../../source/findings/traffic-document.ts';
@@ -17,6 +19,8 @@ const jsonSchema = (schema: z.ZodType) => z.toJSONSchema(schema, { target: 'draf
 
 it.each([
   ['find', findSchema],
+  ['history', historySchema],
+  ['status-all', statusAllSchema],
   ['traffic', trafficSchema],
 ])('%s has a JSON Schema in the package', async (name, schema) => {
   await expect(`${JSON.stringify(jsonSchema(schema), null, 2)}\n`).toMatchFileSnapshot(

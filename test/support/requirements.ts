@@ -44,6 +44,8 @@ export const requirements = {
   bash: program('bash'),
   curl: program('curl'),
   fish: program('fish'),
+  zsh: program('zsh'),
+  promtool: program('promtool', 'promtool, or prometheus on Debian 12'),
   tcsh: program('tcsh'),
   python3: program('python3'),
   sudo: program('sudo'),

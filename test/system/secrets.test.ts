@@ -136,7 +136,7 @@ const opened = async (
       ),
     );
     const ids = readdirSync(journal).map((name) => name.replace(/\.jsonl$/, ''));
-    const printed: string[] = [await cli('history')];
+    const printed: string[] = [await cli('history', '--demo'), await cli('history', '--demo', '--json')];
     for (const id of ids)
       for (const format of [[], ['--json'], ['--markdown']])
         printed.push(await cli('history', 'show', id, ...format));

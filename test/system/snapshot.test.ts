@@ -68,7 +68,7 @@ it('has no password, and no digest by which to guess one', () => {
 it('says what it will write, and waits for a yes', async ({ onTestFinished }) => {
   const screen = openScreen([...snapshot('other.json'), '--anonymous'], size);
   onTestFinished(async () => void (await screen.kill()));
-  await screen.until(/5 of 6 hosts answered[\s\S]*\[y\/N\]/);
+  await screen.until(/\d of \d peers and \d of \d spares? answered[\s\S]*\[y\/N\]/);
   expect(existsSync(file('other.json'))).toBe(false);
   screen.type('y\r');
   await screen.until(/Saved/);

@@ -1,5 +1,5 @@
 const WITH_HOST = 'add|remove|remove-dead|reset|restart|sync|prime';
-const WITHOUT_HOST = 'adopt|create|upgrade|heal|password|status|lock|resume';
+const WITHOUT_HOST = 'adopt|create|upgrade|heal|password|status|traffic|lock|resume';
 const WORD = String.raw`[\w\[][\w.:/\[\]-]*(?<![.:])`;
 
 const CLUSTER_OPTION = ' --(?:config|cluster|peers|user|port|jump|identity)\\b';
@@ -12,7 +12,7 @@ const COMMAND = new RegExp(
 
 /**
  * Appends `naming`, the options that select the cluster (`--cluster prod`), to each `weave-console` command in a text, so
- * that it works as printed. Only changes, `status`, `lock` and `resume` get them, unless they have such options.
+ * that it works as printed. Only changes, `status`, `traffic`, `lock` and `resume` get them, unless they have such options.
  */
 export const addClusterOptions = (text: string, naming: string | undefined): string =>
   naming ? text.replace(COMMAND, (command, isNamed) => (isNamed ? command : `${command} ${naming}`)) : text;

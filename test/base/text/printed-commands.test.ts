@@ -16,6 +16,7 @@ it.each([
     'weave-console upgrade --download 2.9.0.',
     'weave-console upgrade --download 2.9.0 --peers h1.',
   ],
+  ['that tests traffic', 'Again: weave-console traffic', 'Again: weave-console traffic --peers h1'],
   ['not twice', 'weave-console sync h2 --peers h1', 'weave-console sync h2 --peers h1'],
   ['not in the name of the program', 'weave-console can show it', 'weave-console can show it'],
 ])('a printed command names the cluster: %s', (_, text, expected) => {

@@ -1,0 +1,165 @@
+import { clean } from '../../base/text/clean.ts';
+import { plural } from '../../base/text/formatting.ts';
+import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { describeQuorum, hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
+import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { collectFindings, describeHealth } from '../../findings/index.ts';
+import { isKnownVerdict, judgeCluster, type Verdict, verdicts } from '../../findings/verdict.ts';
+import { withoutRetry } from '../../host/connection-problem.ts';
+import { loginWaitsFor } from '../../host/host-state.ts';
+import {
+  formatLockOwner,
+  hasKnownOwner,
+  type LockView,
+  lockDocument,
+  lockLine,
+} from '../change/lock-view.ts';
+
+/** A text with its tone. `unknown` is neither fine nor failed. */
+export type SummaryText = { readonly tone: StyledText['tone'] | 'unknown'; readonly text: string };
+
+/** One cluster among others, as `status --all` and the overview show it. */
+export type ClusterSummary = {
+  /** The name in the config, which may not be printable if the entry is wrong. */
+  readonly name: string;
+  /** Null while the first answers are awaited. */
+  readonly verdict: Verdict | null;
+  /** The worst problem, or `healthy`. */
+  readonly headline: SummaryText;
+  /** How many peers are ready: `4 of 5`. */
+  readonly ready: string;
+  readonly lock: SummaryText;
+  /** Its findings with their causes, its quorum and its lock; or why nothing is known. */
+  readonly details: readonly SummaryText[];
+};
+
+/** What is known of a cluster. `lock` is null before it was read. */
+export type ClusterFacts = {
+  readonly view: ClusterView;
+  readonly lock: LockView | null;
+  readonly lastTraffic: TrafficTest | null;
+};
+
+const plain = (text: string): SummaryText => ({ tone: 'plain', text });
+
+const nothingKnown = { ready: '?', lock: plain('?') };
+
+/** Returns the summary of a cluster whose first answers are awaited. */
+export const summarizePending = (name: string): ClusterSummary => ({
+  name,
+  verdict: null,
+  headline: plain('checking'),
+  ...nothingKnown,
+  details: [],
+});
+
+/** Returns the summary of a cluster that can't be used, because its entry or its ssh_config is wrong. */
+export const summarizeProblem = (name: string, problem: string): ClusterSummary => ({
+  name,
+  verdict: 'bad-config',
+  headline: { tone: 'unknown', text: 'not checked: its config is wrong' },
+  ...nothingKnown,
+  details: problem.split('\n').map((line) => plain(clean(line, 500))),
+});
+
+const describeLock = (lock: LockView | null): SummaryText => {
+  const by = hasKnownOwner(lock) ? ` by ${formatLockOwner(lock).replace(' in another console', '')}` : '';
+  switch (lock?.kind) {
+    case 'free':
+      return plain('free');
+    case 'held':
+      return { tone: 'warning', text: `held${by}` };
+    case 'left-behind':
+      return { tone: 'critical', text: `UNFINISHED${by}` };
+    case 'broken':
+      return { tone: 'critical', text: 'UNREADABLE' };
+    default:
+      return nothingKnown.lock;
+  }
+};
+
+/** Summarizes a cluster of which no peer answers. The error of its first peer stands for all. */
+const summarizeSilent = ({ cluster: name, peers }: ClusterView, verdict: Verdict): ClusterSummary => {
+  const isAsking = peers.some(({ host }) => loginWaitsFor(host.poll) === 'person');
+  const [why] = peers.flatMap(({ host: { poll } }) => (poll?.kind === 'silent' ? poll.why : []));
+  if (isAsking)
+    return {
+      name,
+      verdict: 'no-login',
+      headline: { tone: 'unknown', text: 'not checked: the login needs you' },
+      ...nothingKnown,
+      details: [plain('A host asks for a password, or its host key is new. Open the cluster to answer.')],
+    };
+  return {
+    name,
+    verdict,
+    headline: {
+      tone: 'unknown',
+      text: verdict === 'no-login' ? 'not checked: the login failed' : 'no peer answers',
+    },
+    ...nothingKnown,
+    details: why ? [plain(clean(withoutRetry(why.text), 500))] : [],
+  };
+};
+
+const describeWorst = ({ view, lock, lastTraffic }: ClusterFacts, verdict: Verdict): SummaryText => {
+  const [health, quorum] = [describeHealth(view), describeQuorum(view)];
+  const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
+  if (worst !== undefined) {
+    // The header of a console counts the findings if a title is too long for it. Here the title is wanted.
+    const isCounted = health.text === plural(others.length + 1, 'finding');
+    const text = `${isCounted ? worst.title : health.text}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
+    if (verdict !== 'no-quorum' || quorum.tone === 'plain') return { tone: health.tone, text };
+    return {
+      tone: quorum.tone === 'critical' ? 'critical' : health.tone,
+      text: `${quorum.short ?? quorum.text}; ${text}`,
+    };
+  }
+  if (lock?.kind === 'left-behind') return { tone: 'critical', text: 'a change is unfinished' };
+  if (lock?.kind === 'broken') return { tone: 'critical', text: "the lock can't be read" };
+  if (health.tone !== 'good') return health;
+  if (verdict !== 'healthy')
+    return { tone: 'warning', text: quorum.tone === 'good' ? 'not all peers are ready' : quorum.text };
+  const hasFailed = lastTraffic !== null && trafficVerdict(lastTraffic) === 'failed';
+  return hasFailed ? { tone: 'warning', text: `${health.text}, but the last traffic test failed` } : health;
+};
+
+/** Summarizes a cluster whose peers were all asked. */
+export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
+  const { view, lock } = facts;
+  const verdict = judgeCluster(view, lock === null ? 'unknown' : lockDocument(lock).state);
+  if (!isKnownVerdict(verdict)) return summarizeSilent(view, verdict);
+  const shownLock = describeLock(lock);
+  const lockText =
+    lock &&
+    addClusterOptions(
+      lockLine(lock, (id) => hostDisplayName(view, id)),
+      view.naming,
+    );
+  return {
+    name: view.cluster,
+    verdict,
+    headline: describeWorst(facts, verdict),
+    ready: `${view.peers.filter(({ state }) => state === 'ready').length} of ${view.peers.length}`,
+    lock: shownLock,
+    details: [
+      describeQuorum(view),
+      ...(lockText === null || lock?.kind === 'free' ? [] : [{ tone: shownLock.tone, text: lockText }]),
+      ...collectFindings(view).flatMap(({ severity, title, because }) => [
+        { tone: severity, text: title },
+        plain(because),
+      ]),
+    ],
+  };
+};
+
+const toneOrder: readonly SummaryText['tone'][] = ['critical', 'warning', 'unknown', 'info', 'plain', 'good'];
+
+/** A cluster that is still being checked stands just above the healthy ones. */
+const rank = ({ verdict }: ClusterSummary): number =>
+  verdict === null ? verdicts.indexOf('healthy') - 0.5 : verdicts.indexOf(verdict);
+
+/** Compares two clusters for sorting, worst first: by verdict, then by the tone of the headline. */
+export const worstFirst = (a: ClusterSummary, b: ClusterSummary): number =>
+  rank(a) - rank(b) || toneOrder.indexOf(a.headline.tone) - toneOrder.indexOf(b.headline.tone);
