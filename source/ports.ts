@@ -1,6 +1,6 @@
 import type { Millis } from './base/time.ts';
 import type { ConnectionProblem } from './host/connection-problem.ts';
-import type { HostPort } from './host/inventory.ts';
+import type { HostAddress, HostPort } from './host/inventory.ts';
 import type { JournalEntry } from './journal/entry.ts';
 import type { Command, Outcome } from './remote/command.ts';
 
@@ -88,8 +88,13 @@ export interface Journal {
 
 /** Ways to break and repair the demo's cluster. */
 export interface Faults {
-  /** Lists the actions that are possible now. */
-  items(): readonly { readonly id: string; readonly label: string }[];
+  /** Lists the actions that are possible now. `host` is missing for one that is about the network. */
+  items(): readonly {
+    readonly id: string;
+    readonly label: string;
+    readonly host?: HostAddress;
+    readonly isRepair?: boolean;
+  }[];
   /** Performs an action, and resolves with a sentence about what was done. */
   run(id: string): Promise<string>;
 }

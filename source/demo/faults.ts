@@ -116,6 +116,9 @@ const faults: Readonly<Record<string, Fault>> = {
   ...trafficCures,
 };
 
+/** The actions that undo a fault. */
+const repairs = ['start', 'boot', 'resume', 'no-udp', 'unmute', ...Object.keys(trafficCures)];
+
 /** The faults that also make sense on a spare host without weave. */
 const forSpares = ['drop', 'mute', 'unmute', 'off', 'boot', 'reboot'];
 
@@ -144,6 +147,7 @@ export const createFaultMenu = (
     },
     {
       id: 'heal',
+      isRepair: true,
       label: 'Heal the network',
       isListed: true,
       possible: () => world.isCut,
@@ -167,6 +171,8 @@ export const createFaultMenu = (
     return Object.entries(faults).map(([verb, fault]) => ({
       id: `${verb} ${machine.host.id}`,
       label: text(fault.label),
+      host: machine.host.address,
+      isRepair: repairs.includes(verb),
       isListed: isListed(verb, machine),
       possible: () =>
         (peers.includes(machine) || machine.host.weaver !== null || forSpares.includes(verb)) &&
@@ -180,7 +186,8 @@ export const createFaultMenu = (
   const all = [...network, ...onHosts];
   const listed = all.filter((one) => one.isListed);
   return {
-    items: () => listed.filter(({ possible }) => possible()).map(({ id, label }) => ({ id, label })),
+    items: () =>
+      listed.filter(({ possible }) => possible()).map(({ possible, run, isListed, ...item }) => item),
     run: async (id) => {
       const fault = all.find((one) => one.id === id);
       if (fault === undefined) throw new Error(`There is nothing called ${id} to do.`);

@@ -1,5 +1,5 @@
-import { Box, Text, useApp, useIsScreenReaderEnabled, useWindowSize } from 'ink';
-import { memo, useCallback, useEffect, useMemo, useState } from 'react';
+import { useApp, useIsScreenReaderEnabled, useWindowSize } from 'ink';
+import { useCallback, useEffect, useMemo, useState } from 'react';
 import { memoize } from '../base/memoize.ts';
 import { errorMessage } from '../base/text/formatting.ts';
 import { describeChange } from '../change/describe/describe.ts';
@@ -9,8 +9,10 @@ import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
 import type { Model } from '../session/model.ts';
 import { type Attention, neededAttention } from './attention.ts';
-import { createPainter } from './canvas/spans.ts';
-import { draw, screenReaderText } from './draw.ts';
+import { Menu } from './components/menu.tsx';
+import { Screen } from './components/screen.tsx';
+import { type PaintOptions, ThemeProvider } from './components/theme.tsx';
+import { draw, screenContent } from './draw.ts';
 import { changeStateKey } from './drawing.ts';
 import { type ChangeSources, type ChangeUiState, useChange } from './hooks/use-change.ts';
 import { useFollowChange } from './hooks/use-follow-change.ts';
@@ -21,12 +23,13 @@ import { useLoginQuestions } from './hooks/use-login-questions.ts';
 import { pendingConfirmationId, pendingQuestionKey } from './keys/change.ts';
 import type { Ui } from './keys/key-binding.ts';
 import { openChangePlan } from './keys/start.ts';
-import { Menu } from './menu.tsx';
+import { textWidth } from './pane-content.ts';
 import type { ScreenContext } from './screen-context.ts';
 import { fitsOnScreen } from './screens/change.ts';
-import { linesAboveMenu, menuItems, refreshLabels } from './screens/menu.ts';
+import { filterItems, menuItems, refreshLabels } from './screens/menu.ts';
 import type { ShownFrame } from './shown-frame.ts';
 import {
+  fieldText,
   goBack,
   goHome,
   initialStateAt,
@@ -38,8 +41,7 @@ import {
 
 /** The props of the console: its sources of data, and what it may ask of the terminal and the operating system. */
 export type AppProps = ChangeSources & {
-  /** How to paint. Without `color`, bold and inverse stay. With `ascii`, only 7-bit characters are written. */
-  readonly options: { readonly color: boolean; readonly ascii: boolean };
+  readonly options: PaintOptions;
   /** The faults that can be injected into the demo cluster; null for a real cluster. */
   readonly faults: Faults | null;
   /** Called when the console starts or stops needing a person's attention. */
@@ -60,6 +62,8 @@ export type AppProps = ChangeSources & {
   readonly testTraffic: (() => unknown) | null;
   /** Returns the time in milliseconds since 1970. */
   readonly wall: () => number;
+  /** Leaves this cluster for the overview of all clusters; null or missing if there is none. */
+  readonly onClusters?: (() => void) | null;
   readonly onQuit: () => void;
   /** Sets up the terminal again, and draws the whole screen. */
   readonly repair: () => void;
@@ -67,14 +71,8 @@ export type AppProps = ChangeSources & {
   readonly suspend: () => Promise<void>;
 };
 
-/** One painted line. A line that did not change is not rendered again. */
-const PaintedLine = memo(function PaintedLine({ text }: { readonly text: string }) {
-  return <Text wrap="truncate">{text === '' ? ' ' : text}</Text>;
-});
-
-const renderLines = (lines: readonly string[]) =>
-  // biome-ignore lint/suspicious/noArrayIndexKey: a line is its place on the screen.
-  lines.map((text, at) => <PaintedLine key={at} text={text} />);
+/** The widest lines that a screen reader gets. */
+const screenReaderColumns = 100;
 
 /** A memoized `draw`, because handling one key asks several times what is on the screen. */
 const drawOnce = memoize(draw);
@@ -84,14 +82,16 @@ const changeSnapshot = ({ change }: ChangeUiState) => change?.snapshot() ?? null
 /** The root component of the console. It reads the models, draws the current screen and handles the keys. */
 export function App(props: AppProps) {
   const { session, options, faults, service, shownFrame, questions, testTraffic, wall } = props;
-  const { columns, rows } = useWindowSize();
+  const { columns: terminalColumns, rows } = useWindowSize();
   const { state, current, set } = useLatest(initialStateAt(props.opening));
   const { at } = state;
   const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
   const maintenance = useChange(props, baseScreen === 'lock');
   const { suspendTerminal } = useApp();
-  const hasScreenReader = useIsScreenReaderEnabled();
-  const paint = useMemo(() => createPainter(options), [options]);
+  const columns = useIsScreenReaderEnabled()
+    ? Math.min(terminalColumns, screenReaderColumns)
+    : terminalColumns;
+  const hasClusters = Boolean(props.onClusters);
   const height = Math.max(1, rows - 1);
   const [canSave, setCanSave] = useState(props.save !== null);
 
@@ -124,6 +124,7 @@ export function App(props: AppProps) {
               testTraffic: testTraffic !== null,
               faults: faults !== null,
               save: canSave,
+              clusters: hasClusters,
             },
             change,
             panel: change && describeChange(change.run, change.steps, change.now, about),
@@ -133,7 +134,7 @@ export function App(props: AppProps) {
           };
         },
       ),
-    [columns, height, service, faults, canSave, testTraffic, wall],
+    [columns, height, service, faults, canSave, hasClusters, testTraffic, wall],
   );
   /** Returns the context that would be drawn now. Keys act on this, not on the last rendered frame. */
   const currentContext = () =>
@@ -174,11 +175,14 @@ export function App(props: AppProps) {
     },
     suspend: () => void suspendTerminal(props.suspend),
     redraw: props.repair,
+    showClusters: props.onClusters ?? null,
     quit: props.onQuit,
   };
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: no item may come, go or move while the menu is open.
-  const items = useMemo(() => menuItems(at.screen, currentContext(), faults), [at.screen]);
+  const allItems = useMemo(() => menuItems(at.screen, currentContext(), faults), [at.screen]);
+  const typed = fieldText(state);
+  const items = useMemo(() => allItems && filterItems(allItems, typed), [allItems, typed]);
   const frame = useFrame(
     session,
     maintenance.state.change,
@@ -188,7 +192,7 @@ export function App(props: AppProps) {
         const { change } = context;
         const drawn = drawOnce(context);
         return {
-          lines: hasScreenReader ? screenReaderText(context) : drawn.lines.map(paint),
+          content: screenContent(context, drawn),
           confirmationId:
             baseScreen === 'change' && change !== null && !drawn.cut
               ? pendingQuestionKey(change, context.panel)
@@ -198,7 +202,7 @@ export function App(props: AppProps) {
           menu: items === null ? [] : refreshLabels(items, menuItems(at.screen, context, faults) ?? []),
         };
       },
-      [buildContext, state, at, baseScreen, maintenance.state, hasScreenReader, paint, items, faults],
+      [buildContext, state, at, baseScreen, maintenance.state, items, faults],
     ),
   );
   shownFrame.drawn(frame);
@@ -237,27 +241,23 @@ export function App(props: AppProps) {
       });
   }, []);
   useFollowChange(ui, at, change);
-  const { singleKey, refuseSeveral } = useKeys(ui, currentContext, items);
+  const { singleKey, refuseSeveral } = useKeys(ui, currentContext);
 
-  const { lines } = frame;
+  const { body } = frame.content;
+  const menu = body.kind === 'menu' && (
+    <Menu
+      key={`${at.screen} ${typed}`}
+      labels={frame.menu}
+      room={body.room}
+      width={textWidth(body.pane.width)}
+      singleKey={singleKey}
+      onSelect={(index) => items?.[index]?.run(ui)}
+      onRefused={refuseSeveral}
+    />
+  );
   return (
-    <Box flexDirection="column">
-      {renderLines(items === null ? lines : lines.slice(0, linesAboveMenu))}
-      {items !== null && (
-        <>
-          <Menu
-            key={at.screen}
-            items={items.map((item, index) => ({ ...item, label: frame.menu[index] ?? item.label }))}
-            room={Math.max(1, height - lines.length)}
-            columns={columns}
-            paint={paint}
-            singleKey={singleKey}
-            onSelect={(item) => item.run(ui)}
-            onRefused={refuseSeveral}
-          />
-          {renderLines(lines.slice(linesAboveMenu))}
-        </>
-      )}
-    </Box>
+    <ThemeProvider {...options}>
+      <Screen {...frame.content} menu={menu} />
+    </ThemeProvider>
   );
 }

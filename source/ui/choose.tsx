@@ -1,13 +1,13 @@
 import { Box, render, Text, useInput } from 'ink';
-import { createPainter } from './canvas/spans.ts';
+import { Menu } from './components/menu.tsx';
+import type { PaintOptions } from './components/theme.tsx';
 import { SingleKey } from './keys/key-names.ts';
-import { Menu } from './menu.tsx';
 
 /** Shows a menu of names in the normal screen. Resolves with the chosen name, or with null if the person cancels. */
 export const chooseName = async (
   title: string,
   names: readonly string[],
-  terminal: Parameters<typeof createPainter>[0],
+  _terminal: PaintOptions,
 ): Promise<string | null> => {
   const singleKey = new SingleKey();
   let chosen: string | null = null;
@@ -25,12 +25,11 @@ export const chooseName = async (
       <Box flexDirection="column">
         <Text bold>{title}</Text>
         <Menu
-          items={names.map((label) => ({ label }))}
+          labels={names}
           room={Math.min(15, names.length)}
-          columns={40}
-          paint={createPainter(terminal)}
+          width={40}
           singleKey={singleKey}
-          onSelect={({ label }) => done(label)}
+          onSelect={(at) => done(names[at] ?? null)}
           onRefused={() => {}}
         />
         <Text>Enter opens, Esc leaves</Text>

@@ -1,128 +1,117 @@
 import { width } from '../base/text/width.ts';
-import { boxTextWidth, drawBox } from './canvas/box.ts';
-import { blank, type Line, line, paragraph, plainText, span, wrap } from './canvas/spans.ts';
-import type { Dialog } from './dialogs.ts';
-import { bodyHeight, type Drawing, fullScreen } from './drawing.ts';
-import { keyBar } from './key-bar.ts';
+import type { Line } from './canvas/spans.ts';
+import { dashboardScreen } from './dashboard/dashboard.ts';
+import { bodyHeight, createDrawing, currentNotice, type Drawing } from './drawing.ts';
+import { header } from './header.ts';
+import { fittingHints, keyHints } from './key-hints.ts';
+import { frameHeight, mainPane, mainTextWidth } from './pane-content.ts';
 import type { ScreenContext } from './screen-context.ts';
 import { addressesScreen } from './screens/addresses.ts';
 import { changeScreen } from './screens/change.ts';
 import { commandScreen } from './screens/command.ts';
 import { configScreen } from './screens/config.ts';
+import { questionLines } from './screens/dialog.ts';
 import { eventsScreen, recordScreen } from './screens/events.ts';
 import { findingsScreen } from './screens/findings.ts';
-import { gridScreen } from './screens/grid.ts';
+import { showQuestion } from './screens/focus.ts';
 import { helpScreen } from './screens/help.ts';
 import { linksScreen } from './screens/links.ts';
 import { lockScreen } from './screens/lock.ts';
 import { menuScreen } from './screens/menu.ts';
+import { insidePage } from './screens/page.ts';
 import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
 import { trafficScreen } from './screens/traffic.ts';
 import type { ScreenOf } from './ui-state.ts';
 
-/** Draws the current screen. It is a pure function of the context. */
+/** All that is on the terminal, as data. The `Screen` component lays it out. */
+export type ScreenContent = Pick<Drawing, 'body' | 'keys'> & {
+  readonly columns: number;
+  readonly height: number;
+  readonly header: Line;
+  readonly notice: string | null;
+  /** The text of the filter while it is typed. */
+  readonly filter: string | null;
+};
+
+/** Returns what the current screen says. It is a pure function of the context. */
 export function draw(context: ScreenContext): Drawing {
   const { at } = context.state;
+  const page = insidePage(context);
   switch (at.screen) {
     case 'grid':
     case 'filter':
-      return gridScreen(context);
+      return dashboardScreen(context);
     case 'peer':
-      return peerScreen(context, at);
+      return peerScreen(page, at);
     case 'links':
-      return linksScreen(context, at);
+      return linksScreen(page, at);
     case 'addresses':
-      return addressesScreen(context);
+      return addressesScreen(page);
     case 'findings':
-      return findingsScreen(context);
+      return findingsScreen(page);
     case 'traffic':
-      return trafficScreen(context);
+      return trafficScreen(page);
     case 'prime':
       return primeScreen(context, at);
     case 'config':
-      return configScreen(context);
+      return configScreen(page);
     case 'events':
-      return eventsScreen(context);
+      return eventsScreen(page);
     case 'help':
-      return helpScreen(context);
+      return helpScreen(page);
     case 'change':
       return changeScreen(context, at);
     case 'command':
-      return commandScreen(context, at);
+      return commandScreen(page, at);
     case 'record':
-      return recordScreen(context);
+      return recordScreen(page);
     case 'lock':
       return lockScreen(context);
     case 'dialog':
       return dialogScreen(context, at);
     default:
-      return menuScreen(context, at.screen);
+      return menuScreen(context, at);
   }
 }
 
-/** Draws the inside of a dialog: the question, an error if there is one, and the input field or the `y` and Esc keys. */
-function questionLines(
-  { about, prompt, yes, hidden }: Dialog,
-  { text, wrong }: { readonly text: string; readonly wrong?: string },
-  room: number,
-): readonly Line[] {
-  const top = [
-    ...about.flatMap((words, index) =>
-      wrap(words, room).map((part) => line(part, index === 0 ? 'strong' : 'plain')),
-    ),
-    ...(about.length > 0 ? [blank] : []),
-    ...(wrong === undefined ? [] : paragraph(wrong, room, 'critical')),
-  ];
-  if (yes) {
-    const answers = wrap(prompt, room - 3).map((part, index) => [
-      span(index === 0 ? 'y  ' : '   ', 'strong'),
-      span(part),
-    ]);
-    const cancel = [span('Esc', 'strong'), span('  cancel')];
-    return width(prompt) + 20 > room
-      ? [...top, ...answers, cancel]
-      : [...top, [...answers.flat(), span('      '), ...cancel]];
-  }
-  // A long name that must be typed has lines of its own, so that all of it can be read.
-  const needsOwnLine = width(prompt) + 11 > room;
-  const typed = [...(hidden ? text.replaceAll(/./gsu, '*') : text)];
-  const field: Line = [
-    span(typed.slice(-Math.max(1, needsOwnLine ? room - 1 : room - width(prompt) - 3)).join('')),
-    span('_', 'strong'),
-  ];
-  return needsOwnLine
-    ? [...top, ...paragraph(`${prompt}:`, room, 'strong'), field]
-    : [...top, [span(`${prompt}: `, 'strong'), ...field]];
-}
+/** The lines that the peers need below a login question. */
+const roomForPeers = 5;
 
-/** Draws a dialog inside the screen that it is about, or in a box of its own. */
+/** Draws a dialog inside the screen that it is about, or in a pane of its own. */
 function dialogScreen(context: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
   const { state, columns } = context;
   const below = state.back.at(-1);
-  const question = questionLines(at.dialog, at, boxTextWidth(columns));
+  const question = questionLines(at.dialog, at, mainTextWidth(columns));
   if (below?.screen === 'change' && context.panel !== null) return changeScreen(context, below, question);
   if (below?.screen === 'lock') return lockScreen(context, question);
-  const isLogin = at.dialog.login !== undefined;
   if (below?.screen === 'command' && at.dialog.purpose === 'search')
-    return commandScreen(context, below, question);
-  const title = isLogin ? 'log in' : 'your decision';
-  const room = bodyHeight(context) - 1;
-  const box = drawBox({ title, tone: 'plain', lines: question }, columns).slice(-room);
-  // A login question interrupts the person, so the grid stays visible below it.
-  const rest = { ...context, state: { ...state, notice: null }, height: context.height - box.length - 1 };
-  const grid = isLogin ? gridScreen(rest).lines.slice(1, -1) : [];
-  return fullScreen(context, [blank, ...box, ...grid], keyBar(context, 'dialog'), {
-    cut: question.length + 1 > room,
-  });
+    return commandScreen(insidePage(context), below, question);
+  const isLogin = at.dialog.login !== undefined;
+  const pane = mainPane(columns, isLogin ? 'log in' : 'your decision', 'plain', question);
+  const [room, keys] = [bodyHeight(context), keyHints(context, 'dialog')];
+  // A login question interrupts the person, so the peers stay visible below it.
+  if (isLogin && question.length + frameHeight + roomForPeers < room)
+    return createDrawing(dashboardScreen(context, pane).body, keys);
+  const { body, cut } = showQuestion(pane, question.length, room);
+  return createDrawing(body, keys, { cut });
 }
 
-/** Returns the current screen for a screen reader: plain lines without frames, bars or empty lines. */
-export const screenReaderText = (context: ScreenContext): readonly string[] =>
-  draw({ ...context, columns: Math.min(context.columns, 100) })
-    .lines.map((parts) =>
-      plainText(parts)
-        .replaceAll(/[━┃┏┓┗┛█▏▎▍▌▋▊▉]+/g, ' ')
-        .trim(),
-    )
-    .filter((text) => text !== '');
+/** The columns beside a long filter below which no keys are shown. */
+const minKeysWidth = 12;
+
+/** Adds the header and the notice to a drawing, and keeps the keys that fit on the bar. */
+export function screenContent(context: ScreenContext, { body, keys }: Drawing): ScreenContent {
+  const { columns, height, state } = context;
+  const filter = state.at.screen === 'filter' ? state.filter : null;
+  const room = columns - 1 - (filter === null ? 0 : width(`Filter: ${filter}_  `));
+  return {
+    columns,
+    height,
+    header: header(context),
+    body,
+    notice: currentNotice(context),
+    filter,
+    keys: filter !== null && room < minKeysWidth ? [] : fittingHints(keys, room),
+  };
+}

@@ -1,16 +1,19 @@
 import type { ChangeState } from '../session/change/model.ts';
-import { blank, cutLine, type Line, line, plainText } from './canvas/spans.ts';
-import { header } from './header.ts';
+import type { Body } from './body.ts';
+import { type Line, plainText } from './canvas/spans.ts';
+import type { KeyHint } from './key-hints.ts';
 import type { ScreenContext } from './screen-context.ts';
 import type { Viewport } from './ui-state.ts';
 
-/** A drawn screen: its lines, and what keys need to know about it. */
+/** What a screen says, and what keys need to know about it. */
 export type Drawing = Viewport & {
-  readonly lines: readonly Line[];
+  readonly body: Body;
+  /** The keys for the key bar. */
+  readonly keys: readonly KeyHint[];
   /** Whether a part of the question is off the screen. Nothing can be confirmed then. */
   readonly cut: boolean;
   /** The text that `c` copies, and its name for the message; null if there is nothing to copy. */
-  readonly subject: { readonly name: string; readonly text: string } | null;
+  readonly subject: { readonly name: string; readonly text: () => string } | null;
 };
 
 /** Joins lines into the plain text that `c` copies. */
@@ -18,13 +21,13 @@ export const clipboardText = (lines: readonly Line[]): string =>
   lines.map((parts) => plainText(parts).trimEnd()).join('\n');
 
 /**
- * Returns the line of the notice, if it is still shown. It disappears after 5 s, or as soon as the change has another
+ * Returns the text of the notice, or null if none is shown. It disappears after 5 s, or as soon as the change has another
  * state, because it could mislead then.
  */
-const noticeLines = ({ state: { notice }, model, change }: ScreenContext): readonly Line[] =>
+export const currentNotice = ({ state: { notice }, model, change }: ScreenContext): string | null =>
   notice !== null && model.now - notice.at < 5_000 && notice.during === changeStateKey(change)
-    ? [line(` ${notice.text} `, 'inverse')]
-    : [];
+    ? notice.text
+    : null;
 
 /** Returns a key that differs whenever the change has another step, phase or ending. */
 export const changeStateKey = (change: ChangeState | null): string =>
@@ -34,27 +37,22 @@ export const changeStateKey = (change: ChangeState | null): string =>
 
 /** Returns how many lines a screen has between its header and the notice or key bar. */
 export const bodyHeight = (context: ScreenContext): number =>
-  Math.max(1, context.height - 2 - noticeLines(context).length);
+  Math.max(0, context.height - (currentNotice(context) === null ? 2 : 3));
 
-/** Assembles a whole screen: the header, `body` as far as it fits, the notice, and `last` at the bottom. */
-export const fullScreen = (
-  context: ScreenContext,
-  body: readonly Line[],
-  last: Line,
+/** Creates a drawing. Unless `more` says so, it has no cursor, doesn't scroll and has nothing to copy. */
+export const createDrawing = (
+  body: Body,
+  keys: readonly KeyHint[],
   more: Partial<Drawing> = {},
-): Drawing => {
-  const room = bodyHeight(context);
-  const filler = Array.from({ length: Math.max(0, room - body.length) }, () => blank);
-  const lines = [header(context), ...body.slice(0, room), ...filler, ...noticeLines(context), last];
-  return {
-    lines: lines.slice(-context.height).map((parts) => cutLine(parts, context.columns)),
-    cut: false,
-    page: 1,
-    maxScroll: 0,
-    maxLeft: 0,
-    ids: [],
-    cursor: null,
-    subject: null,
-    ...more,
-  };
-};
+): Drawing => ({
+  body,
+  keys,
+  cut: false,
+  page: 1,
+  maxScroll: 0,
+  maxLeft: 0,
+  ids: [],
+  cursor: null,
+  subject: null,
+  ...more,
+});

@@ -7,8 +7,9 @@ import { describeHealth } from '../findings/index.ts';
 import { formatLockOwner, hasKnownOwner, type LockView } from '../session/change/lock-view.ts';
 import { severityGlyph } from './canvas/glyphs.ts';
 import { badgeTone, type Tone } from './canvas/palette.ts';
-import { cutLine, fitText, type Line, lineWidth, span } from './canvas/spans.ts';
+import { fitText, type Line, lineWidth, span, withRight } from './canvas/spans.ts';
 import type { ScreenContext } from './screen-context.ts';
+import { shownSeverity } from './severity.ts';
 
 /** A part of the header. `texts` has its full text first, then ever shorter ones for narrow terminals. */
 type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };
@@ -43,7 +44,7 @@ function holderPart(view: LockView | null): Part {
       // Without a record somebody is just taking or releasing it. So is this console, as its change is over.
       if (view.record === null || view.whose === 'this-console')
         return { tone: 'plain', texts: ['lock busy', 'lock busy', ''] };
-      return { tone: 'warning', texts: [`LOCKED${by}`, 'LOCKED'] };
+      return { tone: 'badge-yellow', texts: [`LOCKED${by}`, 'LOCKED'] };
     case 'left-behind':
       return { tone: 'critical', texts: [`UNFINISHED CHANGE${by}`, 'UNFINISHED'] };
     case 'broken':
@@ -73,8 +74,11 @@ function dataAge({ model: { view, now, inventory } }: ScreenContext) {
     return span(`checked ${polls.length} of ${view.peers.length}`, 'info');
   const oldest = now - Math.min(now, ...polls);
   const late = oldest > inventory.interval * 2 + 1000;
-  return span(`updated ${formatTimeAgo(Math.max(1000, oldest))}`, late ? 'critical' : 'plain');
+  return span(`updated ${formatTimeAgo(Math.max(1000, oldest))}`, late ? 'critical' : 'dim');
 }
+
+/** The terminal width below which the age of fresh data makes way for the health. */
+const minColumnsForAge = 50;
 
 /** Draws the first line of every screen: the cluster's name, health and quorum, the lock, the last traffic test, and the age of the data. */
 export function header(context: ScreenContext): Line {
@@ -82,9 +86,17 @@ export function header(context: ScreenContext): Line {
   const isSnapshot = inventory.copy?.kind === 'snapshot';
   const health = describeHealth(view);
   const quorum = describeQuorum(view);
-  const sign = severityGlyph[health.tone];
+  const tone =
+    health.tone === 'warning'
+      ? shownSeverity(
+          view,
+          'warning',
+          view.peers.map(({ id }) => id),
+        )
+      : health.tone;
+  const sign = severityGlyph[tone];
   const healthPart: Part = {
-    tone: health.tone,
+    tone,
     texts: [`${sign} ${health.text}`, `${sign} ${health.short ?? health.text}`],
   };
   const short = quorum.short ?? quorum.text;
@@ -139,7 +151,6 @@ export function header(context: ScreenContext): Line {
   const fitting = (context.change?.run.ended === null ? [] : quorumLevels)
     .flatMap((levels) => traffic.texts.flatMap((text) => levels.map((level) => withTraffic(text, level))))
     .find((candidate) => lineWidth(candidate) <= room);
-  const shown = cutLine([name, ...(fitting ?? left())], context.columns - lineWidth([age]) - 2);
-  const fill = ' '.repeat(Math.max(1, context.columns - 1 - lineWidth([...shown, age])));
-  return [...shown, span(fill), age];
+  const isAgeLeftOut = context.columns < minColumnsForAge && age.tone === 'dim';
+  return withRight([name, ...(fitting ?? left())], isAgeLeftOut ? '' : age.text, age.tone);
 }

@@ -16,12 +16,13 @@ export type ScreenContext = {
   readonly columns: number;
   /** The lines to draw: one less than the terminal has, because a frame as tall as the screen flickers. */
   readonly height: number;
-  /** Whether this console may change the cluster, may test its traffic, has a demo to break, and has a cluster to save. */
+  /** Whether this console may change the cluster, may test its traffic, has a demo to break, a cluster to save, and other clusters. */
   readonly can: {
     readonly change: boolean;
     readonly testTraffic: boolean;
     readonly faults: boolean;
     readonly save: boolean;
+    readonly clusters: boolean;
   };
   /** The change in progress, a plan, or the change that ended last. */
   readonly change: ChangeState | null;

@@ -3,12 +3,15 @@ import type { HostAddress } from '../host/inventory.ts';
 import type { ChangeRequest } from '../session/change/model.ts';
 import type { Dialog } from './dialogs.ts';
 
+/** The menus: all actions, faults for the demo, hosts to add, and hosts whose config can be copied. */
+export type MenuName = 'actions' | 'faults' | 'add' | 'sync';
+
 /** A screen of the console, with its own state such as the scroll position. */
 export type Screen = { readonly scroll?: number } & (
   | { readonly screen: 'grid' | 'addresses' | 'findings' | 'config' | 'events' | 'help' | 'lock' | 'record' }
   | { readonly screen: 'traffic' }
-  /** Menus: all actions, faults for the demo, hosts to add, hosts whose config can be copied. */
-  | { readonly screen: 'actions' | 'faults' | 'add' | 'sync' }
+  /** `filter`: what was typed to narrow the items down. */
+  | { readonly screen: MenuName; readonly filter?: string }
   /** The grid while its filter is typed; Esc brings `former` back. */
   | { readonly screen: 'filter'; readonly former: string }
   | { readonly screen: 'peer'; readonly id: HostAddress }
@@ -186,16 +189,20 @@ export const updateDialog =
 /** The most characters that each kind of text field takes. */
 export const fieldLength = { filter: 80, dialog: 400 } as const;
 
-/** Changes the text in the open field: the filter, or the answer of a dialog. */
+/** Returns the text in the open field: a filter, or the answer of a dialog. */
+export const fieldText = ({ at, filter }: UiState): string =>
+  at.screen === 'dialog' ? at.text : at.screen === 'filter' ? filter : ('filter' in at && at.filter) || '';
+
+/** Changes the text in the open field. */
 export const editField =
   (change: (text: string) => string): Update =>
-  (state, reach) =>
-    state.at.screen === 'filter'
-      ? { ...state, filter: change(state.filter).slice(0, fieldLength.filter), top: 0 }
-      : updateDialog(({ text }) => ({ text: change(text).slice(0, fieldLength.dialog), wrong: undefined }))(
-          state,
-          reach,
-        );
+  (state, reach) => {
+    const { at } = state;
+    const text = change(fieldText(state)).slice(0, fieldLength[at.screen === 'dialog' ? 'dialog' : 'filter']);
+    if (at.screen === 'filter') return { ...state, filter: text, top: 0 };
+    if (at.screen === 'actions' || at.screen === 'faults') return { ...state, at: { ...at, filter: text } };
+    return updateDialog(() => ({ text, wrong: undefined }))(state, reach);
+  };
 
 /** The screen on which the console opens. With `request`, it opens on the plan of that change. */
 export type Opening = Screen & { readonly request?: ChangeRequest };

@@ -70,7 +70,7 @@ describe.concurrent('a person at the keyboard', () => {
   it('rehearses the removal of a dead peer on the snapshot of a real cluster', async ({ onTestFinished }) => {
     const screen = openScreen(['rehearse', deadPeerFile, '--speed', '10'], { columns: 140, rows: 44 });
     onTestFinished(() => screen.kill('SIGTERM'));
-    await screen.until(/▸ ✖ down +h4[\s\S]*D remove dead/);
+    await screen.until(/D +remove dead[\s\S]*▸ h4 +✖ down/);
     screen.type('D');
     const { steps } = await walk(screen, { warning: /only missing peer|refuses SSH/ });
     await screen.until(/^ REHEARSAL lab .*quorum ok: 4 of 4[\s\S]*Log +not kept/);

@@ -12,7 +12,7 @@ it('the grid follows what is broken and repaired by the menu of the demo', async
       [
         'Kill weave on h5',
         (text) =>
-          /✖ stopped +h5 /.test(row(text, '127.77.0.15')) && / 3 of 4 /.test(row(text, '127.77.0.11')),
+          /h5 +✖ stopped /.test(row(text, '127.77.0.15')) && / 3 of 4 /.test(row(text, '127.77.0.11')),
       ],
       ['Start weave on h5', healthy],
       ['Cut the network: h1-h3 | h4-h5', (text) => /SPLIT: [\s\S]*quorum ok: 3 of 5/.test(text)],

@@ -155,7 +155,7 @@ it('shows the grid while ssh_config is slow for one host, and then that host, to
   const home = sshHome(join(folder.path, 'slow'), waits + configWith(identity, knownHosts));
   const screen = openScreen(['--peers', addresses.join()], { columns: 120, rows: 30 }, home.env);
   try {
-    await screen.until((text) => /ready +h1 [\s\S]*reading ssh_config +h2 /.test(text));
+    await screen.until((text) => /h1 +✔ ready[\s\S]*h2 +· reading ssh_config/.test(text));
     writeFileSync(go, '');
     await screen.until((text) => /ready/.test(row(text, slow)) && !/ssh_config/.test(text));
   } finally {

@@ -17,11 +17,12 @@ export const home = async (screen: Screen): Promise<void> => {
 
 /** The grid's row of a peer, or an empty string. */
 export const row = (text: string, address: string): string =>
-  text.split('\n').find((line) => line.slice(2, 40).includes(` ${address} `)) ?? '';
+  text.split('\n').find((line) => /^ │ [▸ ] \S/.test(line) && line.slice(2, 60).includes(` ${address} `)) ??
+  '';
 
 /** Moves down a menu to this item and takes it. */
 export const choose = async (screen: Screen, item: string): Promise<void> => {
-  const chosen = () => (screen.lines().find((line) => line.startsWith(' ▸ ')) ?? '').slice(3).trimEnd();
+  const chosen = () => /^ ┃ ▸ (.*?) *┃$/m.exec(screen.text())?.[1] ?? '';
   for (let steps = 0; chosen() !== item; steps++) {
     if (steps > 60) throw new Error(`the menu does not offer ${item}:\n${screen.text()}`);
     const before = chosen();

@@ -1,9 +1,12 @@
+import { renderToString } from 'ink';
+import { createElement } from 'react';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { describeLikelyCause } from '../../source/findings/likely-cause.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
-import { createPainter } from '../../source/ui/canvas/spans.ts';
-import { draw } from '../../source/ui/draw.ts';
+import { Screen as ScreenComponent } from '../../source/ui/components/screen.tsx';
+import { ThemeProvider } from '../../source/ui/components/theme.tsx';
+import { draw, screenContent } from '../../source/ui/draw.ts';
 import { changeStateKey as changeState } from '../../source/ui/drawing.ts';
 import { type LockInfo, unknownLock } from '../../source/ui/hooks/use-change.ts';
 import type { ScreenContext } from '../../source/ui/screen-context.ts';
@@ -44,7 +47,13 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
     wall: WALL,
     columns,
     height: rows - 1,
-    can: { change: !shown.readOnly, testTraffic: !shown.readOnly, faults: false, save: false },
+    can: {
+      change: !shown.readOnly,
+      testTraffic: !shown.readOnly,
+      faults: false,
+      save: false,
+      clusters: false,
+    },
     change,
     earlier: shown.earlier ?? [],
     panel:
@@ -61,16 +70,24 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
   };
 };
 
+/** The lines that Ink makes of a context. */
+export const render = (context: ScreenContext, { color = false, ascii = false } = {}): readonly string[] =>
+  renderToString(
+    createElement(
+      ThemeProvider,
+      { color, ascii },
+      createElement(ScreenComponent, screenContent(context, draw(context))),
+    ),
+    { columns: context.columns },
+  ).split('\n');
+
 /** The lines of a screen as they are written to a terminal of that size. */
 export const frame = (
   shown: Shown,
   columns: number,
   rows: number,
   options: { readonly color?: boolean; readonly ascii?: boolean } = {},
-): readonly string[] =>
-  draw(screenContextFor(shown, columns, rows)).lines.map(
-    createPainter({ color: options.color ?? false, ascii: options.ascii ?? false }),
-  );
+): readonly string[] => render(screenContextFor(shown, columns, rows), options);
 
 /** Without bold and the like. */
 export const plain = (text: string): string => text.replaceAll(/\u001B\[[\d;]*m/g, '');

@@ -3,11 +3,10 @@ import type { HostAddress, HostConfig } from '../../source/host/inventory.ts';
 import type { Session } from '../../source/session/model.ts';
 import type { HostPoller } from '../../source/session/polling/polling.ts';
 import { openSession } from '../../source/session/session.ts';
-import { plainText } from '../../source/ui/canvas/spans.ts';
-import { draw } from '../../source/ui/draw.ts';
 import { unknownLock } from '../../source/ui/hooks/use-change.ts';
 import { initialUiState } from '../../source/ui/ui-state.ts';
 import { fakeClock } from './fake-clock.ts';
+import { plain, render } from './scenes.ts';
 import { facts } from './watches.ts';
 
 /** The answers of each host. Their times are ignored. */
@@ -84,16 +83,15 @@ export const primeScreenOf = (session: Session, id: HostAddress): (() => string)
       wall: 0,
       columns: 119,
       height: 39,
-      can: { change: false, testTraffic: false, faults: false, save: false },
+      can: { change: false, testTraffic: false, faults: false, save: false, clusters: false },
       change: null,
       panel: null,
       earlier: [],
       lock: unknownLock,
       state: { ...initialUiState, at: { screen: 'prime', id } },
     } as const;
-    const { lines } = draw(context);
-    const text = lines
-      .map((parts) => plainText(parts).trimEnd())
+    const text = render(context)
+      .map((text) => plain(text).trimEnd())
       .join('\n')
       .replaceAll(/\n {3,}(?=\S)/g, ' ');
     drawn = { of: model, text };

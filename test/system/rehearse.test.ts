@@ -185,7 +185,7 @@ it('rehearses on a real cluster, tells how far it got, and leaves nothing behind
   });
   await screen.until(/weave 2.9.0 \(was 2.8.9\)[\s\S]*Rehearse anyway/);
   screen.type('y\r');
-  await screen.until(/^ REHEARSAL lab [\s\S]*▸ ✖ down +h4 +10.78.0.14[\s\S]*D remove dead/);
+  await screen.until(/^ REHEARSAL lab [\s\S]*D +remove dead[\s\S]*▸ h4 +✖ down +10.78.0.14/);
   screen.type('D');
   await walk(screen, { warning: /only missing peer|refuses SSH/, upTo: /^Reclaim/ });
   await screen.until(/^ REHEARSAL lab [\s\S]*weave rmpeer 5a:ad:67:9d:75:62/);

@@ -171,7 +171,7 @@ describe('keys', () => {
       await screen.press(esc);
       screen.session.set(models.dead());
       await screen.until(
-        (text) => /▸ ✔ ready +h1/.test(text) && /✖ down +h4/.test(text),
+        (text) => /▸ h1 +✔ ready/.test(text) && /h4 +✖ down/.test(text),
         'h1 and its cursor',
       );
     }));
@@ -232,7 +232,7 @@ describe('keys', () => {
       await screen.press('r');
       await screen.sees('Checking now.');
       expect(screen.session.asked).toEqual([`log ${host('h1')}`, `look ${host('h1')}`]);
-      expect(screen.copied).toEqual([expect.stringMatching(/^✔ ready {2}h1 /)]);
+      expect(screen.copied).toEqual([expect.stringMatching(/^h1 +✔ ready /)]);
       screen.session.set({ ...healthy, now: NOW + 5_000 });
       await screen.until((text) => !text.includes('Checking now.'), 'no message');
     }));

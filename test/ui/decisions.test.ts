@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import type { Dialog } from '../../source/ui/dialogs.ts';
-import type { Drawing } from '../../source/ui/drawing.ts';
+import { createDrawing } from '../../source/ui/drawing.ts';
 import { unknownLock } from '../../source/ui/hooks/use-change.ts';
 import { pendingQuestionKey } from '../../source/ui/keys/change.ts';
 import { keyBindings } from '../../source/ui/keys/index.ts';
@@ -13,16 +13,7 @@ import { type PlayedChange, playChange, procedureFor } from '../support/played-c
 import { changes, models } from '../support/samples.ts';
 import { host } from '../support/world.ts';
 
-const drawing: Drawing = {
-  lines: [],
-  cut: false,
-  ids: [],
-  page: 1,
-  maxScroll: 0,
-  maxLeft: 0,
-  cursor: null,
-  subject: null,
-};
+const drawing = createDrawing({ kind: 'focus', above: null, pane: null, below: [] }, []);
 
 const panelOf = (change: PlayedChange) => {
   const { run, steps, now } = change.snapshot();

@@ -3,7 +3,6 @@ import { addPeer } from '../../source/change/procedures/add.ts';
 import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import { primePeer } from '../../source/change/procedures/prime.ts';
 import { syncConfig } from '../../source/change/procedures/sync.ts';
-import { plainText } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
 import { pendingQuestionKey } from '../../source/ui/keys/change.ts';
 import { bindingLabel, findBindings, keyBindings } from '../../source/ui/keys/index.ts';
@@ -71,6 +70,7 @@ const press = (shown: Shown, label: string): readonly string[] => {
     shell: note('shell'),
     suspend: note('suspend'),
     redraw: note('redraw'),
+    showClusters: note('clusters'),
     quit: note('quit'),
   });
   return did;
@@ -79,20 +79,20 @@ const press = (shown: Shown, label: string): readonly string[] => {
 it.each(Object.entries(screens))('every key that %s offers works, and is in its help', (_, sample) => {
   const shown = sample();
   const context = screenContextFor(shown, 200, 60);
-  const { lines } = draw(context);
-  // The bar and the boxes print a key in bold, and then what it does.
-  const offered = lines
-    .filter((parts) => parts === lines.at(-1) || plainText(parts).includes('┃'))
-    .flat()
-    .filter(({ text, tone }) => tone === 'strong' && /^(?:[^\s_▸]|Enter|Esc|Tab)$/.test(text))
-    .map(({ text }) => text);
+  const { body, keys } = draw(context);
+  const panes = body.kind === 'dashboard' ? body.top : [body.pane];
+  const inPanes = panes.flatMap((pane) => (pane?.frame === 'heavy' ? pane.lines.flat() : []));
+  const offered = [
+    ...keys.flatMap(({ key }) => (key === 'Space' ? [] : key)),
+    ...inPanes.flatMap(({ text, tone }) => (tone === 'key' ? text.trim() || [] : [])),
+  ];
   expect(offered.length).toBeGreaterThan(1);
   const [help] = plain(
     frame({ ...shown, at: { screen: 'help' }, back: [context.state.at] }, 200, 99).join('\n'),
   ).split('STATES');
   for (const key of new Set(offered)) {
     expect(press(shown, key).join(), key).toMatch(/^(?!refused)./);
-    expect(help).toContain(`\n ${key} `);
+    expect(help).toContain(`\n │ ${key} `);
   }
 });
 

@@ -85,6 +85,6 @@ it.each([
 ])('a filter that matches %s', (_, filter, peers, isListed) => {
   const model = modelOf(hostsWith({ h4: { containers: containersOf([container('auth2')]) } }));
   const lines = linesOf({ model, filter });
-  expect(lines.flatMap((text) => /✔ ready +(h\d)/.exec(text)?.[1] ?? [])).toEqual(peers);
+  expect(lines.flatMap((text) => /(h\d) +✔ ready/.exec(text)?.[1] ?? [])).toEqual(peers);
   expect(lines.some((text) => /h4 +auth2/.test(text))).toBe(isListed);
 });

@@ -10,8 +10,8 @@ export const severityGlyph: Readonly<Record<StyledText['tone'], string>> = {
   plain: '·',
 };
 
-const signs = '●◐○✔✖▲·▸…─–’“”◌━┃┏┓┗┛█▉▊▋▌▍▎▏';
-const ascii = `#~o+x!.>~--'""c=|====##==--..`;
+const signs = '●◐○✔✖▲·▸…─–’“”◌━┃┏┓┗┛│╭╮╰╯▇';
+const ascii = `#~o+x!.>~--'""c=|====|++++#`;
 
 /** Maps each character outside ASCII that the screens use to an ASCII replacement of the same width. */
 export const asciiFor: ReadonlyMap<string, string> = new Map(
@@ -28,10 +28,11 @@ export function toAscii(text: string): string {
   ).join('');
 }
 
-const eighths = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
-
-/** Draws a share from 0 to 1 as a horizontal bar in `columns`. Anything above zero shows at least a sliver. */
-export function shareBar(share: number, columns: number): string {
-  const parts = Math.max(share > 0 ? 1 : 0, Math.round(Math.min(1, Math.max(0, share)) * columns * 8));
-  return ('█'.repeat(Math.floor(parts / 8)) + (eighths[parts % 8] ?? '')).padEnd(columns);
-}
+/**
+ * Draws a share from 0 to 1 as a horizontal bar in `columns`. Anything above zero gets at least one block. The blocks are
+ * lower than a line, so that the bars of neighbouring rows don't merge.
+ */
+export const shareBar = (share: number, columns: number): string =>
+  '▇'
+    .repeat(Math.max(share > 0 ? 1 : 0, Math.round(Math.min(1, Math.max(0, share)) * columns)))
+    .padEnd(columns);

@@ -4,7 +4,12 @@ import { toAscii } from './glyphs.ts';
 import { colorize, type Tone } from './palette.ts';
 
 /** A piece of a line in one tone. Never holds a line break or an escape sequence. */
-export type Span = { readonly text: string; readonly tone: Tone };
+export type Span = {
+  readonly text: string;
+  readonly tone: Tone;
+  /** Marks the last span of a line as one that stands at the right edge. */
+  readonly isRight?: true;
+};
 
 /** One line of the screen, before it is painted. */
 export type Line = readonly Span[];
@@ -16,8 +21,13 @@ export const line = (text: string, tone: Tone = 'plain'): Line => [span(text, to
 /** An empty line. */
 export const blank: Line = [];
 
+/** Adds a text at the right edge of a line. An empty text adds nothing. */
+export const withRight = (left: Line, text: string, tone: Tone = 'dim'): Line =>
+  text === '' ? left : [...left, { text, tone, isRight: true }];
+
 /** Returns the text of a line without its tones. */
-export const plainText = (parts: Line): string => parts.map((part) => part.text).join('');
+export const plainText = (parts: Line): string =>
+  parts.map(({ text, isRight }) => (isRight ? `  ${text}` : text)).join('');
 
 /** Returns the width of a line in terminal columns. */
 export const lineWidth = (parts: Line): number => parts.reduce((sum, part) => sum + width(part.text), 0);
@@ -29,7 +39,7 @@ export function fitText(text: string, columns: number, align: 'left' | 'right' =
   return align === 'left' ? cut + fill : fill + cut;
 }
 
-/** Cuts a line to at most `columns`. A line that was cut ends with `…`. */
+/** Cuts a line to at most `columns`, and ends it with `…` then. Ink can cut, too, but has no ASCII sign for it. */
 export function cutLine(parts: Line, columns: number): Line {
   if (lineWidth(parts) <= columns) return parts;
   const kept: Span[] = [];
@@ -46,12 +56,20 @@ export function cutLine(parts: Line, columns: number): Line {
   return kept;
 }
 
+/** Splits a warning so that only its signs are yellow: yellow words can't be read on a light background. */
+const withYellowSigns = (part: Span): Line =>
+  part.tone === 'warning'
+    ? part.text
+        .split(/([▲◐?](?= |$)|▇+)/)
+        .flatMap((text, at) => (text === '' ? [] : span(text, at % 2 ? 'warning' : 'plain')))
+    : [part];
+
 /** Returns a function that turns a line into text with escape codes. Adjacent spans of one tone share their codes. */
 export const createPainter =
   ({ color, ascii }: { readonly color: boolean; readonly ascii: boolean }) =>
   (parts: Line): string => {
     const runs: Span[] = [];
-    for (const { text, tone } of parts) {
+    for (const { text, tone } of parts.flatMap(withYellowSigns)) {
       const last = runs.at(-1);
       if (last?.tone === tone) runs[runs.length - 1] = { tone, text: last.text + text };
       else runs.push({ tone, text });
@@ -77,3 +95,15 @@ export const paragraph = (text: string, columns: number, tone?: Tone): readonly 
 
 /** Indents a line by one space. */
 export const indented = (parts: Line): Line => [span(' '), ...parts];
+
+/** Wraps a text to `columns` with a hanging indent: the first line begins with `label`, the others with as many spaces. */
+export const wrapWithLabel = (
+  label: string | Span,
+  text: string,
+  columns: number,
+  tone?: Tone,
+): readonly Line[] => {
+  const head = typeof label === 'string' ? span(label, tone) : label;
+  const margin = span(' '.repeat(lineWidth([head])));
+  return wrap(text, columns - margin.text.length).map((part, at) => [at ? margin : head, span(part, tone)]);
+};

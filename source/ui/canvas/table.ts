@@ -52,7 +52,7 @@ export function layOutTable<Row>(columns: readonly Column<Row>[], rows: readonly
   }
 
   return {
-    header: line(hasOpenEnd ? titles : fitText(titles, offset), 'strong'),
+    header: line(hasOpenEnd ? titles : fitText(titles, offset), 'dim'),
     drawRow: (row, isSelected = false) =>
       sized.map(({ column, size, before, after }) => {
         const { text, tone } = toSpan(column.cell(row, isSelected));

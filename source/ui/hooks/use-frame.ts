@@ -1,25 +1,24 @@
+import { isDeepStrictEqual } from 'node:util';
 import { useCallback, useRef, useSyncExternalStore } from 'react';
 import type { ActiveChange } from '../../session/change/model.ts';
 import type { Model, Session } from '../../session/model.ts';
 import type { Attention } from '../attention.ts';
+import type { ScreenContent } from '../draw.ts';
 import type { Answerable } from '../shown-frame.ts';
 
-/** One rendered screen: its painted lines, what on it can be answered, and the attention that it needs. */
+/** One frame: what is on the screen, what on it can be answered, and the attention that it needs. */
 export type Frame = Answerable & {
-  readonly lines: readonly string[];
+  readonly content: ScreenContent;
   readonly need: Attention;
   /** Labels of the menu; none on other screens. */
   readonly menu: readonly string[];
 };
 
-const sameTexts = (a: readonly string[], b: readonly string[]): boolean =>
-  a.length === b.length && a.every((text, index) => text === b[index]);
 const isSameFrame = (a: Frame, b: Frame): boolean =>
   a.confirmationId === b.confirmationId &&
   a.need === b.need &&
   a.ask === b.ask &&
-  sameTexts(a.lines, b.lines) &&
-  sameTexts(a.menu, b.menu);
+  isDeepStrictEqual([a.content, a.menu], [b.content, b.menu]);
 
 /**
  * Subscribes to the session and the change, and returns their current frame. An update that changes nothing on the

@@ -1,21 +1,20 @@
 import { useApp, useInput, usePaste } from 'ink';
 import { useMemo } from 'react';
 import { bindingLabel, findBindings } from '../keys/index.ts';
-import { inputScreens, type KeyBinding, type Ui } from '../keys/key-binding.ts';
+import { filteredMenus, inputScreens, type KeyBinding, menuScreens, type Ui } from '../keys/key-binding.ts';
 import { keyLabel, maxTypedAtOnce, parseKeys, printable, SingleKey } from '../keys/key-names.ts';
 import { askAddressToAdd } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import type { MenuItem } from '../screens/menu.ts';
-import { editField, fieldLength, updateDialog } from '../ui-state.ts';
+import { editField, fieldLength, fieldText, updateDialog } from '../ui-state.ts';
 
 const onlyYes = 'Only y and Esc answer this.';
 
 /**
- * Handles the console's keyboard input: runs key bindings, and puts typed or pasted text into the open field. `items` are
- * those of the open menu, or null. Returns the `SingleKey` and the refusal callback for the `Menu` component, which
+ * Handles the console's keyboard input: runs key bindings, and puts typed or pasted text into the open field.
+ * Returns the `SingleKey` and the refusal callback for the `Menu` component, which
  * handles its cursor keys and Enter itself.
  */
-export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: readonly MenuItem[] | null) {
+export function useKeys(ui: Ui, currentContext: () => ScreenContext) {
   const { state: current, drawing, update, shownFrame } = ui;
   const { waitUntilRenderFlush } = useApp();
   const singleKey = useMemo(() => new SingleKey(), []);
@@ -32,18 +31,18 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: read
   /** Puts text into the field, or says why not. In the list of hosts to add, text is an address. */
   const type = (text: string, pasted: boolean) => {
     if (current().at.screen === 'add') askAddressToAdd(ui);
-    const { at: now, filter } = current();
+    const { at: now } = current();
     const isPaste = pasted || [...text].length > maxTypedAtOnce;
     if (now.screen === 'dialog' && now.dialog.yes) return ui.say(onlyYes);
     if (now.screen === 'dialog' && now.dialog.word !== undefined && isPaste)
       return update(updateDialog(() => ({ text: '', wrong: 'Pasted text is not taken here: type it.' })));
-    if (now.screen !== 'dialog' && now.screen !== 'filter')
+    if (![...inputScreens, ...filteredMenus].includes(now.screen))
       return ui.say('Pasted text is not taken here: no field is open.');
-    const room = fieldLength[now.screen];
+    const room = fieldLength[now.screen === 'dialog' ? 'dialog' : 'filter'];
     const added = printable(text);
     if (/\S\s*[\r\n]\s*\S/.test(text.slice(0, 2 * room)))
       ui.say('The text was not taken: it has several lines. Paste one line.');
-    else if ((now.screen === 'dialog' ? now.text : filter).length + added.length > room)
+    else if (fieldText(current()).length + added.length > room)
       ui.say(`The text was not taken: this field holds at most ${room} characters.`);
     else update(editField((before) => before + added));
   };
@@ -61,7 +60,12 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: read
     // Not every terminal marks a paste, and an address may be typed straight into the list of hosts. There j and k move.
     const mostKeys = now.screen === 'add' ? 0 : maxTypedAtOnce;
     const isUnmarkedText = printable(input).length > mostKeys && /[^jk]/.test(input);
-    if (isText && ((isTyping && !wantsYes) || isUnmarkedText)) {
+    // In a menu, j and k move until something else was typed.
+    const isFiltering =
+      filteredMenus.includes(now.screen) &&
+      names.length > 0 &&
+      (fieldText(current()) !== '' || /[^jk]/.test(input));
+    if (isText && ((isTyping && !wantsYes) || isUnmarkedText || isFiltering)) {
       type(input, false);
     } else {
       const found = findBindings(names, {
@@ -75,11 +79,8 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: read
       }
       const [name = ''] = names;
       if (found.length === 0 && names.length === 1) {
-        // The list of actions shows the key of each.
-        const item = items?.find(({ keys }) => keys?.includes(name));
-        if (item !== undefined) item.run(ui);
-        else if (wantsYes) ui.say(onlyYes);
-        else if (items === null && !isTyping) {
+        if (wantsYes) ui.say(onlyYes);
+        else if (!menuScreens.includes(now.screen) && !isTyping) {
           const isAway = now.screen !== 'change' && currentContext().change?.run.ended === null;
           ui.say(
             `${keyLabel(name)} does nothing here. ${isAway ? 'w goes back to the change' : '? shows all keys'}.`,

@@ -21,6 +21,7 @@ import {
 import { isShownChangeOver } from './change.ts';
 import {
   browseScreens,
+  filteredMenus,
   fixedLabel,
   goTo,
   inputScreens,
@@ -123,11 +124,16 @@ export const typingKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['backspace'],
-    on: inputScreens,
+    on: [...inputScreens, ...filteredMenus],
     help: 'delete a character',
     run: runUpdate(editField((text) => [...text].slice(0, -1).join(''))),
   },
-  { keys: ['ctrl-u'], on: inputScreens, help: 'clear the field', run: runUpdate(editField(() => '')) },
+  {
+    keys: ['ctrl-u'],
+    on: [...inputScreens, ...filteredMenus],
+    help: 'clear the field',
+    run: runUpdate(editField(() => '')),
+  },
 ];
 
 const moveKey = (
@@ -161,9 +167,22 @@ export const generalKeys: readonly KeyBinding[] = [
     },
   },
   {
+    keys: ['C'],
+    on: watchScreens,
+    help: 'the overview of all clusters',
+    requires: 'clusters',
+    label: ({ context: { can, change }, on }) => {
+      if (!can.clusters) return null;
+      if (change?.run.ended === null)
+        return { no: 'A change is open here. Finish, pause or cancel it first: w.' };
+      return on === 'grid' ? 'clusters' : '';
+    },
+    run: ({ showClusters }) => showClusters?.(),
+  },
+  {
     keys: [':'],
     on: watchScreens,
-    help: 'actions for the whole cluster',
+    help: 'all actions, in a list that filters as you type',
     label: ({ on }) => (on === 'grid' ? 'actions' : ''),
     run: goTo({ screen: 'actions' }),
   },

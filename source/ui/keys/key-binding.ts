@@ -38,6 +38,8 @@ export type Ui = {
   readonly suspend: () => void;
   /** Draws the whole screen, whatever else wrote to the terminal. */
   readonly redraw: () => void;
+  /** Leaves this cluster for the overview of all; null if there is none. */
+  readonly showClusters: (() => void) | null;
   readonly quit: () => void;
 };
 
@@ -99,6 +101,9 @@ export const browseScreens: readonly ScreenName[] = [...watchScreens, 'change', 
 export const inputScreens: readonly ScreenName[] = ['filter', 'dialog'];
 /** The screens that show a menu. */
 export const menuScreens: readonly ScreenName[] = ['actions', 'faults', 'add', 'sync'];
+
+/** The menus in which typed text is a filter. */
+export const filteredMenus: readonly ScreenName[] = ['actions', 'faults'];
 
 /** Returns the `run` of a binding that only changes the UI state. */
 export const runUpdate = (update: Update) => (ui: Ui) => ui.update(update);

@@ -26,10 +26,10 @@ export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
   const subject = record
     ? {
         name: 'the change',
-        text: changeMarkdown(reconcileWithLock(record, maintenance.current().lock.view)).join('\n'),
+        text: () => changeMarkdown(reconcileWithLock(record, maintenance.current().lock.view)).join('\n'),
       }
     : drawing().subject;
-  say(subject === null ? 'Nothing to copy here.' : `${subject.name}: ${copy(subject.text)}`);
+  say(subject === null ? 'Nothing to copy here.' : `${subject.name}: ${copy(subject.text())}`);
 };
 
 /** Whether the latest change belongs to another console. Only its lock is known here. */

@@ -238,6 +238,7 @@ const specialKeys: readonly KeyBinding[] = [
   },
   {
     keys: procedureKeys(addPeer.kind),
+    starts: addPeer.kind,
     on: ['grid'],
     help: 'add a peer',
     label: (where) => (hasNoClusterYet(where) ? null : clusterChangeLabel('add')(where)),

@@ -13,56 +13,69 @@ import {
 import { dangerDuringChange } from '../../findings/index.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
-import { alignLeftRight, boxWidth, drawBox, sideBySide, wideColumns, wrapWithLabel } from '../canvas/box.ts';
+import type { ChecklistContent, FocusBody } from '../body.ts';
 import type { Tone } from '../canvas/palette.ts';
-import { panelBox } from '../canvas/panel-box.ts';
-import { blank, exactWrap, type Line, line, span } from '../canvas/spans.ts';
-import { bodyHeight, type Drawing, fullScreen } from '../drawing.ts';
-import { keyBar } from '../key-bar.ts';
+import { blank, exactWrap, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
+import { bodyHeight, createDrawing, type Drawing } from '../drawing.ts';
+import { type KeyHint, keyHints } from '../key-hints.ts';
+import { keyLabelForAction } from '../keys/change.ts';
+import {
+  frameHeight,
+  mainPaneWidth,
+  minFramedHeight,
+  type PaneContent,
+  paneHeight,
+  sidePaneWidth,
+  wideColumns,
+} from '../pane-content.ts';
 import { currentDialog, type ScreenContext } from '../screen-context.ts';
-import type { ScreenOf } from '../ui-state.ts';
+import { type ScreenOf, windowTop } from '../ui-state.ts';
+import { scrollPane, showQuestion } from './focus.ts';
+import { panelPane } from './panel-pane.ts';
 
 const phaseSigns: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
-  waiting: ['·', 'plain'],
-  checking: ['▸', 'strong'],
+  waiting: ['·', 'dim'],
+  checking: ['▸', 'key'],
   blocked: ['▲', 'warning'],
-  ready: ['▸', 'strong'],
-  running: ['▸', 'strong'],
-  verifying: ['▸', 'strong'],
-  uncertain: ['?', 'warning'],
+  ready: ['▸', 'key'],
+  running: ['▸', 'key'],
+  verifying: ['▸', 'key'],
+  uncertain: ['?', 'unknown'],
   failed: ['✖', 'critical'],
   done: ['✔', 'good'],
-  skipped: ['–', 'plain'],
+  skipped: ['–', 'dim'],
 };
 
-/** Draws the checklist of a change as a column, with one line for each stage. */
-function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
+/** Returns the checklist of a change. If it has more stages than fit into `room` lines, those around the current one. */
+function checklist({ run: given, reason }: ChangeState, width: number, room: number): ChecklistContent {
   const run = withPlannedState(given);
   const stages = buildStages(run);
-  return [
-    alignLeftRight([span(fullTitle(run), 'strong')], reason, 42),
-    ...stages.map((stage): Line => {
-      const { phase, title, note } = stage;
-      const [sign, tone] = phaseSigns[phase];
-      return alignLeftRight(
-        [
-          span(`${sign} `, tone),
-          span(`${stageNumber(stages, stage) ?? ' '} ${formatForDisplay(run, title)}`),
-        ],
-        note,
-        42,
-      );
+  const current = stages.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
+  const page = Math.max(1, room - frameHeight);
+  const top = windowTop(current - 2, current < 0 ? stages.length - 1 : current, page, stages.length);
+  return {
+    title: fullTitle(run),
+    reason,
+    width,
+    stages: stages.slice(top, top + page).map((stage, at) => {
+      const [sign, tone] = phaseSigns[stage.phase];
+      return {
+        sign: line(`${sign} `, tone),
+        title: `${stageNumber(stages, stage) ?? ' '} ${formatForDisplay(run, stage.title)}`,
+        note: stage.note,
+        isCurrent: top + at === current,
+      };
     }),
-  ];
+  };
 }
 
-/** Draws the progress of a change in one line, for a terminal without room for the column. */
+/** Draws the progress of a change in one line, for a terminal without room for the checklist. */
 function stageLine(model: ChangeState): Line {
   const run = withPlannedState(model.run);
   const stages = buildStages(run);
   const where = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
   return [
-    span(` ${fullTitle(run)}`, 'strong'),
+    span(fullTitle(run), 'strong'),
     span(`${where && '   '}${where}   `),
     ...stagesToConfirm(stages).map(({ phase }) => span(`${phaseSigns[phase][0]} `, phaseSigns[phase][1])),
   ];
@@ -73,20 +86,24 @@ function checkLines(model: ChangeState, columns: number): readonly Line[] {
   const phase = model.run.phases[model.run.at];
   const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
   const open = checks.filter(({ level }) => level !== 'pass');
-  const tones = { pass: 'good', warn: 'warning', block: 'critical', unknown: 'info' } as const;
+  const tones = { pass: 'good', warn: 'warning', block: 'critical', unknown: 'unknown' } as const;
   const marks = { pass: ' ✔ ', warn: ' ▲ ', block: ' ✖ ', unknown: ' ? ' };
   return [
     line(' CHECKS', 'strong'),
     ...[...open, ...checks.filter((one) => !open.includes(one))].flatMap(({ level, title, because }) => {
       const text = formatForDisplay(model.run, level === 'pass' ? title : because);
-      return wrapWithLabel(span(marks[level], tones[level]), text, columns - 2);
+      return wrapWithLabel(span(marks[level], tones[level]), text, columns);
     }),
     ...(checks.length === 0 ? [line('   none now')] : []),
   ];
 }
 
-/** Draws the lines under the box: what is dangerous now, how many checks passed, and how to undo the step. */
-function linesBelowBox({ model: { view }, columns }: ScreenContext, run: Run, panel: Panel): readonly Line[] {
+/** Draws the lines under the pane: what is dangerous now, how many checks passed, and how to undo the step. */
+function linesBelowPane(
+  { model: { view }, columns }: ScreenContext,
+  run: Run,
+  panel: Panel,
+): readonly Line[] {
   const danger = dangerDuringChange(view);
   const isResetLockedOut =
     danger?.id === 'removed-came-back' && danger.suggestedChange && run.ended?.how !== 'finished';
@@ -94,28 +111,63 @@ function linesBelowBox({ model: { view }, columns }: ScreenContext, run: Run, pa
   const phase = run.phases[run.at];
   const isAsked = run.ended === null && (phase?.phase === 'ready' || phase?.phase === 'blocked');
   const passed = isAsked ? phase.checks.filter(({ level }) => level === 'pass').length : 0;
-  const say = (text: string, tone?: Tone) => wrapWithLabel(' ', text, boxWidth(columns) + 1, tone);
+  const say = (text: string, tone?: Tone) => wrapWithLabel(' ', text, mainPaneWidth(columns), tone);
   return [
     ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${remedy}`, 'critical') : []),
-    ...(passed > 0 ? [line(` ✔ ${plural(passed, 'check')} passed just now (v)`, 'good')] : []),
+    ...(passed > 0 ? [[span(' ✔ ', 'good'), span(`${plural(passed, 'check')} passed just now (v)`)]] : []),
     ...panel.below.flatMap((text) =>
-      text.startsWith(' ') ? exactWrap(text, columns - 1).map((part) => line(` ${part}`)) : say(text),
+      text.startsWith(' ')
+        ? exactWrap(text, mainPaneWidth(columns) - 1).map((part) => line(` ${part}`))
+        : say(text),
     ),
   ];
 }
 
 /**
  * Returns a function that tells whether a panel is wholly on a screen of this size. It leaves room for the header, the line
- * above the box, a notice and the key bar.
+ * above the pane, a notice and the key bar.
  */
 export const fitsOnScreen =
   (columns: number, height: number) =>
   (panel: Panel): boolean =>
-    drawBox(panelBox(panel, columns), columns).length <= height - 4;
+    paneHeight(panelPane(panel, columns)) <= height - 4;
+
+/** The fewest lines below the pane in which the list of checks is of use. */
+const roomForChecks = 6;
 
 /**
- * Draws the screen of a change or plan: a box with what to decide or wait for, the checklist beside it, and the checks
- * below it if they were opened. `field`: the lines of an open dialog, which are drawn inside the box.
+ * Returns the keys of the bar. What isn't on the screen can't be confirmed, so the bar doesn't offer it then. Of the keys
+ * that the pane shows, the bar repeats only `y`.
+ */
+function changeKeyHints(
+  context: ScreenContext,
+  panel: Panel,
+  cut: boolean,
+  isScrolled: boolean,
+): readonly KeyHint[] {
+  const actions = panel.actions.filter(
+    ({ action }) => !cut || !['yes', 'first', 'rest', 'accept'].includes(action),
+  );
+  const inPane = panel.actions.flatMap(({ action, does }) =>
+    cut || isScrolled || does === '' || action === 'yes' ? [] : keyLabelForAction(action),
+  );
+  return keyHints({ ...context, panel: { ...panel, actions } }, 'change').filter(
+    ({ key }) => !inPane.includes(key) || key === 'Esc',
+  );
+}
+
+/** Returns the pane of a change. The question of an open dialog takes the place of a line that it quotes. */
+function changePane(context: ScreenContext, panel: Panel, field: readonly Line[] | null): PaneContent {
+  const asked = currentDialog(context)?.about[0] ?? '';
+  const lines = panel.lines
+    .filter(({ text, indent }) => !indent || text === '' || !asked.endsWith(`? ${text}`))
+    .filter(({ text }, index, all) => text !== '' || all[index - 1]?.text !== '');
+  return panelPane({ ...panel, lines }, context.columns, field);
+}
+
+/**
+ * Draws the screen of a change or plan: a pane with what to decide or wait for, the checklist beside it, and the checks
+ * below it if they were opened. `field`: the lines of an open dialog, which are drawn inside the pane.
  */
 export function changeScreen(
   context: ScreenContext,
@@ -124,64 +176,49 @@ export function changeScreen(
 ): Drawing {
   const { change: model, panel, columns } = context;
   if (model === null || panel === null)
-    return fullScreen(context, [blank, line(' Checking the hosts…')], keyBar(context, 'change'));
-  const planning = model.run.lock.kind === 'none';
-  const room = bodyHeight(context) - 1;
-  const asked = currentDialog(context)?.about[0] ?? '';
-  // A question that quotes a line of the box takes its place.
-  const lines = panel.lines
-    .filter(({ text, indent }) => !indent || text === '' || !asked.endsWith(`? ${text}`))
-    .filter(({ text }, index, all) => text !== '' || all[index - 1]?.text !== '');
-  const box = drawBox(panelBox({ ...panel, lines }, columns, field), columns);
-  const opened = at.open === 'checks' ? checkLines(model, columns) : [];
-
-  // The box stays, and what is below it scrolls.
-  const beside = sideBySide(box, planning ? [] : stageColumn(model), columns);
-  let fixed: readonly Line[] = beside.slice(0, box.length);
-  let scrolling: readonly Line[] = [
-    ...beside.slice(box.length),
-    ...(planning ? [] : linesBelowBox(context, model.run, panel)),
-    ...(opened.length === 0 ? [] : [blank, ...opened]),
-  ];
-  let cut = false;
+    return createDrawing(
+      { kind: 'focus', above: null, pane: null, below: [blank, line('Checking the hosts…')] },
+      keyHints(context, 'change'),
+    );
+  const height = bodyHeight(context);
+  const isPlan = model.run.lock.kind === 'none';
+  const isWide = columns >= wideColumns && height >= minFramedHeight;
+  const above = isPlan || isWide || height <= minFramedHeight ? null : stageLine(model);
+  const room = height - (above === null ? 0 : 1);
+  const withProgress = (body: FocusBody): FocusBody => ({
+    ...body,
+    above,
+    ...(isWide && !isPlan && { checklist: checklist(model, sidePaneWidth(columns), room) }),
+  });
+  const pane = changePane(context, panel, field);
+  const below = isPlan ? [] : linesBelowPane(context, model.run, panel);
+  const subject = {
+    name: 'the change',
+    text: () => [fullTitle(model.run), ...panel.lines.map(({ text }) => text.trimEnd())].join('\n'),
+  };
   if (field !== null) {
-    // The question is at the end of the box.
-    fixed = fixed.slice(-room);
-    cut = field.length + 1 > room;
-  } else if (opened.length > 0 && room - box.length < 6) {
-    // The list of checks replaces a box that leaves it no room.
-    fixed = [line(' v: back to the question', 'inverse'), blank];
-    scrolling = opened;
-    cut = true;
-  } else if (box.length > room || (box.length < room && room - box.length < Math.min(6, scrolling.length))) {
-    // Where little room is left below the box, all scrolls together.
-    scrolling = [...fixed, ...scrolling];
-    fixed = [];
+    const { body, cut } = showQuestion(pane, field.length, room, below);
+    return createDrawing(withProgress(body), keyHints(context, 'dialog'), { cut, subject });
   }
 
-  const space = Math.max(0, room - fixed.length);
-  const maxScroll = Math.max(0, scrolling.length - space);
-  const scroll = Math.min(at.scroll ?? 0, maxScroll);
-  const shown = scrolling.slice(scroll, scroll + space);
-  const unread = model.run.ended === null && fixed.length === 0 && scroll + space < box.length;
-  if (unread || (scroll < maxScroll && space > 0))
-    shown[shown.length - 1] = line(
-      unread ? ' read to the end to decide (Space)' : ` ${maxScroll - scroll + 1} more lines (Space)`,
-      'inverse',
-    );
-  cut ||= unread;
-
-  // What isn't on the screen can't be confirmed, so the key bar doesn't offer it.
-  const offered = panel.actions.filter(({ action }) => !cut || !['yes', 'first', 'accept'].includes(action));
-  const bar = keyBar({ ...context, panel: { ...panel, actions: offered } }, field ? 'dialog' : 'change');
-  const top = columns >= wideColumns || planning ? blank : stageLine(model);
-  return fullScreen(context, [top, ...fixed, ...shown], bar, {
-    page: Math.max(1, space),
-    maxScroll,
-    cut,
-    subject: {
-      name: 'the change',
-      text: [fullTitle(model.run), ...panel.lines.map(({ text }) => text.trimEnd())].join('\n'),
-    },
-  });
+  const checks = at.open === 'checks' ? checkLines(model, mainPaneWidth(columns)) : [];
+  // The list of checks replaces a pane that leaves it no room.
+  const isReplaced = checks.length > 0 && room - paneHeight(pane) < roomForChecks;
+  const wayBack: PaneContent = {
+    ...pane,
+    frame: 'none',
+    lines: [line(' v: back to the question ', 'inverse')],
+  };
+  const isOpen = model.run.ended === null;
+  const { body, page, maxScroll, isUnread } = scrollPane(
+    isReplaced ? wayBack : pane,
+    isReplaced ? checks : [...below, ...(checks.length > 0 ? [blank, ...checks] : [])],
+    room,
+    at.scroll ?? 0,
+    isOpen ? 'read to the end to decide' : 'more lines',
+  );
+  const cut = isReplaced || (isOpen && isUnread);
+  const readOn = isUnread ? [{ key: 'Space', label: 'read on', isEssential: true }] : [];
+  const keys = [...readOn, ...changeKeyHints(context, panel, cut, isUnread || body.pane === null)];
+  return createDrawing(withProgress(body), keys, { page, maxScroll, cut, subject });
 }

@@ -43,5 +43,5 @@ export function commandScreen(
     name: 'the command',
   });
   const text = sections.flatMap((one) => [one.title, ...one.lines.map((each) => each.text)]).join('\n');
-  return { ...drawn, matches, subject: { name: 'the command', text: text.trim() } };
+  return { ...drawn, matches, subject: { name: 'the command', text: () => text.trim() } };
 }

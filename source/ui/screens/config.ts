@@ -3,9 +3,8 @@ import { type ConfigTable, configTable } from '../../cluster/describe/config-tab
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { failedResults } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { wrapWithLabel } from '../canvas/box.ts';
 import type { Tone } from '../canvas/palette.ts';
-import { blank, type Line, span } from '../canvas/spans.ts';
+import { blank, type Line, span, wrapWithLabel } from '../canvas/spans.ts';
 import { type Column, columnWidth, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';

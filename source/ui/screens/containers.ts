@@ -12,9 +12,9 @@ import {
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { countContainers, type HostContainers } from '../../host/containers.ts';
 import type { HostState } from '../../host/host-state.ts';
-import { wrapWithLabel } from '../canvas/box.ts';
-import { type Line, line, lineWidth, span } from '../canvas/spans.ts';
+import { type Line, line, lineWidth, paragraph, span, wrapWithLabel } from '../canvas/spans.ts';
 import { type Column, drawTable, layOutTable } from '../canvas/table.ts';
+import { type PaneContent, textWidth, thinPane } from '../pane-content.ts';
 
 type Row = ReturnType<typeof describeContainerRow> & { readonly isCutOff: boolean; readonly host?: string };
 
@@ -25,16 +25,16 @@ const toRow = (container: ListedContainer): Row => ({
 
 /** Returns the columns of a table of containers, without the DNS names. `indent` is the space before the first. */
 const containerColumns = (indent: number, maxName: number): readonly Column<Row>[] => [
-  { title: 'container', cell: ({ name }) => name, minWidth: 9, maxWidth: maxName, padding: [indent, 2] },
-  { title: 'address', cell: ({ addresses }) => addresses, minWidth: 7, maxWidth: 37, padding: [0, 2] },
+  { title: 'CONTAINER', cell: ({ name }) => name, minWidth: 9, maxWidth: maxName, padding: [indent, 2] },
+  { title: 'ADDRESS', cell: ({ addresses }) => addresses, minWidth: 7, maxWidth: 37, padding: [0, 2] },
   {
-    title: 'attached',
+    title: 'ATTACHED',
     cell: ({ attached, isCutOff }) => span(attached, isCutOff ? 'critical' : 'plain'),
     minWidth: 8,
     padding: [0, 2],
   },
 ];
-const dnsColumn: Column<Row> = { title: 'DNS names', cell: ({ dnsNames }) => dnsNames };
+const dnsColumn: Column<Row> = { title: 'DNS NAMES', cell: ({ dnsNames }) => dnsNames };
 
 /** Draws the containers of a host. DNS names that don't fit into a row get lines of their own, so that none is cut. */
 const containerTable = memoize((containers: HostContainers, columns: number): readonly Line[] => {
@@ -75,30 +75,39 @@ export function containerSection(host: HostState, columns: number): readonly Lin
   ];
 }
 
-/** Draws the result of a search in at most `room` lines. Only the matches that fit are laid out. */
-export function searchLines(
+/** Draws the containers of a host in one line each, with as many columns as a pane has room for. */
+export const containerRows = memoize((containers: HostContainers, columns: number): readonly Line[] => {
+  const rows = listContainers(containers).map(toRow);
+  const [name, address, attached] = containerColumns(0, Math.max(12, columns >> 1));
+  const wanted = [
+    name,
+    address,
+    rows.some(({ isCutOff }) => isCutOff) || columns > 70 ? attached : undefined,
+  ];
+  return drawTable([...wanted.filter((column) => column !== undefined), dnsColumn], rows);
+});
+
+/** Returns the pane with the result of a search, of at most `room` lines of text. Only the matches that fit are laid out. */
+export function searchPane(
   view: ClusterView,
   search: ContainerSearch,
-  columns: number,
+  width: number,
   room: number,
-): readonly Line[] {
+): PaneContent {
   const { matches, isExact } = search;
-  const gaps = describeSearchGaps(view, search).flatMap((text) => wrapWithLabel(' ', text, columns));
-  if (matches.length === 0) return gaps.slice(0, room);
-  const shown = matches.slice(0, Math.max(1, room - 2 - Math.min(2, gaps.length)));
+  const gaps = describeSearchGaps(view, search).flatMap((text) => paragraph(text, textWidth(width)));
+  if (matches.length === 0) return thinPane('no container matches', width, gaps.slice(0, room));
+  const shown = matches.slice(0, Math.max(1, room - 1 - Math.min(2, gaps.length)));
   const rows = shown.map(({ host, container }) => ({ ...toRow(container), host: displayName(view, host) }));
   const hostColumn: Column<Row> = {
-    title: 'host',
-    cell: ({ host = '' }) => host,
+    title: 'HOST',
+    cell: ({ host = '' }) => span(host, 'strong'),
     minWidth: 4,
     maxWidth: 24,
-    padding: [3, 2],
+    padding: [0, 2],
   };
-  const [header = [], ...table] = drawTable([hostColumn, ...containerColumns(0, 28), dnsColumn], rows);
-  const title = [
-    span(` ${plural(matches.length, 'container matches', 'containers match')}`, 'strong'),
-    span(isExact ? '' : ' in part'),
-    span(shown.length < matches.length ? `, ${shown.length} shown` : ''),
-  ];
-  return [title, ...(room > 2 ? [header] : []), ...table, ...gaps].slice(0, room);
+  const table = drawTable([hostColumn, ...containerColumns(0, 28), dnsColumn], rows);
+  const count = plural(matches.length, 'container matches', 'containers match');
+  const title = `${count}${isExact ? '' : ' in part'}${shown.length < matches.length ? `, ${shown.length} shown` : ''}`;
+  return thinPane(title, width, [...table.slice(room > 1 ? 0 : 1), ...gaps].slice(0, room));
 }

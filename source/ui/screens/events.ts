@@ -2,9 +2,8 @@ import { plural } from '../../base/text/formatting.ts';
 import { changeEvents } from '../../change/describe/events.ts';
 import { changeMarkdown, changePage } from '../../change/describe/record.ts';
 import type { EventLine } from '../../host/inventory.ts';
-import { wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
-import { type Line, line, span } from '../canvas/spans.ts';
+import { type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import { changeRecords, type ScreenContext } from '../screen-context.ts';
 import { drawPage } from './page.ts';
@@ -46,6 +45,6 @@ export function recordScreen(context: ScreenContext): Drawing {
   const drawn = drawPage(context, 'record', { title: 'LAST CHANGE', lines, name: 'the change' });
   return {
     ...drawn,
-    subject: record ? { name: 'the change', text: changeMarkdown(record).join('\n') } : null,
+    subject: record ? { name: 'the change', text: () => changeMarkdown(record).join('\n') } : null,
   };
 }

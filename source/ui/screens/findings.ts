@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../base/text/formatting.ts';
+import { plural } from '../../base/text/formatting.ts';
 import { displayName, hostDisplayName, withHostNames } from '../../cluster/describe/peer-status.ts';
 import { describeUnchecked } from '../../cluster/traffic/describe.ts';
 import { type Finding, remedyLines } from '../../findings/finding.ts';
@@ -6,25 +6,28 @@ import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
 import { adviceGivenLock } from '../../session/change/lock-view.ts';
-import { alignLeftRight, type Box, boxTextWidth, wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
-import { blank, indented, type Line, line, paragraph, span, wrap } from '../canvas/spans.ts';
+import {
+  blank,
+  indented,
+  type Line,
+  line,
+  paragraph,
+  span,
+  withRight,
+  wrap,
+  wrapWithLabel,
+} from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import { findFixKey } from '../keys/index.ts';
 import { whyChangeCannotStart } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { shownSeverity } from '../severity.ts';
+import { findingAge } from '../timeline.ts';
 import { drawPage } from './page.ts';
 
-/**
- * Formats how long this console has seen a finding about one peer; empty for other findings. A peer counts as down since
- * it fell silent, which is before weave notices.
- */
-function findingAge({ id, peers, title }: Finding, { model: { view, now, found } }: ScreenContext): string {
-  const host = view.peers.find((peer) => peer.id === peers[0])?.host;
-  const isDown = id === 'owner-unreachable' && host?.poll?.kind === 'silent';
-  const since = (isDown ? host.since : found.get(title)) ?? now;
-  return peers.length === 1 && since < now ? formatDuration(now - since) : '';
-}
+/** The columns that are kept free for the age of a finding, such as `seen for 59 min`. */
+const ageWidth = 16;
 
 /**
  * Draws a finding: what is wrong, why, what to do, and the key that fixes it. `target`: the peer that keys act on now.
@@ -37,8 +40,11 @@ export function findingLines(
   target: HostAddress | null,
   isSpaced = false,
 ): readonly Line[] {
-  const tone = finding.severity;
-  const [title = '', ...rest] = wrap(finding.title, columns - 10);
+  const severity = shownSeverity(context.model.view, finding.severity, finding.peers);
+  const tone = severity === 'critical' ? severity : 'strong';
+  const age = findingAge(finding, context);
+  // The title doesn't wrap anew whenever the age grows.
+  const [title = '', ...rest] = wrap(finding.title, columns - 2 - Math.min(columns >> 2, ageWidth));
   const fix = findFixKey(context, finding);
   const remedy = adviceGivenLock(
     context.lock.view,
@@ -55,11 +61,7 @@ export function findingLines(
       : `Select ${displayName(context.model.view, fix.target)}, then `;
   const between = isSpaced ? [blank] : [];
   return [
-    alignLeftRight(
-      [span(`${severityGlyph[finding.severity]} ${title}`, tone)],
-      findingAge(finding, context),
-      columns,
-    ),
+    withRight([span(`${severityGlyph[severity]} `, severity), span(title, tone)], age),
     ...rest.map((text) => line(`  ${text}`, tone)),
     ...between,
     ...wrapWithLabel('  ', finding.because, columns),
@@ -68,7 +70,7 @@ export function findingLines(
     ...(finding.blocked && whyChangeCannotStart(context) === null
       ? paragraph(`Blocked now: ${finding.blocked}`, columns)
       : []),
-    ...(fix === null ? [] : [[span(elsewhere), span(fix.key, 'strong'), span(`  ${fix.does}`)]]),
+    ...(fix === null ? [] : [[span(elsewhere), span(fix.key, 'key'), span(`  ${fix.does}`)]]),
   ];
 }
 
@@ -83,21 +85,6 @@ const findingsTitle = (findings: readonly Finding[]): string => {
   if (saved === 0) return problems === 0 ? 'FINDINGS' : `FINDINGS: ${problems}`;
   return `FINDINGS: ${problems}, and ${plural(saved, 'note')}`;
 };
-
-/**
- * Returns the box in which the grid shows the worst finding, in at most `room` lines. Returns null if there are no
- * findings, or only those of severity `info`.
- */
-export function findingBox(context: ScreenContext, room: number, target: HostAddress | null): Box | null {
-  const findings = collectFindings(context.model.view).filter(({ severity }) => severity !== 'info');
-  const [worst] = findings;
-  if (worst === undefined) return null;
-  const columns = boxTextWidth(context.columns);
-  const spaced = findingLines(context, worst, columns, target, true);
-  const lines = spaced.length <= room ? spaced : findingLines(context, worst, columns, target).slice(0, room);
-  const title = findings.length === 1 ? '1 finding' : `1 of ${findings.length} findings (f)`;
-  return { title, tone: worst.severity, lines };
-}
 
 /** Draws the screen that lists all findings. */
 export function findingsScreen(context: ScreenContext): Drawing {

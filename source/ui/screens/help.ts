@@ -1,10 +1,11 @@
 import { width } from '../../base/text/width.ts';
-import { wrapWithLabel } from '../canvas/box.ts';
-import { blank, fitText, type Line, line, span } from '../canvas/spans.ts';
+import type { Tone } from '../canvas/palette.ts';
+import { fitText, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import { keyBindings } from '../keys/index.ts';
 import type { KeyBinding } from '../keys/key-binding.ts';
-import { keyLabel } from '../keys/key-names.ts';
+import { type KeyName, keyLabel } from '../keys/key-names.ts';
+import { separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenName } from '../ui-state.ts';
 import { drawPage } from './page.ts';
@@ -21,51 +22,59 @@ const peerStateLegend: readonly (readonly [string, string])[] = [
   ['stale data', 'it was removed and came back with its old data'],
 ];
 
-/** The screens that have keys of their own. */
-const screensWithKeys = ['grid', 'peer', 'config', 'prime', 'change', 'command', 'lock', 'dialog'] as const;
 const titles: Partial<Readonly<Record<ScreenName, string>>> = {
-  grid: 'ON THE GRID',
-  change: 'IN A CHANGE',
-  dialog: 'WHEN YOU ARE ASKED',
+  grid: 'the dashboard',
+  events: 'the timeline',
 };
 
-/** Draws the help: the keys of the screen that it was opened from, the states of a peer, then the keys of other screens. */
+/** The groups of the help, in their order. */
+const groups = ['LOOK', 'CHANGE', 'MOVE'] as const;
+
+/** The keys that only lead from screen to screen. */
+const navigationKeys: readonly KeyName[] = ['esc', 'q', '?', 'C', 'ctrl-c', 'ctrl-z', 'ctrl-l'];
+
+/** Returns the group of a key in the help. */
+const groupOf = ({ keys, moves, decides, starts }: KeyBinding): (typeof groups)[number] => {
+  if (moves || keys.some((key) => navigationKeys.includes(key))) return 'MOVE';
+  return decides || starts ? 'CHANGE' : 'LOOK';
+};
+
+/** Draws rows of a word and what it means, with the words in one column. */
+function definitionLines(
+  rows: readonly (readonly [string, string])[],
+  columns: number,
+  tone: Tone,
+): readonly Line[] {
+  const label = Math.max(...rows.map(([word]) => width(word)));
+  return rows.flatMap(([word, text]) =>
+    wrapWithLabel(span(` ${fitText(word, label)}  `, tone), text, Math.max(label + 11, columns)),
+  );
+}
+
+/** Draws the help: the keys of the screen that it was opened from, in groups, and the states of a peer. */
 export function helpScreen(context: ScreenContext): Drawing {
-  const from = context.state.back.at(-1)?.screen ?? 'grid';
-  const table = (rows: readonly (readonly [string, string])[]): readonly Line[] => {
-    const label = Math.max(...rows.map(([key]) => width(key)));
-    return rows.flatMap(([key, text]) =>
-      wrapWithLabel(
-        span(` ${fitText(key, label)}  `, 'strong'),
-        text,
-        Math.max(label + 11, context.columns - 1),
-      ),
-    );
-  };
-  const seen = new Set<string>();
-  const keyRow = ({ keys, help, decides, requires }: KeyBinding): readonly (readonly [string, string])[] => {
-    const key = keys.map(keyLabel).join(' ');
-    const { can } = context;
-    const usable = keys.length > 0 && (can.change || !decides) && (requires === undefined || can[requires]);
-    if (!usable || seen.has(key + help)) return [];
-    seen.add(key + help);
-    return [[key, help]];
-  };
-  const section = (on: ScreenName): readonly Line[] => {
-    const rows = keyBindings.filter((command) => command.on.includes(on)).flatMap(keyRow);
-    return rows.length === 0
-      ? []
-      : [line(` ${titles[on] ?? `ON THE ${on.toUpperCase()} SCREEN`}`, 'strong'), ...table(rows), blank];
+  const { can, columns, state } = context;
+  const from = state.back.at(-1)?.screen ?? 'grid';
+  const usable = keyBindings.filter(
+    (binding) =>
+      binding.on.includes(from) &&
+      binding.keys.length > 0 &&
+      (can.change || groupOf(binding) !== 'CHANGE') &&
+      (binding.requires === undefined || can[binding.requires]),
+  );
+  const section = (group: (typeof groups)[number]): readonly Line[] => {
+    const rows = usable
+      .filter((binding) => groupOf(binding) === group)
+      .map(({ keys, help }) => [keys.map(keyLabel).join(' '), help] as const);
+    return rows.length === 0 ? [] : [line(` ${group}`, 'strong'), ...definitionLines(rows, columns, 'key')];
   };
   return drawPage(context, 'help', {
-    title: 'HELP',
-    lines: [
-      ...section(from),
-      line(' STATES OF A PEER', 'strong'),
-      ...table(peerStateLegend),
-      blank,
-      ...screensWithKeys.flatMap(section),
-    ],
+    title: `HELP: ${titles[from] ?? `the ${from} screen`}`,
+    lines: separated(
+      ...groups.map(section),
+      [line(' STATES OF A PEER', 'strong'), ...definitionLines(peerStateLegend, columns, 'strong')],
+      wrapWithLabel(' ', 'On any other screen, ? shows the keys of that screen.', columns, 'dim'),
+    ),
     name: 'the help',
   });
 }

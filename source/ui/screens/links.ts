@@ -1,12 +1,15 @@
 import { width } from '../../base/text/width.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { describeBrokenLinks } from '../../cluster/describe/broken-links.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { type LinkState, linkState } from '../../cluster/link-states.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
-import { wrapWithLabel } from '../canvas/box.ts';
-import { blank, indented, type Line, line, type Span, span } from '../canvas/spans.ts';
+import { blank, indented, type Line, line, type Span, span, wrapWithLabel } from '../canvas/spans.ts';
 import { type Column, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
+import { separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { drawPage } from './page.ts';
@@ -21,15 +24,19 @@ export const linkSign: Readonly<Record<LinkState, Span>> = {
   retrying: broken,
   failed: broken,
   none: broken,
-  unknown: span('?', 'info'),
+  unknown: span('?', 'unknown'),
 };
 
 /** The line that explains the symbols of `linkSign`. */
 export const linkLegend: Line = [
-  span('● linked', 'good'),
-  span('  ◐ pending', 'warning'),
-  span('  ✖ no link', 'critical'),
-  span('  ? unknown', 'info'),
+  linkSign.established,
+  span(' linked  ', 'dim'),
+  pending,
+  span(' pending  ', 'dim'),
+  broken,
+  span(' none  ', 'dim'),
+  linkSign.unknown,
+  span(' unknown', 'dim'),
 ];
 
 const cellWidth = 3;
@@ -41,18 +48,26 @@ const hasShortNames = ({ view }: Model): boolean =>
 /** Returns the width of the first column: a name, with a number before it if names are long. */
 const labelWidth = (model: Model): number =>
   hasShortNames(model)
-    ? 7
+    ? 4
     : Math.max(0, ...model.view.peers.map(({ id }) => width(displayName(model.view, id)))) + 5;
+
+/** Returns the width of the whole matrix. */
+export const matrixWidth = (model: Model): number => labelWidth(model) + model.view.peers.length * cellWidth;
 
 /** Returns how many peers fit beside each other in the table. */
 const fittingPeerCount = (model: Model, columns: number): number =>
   Math.max(1, Math.floor((columns - labelWidth(model)) / cellWidth));
 
 /**
- * Draws the matrix of links from column `from` on: each row is what one peer reports of its link to each other peer.
+ * Draws a matrix of all pairs of peers from column `from` on: a row has the `sign` from its peer to each other peer.
  * Names that don't fit above the cells are replaced by numbers there.
  */
-export function linkTable(model: Model, columns: number, from = 0, title = ''): readonly Line[] {
+export function peerMatrix(
+  model: Model,
+  columns: number,
+  sign: (from: PeerView, to: HostAddress) => Span,
+  from = 0,
+): readonly Line[] {
   const { view } = model;
   const short = hasShortNames(model);
   const rows = view.peers.map((peer, index) => ({
@@ -62,19 +77,25 @@ export function linkTable(model: Model, columns: number, from = 0, title = ''): 
   }));
   type Row = (typeof rows)[number];
   const label: Column<Row> = {
-    title,
     cell: ({ name, number }) => (short ? name : `${number.padStart(2)} ${name}`),
     width: labelWidth(model),
   };
   const targets = rows.slice(from, from + fittingPeerCount(model, columns)).map(
     (target): Column<Row> => ({
       title: short ? target.name : target.number,
-      cell: (row) => (row === target ? '─' : linkSign[linkState(row.peer, target.peer.id)]),
+      cell: (row) => (row === target ? span('·', 'dim') : sign(row.peer, target.peer.id)),
       width: cellWidth,
     }),
   );
   return drawTable([label, ...targets], rows);
 }
+
+/** Returns the symbol for what a peer reports of its link to another. */
+export const signOfLink = (from: PeerView, to: HostAddress): Span => linkSign[linkState(from, to)];
+
+/** Draws a sentence for each peer that lacks links, the one that lacks most first. */
+export const brokenLinkLines = (view: ClusterView, columns: number): readonly Line[] =>
+  describeBrokenLinks(view).flatMap((text) => wrapWithLabel(span('✖ ', 'critical'), text, columns));
 
 /** Draws the groups of peers that are linked with each other; a single sentence if there is only one group. */
 function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
@@ -103,12 +124,13 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
   const fits = fittingPeerCount(model, columns - 1);
   const maxLeft = Math.max(0, all - fits);
   const left = Math.min(at.left ?? 0, maxLeft);
-  const table = linkTable(model, columns - 1, left).map(indented);
+  const table = peerMatrix(model, columns - 1, signOfLink, left).map(indented);
+  const lacking = brokenLinkLines(model.view, columns - 1).map(indented);
   const joining = describeJoining(model.view);
   const drawn = drawPage(context, 'links', {
     title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
     lines: [
-      ...table,
+      ...separated(lacking, table),
       blank,
       [span(' '), ...linkLegend],
       blank,

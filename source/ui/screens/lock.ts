@@ -1,4 +1,4 @@
-import { endSentence, formatTimeAgo, plural } from '../../base/text/formatting.ts';
+import { endSentence, formatTimeAgo } from '../../base/text/formatting.ts';
 import {
   formatLabeledValue,
   type LabeledValue,
@@ -17,11 +17,13 @@ import {
   hasKnownOwner,
   type LockView,
 } from '../../session/change/lock-view.ts';
-import { type Box, besideOrBelow, boxTextWidth, drawBox, wideColumns, wrapWithLabel } from '../canvas/box.ts';
-import { blank, type Line, line, paragraph } from '../canvas/spans.ts';
-import { bodyHeight, clipboardText, type Drawing, fullScreen } from '../drawing.ts';
-import { keyBar, offeredKeys } from '../key-bar.ts';
+import type { FrameTone } from '../canvas/palette.ts';
+import { blank, type Line, paragraph, wrapWithLabel } from '../canvas/spans.ts';
+import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
+import { keyHints, offeredKeys } from '../key-hints.ts';
+import { mainPane, mainTextWidth, separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { detailsOf, scrollPane, showQuestion } from './focus.ts';
 
 /** Formats how long ago the holder was last active, by the clocks of the peers. */
 function lastActive(evidence: readonly LockEvidence[]): string {
@@ -48,9 +50,11 @@ function describeRunningCommand(
   return `not known whether a command still runs on ${unknown.map((id) => hostDisplayName(view, id)).join(' ')}`;
 }
 
-/** Returns the box that describes the state of the lock. */
-function lockBox(context: ScreenContext, view: LockView): Box {
-  const room = boxTextWidth(context.columns);
+/** The state of the lock in words, with the title and the tone of its pane. */
+type LockText = { readonly title: string; readonly tone: FrameTone; readonly lines: readonly Line[] };
+
+function describeLock(context: ScreenContext, view: LockView): LockText {
+  const room = mainTextWidth(context.columns);
   const head = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
   const inside = (text: string): readonly Line[] => wrapWithLabel('  ', text, room);
   const facts = (all: readonly LabeledValue[]): readonly Line[] =>
@@ -61,7 +65,11 @@ function lockBox(context: ScreenContext, view: LockView): Box {
       : inside(describeLockedChange(record, (id) => hostDisplayName(context.model.view, id)));
   switch (view.kind) {
     case 'free':
-      return { title: 'lock free', tone: 'good', lines: [line('Nobody is changing the cluster.', 'strong')] };
+      return {
+        title: 'lock free',
+        tone: 'good',
+        lines: paragraph('Nobody is changing the cluster.', room, 'strong'),
+      };
     case 'held': {
       const isMine = view.whose === 'this-console';
       return {
@@ -77,7 +85,7 @@ function lockBox(context: ScreenContext, view: LockView): Box {
           ...currentStepTitle(view.record).flatMap((title) => inside(`now: ${title}`)),
           ...inside(`active ${lastActive(view.evidence)}`),
           blank,
-          line('This screen tells you when the lock is free.'),
+          ...paragraph('This screen tells you when the lock is free.', room),
         ],
       };
     }
@@ -120,8 +128,9 @@ function lockBox(context: ScreenContext, view: LockView): Box {
 
 /** Draws what each peer shows of the lock. Peers that show the same share a line. */
 function evidenceLines(
-  { columns, model }: ScreenContext,
+  { model }: ScreenContext,
   evidence: readonly LockEvidence[],
+  columns: number,
 ): readonly Line[] {
   const files = { none: 'no lock file', broken: 'lock file unreadable' };
   const shown = evidence.map(({ peer, record, lease, running, problem }) => {
@@ -135,11 +144,7 @@ function evidenceLines(
     ].join(', ');
     return [displayName(model.view, peer), words] as const;
   });
-  const width = columns >= wideColumns ? columns - 98 : columns - 3;
-  return [
-    line('LOCK ON THE PEERS', 'strong'),
-    ...groupMessagesByText(shown).flatMap((words) => wrapWithLabel(' ', words, width + 1)),
-  ];
+  return groupMessagesByText(shown).flatMap((words) => paragraph(words, columns));
 }
 
 /**
@@ -149,38 +154,30 @@ function evidenceLines(
 export function lockScreen(context: ScreenContext, field: readonly Line[] | null = null): Drawing {
   const { columns } = context;
   const { busy, refused, view } = context.lock;
-  const text = (words: string): readonly Line[] => paragraph(words, boxTextWidth(columns));
-  const boxes: readonly Box[] = [
-    ...(refused === null
-      ? []
-      : [{ title: 'not started: nothing was changed', tone: 'critical', lines: text(refused.why) } as const]),
+  const text = (words: string, tone?: 'critical') => paragraph(words, mainTextWidth(columns), tone);
+  const { title, tone, lines }: LockText =
     view === null
       ? { title: 'lock', tone: 'info', lines: text(`${busy ?? 'Checking the lock on each peer'}.`) }
-      : lockBox(context, view),
-  ];
-  const last = boxes.at(-1);
-  const end = field ?? offeredKeys(context, 'lock');
-  const lines = boxes.flatMap((box) =>
-    drawBox(end.length > 0 && box === last ? { ...box, lines: [...box.lines, blank, ...end] } : box, columns),
+      : describeLock(context, view);
+  const refusal =
+    refused === null
+      ? []
+      : [...text('✖ Not started: nothing was changed.', 'critical'), ...text(refused.why)];
+  const pane = mainPane(
+    columns,
+    title,
+    refused === null ? tone : 'critical',
+    separated(refusal, lines, field ?? offeredKeys(context, 'lock')),
   );
-  const evidence = view === null || view.kind === 'free' ? [] : evidenceLines(context, view.evidence);
-  const room = bodyHeight(context) - 1;
-  // The question is at the end of the last box.
-  const shown = field === null ? lines : lines.slice(-room);
-  const body = besideOrBelow(shown, evidence, columns);
-  const maxScroll = field === null ? Math.max(0, body.length - room) : 0;
-  const scroll = Math.min(context.state.at.scroll ?? 0, maxScroll);
-  const top =
-    scroll < maxScroll ? line(` ${plural(maxScroll - scroll, 'more line')} (Space)`, 'inverse') : blank;
-  return fullScreen(
-    context,
-    [top, ...body.slice(scroll)],
-    keyBar(context, field === null ? 'lock' : 'dialog'),
-    {
-      page: room,
-      maxScroll,
-      cut: field !== null && field.length + 1 > room,
-      subject: { name: 'the lock', text: clipboardText(last?.lines ?? []) },
-    },
+  const room = bodyHeight(context);
+  const { below, aside } = detailsOf('LOCK ON THE PEERS', columns, room, (width) =>
+    view === null || view.kind === 'free' ? [] : evidenceLines(context, view.evidence, width),
   );
+  const subject = { name: 'the lock', text: () => clipboardText(lines) };
+  if (field !== null) {
+    const { body, cut } = showQuestion(pane, field.length, room, below);
+    return createDrawing({ ...body, aside }, keyHints(context, 'dialog'), { cut, subject });
+  }
+  const { body, page, maxScroll } = scrollPane(pane, below, room, context.state.at.scroll ?? 0, 'more lines');
+  return createDrawing({ ...body, aside }, keyHints(context, 'lock'), { page, maxScroll, subject });
 }

@@ -7,20 +7,21 @@ import { currentReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
 import type { Faults } from '../../ports.ts';
-import { blank, line, span } from '../canvas/spans.ts';
-import { type Drawing, fullScreen } from '../drawing.ts';
-import { keyBar } from '../key-bar.ts';
+import { span } from '../canvas/spans.ts';
+import { bodyHeight, createDrawing, type Drawing } from '../drawing.ts';
+import { keyHints } from '../key-hints.ts';
 import { actionMenuBindings } from '../keys/index.ts';
-import type { Ui } from '../keys/key-binding.ts';
+import { filteredMenus, type Ui } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
 import { askAddressToAdd, openChangePlan, openPlanToAdd } from '../keys/start.ts';
+import { frameHeight, minFramedHeight, usableWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { goBack, type ScreenName } from '../ui-state.ts';
+import { goBack, type MenuName, type ScreenName, type ScreenOf } from '../ui-state.ts';
 
 /** One entry of a menu, and what choosing it does. */
 export type MenuItem = {
   readonly label: string;
-  /** The keys that run the item directly. */
+  /** The keys that run the item outside the menu. Typing one puts its item first. */
   readonly keys?: readonly KeyName[];
   readonly run: (ui: Ui) => void;
   /** The host that identifies an item whose label may change while the menu is open. */
@@ -58,6 +59,13 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
   ];
 };
 
+/** Orders the faults of the demo: the repairs, then the faults of the selected peer and of the network, then the rest. */
+const repairsFirst = (items: ReturnType<Faults['items']>, selected: HostAddress | null) => {
+  const rank = ({ isRepair, host }: (typeof items)[number]) =>
+    isRepair ? 0 : host === undefined ? 2 : host === selected ? 1 : 3;
+  return items.toSorted((a, b) => rank(a) - rank(b));
+};
+
 /** Returns the items of the menu on this screen; null if the screen is no menu. */
 export function menuItems(
   screen: ScreenName,
@@ -67,7 +75,7 @@ export function menuItems(
   const { view } = context.model;
   switch (screen) {
     case 'faults':
-      return (faults?.items() ?? []).map(({ id, label }) => ({
+      return repairsFirst(faults?.items() ?? [], context.state.cursor).map(({ id, label }) => ({
         label,
         run: ({ update, say }) => {
           update(goBack);
@@ -105,8 +113,13 @@ export function menuItems(
 export const refreshLabels = (items: readonly MenuItem[], now: readonly MenuItem[]): readonly string[] =>
   items.map(({ host, label }) => now.find((one) => host !== undefined && one.host === host)?.label ?? label);
 
-/** The number of lines above a menu: the header, a blank line and the title. */
-export const linesAboveMenu = 3;
+/** Returns the items whose labels have all words of the filter. The item whose key the filter is comes first. */
+export function filterItems(items: readonly MenuItem[], filter: string): readonly MenuItem[] {
+  const words = filter.toLowerCase().split(' ');
+  const byKey = items.filter(({ keys }) => keys?.includes(filter));
+  const matches = ({ label }: MenuItem) => words.every((word) => label.toLowerCase().includes(word));
+  return [...byKey, ...items.filter((item) => !byKey.includes(item) && matches(item))];
+}
 
 const titles = {
   actions: 'ACTIONS',
@@ -115,9 +128,25 @@ const titles = {
   sync: 'WHICH HOST HAS THE RIGHT FILES? All others get them.',
 } as const;
 
-/** Draws the lines above and below a menu. `App` puts the `Menu` component between them. */
-export const menuScreen = (context: ScreenContext, screen: keyof typeof titles): Drawing => {
-  const keys = [span(' Enter', 'strong'), span(' choose '), ...keyBar(context, screen)];
-  const drawn = fullScreen(context, [blank, line(` ${titles[screen]}`, 'strong')], keys);
-  return { ...drawn, lines: drawn.lines.filter((parts, at) => at < linesAboveMenu || parts.length > 0) };
-};
+/** Draws the pane of a menu. `App` puts the `Menu` component into it. */
+export function menuScreen(context: ScreenContext, at: ScreenOf<MenuName>): Drawing {
+  const height = bodyHeight(context);
+  const isFramed = height >= minFramedHeight;
+  const filter = at.filter ?? '';
+  const typed =
+    filter === '' ? [span(' Type to filter. ', 'dim')] : [span(` Filter: ${filter}`), span('_ ', 'strong')];
+  return createDrawing(
+    {
+      kind: 'menu',
+      pane: {
+        title: titles[at.screen],
+        frame: isFramed ? 'heavy' : 'none',
+        width: Math.min(100, usableWidth(context.columns)),
+        lines: [],
+        footer: filteredMenus.includes(at.screen) ? typed : [],
+      },
+      room: Math.max(1, height - (isFramed ? frameHeight : 0)),
+    },
+    [{ key: 'Enter', label: 'choose', isEssential: true }, ...keyHints(context, at.screen)],
+  );
+}

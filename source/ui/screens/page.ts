@@ -1,7 +1,9 @@
+import { memoize } from '../../base/memoize.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { blank, type Line, line, span } from '../canvas/spans.ts';
-import { bodyHeight, clipboardText, type Drawing, fullScreen } from '../drawing.ts';
-import { keyBar } from '../key-bar.ts';
+import { type Line, line, withRight } from '../canvas/spans.ts';
+import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
+import { keyHints } from '../key-hints.ts';
+import { framedIfRoom, frameHeight, thinPane, usableWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenName } from '../ui-state.ts';
 
@@ -16,17 +18,31 @@ type PageContent = {
   readonly target?: HostAddress | null;
 };
 
-/** Draws a screen that is a title above one scrolling column of lines. */
+/** The columns of a page that its lines can't use: the frame, and the padding at the right. They begin with a space. */
+const frameWidth = 3;
+
+/** Returns the context for the content of a page: its `columns` are those inside the frame. */
+export const insidePage = memoize(
+  (context: ScreenContext): ScreenContext => ({
+    ...context,
+    columns: usableWidth(context.columns) - frameWidth,
+  }),
+);
+
+/** Draws a screen that is one pane of scrolling lines. `context` comes from `insidePage`. */
 export function drawPage(context: ScreenContext, on: ScreenName, content: PageContent): Drawing {
   const { title, lines, name, target: cursor = null } = content;
-  const room = Math.max(1, bodyHeight(context) - 2);
-  const maxScroll = Math.max(0, lines.length - room);
+  const room = bodyHeight(context);
+  const pane = framedIfRoom(thinPane(title, context.columns + frameWidth, lines), room);
+  const page = Math.max(1, room - (pane.frame === 'none' ? 0 : frameHeight));
+  const maxScroll = Math.max(0, pane.lines.length - page);
   const scroll = Math.min(content.scroll ?? context.state.at.scroll ?? 0, maxScroll);
-  const shown = lines.slice(scroll, scroll + room);
-  const where = maxScroll === 0 ? '' : `   lines ${scroll + 1}-${scroll + shown.length} of ${lines.length}`;
-  const body = [blank, [span(` ${title}`, 'strong'), span(where)], ...shown];
-  const subject = { name, text: clipboardText([line(title), ...lines]) };
-  const scrollKey = scroll < maxScroll ? ([' ', 'page down'] as const) : (['b', 'page up'] as const);
-  const bar = keyBar(context, on, cursor, maxScroll > 0 ? scrollKey : undefined);
-  return fullScreen(context, body, bar, { page: room, maxScroll, cursor, subject });
+  const shown = pane.lines.slice(scroll, scroll + page);
+  const where = maxScroll === 0 ? '' : `lines ${scroll + 1}-${scroll + shown.length} of ${pane.lines.length}`;
+  const [key, label] = scroll < maxScroll ? ['Space', 'page down'] : ['b', 'page up'];
+  return createDrawing(
+    { kind: 'page', pane: { ...pane, lines: shown, footer: withRight([], where) } },
+    [...keyHints(context, on, cursor), ...(maxScroll > 0 ? [{ key, label, isEssential: false }] : [])],
+    { page, maxScroll, cursor, subject: { name, text: () => clipboardText([line(title), ...lines]) } },
+  );
 }

@@ -3,15 +3,15 @@ import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from '../../host/host-facts.ts';
+import { currentReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Known } from '../../host/probe-fields.ts';
 import { describeStartup } from '../../host/startup/describe-startup.ts';
 import type { Model } from '../../session/model.ts';
 import type { Connection } from '../../weave/peer-report.ts';
-import { wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import type { Tone } from '../canvas/palette.ts';
-import { blank, fitText, hardWrap, indented, type Line, line, span } from '../canvas/spans.ts';
+import { blank, fitText, hardWrap, indented, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
@@ -20,13 +20,26 @@ import { findingLines } from './findings.ts';
 import { linkSign } from './links.ts';
 import { drawPage } from './page.ts';
 
-type Field = readonly [label: string, text: string, tone?: Tone];
+/** A labelled fact about a peer. */
+export type Field = readonly [label: string, text: string, tone?: Tone];
+
+/** Draws facts as a column of dim labels, each with its text beside it. */
+export const fieldLines = (fields: readonly Field[], columns: number): readonly Line[] =>
+  fields.flatMap(([label, text, tone]) =>
+    wrapWithLabel(span(fitText(label, 12), 'dim'), text, Math.max(20, columns), tone),
+  );
 
 const formatFact = <T>(fact: Known<T>, say: (value: T) => string): string =>
   fact.known ? say(fact.value) : `not known: ${fact.because}`;
 
-function weaveFields({ host, ipam, links, version, name, seenBy }: PeerView, model: Model): readonly Field[] {
+/** Returns what weave reports of a peer, and why it doesn't. */
+export function weaveFields(
+  { host, ipam, links, version, name, seenBy }: PeerView,
+  model: Model,
+): readonly Field[] {
   const { poll, lastReport } = host;
+  const observers = seenBy.map((id) => displayName(model.view, id));
+  const isSeenByAll = seenBy.length > 4 && seenBy.length === model.view.peers.length - 1;
   const share = ipam.share === null ? '' : ` (${formatPercent(ipam.share)})`;
   const owned = ipam.owned === null ? 'not known' : `${formatCount(ipam.owned)}${share}`;
   return [
@@ -39,14 +52,20 @@ function weaveFields({ host, ipam, links, version, name, seenBy }: PeerView, mod
     ['peer name', name ?? 'not known'],
     ['links', `${links.established} of ${links.expected} established`],
     ['addresses', ipam.owned === 0 && share ? 'none yet: it gets some when a container needs one' : owned],
-    ['seen by', seenBy.map((id) => displayName(model.view, id)).join(' ') || 'no other peer'],
+    ['seen by', isSeenByAll ? `all ${seenBy.length} other peers` : observers.join(' ') || 'no other peer'],
   ];
 }
 
-function hostFields({ peer: { user, host, port }, poll, lastReading }: PeerView['host']): readonly Field[] {
+/** Returns how a host is reached, and how it starts weave. */
+export function hostFields({
+  peer: { user, host, port },
+  poll,
+  lastReading,
+}: PeerView['host']): readonly Field[] {
   return [
     ['SSH', `${user}@${host}${port === 22 ? '' : `:${port}`}`],
     ...(poll?.bySystemSsh ? [['', `connected with the system's ssh: ${poll.bySystemSsh}`] as const] : []),
+    ...(isOld ? [['', 'The rest is from the last reading, not from now.', 'dim'] as const] : []),
     ...(lastReading === null
       ? [['', 'not checked yet, or no shell there'] as const]
       : factFields(lastReading.facts)),
@@ -104,10 +123,7 @@ export function peerScreen(context: ScreenContext, { id, scroll }: ScreenOf<'pee
       scroll: 0,
       name: id,
     });
-  const table = (fields: readonly Field[]): readonly Line[] =>
-    fields.flatMap(([label, text, tone]) =>
-      wrapWithLabel(span(` ${fitText(label, 12)}`), text, Math.max(21, columns), tone),
-    );
+  const table = (fields: readonly Field[]) => fieldLines(fields, columns - 1).map(indented);
   const section = (title: string, lines: readonly Line[]): readonly Line[] =>
     lines.length === 0 ? [] : [blank, line(` ${title}`, 'strong'), ...lines];
   const state = describePeer(peer, view);

@@ -3,23 +3,16 @@ import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { describeElection } from '../../cluster/describe/prime-progress.ts';
 import { isPrimeWaiting, primeScreenPeer, readElection } from '../../cluster/ipam/election.ts';
-import {
-  alignLeftRight,
-  type Box,
-  besideOrBelow,
-  boxTextWidth,
-  drawBox,
-  wideColumns,
-  wrapWithLabel,
-} from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
-import { blank, type Line, line, span, wrap } from '../canvas/spans.ts';
+import { blank, type Line, line, paragraph, span, withRight, wrap, wrapWithLabel } from '../canvas/spans.ts';
 import { drawRows } from '../canvas/table.ts';
-import { clipboardText, type Drawing, fullScreen } from '../drawing.ts';
-import { keyBar } from '../key-bar.ts';
+import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
+import { keyHints } from '../key-hints.ts';
 import { whyChangeCannotStart } from '../keys/start.ts';
+import { mainPane, mainTextWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
+import { detailsOf, scrollPane } from './focus.ts';
 
 /** Draws the peers grouped by their state: `up h1 h2`, `stopped h3 h4`. */
 function stateLines({ model: { view } }: ScreenContext): readonly Line[] {
@@ -40,38 +33,41 @@ export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Draw
   const election = id === null ? null : readElection(view, id);
   const [first, ...rest] = election === null ? [] : describeElection(view, election);
   if (id === null || election === null || first === undefined)
-    return fullScreen(context, [blank, line(' No peer answers.')], keyBar(context, 'prime', id));
+    return createDrawing(
+      { kind: 'focus', above: null, pane: null, below: [blank, line('No peer answers.')] },
+      keyHints(context, 'prime', id),
+    );
 
   const name = displayName(view, id);
   const isWaiting = isPrimeWaiting(election);
   const since = elections.get(id) ?? null;
   const waiting = since === null ? '' : `waiting ${formatDuration(now - since)}`;
-  const room = boxTextWidth(columns);
+  const room = mainTextWidth(columns);
   const [title = '', ...more] = wrap(`${severityGlyph[first.tone]} ${first.text}`, room - waiting.length - 2);
   // While prime waits, starting a stopped peer helps.
   const stopped = stoppedPeers(view);
   const target = isWaiting ? (stopped[0] ?? null) : id;
   const start = `  start ${displayName(view, target ?? '')}${stopped.length > 1 ? ' (any of them helps)' : ''}`;
   const canStart = whyChangeCannotStart(context) === null && isWaiting && target !== null;
-  const box: Box = {
-    title: election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`,
-    tone: first.tone,
-    lines: [
-      alignLeftRight(line(title, 'strong'), waiting, room),
-      ...more.map((text) => line(text)),
-      blank,
-      ...stateLines(context),
-      ...(canStart ? [blank, [span('R', 'strong'), span(start)]] : []),
-      ...(isWaiting ? [blank, line(`You can leave this screen: weave prime keeps waiting on ${name}.`)] : []),
-    ],
-  };
-  const beside = columns - (columns >= wideColumns ? 97 : 2);
-  const details = rest.flatMap(({ tone, text }) =>
-    wrapWithLabel(`${severityGlyph[tone]} `, text, beside, tone),
-  );
-  const body = besideOrBelow(drawBox(box, columns), details, columns);
-  return fullScreen(context, [blank, ...body], keyBar(context, 'prime', target), {
+  const leave = `You can leave this screen: weave prime keeps waiting on ${name}.`;
+  const heading = election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`;
+  const pane = mainPane(columns, heading, first.tone, [
+    withRight(line(title, 'strong'), waiting),
+    ...more.map((text) => line(text)),
+    blank,
+    ...stateLines(context),
+    ...(canStart ? [blank, [span('R', 'key'), span(start)]] : []),
+    ...(isWaiting ? [blank, ...paragraph(leave, room)] : []),
+  ]);
+  const details = (width: number) =>
+    rest.flatMap(({ tone, text }) => wrapWithLabel(span(`${severityGlyph[tone]} `, tone), text, width));
+  const height = bodyHeight(context);
+  const { below, aside } = detailsOf('DETAILS', columns, height, details);
+  const { body, page, maxScroll } = scrollPane(pane, below, height, at.scroll ?? 0, 'more lines');
+  return createDrawing({ ...body, aside }, keyHints(context, 'prime', target), {
+    page,
+    maxScroll,
     cursor: target,
-    subject: { name: 'prime', text: clipboardText([...box.lines, ...details]) },
+    subject: { name: 'prime', text: () => clipboardText([...pane.lines, ...details(room)]) },
   });
 }

@@ -13,9 +13,8 @@ import {
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { trafficFindings } from '../../findings/traffic-document.ts';
-import { wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
-import { blank, indented, type Line, line, span } from '../canvas/spans.ts';
+import { blank, indented, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import { type Column, drawRows } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import { findFixKey } from '../keys/index.ts';

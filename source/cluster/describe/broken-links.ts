@@ -1,0 +1,35 @@
+import { memoize } from '../../base/memoize.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { displayName } from './peer-status.ts';
+
+/** Returns for each peer the peers to which one end reports no established link. Two peers without a report have no entry. */
+function brokenPairs({ peers }: ClusterView): Map<HostAddress, Set<HostAddress>> {
+  const pairs = new Map(peers.map(({ id }) => [id, new Set<HostAddress>()]));
+  for (const { id, reported, links } of peers) {
+    if (reported === null || links.established >= links.expected) continue;
+    for (const { id: other } of peers)
+      if (other !== id && reported.states.get(other) !== 'established') {
+        pairs.get(id)?.add(other);
+        pairs.get(other)?.add(id);
+      }
+  }
+  return pairs;
+}
+
+/**
+ * Returns sentences that name each pair of peers without a link once. The peer that lacks the most links comes first, so a
+ * dead peer of a hundred is one sentence.
+ */
+export const describeBrokenLinks = memoize((view: ClusterView): readonly string[] => {
+  const pairs = brokenPairs(view);
+  const worstFirst = [...pairs].sort(([, a], [, b]) => b.size - a.size);
+  return worstFirst.flatMap(([id, others]) => {
+    if (others.size === 0) return [];
+    for (const other of others) pairs.get(other)?.delete(id);
+    const names = view.peers.flatMap((peer) => (others.has(peer.id) ? displayName(view, peer.id) : []));
+    const isAlone = names.length > 1 && names.length === view.peers.length - 1;
+    return `${displayName(view, id)} has no link to ${isAlone ? 'any peer' : listNames(names)}.`;
+  });
+});

@@ -1,0 +1,97 @@
+import { memoize } from '../../base/memoize.ts';
+import { formatCount, listNames, plural } from '../../base/text/formatting.ts';
+import { formatIsoMinute } from '../../change/describe/record.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { currentContainerCount } from '../../cluster/containers.ts';
+import { describeDatapath } from '../../cluster/describe/datapath.ts';
+import { describePeer } from '../../cluster/describe/peer-status.ts';
+import { addressUse } from '../../cluster/ipam/address-use.ts';
+import { describeLastTest } from '../../cluster/traffic/describe.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { type Line, span } from '../canvas/spans.ts';
+import { whyNoTrafficTest } from '../keys/traffic.ts';
+import { type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
+import { changeRecords, type ScreenContext } from '../screen-context.ts';
+import { type Field, fieldLines } from '../screens/peer.ts';
+import { smallClusterSize } from './peer-list.ts';
+
+const distinct = (texts: readonly string[]): readonly string[] =>
+  [...new Set(texts)].filter((text) => text !== '-');
+
+/** Returns the versions, datapaths and encryption of the peers that answer: `2.8.1, sleeve, encrypted`. */
+function describeWeave({ reports }: ClusterView): string {
+  const all = reports.map(({ report }) => report);
+  const [isEncrypted, ...others] = new Set(all.flatMap(({ encryption }) => encryption ?? []));
+  const encryption = others.length > 0 ? 'encrypted in part' : isEncrypted ? 'encrypted' : 'not encrypted';
+  return (
+    [
+      listNames(distinct(all.map(({ version }) => version))),
+      distinct(all.map(describeDatapath)).join(' and '),
+      isEncrypted === undefined ? '' : encryption,
+    ]
+      .filter((text) => text !== '')
+      .join(', ') || 'no peer answers'
+  );
+}
+
+function describeContainers({ peers }: ClusterView): string {
+  const counts = peers.flatMap(({ host }) => currentContainerCount(host) ?? []);
+  const unknown = peers.length - counts.length;
+  if (counts.length === 0) return 'not known';
+  const total = formatCount(counts.reduce((sum, count) => sum + count, 0));
+  return `${total} on ${plural(counts.length, 'peer')}${unknown > 0 ? `, not known on ${unknown}` : ''}`;
+}
+
+function describeAddresses(view: ClusterView): string {
+  const use = addressUse(view);
+  if (use === null) return view.space.range ?? 'not known';
+  return `${use.isComplete ? '' : 'at least '}${formatCount(use.used)} of ${formatCount(use.usable)} used in ${use.range}`;
+}
+
+const clusterFields = memoize((view: ClusterView): readonly Field[] => [
+  ['weave', describeWeave(view)],
+  ['addresses', describeAddresses(view)],
+  ['containers', describeContainers(view)],
+]);
+
+/** Returns the field with the last change that was made from this machine; none while a change is open. */
+function lastChangeField(context: ScreenContext): readonly Field[] {
+  if (context.change?.run.ended === null) return [];
+  const last = changeRecords(context)
+    .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
+    .at(-1);
+  if (last === undefined) return [];
+  return [
+    [
+      'last change',
+      `${last.title}: ${last.result}, ${formatIsoMinute(last.endedAt)} UTC, ${last.people.at(-1)}`,
+    ],
+  ];
+}
+
+/** Draws one sign for each peer, in the order of the config, so that a cluster of hundreds is seen at once. */
+const heatMap = memoize((view: ClusterView, columns: number): readonly Line[] => {
+  const perLine = Math.max(10, Math.floor(columns / 20) * 10);
+  const signs = view.peers.map((peer) => {
+    const { tone } = describePeer(peer, view);
+    return span(`${tone === 'good' ? '●' : severityGlyph[tone]} `, tone);
+  });
+  return Array.from({ length: Math.ceil(signs.length / perLine) }, (_, row) =>
+    signs.slice(row * perLine, (row + 1) * perLine),
+  );
+});
+
+/** Returns the pane with what holds for the whole cluster. */
+export function clusterPane(context: ScreenContext, width: number): PaneContent {
+  const { view, traffic } = context.model;
+  const room = textWidth(width);
+  const { text, tone } = describeLastTest(traffic.last, context.wall);
+  const hint = traffic.last === null && whyNoTrafficTest(context) === null ? '; t tests it' : '';
+  const fields: readonly Field[] = [
+    ...clusterFields(view),
+    ['traffic', `${text.replace(/^traffic /, '')}${hint}`, tone],
+    ...lastChangeField(context),
+  ];
+  const map = view.peers.length > smallClusterSize ? heatMap(view, room) : [];
+  return thinPane('cluster', width, separated(fieldLines(fields, room), map));
+}

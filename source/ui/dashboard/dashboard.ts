@@ -1,0 +1,164 @@
+import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { hasKnownOwner, lockLine } from '../../session/change/lock-view.ts';
+import type { DashboardBody } from '../body.ts';
+import { type Line, span } from '../canvas/spans.ts';
+import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
+import { keyHints } from '../key-hints.ts';
+import { frameHeight, type PaneContent, paneHeight, usableWidth, wideColumns } from '../pane-content.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { searchPane } from '../screens/containers.ts';
+import { clusterPane } from './cluster-pane.ts';
+import { containersPane, factsPane, peerPane, timelinePane } from './detail-panes.ts';
+import { linksOrTraffic, linksPane, trafficPane } from './network-panes.ts';
+import { listPeers, type PeerList, smallClusterSize } from './peer-list.ts';
+import { fullTableHeight, peerTable } from './peer-table.ts';
+import { findProblem } from './problem-pane.ts';
+
+/** The terminal width from which a row has three panes, and a large cluster a column of panes beside its peers. */
+const veryWideColumns = 170;
+/** The width of the panes of links and traffic, which is that of their legend. */
+const networkWidth = 45;
+/** The width of the column beside the peers of a large cluster. */
+const sideWidth = 64;
+/** The fewest lines of a pane that is worth its frame. */
+const minPaneHeight = frameHeight + 1;
+/** The lines that a finding leaves to the table, unless the table needs fewer. */
+const minTableHeight = 9;
+/** The lines that the dashboard needs to show both a finding and the result of a search. */
+const roomForProblemAndSearch = 30;
+
+/** What all parts of the dashboard are chosen from. `width` and `height` are those of the column with the peers. */
+type Space = {
+  readonly context: ScreenContext;
+  readonly list: PeerList;
+  readonly width: number;
+  readonly height: number;
+};
+
+const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...panes.map(paneHeight));
+
+/** Draws the line that says who holds the lock or left a change unfinished; null if nobody else does. */
+function lockBanner({ lock: { view }, change, model }: ScreenContext): Line | null {
+  if (change?.run.ended === null || !hasKnownOwner(view)) return null;
+  return [
+    span('▲ ', 'warning'),
+    span(
+      lockLine(view, (id) => hostDisplayName(model.view, id)),
+      'strong',
+    ),
+  ];
+}
+
+/** Returns how many panes of links and traffic stand beside the first pane. */
+const networkPaneCount = ({ context: { columns, model }, width }: Space): number =>
+  columns < wideColumns || width < usableWidth(columns) || model.view.peers.length < 2
+    ? 0
+    : columns < veryWideColumns
+      ? 1
+      : 2;
+
+/** Returns the row above the peers: `first` and, where the terminal is wide, links and traffic in at most `room` lines of text. */
+function topRow(space: Space, first: PaneContent, room: number): readonly PaneContent[] {
+  const { context, width } = space;
+  const count = Math.min(networkPaneCount(space), Math.floor((width - first.width) / (networkWidth - 3)));
+  const panes = [[], [linksOrTraffic], [linksPane, trafficPane]][count] ?? [];
+  const each = Math.floor((width - first.width) / count);
+  return [first, ...panes.map((pane) => pane(context, each, room))];
+}
+
+/** Returns the row below the peers in `height` lines: what a search found, or the selected peer and the timeline. */
+function bottomRow(
+  { context, list, width }: Space,
+  height: number,
+  hasSide: boolean,
+): readonly PaneContent[] {
+  const room = height - frameHeight;
+  const peer = list.peers[list.cursor];
+  if (room < 1) return [];
+  if (list.search !== null) return [searchPane(context.model.view, list.search, width, room)];
+  if (hasSide || peer === undefined || context.columns < wideColumns)
+    return [timelinePane(context, width, room)];
+  if (context.columns < veryWideColumns) {
+    const left = Math.floor(width * 0.42);
+    return [peerPane(context, peer, left, room), timelinePane(context, width - left, room)];
+  }
+  const left = Math.floor(width * 0.29);
+  return [
+    factsPane(context, peer, left, room),
+    containersPane(context, peer, left, room),
+    timelinePane(context, width - 2 * left, room),
+  ];
+}
+
+/** Returns the column beside the peers of a large cluster: the cluster, its links, and the selected peer in what is left. */
+function sideColumn({ context, list, height }: Space): readonly PaneContent[] {
+  const peer = list.peers[list.cursor];
+  const cluster = clusterPane(context, sideWidth);
+  const fixed = [cluster, linksOrTraffic(context, sideWidth, Math.max(1, height >> 3))];
+  const left = height - fixed.reduce((sum, pane) => sum + paneHeight(pane), 0);
+  if (left < 0) return [{ ...cluster, lines: cluster.lines.slice(0, height - frameHeight) }];
+  return peer && left >= minPaneHeight
+    ? [...fixed, peerPane(context, peer, sideWidth, left - frameHeight)]
+    : fixed;
+}
+
+/** Returns the lines of the `left` ones that the bottom row gets although the table could use them. */
+function reservedBelow({ context, list }: Space, left: number): number {
+  if (list.search !== null) return Math.min(left - 4, Math.ceil(left / 2));
+  return context.columns >= wideColumns && left >= 22 ? Math.floor(left / 4) + 1 : 0;
+}
+
+/**
+ * Draws the home screen. The problem and the peers get their room first, and the other panes what is left. `question`
+ * takes the place of the problem.
+ */
+export function dashboardScreen(context: ScreenContext, question: PaneContent | null = null): Drawing {
+  const { model, columns, state } = context;
+  const list = listPeers(context);
+  const selected = list.peers[list.cursor];
+  const target = selected?.id ?? null;
+  const banner = bodyHeight(context) > minTableHeight && question === null ? lockBanner(context) : null;
+  const height = bodyHeight(context) - (banner === null ? 0 : 1);
+  const hasSide =
+    columns >= veryWideColumns && model.view.peers.length > smallClusterSize && height > minTableHeight;
+  const space: Space = { context, list, height, width: usableWidth(columns) - (hasSide ? sideWidth : 0) };
+
+  const needed = fullTableHeight(context, list, space.width);
+  const topRoom = height - Math.min(needed, minTableHeight) - frameHeight;
+  const firstWidth = space.width - networkPaneCount(space) * networkWidth;
+  // What a person looks for goes before the finding, which the header still names.
+  const hasRoom = topRoom >= 2 && (list.search === null || height >= roomForProblemAndSearch);
+  const problem = question === null && hasRoom ? findProblem(context, firstWidth, topRoom, target) : null;
+  const urgent = question ?? problem?.pane ?? null;
+  const calm = () => {
+    const row = topRow(space, clusterPane(context, firstWidth), topRoom);
+    return hasSide || list.search !== null || rowHeight(row) + needed + minPaneHeight > height ? [] : row;
+  };
+  const top = urgent === null ? calm() : topRow(space, urgent, question?.lines.length ?? topRoom);
+
+  const left = height - rowHeight(top);
+  const tableHeight = Math.min(needed, left - Math.max(0, reservedBelow(space, left)));
+  const peers = peerTable(context, list, space.width, tableHeight);
+  const body: DashboardBody = {
+    kind: 'dashboard',
+    banner,
+    top,
+    peers,
+    bottom: bottomRow(space, left - tableHeight, hasSide),
+    side: hasSide ? sideColumn(space) : [],
+  };
+  const keys =
+    state.at.screen === 'filter'
+      ? keyHints(context, 'filter')
+      : keyHints(context, 'grid', target).filter(({ key }) => key !== problem?.key);
+  const row = peers.rows.find(({ id }) => id === target)?.line ?? [];
+  return createDrawing(body, keys, {
+    page: Math.max(1, peers.rows.length),
+    ids: list.peers.map(({ id }) => id),
+    cursor: target,
+    subject:
+      target === null
+        ? null
+        : { name: displayName(model.view, target), text: () => clipboardText([row]).slice(2) },
+  });
+}

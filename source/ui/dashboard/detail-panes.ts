@@ -1,0 +1,71 @@
+import { endSentence, formatCount, formatDuration, plural } from '../../base/text/formatting.ts';
+import type { PeerView } from '../../cluster/cluster-view.ts';
+import { currentContainers } from '../../cluster/containers.ts';
+import { displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
+import { hostUptime } from '../../cluster/describe/uptime.ts';
+import { countContainers } from '../../host/containers.ts';
+import { type Line, line, paragraph } from '../canvas/spans.ts';
+import { firstLines, type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { containerRows } from '../screens/containers.ts';
+import { type Field, fieldLines, hostFields, weaveFields } from '../screens/peer.ts';
+import { eventLine, timeline } from '../timeline.ts';
+
+function containerLines({ host }: PeerView, columns: number): readonly Line[] {
+  const containers = currentContainers(host);
+  if (!containers.known)
+    return paragraph(endSentence(`Its containers are not known: ${containers.because}`), columns, 'dim');
+  return countContainers(containers.value) === 0
+    ? paragraph('No container is on the weave network.', columns, 'dim')
+    : containerRows(containers.value, columns);
+}
+
+function factLines({ model, wall }: ScreenContext, peer: PeerView, columns: number): readonly Line[] {
+  const uptime = hostUptime(peer, wall);
+  const booted: readonly Field[] =
+    uptime === null ? [] : [['host up', uptime < 60_000 ? 'under a minute' : formatDuration(uptime)]];
+  return fieldLines([...weaveFields(peer, model), ...booted, ...hostFields(peer.host)], columns);
+}
+
+/** Returns the pane with the containers of the selected peer, in at most `room` lines of text. */
+export function containersPane(
+  { model }: ScreenContext,
+  peer: PeerView,
+  width: number,
+  room: number,
+): PaneContent {
+  const containers = currentContainers(peer.host);
+  const count = containers.known ? plural(countContainers(containers.value), 'container') : 'containers';
+  const lines = firstLines(containerLines(peer, textWidth(width)), room, 'Enter');
+  return thinPane(`${displayName(model.view, peer.id)}: ${count}`, width, lines);
+}
+
+/** Returns the pane with the facts of the selected peer, in at most `room` lines of text. */
+export const factsPane = (context: ScreenContext, peer: PeerView, width: number, room: number): PaneContent =>
+  thinPane(
+    nameWithAddress(context.model.view, peer.id),
+    width,
+    firstLines(factLines(context, peer, textWidth(width)), room, 'Enter'),
+  );
+
+/** Returns one pane for both. The containers of a peer that answers come first, in at most half of the lines. */
+export function peerPane(context: ScreenContext, peer: PeerView, width: number, room: number): PaneContent {
+  const columns = textWidth(width);
+  const facts = factLines(context, peer, columns);
+  const containers = currentContainers(peer.host).known
+    ? firstLines(containerLines(peer, columns), Math.max(room >> 1, room - facts.length - 1, 3), 'Enter')
+    : [];
+  const lines = firstLines(separated(containers, facts), room, 'Enter');
+  return thinPane(nameWithAddress(context.model.view, peer.id), width, lines);
+}
+
+/** Returns the pane with the newest events, in at most `room` lines of text. */
+export function timelinePane(context: ScreenContext, width: number, room: number): PaneContent {
+  const events = timeline(context);
+  const lines = events.slice(0, room).map((event) => eventLine(event, context.wall));
+  const older = events.length - lines.length;
+  return {
+    ...thinPane('timeline', width, events.length === 0 ? [line('No events are known yet.', 'dim')] : lines),
+    footer: line(older > 0 ? ` e shows ${formatCount(older)} more ` : ' e shows it in full ', 'dim'),
+  };
+}

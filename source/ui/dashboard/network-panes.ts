@@ -1,0 +1,100 @@
+import { memoize } from '../../base/memoize.ts';
+import { formatCount } from '../../base/text/formatting.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { describeLastTest, summarizeTraffic } from '../../cluster/traffic/describe.ts';
+import { isFailure, type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Model } from '../../session/model.ts';
+import { type Line, line, paragraph, type Span, span, wrapWithLabel } from '../canvas/spans.ts';
+import { firstLines, type PaneContent, textWidth, thinPane } from '../pane-content.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import {
+  brokenLinkLines,
+  linkLegend,
+  linkSign,
+  matrixWidth,
+  peerMatrix,
+  signOfLink,
+} from '../screens/links.ts';
+import { smallClusterSize } from './peer-list.ts';
+
+/** Whether the matrix of all pairs fits into a pane. */
+const hasRoomForMatrix = (model: Model, width: number, room: number): boolean =>
+  model.view.peers.length <= Math.min(smallClusterSize, room - 1) && matrixWidth(model) <= textWidth(width);
+
+/** Draws the pairs without a link, or a sentence if there are none. */
+function linkList(view: ClusterView, columns: number): readonly Line[] {
+  const broken = brokenLinkLines(view, columns);
+  if (broken.length > 0) return broken;
+  const count = view.peers.length;
+  return view.quorum.mesh.answering === count
+    ? wrapWithLabel(
+        span('✔ ', 'good'),
+        `All ${formatCount((count * (count - 1)) / 2)} pairs are linked.`,
+        columns,
+      )
+    : wrapWithLabel(span('? ', 'unknown'), 'Not all peers have answered.', columns);
+}
+
+/** Returns the pane with the links between the routers, in at most `room` lines of text. */
+export function linksPane({ model }: ScreenContext, width: number, room: number): PaneContent {
+  const columns = textWidth(width);
+  if (!hasRoomForMatrix(model, width, room))
+    return thinPane('links', width, firstLines(linkList(model.view, columns), room, 'm'));
+  return {
+    ...thinPane('links', width, peerMatrix(model, columns, signOfLink)),
+    footer: legendOf(linkLegend),
+  };
+}
+
+const legendOf = (legend: Line): Line => [span(' '), ...legend, span(' ')];
+
+const trafficLegend: Line = [
+  linkSign.established,
+  span(' works  ', 'dim'),
+  linkSign.none,
+  span(' fails  ', 'dim'),
+  linkSign.unknown,
+  span(' unknown', 'dim'),
+];
+
+/** Returns a function that gives the symbol for what a test found between two peers. */
+const trafficSigns = memoize(({ pairs }: TrafficTest) => {
+  const results = new Map(pairs.map(({ from, to, result }) => [`${from} ${to}`, result]));
+  return (from: PeerView, to: HostAddress): Span => {
+    const result = results.get(`${from.id} ${to}`) ?? 'unknown';
+    return result === 'ok' ? linkSign.established : isFailure(result) ? linkSign.none : linkSign.unknown;
+  };
+});
+
+const summaryOf = memoize(summarizeTraffic);
+
+/** Returns the pane with the last test of traffic between containers, in at most `room` lines of text. */
+export function trafficPane({ model, wall, can }: ScreenContext, width: number, room: number): PaneContent {
+  const { last } = model.traffic;
+  const columns = textWidth(width);
+  if (last === null) {
+    const text = `Not tested yet. Linked routers don't prove that containers can talk.`;
+    const key: Line = [span('t', 'key'), span('  test traffic')];
+    return thinPane(
+      'traffic',
+      width,
+      [...paragraph(text, columns, 'dim'), ...(can.testTraffic ? [line(''), key] : [])].slice(0, room),
+    );
+  }
+  const { text } = describeLastTest(last, wall);
+  if (!hasRoomForMatrix(model, width, room))
+    return thinPane(text, width, paragraph(summaryOf(last), columns).slice(0, room));
+  return {
+    ...thinPane(text, width, peerMatrix(model, columns, trafficSigns(last))),
+    footer: legendOf(trafficLegend),
+  };
+}
+
+/** Returns the pane of traffic if the last test found a fault that the links don't show; otherwise that of the links. */
+export function linksOrTraffic(context: ScreenContext, width: number, room: number): PaneContent {
+  const { view, traffic } = context.model;
+  const isLinked = view.peers.every(({ links }) => links.established >= links.expected);
+  const hasFailed = traffic.last !== null && trafficVerdict(traffic.last) === 'failed';
+  return (isLinked && hasFailed ? trafficPane : linksPane)(context, width, room);
+}

@@ -1,0 +1,147 @@
+import { memoize } from '../../base/memoize.ts';
+import { formatDuration } from '../../base/text/formatting.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
+import { describeDatapath } from '../../cluster/describe/datapath.ts';
+import { describeRow, type PeerRow } from '../../cluster/describe/peer-status.ts';
+import { weaveUptime } from '../../cluster/describe/uptime.ts';
+import { currentReport } from '../../host/host-state.ts';
+import { severityGlyph, shareBar } from '../canvas/glyphs.ts';
+import type { Tone } from '../canvas/palette.ts';
+import { fitText, type Line, lineWidth, type Span, span } from '../canvas/spans.ts';
+import { type Column, columnWidth, layOutTable } from '../canvas/table.ts';
+
+/** The texts of a peer's row. `bar` is its share of the addresses, relative to the largest share. */
+type Row = PeerRow & {
+  readonly bar: number;
+  readonly isFullyLinked: boolean;
+  readonly path: string;
+  readonly version: string;
+  readonly uptime: string;
+  readonly containers: string;
+};
+
+const allRows = (view: ClusterView, wall: number): ReadonlyMap<PeerView, Row> => {
+  const largest = Math.max(0, ...view.peers.map(({ ipam }) => ipam.share ?? 0));
+  return new Map(
+    view.peers.map((peer) => {
+      const report = currentReport(peer.host);
+      const uptime = weaveUptime(peer, wall);
+      const row: Row = {
+        ...describeRow(view, peer),
+        bar: largest === 0 ? 0 : (peer.ipam.share ?? 0) / largest,
+        isFullyLinked: peer.links.established >= peer.links.expected,
+        path: report ? describeDatapath(report) : '-',
+        version: peer.version ?? '?',
+        uptime: uptime === null ? '-' : uptime < 60_000 ? '<1 min' : formatDuration(uptime),
+        containers: formatKnownCount(currentContainerCount(peer.host)),
+      };
+      return [peer, row];
+    }),
+  );
+};
+
+const dimIfEmpty = (text: string): Span => span(text, text === '?' || text === '-' ? 'dim' : 'plain');
+
+/** The width of the bar of a peer's share. */
+const barWidth = 10;
+
+/**
+ * The columns of the table. Where they don't all fit, those with the highest `rank` go first. A column without a title
+ * belongs to the one before it.
+ */
+const peerColumns: readonly (Column<Row> & { readonly rank: number })[] = [
+  { rank: 0, title: 'PEER', cell: ({ name }) => span(name, 'strong'), maxWidth: 20 },
+  {
+    rank: 0,
+    title: 'STATE',
+    cell: ({ state }) => span(`${severityGlyph[state.tone]} ${state.text}`, state.tone),
+  },
+  { rank: 1, title: 'ADDRESS', cell: ({ address }) => address, maxWidth: 24 },
+  {
+    rank: 2,
+    title: 'LINKS',
+    cell: ({ links, isFullyLinked }) => span(links, isFullyLinked ? 'plain' : 'strong'),
+  },
+  { rank: 8, title: 'PATH', cell: ({ path }) => dimIfEmpty(path) },
+  { rank: 4, title: 'WEAVE', cell: ({ version }) => dimIfEmpty(version), maxWidth: 12 },
+  { rank: 6, title: 'UP', cell: ({ uptime }) => dimIfEmpty(uptime), align: 'right' },
+  { rank: 3, title: 'CONTAINERS', cell: ({ containers }) => dimIfEmpty(containers), align: 'right' },
+  { rank: 5, title: 'IP SHARE', cell: ({ share }) => dimIfEmpty(share), align: 'right' },
+  { rank: 9, cell: ({ bar }) => span(shareBar(bar, barWidth), 'info'), width: barWidth },
+  {
+    rank: 7,
+    title: 'CONFIG',
+    cell: ({ files: { text, tone } }) => (tone === 'warning' ? span(`▲ ${text}`, tone) : span(text, 'dim')),
+    maxWidth: 28,
+  },
+];
+
+const cursorColumn: Column<Row> = {
+  cell: (_, isSelected) => (isSelected ? '▸' : ' '),
+  width: 1,
+  padding: [0, 1],
+};
+
+/** The narrowest and the widest gap between two columns. */
+const [minGap, maxGap] = [2, 8];
+
+/** Returns the columns that fit into `room`, spread over it. */
+function fittingColumns(rows: readonly Row[], room: number): readonly Column<Row>[] {
+  const sized = peerColumns.map((column) => ({
+    ...column,
+    width: Math.max(column.title?.length ?? 0, columnWidth(column, rows)),
+  }));
+  const spare = (columns: typeof sized, gap: number) =>
+    room - columns.reduce((sum, { width }) => sum + width + gap, 2 - gap);
+  const upTo = (rank: number) => sized.filter((column) => column.rank <= rank);
+  const ranks = sized.map(({ rank }) => rank).sort((a, b) => b - a);
+  const kept = upTo(ranks.find((rank) => spare(upTo(rank), minGap) >= 0) ?? 0);
+  const gap = Math.max(minGap, Math.min(maxGap, Math.floor(spare(kept, 0) / (kept.length - 1))));
+  return kept.map((column, at) => ({
+    ...column,
+    title: column.title && fitText(column.title, column.width, column.align),
+    padding: [at === 0 ? 0 : column.title ? gap : 1, 0],
+  }));
+}
+
+/** The tones that a cell keeps in the highlighted row, so that a fault still shows there. */
+const selectedTones: Partial<Readonly<Record<Tone, Tone>>> = {
+  critical: 'badge-red',
+  warning: 'badge-yellow',
+};
+
+/** Draws a row as one bar across the table. */
+const highlighted = (row: Line, room: number): Line => [
+  ...row.flatMap(({ text, tone }) => {
+    const [, before = '', words = '', after = ''] = /^( *)(.*?)( *)$/.exec(text) ?? [];
+    return [
+      span(before, 'selected'),
+      span(words, selectedTones[tone] ?? 'selected'),
+      span(after, 'selected'),
+    ];
+  }),
+  span(' '.repeat(Math.max(0, room - lineWidth(row))), 'selected'),
+];
+
+/** A table of peers whose columns are settled. */
+type PeerTableLayout = {
+  readonly header: Line;
+  readonly drawRow: (peer: PeerView, isSelected: boolean) => Line;
+};
+
+/** Lays out the table of peers in `room` columns. `wall` is the time to which uptimes are counted. */
+export const layOutPeers = memoize((view: ClusterView, wall: number, room: number): PeerTableLayout => {
+  const rows = allRows(view, wall);
+  const all = [...rows.values()];
+  const { header, drawRow } = layOutTable([cursorColumn, ...fittingColumns(all, room)], all);
+  const plainRow = memoize((row: Row) => drawRow(row));
+  return {
+    header,
+    drawRow: (peer, isSelected) => {
+      const row = rows.get(peer);
+      if (row === undefined) return [];
+      return isSelected ? highlighted(drawRow(row, true), room) : plainRow(row);
+    },
+  };
+});

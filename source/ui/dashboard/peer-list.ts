@@ -1,0 +1,79 @@
+import { memoize } from '../../base/memoize.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { type ContainerSearch, findContainers } from '../../cluster/containers.ts';
+import { describePeer } from '../../cluster/describe/peer-status.ts';
+import { collectFindings } from '../../findings/index.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { cursorIndex } from '../ui-state.ts';
+
+/** The most peers that keep their order, and whose links are shown as a matrix. */
+export const smallClusterSize = 12;
+
+/** The peers that the dashboard lists, and the one under the cursor. */
+export type PeerList = {
+  readonly peers: readonly PeerView[];
+  readonly cursor: number;
+  /** The containers that the filter finds; null if the filter is empty, or only about peers. */
+  readonly search: ContainerSearch | null;
+};
+
+const troubleRank = { critical: 0, warning: 1, info: 3, plain: 3, good: 4 } as const;
+
+/** Returns the peers with the worst state first, then those that a finding names, then the rest. */
+export const troubleFirst = memoize((view: ClusterView): readonly PeerView[] => {
+  const named = new Set(
+    collectFindings(view).flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)),
+  );
+  const ranks = new Map(
+    view.peers.map((peer) => [
+      peer,
+      Math.min(troubleRank[describePeer(peer, view).tone], named.has(peer.id) ? 2 : 3),
+    ]),
+  );
+  return view.peers.toSorted((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));
+});
+
+/** Whether the address, name, state or drift of a peer has all words of the filter. */
+function matchesFilter(view: ClusterView, peer: PeerView, filter: string): boolean {
+  const text = [peer.id, peer.nickname, peer.name, describePeer(peer, view).text, ...peer.drift].join(' ');
+  return filter
+    .toLowerCase()
+    .split(' ')
+    .every((word) => text.toLowerCase().includes(word));
+}
+
+/** Returns the peer on which the cursor is until a key is pressed: that with the worst problem and, of several, the fewest links. */
+function defaultCursor(
+  { model: { view }, change }: ScreenContext,
+  ids: readonly HostAddress[],
+): HostAddress | null {
+  const linkCounts = new Map(view.peers.map(({ id, links }) => [id, links.established]));
+  const byLinks = (a: string, b: string) => (linkCounts.get(a) ?? 0) - (linkCounts.get(b) ?? 0);
+  return (
+    [
+      ...collectFindings(view).flatMap((finding) => finding.peers.toSorted(byLinks)),
+      ...view.peers.flatMap(({ id, state }) =>
+        ['silent', 'hung', 'stopped', 'garbled'].includes(state) ? id : [],
+      ),
+      change?.run.procedure.target ?? '',
+    ].find((id) => ids.includes(id)) ?? null
+  );
+}
+
+/** Returns the peers that match the filter, or else the hosts of the containers that do. */
+export function listPeers(context: ScreenContext): PeerList {
+  const { view } = context.model;
+  const { filter, cursor } = context.state;
+  const all = view.peers.length > smallClusterSize ? troubleFirst(view) : view.peers;
+  const matching = filter === '' ? all : all.filter((peer) => matchesFilter(view, peer, filter));
+  const search = findContainers(view, filter);
+  const hosts = new Set(search.matches.map(({ host }) => host));
+  const peers = matching.length > 0 ? matching : all.filter(({ id }) => hosts.has(id));
+  const ids = peers.map(({ id }) => id);
+  return {
+    peers,
+    cursor: cursorIndex(cursor ?? defaultCursor(context, ids), ids),
+    search: search.query !== '' && (hosts.size > 0 || matching.length === 0) ? search : null,
+  };
+}

@@ -1,0 +1,86 @@
+import { plural } from '../../base/text/formatting.ts';
+import { width } from '../../base/text/width.ts';
+import { addedHosts, type ClusterView } from '../../cluster/cluster-view.ts';
+import { describePeer, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { describeJoining } from '../../cluster/members/joining.ts';
+import type { PeerTableContent } from '../body.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { type Line, line, paragraph, withRight } from '../canvas/spans.ts';
+import { frameHeight, minFramedHeight, textWidth, thinPane } from '../pane-content.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { uncheckedLines } from '../screens/findings.ts';
+import { windowTop } from '../ui-state.ts';
+import { layOutPeers } from './peer-columns.ts';
+import { type PeerList, troubleFirst } from './peer-list.ts';
+
+/** Returns the title of the table, which counts the peers in each state: `peers: 1 down, 4 ready`. */
+function tableTitle({ model: { view }, state: { filter } }: ScreenContext): string {
+  const states = Map.groupBy(troubleFirst(view), (peer) => describePeer(peer, view).text);
+  const counts = [...states].map(([state, peers]) => `${peers.length} ${state}`).join(', ');
+  return `peers${counts && `: ${counts}`}${filter && `; only "${filter}" is shown`}`;
+}
+
+/** Returns the text that lists the hosts that could be added. One that was removed as dead must be reset first, and is left out. */
+function describeSpares(view: ClusterView, room: number): string {
+  const ids = view.outside
+    .map(({ peer }) => peer.address)
+    .filter(
+      (id) => !addedHosts(view.change).includes(id) && !view.removed.some(({ address }) => address === id),
+    );
+  if (ids.length === 0) return '';
+  const forms = [
+    ids.map((id) => [...new Set([hostDisplayName(view, id), id])].join(' ')).join(', '),
+    ids.map((id) => hostDisplayName(view, id)).join(' '),
+  ].map((names) => `spare hosts: ${names}`);
+  return forms.find((text) => width(text) <= room) ?? plural(ids.length, 'spare host');
+}
+
+/** Draws what stands under the rows: that there are none, a host that is being added, and what is not checked. */
+function noteLines(context: ScreenContext, { peers, search }: PeerList, room: number): readonly Line[] {
+  const { filter } = context.state;
+  const joining = describeJoining(context.model.view);
+  const none =
+    filter === ''
+      ? 'No peers are configured.'
+      : `No peer matches "${filter}". No ${search?.unknown.length ? 'known ' : ''}container does either.`;
+  return [
+    ...(peers.length === 0 ? paragraph(none, room) : []),
+    ...(joining === null ? [] : [line(`  ${severityGlyph.info} ${joining}`, 'info')]),
+    ...(search === null ? uncheckedLines(context, room).slice(0, 2) : []),
+  ];
+}
+
+/** Returns the lines that the table needs to show all its peers. */
+export const fullTableHeight = (context: ScreenContext, list: PeerList, paneWidth: number): number =>
+  frameHeight + 1 + list.peers.length + noteLines(context, list, textWidth(paneWidth)).length;
+
+/** Returns the table of peers in at most `height` lines, scrolled so that the cursor is in it. */
+export function peerTable(
+  context: ScreenContext,
+  list: PeerList,
+  paneWidth: number,
+  height: number,
+): PeerTableContent {
+  const { view } = context.model;
+  const { peers, cursor } = list;
+  const room = textWidth(paneWidth);
+  const isFramed = height >= minFramedHeight - 1;
+  const space = Math.max(1, height - 1 - (isFramed ? frameHeight : 0));
+  const notes = noteLines(context, list, room).slice(0, Math.max(0, space - Math.min(3, peers.length)));
+  const page = Math.max(1, space - notes.length);
+  const top = windowTop(context.state.top, cursor, page, peers.length);
+  const shown = peers.slice(top, top + page);
+  // Whole seconds, so that keys in a row find the layout cached.
+  const { header, drawRow } = layOutPeers(view, context.wall - (context.wall % 1000), room);
+  const where = shown.length < peers.length ? `${top + 1}-${top + shown.length} of ${peers.length}` : '';
+  const spares = describeSpares(view, room - where.length - 6);
+  return {
+    pane: {
+      ...thinPane(tableTitle(context), paneWidth, notes),
+      ...(!isFramed && { frame: 'none' }),
+      footer: withRight(spares === '' ? [] : line(` ${spares} `, 'dim'), where),
+    },
+    header,
+    rows: shown.map((peer, at) => ({ id: peer.id, line: drawRow(peer, top + at === cursor) })),
+  };
+}

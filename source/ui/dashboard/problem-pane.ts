@@ -1,0 +1,47 @@
+import { collectFindings } from '../../findings/index.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { line, span } from '../canvas/spans.ts';
+import { findFixKey } from '../keys/index.ts';
+import { firstLines, type PaneContent, textWidth } from '../pane-content.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { findingLines } from '../screens/findings.ts';
+import { shownSeverity } from '../severity.ts';
+
+/** The worst finding in its pane, and the key that the pane offers for it. */
+export type Problem = { readonly pane: PaneContent; readonly key: string | null };
+
+/**
+ * Returns the worst finding in at most `room` lines of text, with the titles of the next ones if there is room. Returns
+ * null if there are no findings, or only those of severity `info`. `target` is the peer that keys act on.
+ */
+export function findProblem(
+  context: ScreenContext,
+  width: number,
+  room: number,
+  target: HostAddress | null,
+): Problem | null {
+  const { view } = context.model;
+  const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
+  if (worst === undefined) return null;
+  const draw = (isSpaced: boolean) => findingLines(context, worst, textWidth(width), target, isSpaced);
+  const spaced = draw(true);
+  const whole = spaced.length <= room ? spaced : draw(false);
+  const next = others
+    .slice(0, Math.max(0, Math.min(3, room - whole.length - 1)))
+    .map(({ severity, peers, title }) => {
+      const shown = shownSeverity(view, severity, peers);
+      return [span(`${severityGlyph[shown]} `, shown), span(title)];
+    });
+  const fix = findFixKey(context, worst);
+  return {
+    pane: {
+      title: others.length === 0 ? '1 finding' : `1 of ${others.length + 1} findings (f)`,
+      frame: 'heavy',
+      tone: shownSeverity(view, worst.severity, worst.peers),
+      width,
+      lines: [...firstLines(whole, room, 'f'), ...(next.length > 0 ? [line('Also:', 'dim'), ...next] : [])],
+    },
+    key: fix !== null && whole.length <= room && (fix.target ?? target) === target ? fix.key : null,
+  };
+}

@@ -1,0 +1,59 @@
+import { width } from '../base/text/width.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { type Line, span } from './canvas/spans.ts';
+import { bindingLabel, keyBindings } from './keys/index.ts';
+import { type KeyName, keyLabel } from './keys/key-names.ts';
+import type { ScreenContext } from './screen-context.ts';
+import type { ScreenName } from './ui-state.ts';
+
+/** A key on the key bar, and what it does. An essential one stays when others are dropped for lack of room. */
+export type KeyHint = { readonly key: string; readonly label: string; readonly isEssential: boolean };
+
+const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
+const essentialOnDashboard: readonly KeyName[] = ['q', 't', '/', 'C'];
+
+/** Returns the keys that work now on a screen and have a label. `target` is the peer that the keys act on. */
+export function keyHints(
+  context: ScreenContext,
+  on: ScreenName,
+  target: HostAddress | null = null,
+): readonly KeyHint[] {
+  const lacksLinks = context.model.view.missingLinks.length > 0;
+  const isEssential = (key: KeyName) =>
+    essentialKeys.includes(key) ||
+    (on === 'grid' && (essentialOnDashboard.includes(key) || (key === 'm' && lacksLinks)));
+  const hints = new Map<string, KeyHint>();
+  for (const binding of keyBindings) {
+    const label = binding.on.includes(on) ? bindingLabel(binding, { context, on, target }) : null;
+    const key = binding.keys.map(keyLabel).join(' ');
+    if (typeof label === 'string' && label !== '' && !hints.has(key))
+      hints.set(key, { key, label, isEssential: binding.keys.some(isEssential) });
+  }
+  return [...hints.values()];
+}
+
+/** The columns between two keys of the bar. */
+export const hintGap = 2;
+
+/** Returns the hints that fit into `columns`. They are dropped from the end, the essential ones last. */
+export function fittingHints(hints: readonly KeyHint[], columns: number): readonly KeyHint[] {
+  const needed = hints.reduce((sum, { key, label }) => sum + width(`${key} ${label}`) + hintGap, -hintGap);
+  if (needed <= columns || hints.length <= 1) return hints;
+  return fittingHints(
+    hints.toSpliced(
+      hints.findLastIndex(({ isEssential }) => !isEssential),
+      1,
+    ),
+    columns,
+  );
+}
+
+/** Draws one line for each key that has an `offer` and works now, for the pane of a screen. */
+export const offeredKeys = (context: ScreenContext, on: ScreenName): readonly Line[] =>
+  keyBindings.flatMap((command) =>
+    command.offer !== undefined &&
+    command.on.includes(on) &&
+    typeof bindingLabel(command, { context, on, target: null }) === 'string'
+      ? [[span(command.keys.map(keyLabel).join(' '), 'key'), span(`  ${command.offer}`)]]
+      : [],
+  );

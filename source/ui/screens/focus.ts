@@ -1,0 +1,109 @@
+import { plural } from '../../base/text/formatting.ts';
+import type { FocusBody } from '../body.ts';
+import { blank, indented, type Line, line } from '../canvas/spans.ts';
+import {
+  framedIfRoom,
+  frameHeight,
+  mainPaneWidth,
+  type PaneContent,
+  paneHeight,
+  sidePaneWidth,
+  textWidth,
+  thinPane,
+  wideColumns,
+} from '../pane-content.ts';
+
+/** A pane and the lines below it, as far as they are scrolled onto the screen. */
+export type ScrolledPane = {
+  readonly body: FocusBody;
+  /** How many lines scroll at once. */
+  readonly page: number;
+  readonly maxScroll: number;
+  /** Whether the end of the pane is still below the screen. */
+  readonly isUnread: boolean;
+};
+
+/** The fewest lines below a pane in which text scrolls by itself. */
+const minRoomBelow = 6;
+
+const focus = (pane: PaneContent | null, below: readonly Line[]): FocusBody => ({
+  kind: 'focus',
+  above: null,
+  pane,
+  below,
+});
+
+/**
+ * Fits a pane and the lines below it into `room` lines. Where there is room, the pane stays and the rest scrolls;
+ * otherwise all scrolls together. `unreadHint` stands in the frame until the end of the pane is reached, where it hides no
+ * line.
+ */
+export function scrollPane(
+  whole: PaneContent,
+  below: readonly Line[],
+  room: number,
+  wanted: number,
+  unreadHint: string,
+): ScrolledPane {
+  const pane = framedIfRoom(whole, room);
+  const left = room - paneHeight(pane);
+  const stays = left >= Math.min(minRoomBelow, below.length);
+  const scrolling = stays ? [] : pane.lines;
+  const page = stays ? left : room - (pane.frame === 'none' ? 0 : frameHeight);
+  const maxScroll = Math.max(0, scrolling.length + below.length - page);
+  const scroll = Math.min(wanted, maxScroll);
+  const end = scroll + page;
+  const isUnread = end < scrolling.length;
+  const lines = stays ? pane.lines : scrolling.slice(scroll, end);
+  const rest = below.slice(Math.max(0, scroll - scrolling.length), Math.max(0, end - scrolling.length));
+  const more = (count: number) => line(` ${plural(count, 'more line')} (Space) `, 'inverse');
+  const hidden = maxScroll - scroll;
+  const footer = isUnread ? line(` ${unreadHint} (Space) `, 'inverse') : more(hidden);
+  const hasFooter = isUnread || (hidden > 0 && rest.length < 2);
+  return {
+    body: focus(
+      lines.length === 0 ? null : { ...pane, lines, ...(hasFooter && { footer }) },
+      hidden > 0 && !hasFooter ? rest.with(-1, more(hidden + 1)) : rest,
+    ),
+    page: Math.max(1, page),
+    maxScroll,
+    isUnread,
+  };
+}
+
+/**
+ * Fits a pane that ends with a question of `questionLength` lines into `room` lines. What doesn't fit goes off the top.
+ * `cut` says whether that is a part of the question.
+ */
+export function showQuestion(
+  whole: PaneContent,
+  questionLength: number,
+  room: number,
+  below: readonly Line[] = [],
+): { readonly body: FocusBody; readonly cut: boolean } {
+  const pane = framedIfRoom(whole, room);
+  const space = room - (pane.frame === 'none' ? 0 : frameHeight);
+  const lines = pane.lines.slice(Math.max(0, pane.lines.length - space));
+  return {
+    body: focus({ ...pane, lines }, below.slice(0, space - lines.length)),
+    cut: questionLength > space,
+  };
+}
+
+/**
+ * Places the details of a pane: in a pane beside it if the terminal is wide and they fit into `room` lines, otherwise below
+ * it. `draw` returns their lines for a width.
+ */
+export function detailsOf(
+  title: string,
+  columns: number,
+  room: number,
+  draw: (width: number) => readonly Line[],
+): Pick<FocusBody, 'below' | 'aside'> {
+  const width = sidePaneWidth(columns);
+  const beside = columns >= wideColumns ? thinPane(title, width, draw(textWidth(width))) : null;
+  if (beside !== null && beside.lines.length > 0 && paneHeight(beside) <= room)
+    return { below: [], aside: beside };
+  const lines = draw(mainPaneWidth(columns) - 1);
+  return { below: lines.length === 0 ? [] : [blank, ...[line(title, 'strong'), ...lines].map(indented)] };
+}

@@ -1,0 +1,95 @@
+import type { Panel, PanelLine } from '../../change/describe/panel.ts';
+import type { FrameTone, Tone } from '../canvas/palette.ts';
+import {
+  blank,
+  exactWrap,
+  type Line,
+  line,
+  lineWidth,
+  span,
+  withRight,
+  wrapWithLabel,
+} from '../canvas/spans.ts';
+import { keyLabelForAction } from '../keys/change.ts';
+import { mainPane, mainTextWidth, type PaneContent, separated } from '../pane-content.ts';
+
+const frameTones: Readonly<Record<Panel['kind'], FrameTone>> = {
+  plan: 'plain',
+  decision: 'plain',
+  busy: 'info',
+  warning: 'warning',
+  unknown: 'unknown',
+  bad: 'critical',
+  good: 'good',
+};
+
+/** Replaces a `-`/`+` pair of PEERS lines that is wider than `room` with one line for each removed or added peer. */
+function shortenPeersDiff(lines: readonly PanelLine[], room: number): readonly PanelLine[] {
+  return lines.flatMap((one, index): readonly PanelLine[] => {
+    const next = lines[index + 1];
+    const before = lines[index - 1];
+    const isPair = (a?: PanelLine, b?: PanelLine): boolean =>
+      /^-.*PEERS=/.test(a?.text ?? '') &&
+      /^\+.*PEERS=/.test(b?.text ?? '') &&
+      Math.max(a?.text.length ?? 0, b?.text.length ?? 0) > room;
+    if (isPair(before, one)) return [];
+    if (!isPair(one, next) || next === undefined) return [one];
+    const words = (text: string): readonly string[] => text.replace(/^[-+] *PEERS=|["']/g, '').split(/\s+/);
+    const onlyIn = (own: PanelLine, other: PanelLine, said: string) =>
+      words(own.text)
+        .filter((word) => !words(other.text).includes(word))
+        .map((word) => ({ ...own, text: `${said} ${word}` }));
+    return [...onlyIn(one, next, '- PEERS: remove'), ...onlyIn(next, one, '+ PEERS: add')];
+  });
+}
+
+/** Draws one line of a panel in lines of at most `room` columns. Nothing is cut: a person must see all that they confirm. */
+function panelLines(one: PanelLine, isFirst: boolean, room: number): readonly Line[] {
+  if (one.text === '') return [blank];
+  const tone: Tone = isFirst && ['plain', 'warning'].includes(one.tone) ? 'strong' : one.tone;
+  const indent = ' '.repeat(one.indent ?? 0);
+  if (one.keep)
+    return exactWrap(one.text, room - indent.length - 2).map((part, index) =>
+      line(
+        indent + (index === 0 ? '' : '  ') + part,
+        one.text.startsWith('-') && tone !== 'plain' ? 'removed' : tone,
+      ),
+    );
+  // Text after a label or a symbol wraps with a hanging indent. In a narrow pane a long label would leave it no room.
+  const found = /^(?:\w+(?: \w+){0,2} {2,}|[✔✖▲?◐·] )/.exec(one.text)?.[0] ?? '';
+  const label = found.length > room / 2 ? '' : found;
+  const head = span(indent + label, one.tone === 'warning' ? 'warning' : tone);
+  const text = one.text.slice(label.length);
+  const right = one.right ?? '';
+  const hasRoomBeside = right.length < room / 2;
+  const lines = wrapWithLabel(head, text, right && hasRoomBeside ? room - right.length - 1 : room, tone);
+  if (!hasRoomBeside) return [...lines, ...wrapWithLabel(indent, right, room)];
+  return lines.with(0, withRight(lines[0] ?? blank, right));
+}
+
+/** Draws the keys of a panel, as many in a line as fit. */
+function actionLines({ actions }: Panel, room: number): readonly Line[] {
+  const lines: Line[] = [];
+  for (const { action, does } of actions.filter((one) => one.does !== '')) {
+    const [first = blank, ...rest] = wrapWithLabel(span(`${keyLabelForAction(action)}  `, 'key'), does, room);
+    const last = lines.at(-1);
+    if (last !== undefined && rest.length === 0 && lineWidth(last) + 6 + lineWidth(first) <= room)
+      lines[lines.length - 1] = [...last, span('      '), ...first];
+    else lines.push(first, ...rest);
+  }
+  return lines;
+}
+
+/** Returns the pane for the panel of a change, which ends with its keys. `field`, the lines of an open dialog, replaces the keys. */
+export function panelPane(panel: Panel, columns: number, field: readonly Line[] | null = null): PaneContent {
+  const room = mainTextWidth(columns);
+  const drawn = shortenPeersDiff(panel.lines, room - 2).flatMap((one, index) =>
+    panelLines(one, index === 0, room),
+  );
+  return mainPane(
+    columns,
+    panel.title,
+    frameTones[panel.kind],
+    separated(drawn, field ?? actionLines(panel, room)),
+  );
+}
