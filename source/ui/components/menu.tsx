@@ -29,32 +29,34 @@ function Item({ label, isSelected }: ItemProps) {
 
 const NoIndicator = () => null;
 
-/** Returns how far the keys that `SelectInput` doesn't know move the cursor; null for all others. */
-function jumpBy(keys: readonly KeyName[], page: number, count: number): number | null {
-  const jumps: Readonly<Record<KeyName, number>> = {
-    home: -count,
-    end: count,
-    'page-up': -page,
-    'page-down': page,
-  };
-  // A slow link joins presses of j and k.
-  if (keys.length > 1 && keys.every((key) => key === 'j' || key === 'k'))
-    return keys.reduce((sum, key) => sum + (key === 'j' ? 1 : -1), 0);
-  return jumps[keys.join()] ?? null;
-}
+/** The keys that `SelectInput` follows, if one comes alone. */
+const steps: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
 
-/** A list from which a person chooses one item. `SelectInput` moves the cursor and chooses; this adds Home, End and pages. */
+/**
+ * A list from which a person chooses one item. `SelectInput` moves the cursor and chooses. This adds Home, End and pages,
+ * and the moves that a slow link delivers at once, of which `SelectInput` follows only one.
+ */
 export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: MenuProps) {
   // `SelectInput` can't be told where its cursor is, so after a jump it starts anew there.
   const [jumps, setJumps] = useState(0);
   const cursor = useRef(0);
+  const highlighted = useRef(0);
   const isEnter = useRef(false);
   useInput((input, key) => {
     isEnter.current = key.return;
-    const by = jumpBy(parseKeys(input, key), room, labels.length);
-    if (by === null) return;
-    cursor.current = clamp(cursor.current + by, 0, labels.length - 1);
-    setJumps((count) => count + 1);
+    const count = labels.length;
+    const moves: typeof steps = { ...steps, home: -count, end: count, 'page-up': -room, 'page-down': room };
+    const names = parseKeys(input, key);
+    if (names.length === 0 || names.some((name) => moves[name] === undefined)) return;
+    const jump = () => {
+      const by = names.reduce((sum, name) => sum + (moves[name] ?? 0), 0);
+      cursor.current = clamp(cursor.current + by, 0, count - 1);
+      setJumps((before) => before + 1);
+    };
+    const follow = () => {
+      cursor.current = highlighted.current;
+    };
+    singleKey.whenAlone(names.join() in steps ? follow : jump, jump);
   });
   // `SelectInput` also chooses by a digit, which no item shows.
   const choose = (index: number) =>
@@ -73,7 +75,7 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
         indicatorComponent={NoIndicator}
         itemComponent={Item}
         onHighlight={({ value }) => {
-          cursor.current = value;
+          highlighted.current = value;
         }}
         onSelect={({ value }) => choose(value)}
       />

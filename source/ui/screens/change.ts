@@ -137,7 +137,7 @@ const roomForChecks = 6;
 
 /**
  * Returns the keys of the bar. What isn't on the screen can't be confirmed, so the bar doesn't offer it then. Of the keys
- * that the pane shows, the bar repeats only `y`.
+ * that the pane shows, the bar repeats only those that go on.
  */
 function changeKeyHints(
   context: ScreenContext,
@@ -149,7 +149,9 @@ function changeKeyHints(
     ({ action }) => !cut || !['yes', 'first', 'rest', 'accept'].includes(action),
   );
   const inPane = panel.actions.flatMap(({ action, does }) =>
-    cut || isScrolled || does === '' || action === 'yes' ? [] : keyLabelForAction(action),
+    cut || isScrolled || does === '' || action === 'yes' || action === 'accept'
+      ? []
+      : keyLabelForAction(action),
   );
   return keyHints({ ...context, panel: { ...panel, actions } }, 'change').filter(
     ({ key }) => !inPane.includes(key) || key === 'Esc',

@@ -57,11 +57,10 @@ export function weaveFields(
 }
 
 /** Returns how a host is reached, and how it starts weave. */
-export function hostFields({
-  peer: { user, host, port },
-  poll,
-  lastReading,
-}: PeerView['host']): readonly Field[] {
+export function hostFields(state: PeerView['host']): readonly Field[] {
+  const { peer, poll, lastReading } = state;
+  const { user, host, port } = peer;
+  const isOld = lastReading !== null && currentReading(state)?.kind !== 'facts';
   return [
     ['SSH', `${user}@${host}${port === 22 ? '' : `:${port}`}`],
     ...(poll?.bySystemSsh ? [['', `connected with the system's ssh: ${poll.bySystemSsh}`] as const] : []),
