@@ -1,4 +1,4 @@
-// Builds all files of a release into `release/`. It tags and publishes nothing. See docs/install.md.
+// Builds all files of a release into `release/`. It tags and publishes nothing. See docs/development/releasing.md.
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ const unused = () => {};
 
 await inScratch(async (scratch) => {
   if (process.argv.length > 2)
-    throw new UsageProblem('npm run release takes no arguments. See docs/install.md.');
+    throw new UsageProblem('npm run release takes no arguments. See docs/development/releasing.md.');
   if (process.platform !== 'linux') throw new UsageProblem('A release is made on Linux.');
   const { commit, time } = requireCleanCommit();
   const notes = releaseNotes(readFileSync('CHANGELOG.md', 'utf8'), version, commit);
@@ -67,6 +67,6 @@ await inScratch(async (scratch) => {
   console.log(`${sums}\nThe files are in ${releaseFolder}/. Nothing was tagged or published.`);
   if (notes.isPreview)
     console.log(
-      `This is a preview: it calls itself ${version}, but has unreleased changes. See docs/install.md.`,
+      `This is a preview: it calls itself ${version}, but has unreleased changes. See docs/development/releasing.md.`,
     );
 });
