@@ -1,4 +1,8 @@
 import type { Command, Option } from 'commander';
+import { commandsBelow } from '../reference/commands.ts';
+import { environment, examples, localFiles, peerFiles } from '../reference/environment.ts';
+import { exitCodeRows } from '../reference/exit-codes.ts';
+import type { Definition } from '../reference/markdown.ts';
 
 const signs: Readonly<Record<string, string>> = {
   '\\': '\\e',
@@ -21,6 +25,9 @@ export const escapeRoff = (text: string): string =>
 
 const item = (term: string, text: string): string => `.TP\n\\fB${escapeRoff(term)}\\fR\n${escapeRoff(text)}`;
 
+/** Formats a row of the reference as an item, without its Markdown. */
+const plainItem = ([term, text]: Definition): string => item(term, text.replaceAll('`', ''));
+
 const optionItem = (command: Command, option: Option): string =>
   item(option.flags, command.createHelp().optionDescription(option));
 
@@ -32,14 +39,6 @@ const afterHelp = (command: Command): string => {
   command.configureOutput(output);
   return written.slice(1).join('').trim();
 };
-
-/** Lists all subcommands at any depth, without `help`, which commander adds by itself. */
-const commandsBelow = (parent: Command): readonly Command[] =>
-  parent
-    .createHelp()
-    .visibleCommands(parent)
-    .filter((command) => parent.commands.includes(command))
-    .flatMap((command) => [command, ...commandsBelow(command)]);
 
 const commandSection = (command: Command, common: readonly string[]): readonly string[] => {
   const help = command.createHelp();
@@ -58,7 +57,7 @@ const commandSection = (command: Command, common: readonly string[]): readonly s
   ];
 };
 
-/** Renders the help of all commands as one man page. */
+/** Renders the help of all commands, and the lists of the reference, as one man page. */
 export const manPage = (program: Command, date: string): string => {
   const help = program.createHelp();
   const name = escapeRoff(program.name());
@@ -72,6 +71,16 @@ export const manPage = (program: Command, date: string): string => {
     ...options,
     '.SH COMMANDS',
     ...commandsBelow(program).flatMap((command) => commandSection(command, options)),
-    `.SH "EXIT STATUS"\n.nf\n${escapeRoff(afterHelp(program).replace(/^.*:\n/, ''))}\n.fi\n`,
+    '.SH "EXIT STATUS"',
+    ...exitCodeRows.map(plainItem),
+    '.SH ENVIRONMENT',
+    ...environment.map(plainItem),
+    '.SH FILES',
+    ...localFiles.map(plainItem),
+    '.PP\nOn each peer, after the first change:',
+    ...peerFiles.map(plainItem),
+    '.SH EXAMPLES',
+    ...examples.map(plainItem),
+    '',
   ].join('\n');
 };

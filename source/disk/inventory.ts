@@ -20,7 +20,11 @@ export type Overrides = Omit<SshTarget, 'host'> & {
   readonly naming?: string;
 };
 
-const defaults = {
+/** The defaults of the settings that only a whole cluster has. */
+export const clusterDefaults = { readOnly: false, intervalMs: 2000, quietMs: 500 } as const;
+
+/** The defaults of a host's settings, where neither the config nor ssh_config has a value. */
+export const hostDefaults = {
   port: 22,
   identity: ['ed25519', 'ecdsa', 'rsa', 'ed25519_sk', 'ecdsa_sk', 'mldsa44_ed25519'].map(
     (type) => `~/.ssh/id_${type}`,
@@ -69,14 +73,14 @@ export const sshTargets = (cluster: ClusterConfig, over: Overrides = {}): readon
 const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   const target = toSshTarget(settings);
   const way = isComplete(settings) ? null : sshConfig.way(target);
-  const { unitFile, ...value } = { ...defaults, user: localUserName(), ...way, ...settings };
+  const { unitFile, ...value } = { ...hostDefaults, user: localUserName(), ...way, ...settings };
   const given = {
     identity: settings.identity?.map(expandHome),
     knownHosts: settings.knownHosts?.map(expandHome),
   };
   const withKeys = (jump: Jump): Jump => ({
     ...jump,
-    identity: (jump.identity ?? [...new Set([...value.identity, ...defaults.identity])]).map(expandHome),
+    identity: (jump.identity ?? [...new Set([...value.identity, ...hostDefaults.identity])]).map(expandHome),
     knownHosts: jump.knownHosts?.map(expandHome),
     ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
   });
@@ -122,9 +126,9 @@ export const buildInventory = (
 ): Inventory => ({
   cluster: name,
   color: cluster.color ?? null,
-  readOnly: over.readOnly ?? cluster.readOnly ?? false,
-  interval: over.interval ?? cluster.intervalMs ?? 2000,
-  quiet: cluster.quietMs ?? 500,
+  readOnly: over.readOnly ?? cluster.readOnly ?? clusterDefaults.readOnly,
+  interval: over.interval ?? cluster.intervalMs ?? clusterDefaults.intervalMs,
+  quiet: cluster.quietMs ?? clusterDefaults.quietMs,
   bell: cluster.bell,
   naming: over.naming,
   hosts: cluster.hosts.map((host) => resolveHost(mergeSettings(cluster, host, over), ssh)),

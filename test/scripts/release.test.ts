@@ -88,10 +88,7 @@ describe('the man page', () => {
   });
 
   test('has nested commands, explains common options once, and leaves out what is hidden', () => {
-    const program = new Command('tool')
-      .version('1')
-      .option('--user <NAME>', 'who')
-      .addHelpText('after', '\nExit codes:\n  0  done');
+    const program = new Command('tool').version('1').option('--user <NAME>', 'who');
     program.command('secret', { hidden: true });
     program
       .command('config')
@@ -103,7 +100,7 @@ describe('the man page', () => {
       .option('--force', 'anyway')
       .addOption(new Option('--former').hideHelp())
       .addHelpText('after', '\nTake care.');
-    const [head, commands] = manPage(program, '2027-01-01').split('.SH COMMANDS\n');
+    const [head, commands] = manPage(program, '2027-01-01').split(/\n\.SH (?:COMMANDS|"EXIT STATUS")\n/);
     expect(head).toContain('.TH TOOL 1 2027-01-01 "tool 1"\n');
     expect(head).toContain('.TP\n\\fB\\-\\-user <NAME>\\fR\nwho\n');
     expect(commands).toBe(
@@ -114,8 +111,17 @@ describe('the man page', () => {
         '.TP\n\\fB\\-\\-force\\fR\nanyway',
         '.PP\nFrom OPTIONS: \\-\\-user.',
         '.PP\nTake care.',
-        '.SH "EXIT STATUS"\n.nf\n  0  done\n.fi\n',
       ].join('\n'),
     );
+  });
+
+  test.each([
+    ['"EXIT STATUS"', '\\fB8\\fR'],
+    ['ENVIRONMENT', '\\fBNO_COLOR\\fR'],
+    ['FILES', 'console/config.json\\fR'],
+    ['EXAMPLES', '\\fBweave\\-console demo\\fR'],
+  ])('has the section %s', (title, entry) => {
+    const sections = manPage(new Command('tool'), '2027-01-01').split('.SH ');
+    expect(sections.find((one) => one.startsWith(title))).toContain(entry);
   });
 });

@@ -1,0 +1,60 @@
+// The lists that the reference and the man page share, and that the program has no table for.
+import { hostDefaults } from '../../source/disk/inventory.ts';
+import type { Definition } from './markdown.ts';
+
+/** The environment variables that the program reads. */
+export const environment: readonly Definition[] = [
+  ['WEAVE_CONSOLE_CLUSTER', 'The cluster to use if the command line names none.'],
+  ['NO_COLOR', 'Turns colour off, as `--no-color` does.'],
+  ['LC_ALL, LC_CTYPE, LANG', 'A locale without UTF-8 has the same effect as `--ascii`.'],
+  ['INK_SCREEN_READER', 'With the value `true`, the console prints text for a screen reader.'],
+  ['SSH_AUTH_SOCK', 'The socket of your SSH agent.'],
+  ['VISUAL, EDITOR', 'The editor for `config edit`. The default is `vi`.'],
+  [
+    'XDG_CONFIG_HOME, XDG_STATE_HOME, XDG_CACHE_HOME',
+    'Replace `~/.config`, `~/.local/state` and `~/.cache`.',
+  ],
+  ['NODE_DISABLE_COMPILE_CACHE', 'With the value `1`, no compiled code is cached.'],
+];
+
+/** The files on the machine that runs the program. */
+export const localFiles: readonly Definition[] = [
+  [
+    '~/.config/weave-console/config.json',
+    'Your clusters. On macOS it is in `~/Library/Preferences/weave-console`.',
+  ],
+  ['~/.local/state/weave-console/journal/', 'The log of each change, which `history` reads.'],
+  [
+    '~/.local/state/weave-console/traffic/',
+    'The last traffic test of each cluster. You can delete these files.',
+  ],
+  ['~/.cache/weave-console/', 'Compiled code, for a faster start. You can delete this folder.'],
+];
+
+/** The files that changes leave on the peers. */
+export const peerFiles: readonly Definition[] = [
+  [`${hostDefaults.stateDir}/lock.json`, 'The lock record, which says who is making which change.'],
+  [`${hostDefaults.stateDir}/lock.log`, 'One line for each time that the lock was taken or released.'],
+  [`${hostDefaults.stateDir}/reclaimed`, 'The marks of peers that were removed as dead.'],
+  [`${hostDefaults.runtimeDir}/lock`, 'The file that a console keeps locked while it makes a change.'],
+  [
+    'FILE.weave-console-ID',
+    'The backup of a file that a change replaced. It may contain the weave password.',
+  ],
+];
+
+/** The examples of the man page. */
+export const examples: readonly Definition[] = [
+  ['weave-console demo', 'Try the console on a simulated cluster.'],
+  ['weave-console --read-only ops@web1', 'Watch the cluster that the host web1 belongs to.'],
+  [
+    'weave-console config add prod --hosts 10.0.0.11,10.0.0.12 --user ops',
+    'Save a cluster under the name prod.',
+  ],
+  ['weave-console status prod --json', 'Print the state of the cluster prod for a script.'],
+  ['weave-console status --all', 'Check all clusters of the config, and exit with the worst code.'],
+  ['weave-console plan add 10.0.0.16', 'Print what adding this host would do, and change nothing.'],
+  ['weave-console add 10.0.0.16 --reason CHG-77', 'Add the host. You confirm each step.'],
+  ['weave-console resume', 'Continue a change that you or a colleague left unfinished.'],
+  ['weave-console history show last --markdown', 'Print the record of the last change for a ticket.'],
+];
