@@ -1,10 +1,9 @@
-import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createQueue } from '../base/queue.ts';
-import { clean } from '../base/text/clean.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { Jump } from '../host/inventory.ts';
 import { localUserName } from './local-identity.ts';
+import { busyTime, createSshQuery, type SshQuery } from './ssh-query.ts';
 import { readSshSettings, type SshHostSettings } from './ssh-settings.ts';
 
 /** A host as it is named to `ssh`, with the options that override ssh_config. */
@@ -14,36 +13,6 @@ export type SshTarget = {
   readonly port?: number;
   readonly jump?: string;
 };
-
-/** Runs `ssh -G` with these arguments; null if ssh isn't installed. */
-type SshQuery = (args: readonly string[]) => Promise<string | null>;
-
-/** The error for an `ssh -G` that did not end in time. */
-export class SlowSshConfig extends UsageProblem {}
-
-/**
- * Creates the function that runs `ssh -G`. `options` are more options for ssh, such as `-F FILE`. `timeout` is in ms:
- * `Match exec` in ssh_config may run anything.
- */
-export const createSshQuery =
-  (options: readonly string[] = [], timeout = 30_000): SshQuery =>
-  (args) =>
-    new Promise((resolve, reject) => {
-      execFile('ssh', [...options, '-G', ...args], { timeout }, (error, stdout, stderr) => {
-        if (error === null) return resolve(stdout);
-        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return resolve(null);
-        const lines = stderr.split('\n').filter((line) => !/^Pseudo-|: terminating, /.test(line));
-        const why = error.killed
-          ? `it did not end within ${timeout / 1000} s (Match exec?)`
-          : clean(lines.join(' ').trim(), 300);
-        const host = args.at(-1);
-        reject(
-          new (error.killed ? SlowSshConfig : UsageProblem)(
-            `ssh can't say how it reaches ${host}: ${why}\nNothing was changed. Fix your ssh_config; \`ssh -G ${host}\` shows the same.`,
-          ),
-        );
-      });
-    });
 
 /** Parses `[user@]host[:port],...`, nearest first. */
 const parseJumps = (text: string): readonly SshTarget[] =>
@@ -67,10 +36,7 @@ export interface SshConfig {
 
 const targetKey = ({ host, user, port }: SshTarget): string => JSON.stringify([host, user, port]);
 
-/** How long one `ssh -G` keeps its place in the queue, in ms. One that takes longer waits for something, and makes room. */
-const busyTime = 250;
-
-/** Creates an empty cache that reads ssh_config by `ssh -G`, once for each host. */
+/** Creates an empty cache that reads ssh_config by `ssh -G`. */
 export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => {
   const known = new Map<string, SshHostSettings | null>();
   const asked = new Map<string, Promise<void>>();

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { configSchema } from '../../source/disk/config-schema.ts';
 import { buildInventory, readInventory, sshTargets } from '../../source/disk/inventory.ts';
-import { createSshConfig, createSshQuery, SlowSshConfig } from '../../source/ssh/ssh-config.ts';
+import { createSshConfig } from '../../source/ssh/ssh-config.ts';
+import { createSshQuery, createSshRunner, SlowSshConfig } from '../../source/ssh/ssh-query.ts';
 import { temporaryFolder } from '../support/keys.ts';
 
 const folder = temporaryFolder();
@@ -14,7 +15,7 @@ const file = join(folder.path, 'ssh_config');
 /** A cluster of one host, which only this ssh_config describes. */
 const inventory = async (text: string, host: string, settings: object = {}) => {
   writeFileSync(file, text);
-  const ssh = createSshConfig(createSshQuery(['-F', file]));
+  const ssh = createSshConfig(createSshQuery(createSshRunner(['-F', file])));
   const cluster = { ...settings, hosts: [{ address: host }] };
   await ssh.learn(sshTargets(cluster));
   return buildInventory('test', cluster, {}, ssh);
@@ -111,7 +112,7 @@ describe('ssh_config', () => {
 
   it('that is too slow for all hosts is refused', async () => {
     writeFileSync(file, 'Match exec "sleep 2"');
-    const ssh = createSshConfig(createSshQuery(['-F', file], 100));
+    const ssh = createSshConfig(createSshQuery(createSshRunner(['-F', file], 100)));
     await expect(readInventory('test', { hosts: [{ address: 'web' }] }, {}, ssh, 60_000)).rejects.toThrow(
       '(Match exec?)',
     );

@@ -1,0 +1,115 @@
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import { createProfileFinder, type HostProfile } from './ssh-config-blocks.ts';
+
+/** Returns what `ssh -G` prints for these arguments; null if ssh isn't installed. A host comes last, after `--`. */
+export type SshQuery = (args: readonly string[]) => Promise<string | null>;
+
+/** The error for an `ssh -G` that did not end in time. */
+export class SlowSshConfig extends UsageProblem {}
+
+/** How long one `ssh -G` holds up others, in ms. One that takes longer waits for something, such as `Match exec`. */
+export const busyTime = 250;
+
+/** The output of `ssh -G`, and the files that it has read for it. These are known only with `-v`. */
+type SshAnswer = { readonly output: string; readonly files: readonly string[] };
+
+/** Runs `ssh -G` with these arguments; null if ssh isn't installed. */
+export type RunSsh = (args: readonly string[]) => Promise<SshAnswer | null>;
+
+/**
+ * Creates the function that runs `ssh -G`. `options` are more options for ssh, such as `-F FILE`. `timeout` is in ms:
+ * `Match exec` in ssh_config may run anything.
+ */
+export const createSshRunner =
+  (options: readonly string[] = [], timeout = 30_000): RunSsh =>
+  (args) =>
+    new Promise((resolve, reject) => {
+      execFile('ssh', [...options, '-G', ...args], { timeout }, (error, output, stderr) => {
+        const lines = stderr.split(/\r?\n/);
+        const files = lines.flatMap(
+          (line) => /^debug1: Reading configuration data (.+)/.exec(line)?.[1] ?? [],
+        );
+        if (error === null) return resolve({ output, files });
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return resolve(null);
+        const complaints = lines.filter(
+          (line) => !/^(Pseudo-|OpenSSH_|debug\d: )|: terminating, /.test(line),
+        );
+        const why = error.killed
+          ? `it did not end within ${timeout / 1000} s (Match exec?)`
+          : clean(complaints.join(' ').trim(), 300);
+        const host = args.at(-1);
+        reject(
+          new (error.killed ? SlowSshConfig : UsageProblem)(
+            `ssh can't say how it reaches ${host}: ${why}\nNothing was changed. Fix your ssh_config; \`ssh -G ${host}\` shows the same.`,
+          ),
+        );
+      });
+    });
+
+const HOSTNAME_LINE = /^hostname (.+)$/m;
+
+/** The hosts that are looked up together. `answers` has those of the first host with each profile. */
+type Batch = {
+  readonly profileOf: Promise<(name: string) => HostProfile | null>;
+  readonly answers: Map<string, Promise<string | null>>;
+  readonly first: { readonly args: readonly string[]; readonly answer: ReturnType<RunSsh> };
+};
+
+/** Starts a batch with the query of its first host, which also tells which files make up ssh_config. */
+const startBatch = (run: RunSsh, args: readonly string[], patience: number): Batch => {
+  const answer = run(['-v', ...args]);
+  const profileOf = Promise.race([answer, pause(patience, null, { ref: false })])
+    .then((found) => createProfileFinder((found?.files ?? []).map((file) => readFileSync(file, 'utf8'))))
+    .catch(() => () => null);
+  return { profileOf, answers: new Map(), first: { args, answer } };
+};
+
+/** Answers a query from that of an earlier host with the same profile, or else by running ssh. */
+const askInBatch = async (run: RunSsh, { profileOf, answers, first }: Batch, args: readonly string[]) => {
+  const askSsh = async () => (await (args === first.args ? first.answer : run(args)))?.output ?? null;
+  const profile = (await profileOf)(args.at(-1) ?? '');
+  if (profile === null) return askSsh();
+  const key = JSON.stringify([args.slice(0, -1), profile.key]);
+  const shared = answers.get(key);
+  if (shared !== undefined)
+    return (await shared)?.replace(HOSTNAME_LINE, `hostname ${profile.hostName}`) ?? askSsh();
+  const own = askSsh();
+  // An answer stands for other hosts only if ssh agrees on the address of its own host.
+  const confirmed = own.then((output) =>
+    HOSTNAME_LINE.exec(output ?? '')?.[1] === profile.hostName ? output : null,
+  );
+  answers.set(
+    key,
+    confirmed.catch(() => null),
+  );
+  return own;
+};
+
+/**
+ * Creates the function that asks ssh about hosts. Hosts that are asked for together share one `ssh -G` if ssh_config gives them
+ * the same lines apart from HostName. Nothing is kept for later, since the files may change. The others wait for the first
+ * host for `patience` ms at most.
+ */
+export const createSshQuery = (run: RunSsh = createSshRunner(), patience = busyTime): SshQuery => {
+  let batch: Batch | null = null;
+  let pending = 0;
+  const endIfIdle = () => {
+    if (pending === 0) batch = null;
+  };
+  return async (args) => {
+    if (args.at(-2) !== '--') return (await run(args))?.output ?? null;
+    batch ??= startBatch(run, args, patience);
+    pending += 1;
+    try {
+      return await askInBatch(run, batch, args);
+    } finally {
+      pending -= 1;
+      // Queued hosts and jump hosts are asked for in this turn of the event loop.
+      setImmediate(endIfIdle);
+    }
+  };
+};
