@@ -13,11 +13,11 @@ import {
   type PeerReport,
 } from './peer-report.ts';
 import { createReportSchema, type WeaveIpam, type WeavePeer, type WeaveReport } from './report-schema.ts';
-import { createSummaryCheck, type SummaryCheck } from './report-summary.ts';
+import { type ReportSummary, summarizeReport } from './report-summary.ts';
 
-/** A parsed report, or why the answer is none. `holdsBy` tests later whether the report is still current. */
+/** A parsed report, or why the answer is none. With `summary`, later summaries can stand in for the report. */
 type ReadReport =
-  | { readonly kind: 'report'; readonly report: PeerReport; readonly holdsBy: SummaryCheck | null }
+  | { readonly kind: 'report'; readonly report: PeerReport; readonly summary: ReportSummary | null }
   | { readonly kind: 'garbled'; readonly why: string };
 
 /** The length limits of texts, in UTF-16 units. */
@@ -52,7 +52,7 @@ export function readReport(bytes: string): ReadReport {
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');
   const report = peerReport(data);
-  return { kind: 'report', report, holdsBy: createSummaryCheck(data, report) };
+  return { kind: 'report', report, summary: summarizeReport(data, report) };
 }
 
 /** The lists of the short report that weave makes from Go maps, each as its start, its row separator and its end. */

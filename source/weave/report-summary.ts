@@ -3,8 +3,9 @@ import type { WeaveIpam, WeaveReport } from './report-schema.ts';
 
 /**
  * A Go text/template with which weave prints a short summary of its report. If the summary is unchanged, so is the report,
- * and it need not be fetched again. Counts are enough for links, because weave also counts each link that ends. Versions
- * are enough for the ring, because a range gets a new version with each new owner.
+ * and it need not be fetched again. Counts are enough for links, because weave also counts each link that ends.
+ * The last line has the usage: the addresses in use, and the version of each range. Nothing else changes when containers
+ * stop and start.
  */
 export const SUMMARY_TEMPLATE: string = [
   '{{.Ready}} {{.Version}}',
@@ -13,19 +14,22 @@ export const SUMMARY_TEMPLATE: string = [
   '{{range .Connections}}{{if ne .State "established"}}\n{{.Address}} {{.State}} {{.Info}}{{end}}{{end}}{{end}}',
   '{{with .IPAM}}\n{{.Range}} {{.DefaultSubnet}} {{len .PendingClaims}} {{len .PendingAllocates}}',
   '{{with .Paxos}} {{.Elector}} {{.KnownNodes}} {{.Quorum}}{{end}}',
-  '{{range .Entries}} {{.Version}}{{if not .IsKnownPeer}}={{.Peer}}({{.Nickname}}){{end}}{{end}}{{end}}',
+  '{{range .Entries}} {{.Token}}={{.Peer}}{{if not .IsKnownPeer}}({{.Nickname}}){{end}}{{end}}',
+  '\n{{.ActiveIPs}}{{range .Entries}} {{.Version}}{{end}}{{end}}',
 ].join('');
 
 const count = (rows: readonly unknown[] | null | undefined): number => rows?.length ?? 0;
 
-const ipamLine = (ipam: WeaveIpam): string =>
+const ipamLines = (ipam: WeaveIpam): readonly string[] => [
   [
     `${ipam.Range} ${ipam.DefaultSubnet} ${count(ipam.PendingClaims)} ${count(ipam.PendingAllocates)}`,
     ...(ipam.Paxos ? [ipam.Paxos.Elector, ipam.Paxos.KnownNodes, ipam.Paxos.Quorum] : []),
-    ...(ipam.Entries ?? []).map(({ Version, IsKnownPeer, Peer, Nickname }) =>
-      IsKnownPeer ? Version : `${Version}=${Peer}(${Nickname})`,
+    ...(ipam.Entries ?? []).map(
+      ({ Token, IsKnownPeer, Peer, Nickname }) => `${Token}=${Peer}${IsKnownPeer ? '' : `(${Nickname})`}`,
     ),
-  ].join(' ');
+  ].join(' '),
+  [ipam.ActiveIPs, ...(ipam.Entries ?? []).map(({ Version }) => Version)].join(' '),
+];
 
 /** Returns the text that weave prints for `SUMMARY_TEMPLATE` while this is its report. */
 export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): string => {
@@ -38,29 +42,61 @@ export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): st
     ...(Connections ?? [])
       .filter(({ State }) => State !== 'established')
       .map(({ Address, State, Info }) => `${Address} ${State} ${Info}`),
-    ...(IPAM ? [ipamLine(IPAM)] : []),
+    ...(IPAM ? ipamLines(IPAM) : []),
   ].join('\n');
 };
 
-/** A test of whether a report is still current, given a summary that was fetched later. */
-export type SummaryCheck = (later: string) => boolean;
+/** The summary of a report, by which later summaries can stand in for the report. */
+export type ReportSummary = {
+  readonly text: string;
+  /**
+   * Returns the report as it is at a later summary; null if more than the usage has changed, and it must be fetched.
+   * While the usage stays the same, so does the object.
+   */
+  readonly reportAt: (later: string) => PeerReport | null;
+};
 
-/** Returns a test of whether a later summary equals this one. Its lines come in any order, and each only once. */
-const matchesSummary = (summary: string): SummaryCheck => {
-  let lines: ReadonlySet<string> | undefined;
-  return (later) => {
-    lines ??= new Set(summary.split('\n'));
-    return later.length === summary.length && later.split('\n').every((line) => lines?.has(line));
-  };
+/** Returns a report with the numbers of a usage line; null if they don't fit its ring. */
+const withUsage = (report: PeerReport, usage: string): PeerReport | null => {
+  const { ipam } = report;
+  const words = usage.split(' ', count(ipam?.entries) + 2);
+  if (ipam === null || words.length !== ipam.entries.length + 1) return null;
+  if (!words.every((word) => /^\d{1,10}$/.test(word))) return null;
+  const [activeIps, ...versions] = words.map(Number);
+  const entries = ipam.entries.map((entry, at) =>
+    entry.version === versions[at] ? entry : { ...entry, version: versions[at] ?? 0 },
+  );
+  return { ...report, ipam: { ...ipam, activeIps, entries } };
 };
 
 /**
- * Returns the test of whether this report is still current. Returns null unless the peer is linked to all peers that it
- * knows: those known only by gossip can come and go without a change in the summary.
+ * Returns the summary of a report. Returns null unless the peer is linked to all peers that it knows: those known only by
+ * gossip can come and go without a change in the summary. A weave without `ActiveIPs` can't print a summary.
  */
-export const createSummaryCheck = (raw: WeaveReport, report: PeerReport): SummaryCheck | null => {
-  const [{ name, peers }, linked] = [report, linkedPeerNames(report)];
+export const summarizeReport = (raw: WeaveReport, report: PeerReport): ReportSummary | null => {
+  const [{ name, peers, ipam }, linked] = [report, linkedPeerNames(report)];
   const isLinkedToAll =
     linked.size === peers.length - 1 && peers.every((peer) => peer.name === name || linked.has(peer.name));
-  return isLinkedToAll ? matchesSummary(renderSummary(raw)) : null;
+  if (!isLinkedToAll || (ipam !== null && ipam.activeIps === undefined)) return null;
+  const split = (summary: string) => {
+    const end = ipam === null ? summary.length : summary.lastIndexOf('\n');
+    return { state: summary.slice(0, end), usage: summary.slice(end + 1) };
+  };
+  const text = renderSummary(raw);
+  const own = split(text);
+  let lines: ReadonlySet<string> | undefined;
+  let latest: { readonly usage: string; readonly report: PeerReport } = { usage: own.usage, report };
+  return {
+    text,
+    reportAt: (later) => {
+      const { state, usage } = split(later);
+      lines ??= new Set(own.state.split('\n'));
+      // The lines come in any order, and each only once.
+      if (state.length !== own.state.length || !state.split('\n').every((line) => lines?.has(line)))
+        return null;
+      const current = usage === latest.usage ? latest.report : withUsage(latest.report, usage);
+      if (current !== null) latest = { usage, report: current };
+      return current;
+    },
+  };
 };

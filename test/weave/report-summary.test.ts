@@ -33,19 +33,52 @@ it.each<[string, boolean, (json: typeof healthy) => unknown]>([
   ['another target', false, ({ Router }) => Router.Targets.splice(0, 1, '10.77.0.99')],
   ['another name', false, ({ Router }) => Object.assign(Router, { Name: '00:00:00:00:00:01' })],
   ['another release', false, (json) => Object.assign(json, { Version: '2.9.0' })],
-  ['a newer range', false, ({ IPAM }) => IPAM.Entries[1].Version++],
+  ['a newer range', true, ({ IPAM }) => IPAM.Entries[1].Version++],
   ['a lost owner', false, ({ IPAM }) => Object.assign(IPAM.Entries[1], { IsKnownPeer: false })],
   ['a container that waits', false, ({ IPAM }) => Object.assign(IPAM, { PendingAllocates: ['c'] })],
-])('after %s, the report holds: %s', (_, holds, change) => {
+  ['another owner', false, ({ IPAM }) => Object.assign(IPAM.Entries[1], { Peer: IPAM.Entries[0].Peer })],
+  [
+    'a range that begins elsewhere',
+    false,
+    ({ IPAM }) => Object.assign(IPAM.Entries[1], { Token: '10.36.0.1' }),
+  ],
+  ['one more address in use', true, ({ IPAM }) => IPAM.ActiveIPs++],
+])('after %s, the summary stands in for the report: %s', (_, holds, change) => {
   const later = structuredClone(healthy);
   change(later);
-  expect(read(healthy).holdsBy?.(renderSummary(later))).toBe(holds);
+  const report = read(healthy).summary?.reportAt(renderSummary(later));
+  expect(report !== null).toBe(holds);
+  if (holds) expect(report?.ipam).toEqual(read(later).report.ipam);
 });
 
-it('has no check for a peer that knows another one only through a third', () => {
+it('gives the same report again while the usage stays', () => {
+  const { report, summary } = read(healthy);
+  const text = renderSummary(healthy);
+  const busier = text.replace(/\d+$/, '77');
+  expect(summary?.reportAt(text)).toBe(report);
+  expect(summary?.reportAt(busier)).toBe(summary?.reportAt(busier));
+  expect(summary?.reportAt(text)).toEqual(report);
+});
+
+it.each([
+  ['is missing', /\n.*$/, ''],
+  ['lacks a version', / \d+$/, ''],
+  ['has a version too many', /$/, ' 1'],
+  ['has a negative number', /\d+$/, '-1'],
+  ['has a number that is too large', /\d+$/, '9'.repeat(20)],
+  ['has text', /\d+$/, '<no value>'],
+])('fetches the report if the usage %s', (_, part, instead) => {
+  expect(read(healthy).summary?.reportAt(renderSummary(healthy).replace(part, instead))).toBeNull();
+});
+
+it('has no summary for a weave that does not count its addresses', () => {
+  expect(read({ ...healthy, IPAM: { ...healthy.IPAM, ActiveIPs: undefined } }).summary).toBeNull();
+});
+
+it('has no summary for a peer that knows another one only through a third', () => {
   const bench = primed(4);
   bench.world.cut(['h1'], ['h2']);
   bench.pass(120);
-  expect(read(bench.report('h1')).holdsBy).toBeNull();
-  expect(read(bench.report('h3')).holdsBy).not.toBeNull();
+  expect(read(bench.report('h1')).summary).toBeNull();
+  expect(read(bench.report('h3')).summary).not.toBeNull();
 });

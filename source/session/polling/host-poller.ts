@@ -6,9 +6,8 @@ import { createFactsReader } from '../../host/read-host-facts.ts';
 import type { PeerLink } from '../../ports.ts';
 import { readHostCommand } from '../../remote/read-host.ts';
 import { summaryPath } from '../../remote/report.ts';
-import type { PeerReport } from '../../weave/peer-report.ts';
 import { readReport, sortReportRows } from '../../weave/read-report.ts';
-import type { SummaryCheck } from '../../weave/report-summary.ts';
+import type { ReportSummary } from '../../weave/report-summary.ts';
 import { readHost, readHostLog } from '../read-host.ts';
 import { askByCurl, askStatusPort, type ReportAnswer } from './ask-report.ts';
 import type { HostPoller } from './polling.ts';
@@ -22,14 +21,10 @@ const peersForSummary = 8;
 const summaryTime: Millis = 60_000;
 
 /**
- * A report that came twice in a row, so that a cheaper summary may confirm it until `until`. If reports keep changing, a
- * summary would only be one more request.
+ * A report that came twice in a row, apart from the usage of addresses. A cheaper summary may stand in for it until `until`.
+ * If reports keep changing, a summary would only be one more request.
  */
-type SteadyReport = {
-  readonly report: PeerReport;
-  readonly until: Millis;
-  readonly holdsBy: SummaryCheck;
-};
+type SteadyReport = { readonly summary: ReportSummary; readonly until: Millis };
 
 /** The result of a poll, or why nobody answered. */
 type PollAttempt =
@@ -86,30 +81,30 @@ export const createHostPoller = (
     return { kind: 'garbled', at, via, why: read?.why ?? problem ?? '' };
   };
 
-  /** Confirms the steady report by a summary. Returns null if the report must be fetched. */
-  const askSummary = async ({ report, holdsBy }: SteadyReport): Promise<PollAttempt | null> => {
+  /** Brings the steady report up to date by a summary. Returns null if the report must be fetched. */
+  const askSummary = async ({ summary }: SteadyReport): Promise<PollAttempt | null> => {
     const started = clock.now();
     const answer = await askStatusPort(link, peer, { full: false, timeout }, summaryPath);
-    const holds = answer.kind === 'answer' && answer.problem === null && holdsBy(answer.body);
+    const report = answer.kind === 'answer' && answer.problem === null && summary.reportAt(answer.body);
     const at = clock.now();
-    if (holds) return { kind: 'report', at, took: at - started, via: answer.via, report };
+    if (report) return { kind: 'report', at, took: at - started, via: answer.via, report };
     steady = null;
     return answer.kind === 'answer' ? null : answer;
   };
 
+  const lastSummary = () => (last.read.kind === 'report' ? last.read.summary : null);
+
   const watchPort = async (): Promise<PollAttempt> => {
     const bySummary = steady && clock.now() < steady.until ? await askSummary(steady) : null;
     if (bySummary !== null) return bySummary;
-    const { read } = last;
+    const before = lastSummary();
     const asked = await ask(askStatusPort);
-    const isSame = asked.kind === 'report' && read.kind === 'report' && asked.report === read.report;
-    steady = null;
-    if (isSame && !needsFull && read.report.peers.length >= peersForSummary) {
-      const { report, holdsBy } = read;
-      // Not all peers send their report at the same time.
-      const until = clock.now() + summaryTime * (1 - clock.random() / 2);
-      steady = holdsBy && { report, holdsBy, until };
-    }
+    const summary = lastSummary();
+    const mayUseSummary =
+      asked.kind === 'report' && !needsFull && asked.report.peers.length >= peersForSummary;
+    // Not all peers send their report at the same time.
+    const until = () => clock.now() + summaryTime * (1 - clock.random() / 2);
+    steady = mayUseSummary && summary && before?.reportAt(summary.text) ? { summary, until: until() } : null;
     return asked;
   };
 

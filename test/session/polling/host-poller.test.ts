@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { reportAnswer } from '../../../source/demo/http.ts';
+import { allocate } from '../../../source/demo/world/ipam.ts';
 import type { ConnectionProblem } from '../../../source/host/connection-problem.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import type { PeerLink, TunnelAnswer } from '../../../source/ports.ts';
@@ -298,6 +299,14 @@ describe('a steady report', () => {
     await advance(58_000);
     expect((await poll(true))[1]).toEqual([PROJECTION]);
     expect((await poll(true))[1]).toEqual([SUMMARY]);
+  });
+
+  it('needs only its summary while containers start', async () => {
+    const { poll, bench } = await steady();
+    const weaver = bench.weaver('h1');
+    allocate(bench.world, weaver);
+    const report = { ipam: { activeIps: weaver.allocated.length } };
+    expect(await poll(true)).toMatchObject([{ report }, [SUMMARY]]);
   });
 
   it('is fetched in the same poll when it changes, and until it is steady again', async () => {
