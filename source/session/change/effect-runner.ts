@@ -16,7 +16,7 @@ import { transition } from '../../change/engine/transition.ts';
 import { buildLogEntry, loggedOutcome, redactedOutput } from '../../change/history/entries.ts';
 import { buildHandover } from '../../change/history/handover.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
-import { allHosts } from '../../cluster/cluster-view.ts';
+import { allHosts, type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
 import { isRefusedLogin } from '../../host/connection-problem.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -58,7 +58,7 @@ type EffectRunnerParts = {
   readonly onEnded: () => void;
 };
 
-/** The shortest time between two checks of a changed cluster view, and between two progress events of a transfer. */
+/** The time between two checks of a changed view, unless a step's own poll is answered, and between two progress events. */
 const viewInterval: Millis = 500;
 /** Readings that arrive within this time are checked together. */
 const groupTime: Millis = 20;
@@ -73,6 +73,13 @@ const describeLockLoss = ({ result }: LockReport): string =>
   result?.kind === 'lost' && result.to !== null
     ? `${result.to.who} has taken it`
     : 'it is gone from the peers';
+
+/** Whether all peers, and the other hosts of the change, have answered a poll that began at `since` or later. */
+const arePolledSince = ({ peers, outside, change }: ClusterView, since: Millis): boolean =>
+  [
+    ...peers.map(({ host }) => host),
+    ...outside.filter(({ peer }) => changedHosts(change).includes(peer.address)),
+  ].every(({ poll }) => poll?.kind === 'report' && poll.at - poll.took >= since);
 
 /**
  * Starts the effect runner of a change or plan. It turns the engine's effects into host readings, commands and log
@@ -211,6 +218,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   };
 
   let polledAt: Millis = Number.NEGATIVE_INFINITY;
+  /** Whether a step still waits for the answers to the poll at `polledAt`. */
+  let awaitsPoll = false;
 
   /** Polls the hosts now, except those that refused the login: polling logs in again, and only a person may retry so soon. */
   const pollUnlessRefused = (): void => {
@@ -226,6 +235,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         if (effect.testsFor) stepTraffic.test(effect.testsFor, effect.renews);
         if (effect.renews && clock.now() - polledAt < renewalInterval) return;
         polledAt = clock.now();
+        awaitsPoll = true;
         if (isRetry) session.pollNow();
         else pollUnlessRefused();
         return;
@@ -263,7 +273,14 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   }, publish);
 
   const stopView = session.subscribe(() => {
-    cancelView ??= clock.after(viewInterval, () => {
+    // Once all have answered, waiting longer would bring no newer report.
+    const isAnswered = awaitsPoll && arePolledSince(session.snapshot().view, polledAt);
+    if (isAnswered) {
+      awaitsPoll = false;
+      cancelView?.();
+      cancelView = null;
+    }
+    cancelView ??= clock.after(isAnswered ? groupTime : viewInterval, () => {
       cancelView = null;
       runChecksNow();
     });

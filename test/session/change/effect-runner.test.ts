@@ -14,8 +14,8 @@ import { trafficTestOf } from '../../support/containers.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
 import { aRecord } from '../../support/lock-record.ts';
 import { modelOf, sampleSession } from '../../support/models.ts';
-import { facts } from '../../support/watches.ts';
-import { host, peer } from '../../support/world.ts';
+import { facts, told, watch } from '../../support/watches.ts';
+import { host, peer, traced } from '../../support/world.ts';
 
 const names = ['h1', 'h2', 'h3'];
 const unexpected = () => {
@@ -130,6 +130,8 @@ const open = ({
   const counts = () => ({ readings: readings.length, polls: session.asked.length });
   return {
     maintenance,
+    session,
+    advance,
     pass,
     endReadings,
     confirm,
@@ -161,6 +163,35 @@ describe('readings of the hosts', () => {
     expect(counts()).toEqual({ readings: 3, polls: 2 });
     await endReadings();
     expect(counts().readings).toBe(6);
+  });
+});
+
+describe("the answers to a step's poll", () => {
+  /** A view in which each peer has answered a poll that began at this time. The step's own began at 100,000. */
+  const polledAt = (...starts: number[]) =>
+    modelOf(
+      names.map((name, at) =>
+        watch(host(name), {
+          ...told(traced('03-primed-5of5/b-with-ips', name), 100_010),
+          took: 100_010 - (starts[at] ?? 0),
+        }),
+      ),
+    );
+
+  it.each([
+    ['at once if all peers have answered', [100_000, 100_000, 100_005], 1],
+    ['later if one answer is from an earlier poll', [100_000, 99_999, 100_005], 0],
+  ])('are checked %s', async (_, starts, early) => {
+    const { session, advance, endReadings, checks } = open();
+    await endReadings();
+    const before = checks();
+    for (let view = 0; view < 3; view++) {
+      session.set(polledAt(...starts));
+      await advance(100);
+    }
+    expect(checks() - before).toBe(early);
+    await advance(500);
+    expect(checks() - before).toBe(early + 1);
   });
 });
 
