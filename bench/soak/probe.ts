@@ -63,10 +63,7 @@ soak.on('data', async () => {
   const counts = count();
   await collect();
   libc.functions.malloc_trim(0n);
-  const peak = process.resourceUsage().maxRSS * 1024;
   const { heapUsed, external, rss } = process.memoryUsage();
   const code = getHeapCodeStatistics().code_and_metadata_size;
-  soak.write(
-    `${JSON.stringify({ heap: heapUsed + external, rss, code, peak, ...counts } satisfies Sample)}\n`,
-  );
+  soak.write(`${JSON.stringify({ heap: heapUsed + external, rss, code, ...counts } satisfies Sample)}\n`);
 });

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,26 +9,42 @@ import { numberParser } from '../../source/cli/options.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import buildPrograms from '../../test/support/build-programs.ts';
 import { openScreen } from '../../test/support/pty.ts';
+import { describeMachine } from '../machine.ts';
+import { judged, table, withSection } from '../markdown.ts';
+import { conditions } from '../site/conditions.ts';
 import { round, SPEED, untilHealthy } from './round.ts';
-import { lowest, measures, type Sample, shown, verdictOf } from './verdict.ts';
+import { FEWEST_ROUNDS, lowest, measures, type Sample, shown, verdictOf } from './verdict.ts';
 
 const SAMPLES = 6;
 
-const { minutes, peers, leak } = new Command('npm run soak --')
-  .option('--minutes <N>', 'how many rounds of faults, one a minute', numberParser('N', 2, 1440, true), 10)
-  .option('--peers <N>', 'how many peers', numberParser('N', 6, 500, true), 100)
+const { minutes, peers, containers, leak, write } = new Command('npm run soak --')
+  .option(
+    '--minutes <N>',
+    'how long it runs, with one round of faults a minute',
+    numberParser('N', FEWEST_ROUNDS, 1440, true),
+    30,
+  )
+  .option('--peers <N>', 'how many peers', numberParser('N', 6, 500, true), 25)
+  .option(
+    '--containers <N>',
+    'how many containers on each peer',
+    numberParser('N', 6, 200, true),
+    conditions.containers,
+  )
+  .option('--write', 'put the figures into docs/development/soak.md')
   .option('--leak', 'plant a leak, to see the soak fail')
   .exitOverride(({ exitCode }) => process.exit(exitCode && 2))
   .parse()
-  .opts<{ minutes: number; peers: number; leak?: true }>();
+  .opts<{ minutes: number; peers: number; containers: number; leak?: true; write?: true }>();
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
 const printRow = (cells: readonly string[]) => print(cells.map((cell) => cell.padStart(11)).join(''));
 
+const machine = describeMachine();
 // An exit removes the cluster, the programs and the console.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));
 process.on('exit', await buildPrograms());
-const demo = await startDemo({ scenario: 'healthy', peers, speed: SPEED, seed: 1 });
+const demo = await startDemo({ scenario: 'healthy', peers, containers, speed: SPEED, seed: 1 });
 const folder = dirname(demo.configFile);
 await bundle({ probe: join(import.meta.dirname, 'probe.ts') }, folder, { outExtension: { '.js': '.mjs' } });
 
@@ -72,5 +89,13 @@ for (let minute = 1; minute <= minutes; minute++) {
 }
 
 const verdict = verdictOf(samples);
-for (const { passes, text } of verdict) print(`${passes ? 'ok    ' : 'FAILED'} ${text}`);
+const section = `${table([
+  ['', 'after the warm-up', 'at the end', 'goal'],
+  ...verdict.map(({ name, from, to, goal, passes }) => [name, from, judged(to, passes), goal]),
+])}
+
+Measured by \`npm run soak -- --minutes ${minutes} --peers ${peers} --containers ${containers}\` on ${machine}.`;
+print(`\n${section}`);
+const page = join(import.meta.dirname, '../../docs/development/soak.md');
+if (write) writeFileSync(page, withSection(readFileSync(page, 'utf8'), 'soak', section));
 process.exit(verdict.every(({ passes }) => passes) ? 0 : 1);
