@@ -28,7 +28,7 @@ describe('the terminal', () => {
     withScreen({}, async (screen) => {
       expect([screen.alternate(), screen.input.raw, screen.lines()[23]]).toEqual([true, true, '']);
       await screen.press('m');
-      await screen.sees('LINKS');
+      await screen.sees('─ LINKS ');
       await screen.press('q');
       await screen.ended;
       expect([screen.alternate(), screen.input.raw]).toEqual([false, false]);
@@ -78,7 +78,7 @@ describe('the terminal', () => {
   it('takes keys again after a paste that never ended', () =>
     withScreen({}, async (screen) => {
       for (const keys of [`${esc}[200~half`, '\f', 'm']) await screen.press(keys);
-      await screen.sees('LINKS');
+      await screen.sees('─ LINKS ');
     }));
 
   it.each([
@@ -145,7 +145,7 @@ describe('the terminal', () => {
   it('gets lines of text for a screen reader, in the normal screen', () =>
     withScreen({ screenReader: true, rows: 30 }, async (screen) => {
       expect(screen.alternate()).toBe(false);
-      expect(screen.text()).not.toMatch(/[┏┃█]/);
+      expect(screen.text()).not.toMatch(/[┏┃╭│▇]/);
     }));
 });
 
@@ -159,7 +159,7 @@ describe('keys', () => {
       await screen.press('\r');
       await screen.sees('h4 (10.77.0.14)');
       await screen.press('m');
-      await screen.sees('LINKS');
+      await screen.sees('─ LINKS ');
       await screen.press(esc + esc);
       await screen.sees('q quit');
     }));
@@ -167,7 +167,7 @@ describe('keys', () => {
   it('keep the cursor where it was when the first of them came', () =>
     withScreen({}, async (screen) => {
       await screen.press('m');
-      await screen.sees('LINKS');
+      await screen.sees('─ LINKS ');
       await screen.press(esc);
       screen.session.set(models.dead());
       await screen.until(
@@ -187,23 +187,39 @@ describe('keys', () => {
     );
   });
 
-  it('that do nothing say so, and those in the list of actions work there', () =>
+  it('that do nothing say so, and in the list of actions they find their item', () =>
     withScreen({}, async (screen) => {
       await screen.press('z');
       await screen.sees('z does nothing here.');
       await screen.press(':');
       await screen.sees('ACTIONS');
       await screen.press('m');
-      await screen.sees('LINKS');
+      await screen.sees('▸ m   links between all peers');
+      await screen.press('\r');
+      await screen.sees('─ LINKS ');
     }));
 
-  it('of the screen before it come first in the help', () =>
+  it('filter the list of actions, where digits choose nothing', () =>
+    withScreen({}, async (screen) => {
+      await screen.press(':');
+      await screen.sees('Type to filter');
+      await screen.press('1');
+      await screen.sees('Nothing matches.');
+      await screen.press('\u007F');
+      for (const key of 'lock') await screen.press(key);
+      await screen.sees('Filter: lock_');
+      expect(screen.lines().filter((line) => line.includes('┃'))).toEqual([
+        expect.stringContaining('▸ l   the lock'),
+      ]);
+    }));
+
+  it('of the screen before it are those in the help', () =>
     withScreen({}, async (screen) => {
       await screen.press('l');
       await screen.sees('r check now');
       await screen.press('?');
-      await screen.sees('ON THE LOCK SCREEN');
-      expect(screen.lines().slice(2, 5).join()).toMatch(/HELP.*LOCK SCREEN.*check the lock again/);
+      await screen.sees('HELP: the lock screen');
+      expect(screen.lines().slice(2, 5).join()).toMatch(/LOOK.*check the lock again/);
       await screen.press('?');
       await screen.sees('r check now');
     }));

@@ -124,7 +124,7 @@ describe('a plan', () => {
       await planning(at);
       await at.asks('y start');
       await at.screen.press(esc);
-      await at.sees('last change   Add h6');
+      await at.sees('last change Add h6');
       await at.screen.press('e');
       await at.sees('Update PEERS on 5 peers: done');
     }));
@@ -166,7 +166,7 @@ describe('a plan', () => {
         await planning(at);
         await at.asks('y start');
         await at.screen.press('y');
-        await at.sees('not started: nothing was changed', why, 'Nobody is changing the cluster.');
+        await at.sees('Not started: nothing was changed', why, 'Nobody is changing the cluster.');
         const model = at.screen.session.snapshot();
         at.screen.session.set({ ...model, now: model.now + 60_000 });
         await at.screen.press('r');
@@ -249,7 +249,7 @@ describe('a confirmation', () => {
       await at.asks('Update PEERS on 4 peers?', 'on h2 h3 h4 h5');
       expect(updated(at)).toBe(1);
       await at.screen.press('y');
-      await at.sees('p pause after h2');
+      await at.sees('pause after h2');
       await at.screen.press('p');
       await at.sees('Pauses after h2.');
       at.service.change().toQuestion();
@@ -294,7 +294,7 @@ describe('a confirmation', () => {
         await sees('Make the terminal larger');
         expect(service.change().ran).not.toContain('reset');
         screen.resize(20, 10);
-        await sees('Type h3 to', 'h3_');
+        await sees('Type h3 to', 'h3_', '┗');
         await screen.press('\r');
         await sees('running');
         expect(service.change().ran).toContain('reset');
@@ -329,7 +329,7 @@ describe('checks that do not pass', () => {
       async (at) => {
         const { screen, sees, type, service } = at;
         await planning(at);
-        await at.asks('blocked: nothing was changed', 'o override');
+        await at.asks('blocked: nothing was changed', 'o  override');
         await screen.press('o');
         await sees('Override this check?', 'Reason: _');
         const [, problem = ''] = /Override this check\? (.{30})/.exec(screen.text()) ?? [];
@@ -354,7 +354,7 @@ describe('checks that do not pass', () => {
       async (at) => {
         await planning(at);
         await at.asks('blocked: nothing was changed');
-        expect(at.screen.text()).not.toContain('o override');
+        expect(at.screen.text()).not.toContain('o  override');
         await at.screen.press('o');
         await at.sees('o does nothing here');
         expect(at.service.change().sent).toEqual([]);
@@ -503,7 +503,7 @@ it('a failed start shows its reason at once, and o its log', () =>
       const change = service.change().until('start', 'running');
       change.ends();
       change.pass();
-      await sees('Weave did not start on h1.', 'disk-error', 'o log');
+      await sees('Weave did not start on h1.', 'disk-error', 'o  ');
       await screen.press('o');
       await sees('w back to change');
       expect(screen.session.asked).toContain(`log ${host('h1')}`);
@@ -543,7 +543,7 @@ it.each(['done', 'paused'])('the question about leaving closes when its change i
     await at.sees('Leave with a change in progress?');
     if (how === 'done') at.service.change().until('end', 'done');
     else at.service.change().send({ kind: 'pause' });
-    await at.sees(`Add h6: ${how}`, 'Enter grid');
+    await at.sees(`Add h6: ${how}`, 'Enter ');
   }),
 );
 

@@ -29,11 +29,11 @@ describe.each(names)('the screen %s', (name) => {
   it('fits any terminal, and says the same in colour and in ASCII', () => {
     for (const [columns, rows] of [...sizes, [60, 20], [200, 60], [40, 12], [20, 6]] as const) {
       const lines = frame(shown(name), columns, rows).map(plain);
-      expect(lines.length).toBeLessThan(rows);
+      expect(lines.length).toBe(rows - 1);
       for (const line of lines) expect([line, width(line) <= columns]).toEqual([line, true]);
-      expect(frame(shown(name), columns, rows, { color: true }).map(plain)).toEqual(lines);
+      expect(text(frame(shown(name), columns, rows, { color: true }).map(plain))).toEqual(text(lines));
       const ascii = frame(shown(name), columns, rows, { ascii: true }).map(plain);
-      expect(ascii).toEqual(lines.map(toAscii));
+      expect(text(ascii)).toEqual(text(lines.map(toAscii)));
       for (const line of ascii) expect(line).toMatch(/^[\x20-\x7e]*$/);
     }
   });

@@ -76,7 +76,7 @@ it('marks the connections of a peer that does not answer as old', () => {
   const pages = ['h1', 'h4'].map((name) =>
     textOf({ model: models.dead(), at: { screen: 'peer', id: host(name) } }),
   );
-  expect(pages.map((text) => /CONNECTIONS.*/.exec(text)?.[0])).toEqual([
+  expect(pages.map((text) => /CONNECTIONS(?: \S+)*/.exec(text)?.[0])).toEqual([
     'CONNECTIONS',
     'CONNECTIONS in the last report, not now',
   ]);
@@ -113,8 +113,8 @@ it.each([
   const poll = silent({ ...why, layer: 'ssh' }, model.now);
   const hosts = model.view.peers.map((peer) => (peer.id === host('h4') ? { ...peer.host, poll } : peer.host));
   const text = textOf({ model: { ...model, view: buildView('prod', hosts, { now: model.now }) } });
-  expect(text).toMatch(new RegExp(`${state} +h4`));
-  expect(text.includes('D remove dead h4')).toBe(isOffered);
+  expect(text).toMatch(new RegExp(`h4 +. ${state}`));
+  expect(text.includes('D  remove dead h4')).toBe(isOffered);
 });
 
 it('advises no reset while the lock of a change forbids it', () => {

@@ -56,12 +56,13 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
     const follow = () => {
       cursor.current = highlighted.current;
     };
-    singleKey.whenAlone(names.join() in steps ? follow : jump, jump);
+    if (names.join() in steps) singleKey.whenAlone(follow, jump);
+    else jump();
   });
   // `SelectInput` also chooses by a digit, which no item shows.
-  const choose = (index: number) =>
+  const choose = () =>
     singleKey.whenAlone(
-      () => isEnter.current && onSelect(index),
+      () => isEnter.current && onSelect(cursor.current),
       () => isEnter.current && onRefused(),
     );
   if (labels.length === 0) return <TextLine line={line('Nothing matches.', 'dim')} width={width} />;
@@ -77,7 +78,7 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
         onHighlight={({ value }) => {
           highlighted.current = value;
         }}
-        onSelect={({ value }) => choose(value)}
+        onSelect={choose}
       />
     </MenuWidth>
   );

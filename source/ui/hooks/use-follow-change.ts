@@ -8,7 +8,7 @@ import { goBack, type Screen, toTop } from '../ui-state.ts';
 
 /**
  * Keeps the screen in step with the change. It closes a plan when somebody else has the lock, scrolls to the top at each
- * new step, phase or warning, and closes the quit dialog once the change has ended.
+ * new step, phase, warning or width, and closes the quit dialog once the change has ended.
  */
 export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['change']): void {
   const { maintenance, update } = ui;
@@ -19,7 +19,7 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
   useEffect(() => {
     if (mustClosePlan) closePlanForLock(ui);
   }, [mustClosePlan]);
-  const question = `${changeStateKey(change)} ${change && openWarningsText(change.run)}`;
+  const question = `${changeStateKey(change)} ${change && openWarningsText(change.run)} ${ui.context().columns}`;
   // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
   useEffect(() => {
     const { at: now } = ui.state();

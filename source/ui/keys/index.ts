@@ -40,7 +40,10 @@ export function findBindings(keys: readonly KeyName[], where: KeyContext): reado
     here.find((command) => command.keys.includes(key) && bindingLabel(command, where) !== null),
   );
   const together = found.every((command) => command?.moves) || keys.every((key) => key === 'esc');
-  return keys.length > 1 && !together ? [] : found.flatMap((command) => command ?? []);
+  if (keys.length > 1 && !together) return [];
+  // Several moves at once would scroll past lines of a question that were never on the screen.
+  const isReading = where.on === 'change' && found[0]?.moves;
+  return found.slice(0, isReading ? 1 : undefined).flatMap((command) => command ?? []);
 }
 
 /** Returns the bindings that the list of actions offers now. Those for one peer are about the peer under the cursor. */

@@ -73,7 +73,7 @@ export function scrollPane(
 
 /**
  * Fits a pane that ends with a question of `questionLength` lines into `room` lines. What doesn't fit goes off the top.
- * `cut` says whether that is a part of the question.
+ * `cut` says whether that is a part of the question, or all that it is about.
  */
 export function showQuestion(
   whole: PaneContent,
@@ -86,7 +86,7 @@ export function showQuestion(
   const lines = pane.lines.slice(Math.max(0, pane.lines.length - space));
   return {
     body: focus({ ...pane, lines }, below.slice(0, space - lines.length)),
-    cut: questionLength > space,
+    cut: questionLength + frameHeight > room,
   };
 }
 
