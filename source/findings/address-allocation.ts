@@ -47,7 +47,7 @@ export const reportNotPrimed = (context: FindingContext): readonly RawFinding[] 
         absent.length > 0
           ? `${listNames(waiting)} can't see ${listNames(absent)}.`
           : `${listNames(waiting)} sees all peers, and still counts ${known}.`,
-      remedy: `Start or reconnect ${absent.length > 0 ? listNames(absent) : 'the missing peers'}. Prime then ends by itself.`,
+      remedy: `Start or reconnect ${absent.length > 0 ? listNames(absent) : 'the missing peers'}. The prime then finishes by itself.`,
       suggestedChange: suggestChange(restartPeer.kind, stopped) ?? suggestChange(primePeer.kind, waiting[0]),
     }),
     ...electors.flatMap(({ id, report, facts }) => {
@@ -118,7 +118,7 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding | []
       peers,
       title: `Old address data: ${listNames(peers)}`,
       because: `${because} Updates from the other peers don't arrive there.`,
-      remedy: `Reset no peer. Restart weave on ${listNames(peers)}, one after the other: each gets the new data when it connects.`,
+      remedy: `Do not reset any peer. Restart weave on ${listNames(peers)}, one after the other: each gets the new data when it connects.`,
       suggestedChange: suggestChange(restartPeer.kind, peers[0]),
     };
   const mustWait = first !== undefined && isSpreading(context, first);

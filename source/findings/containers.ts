@@ -23,7 +23,7 @@ const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers): 
     severity: 'critical',
     title: cutOffContainersTitle(names(broken), id),
     because: broken.some(({ brokenLink }) => brokenLink?.fault === 'off-bridge')
-      ? `The container's link is not on the bridge "weave". That happens when the bridge is made anew.`
+      ? `The container's link is not on the bridge "weave". That happens when the bridge is recreated.`
       : "The host's end of the container's link is down.",
     ...adviceWithCommands('To mend that, run there:', broken.flatMap(relinkCommands)),
   });

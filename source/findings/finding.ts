@@ -145,7 +145,7 @@ export const createFindingContext = (view: ClusterView): FindingContext => {
 
 /** The `because` text of the findings that say that a peer made a second cluster instead of joining. */
 export const STARTED_APART =
-  'Weave was started with a wrong or empty PEERS. Both hand out the same addresses.';
+  'Weave was started with a wrong or empty PEERS. Both sides hand out the same addresses.';
 
 /** Returns a list with one finding about these peers, by default a warning. Without peers the list is empty. */
 export const findingAbout = (

@@ -58,7 +58,7 @@ export const reportNameCollisions = (context: FindingContext): readonly RawFindi
       severity: 'critical',
       peers,
       title: `Same peer name: ${peers.length > 1 ? listNames(peers) : `${listNames(peers)} and another host`}`,
-      because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave takes them for one peer (${name}).`,
+      because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave treats them as one peer (${name}).`,
       ...adviceWithCommands(`${advice} Run there:`, commands),
     };
   });
@@ -70,6 +70,6 @@ export const reportDuplicateHosts = ({ duplicates }: FindingContext): readonly R
     severity: 'warning',
     peers,
     title: `${peers.join(' and ')} are the same machine`,
-    because: 'SSH to each of them leads to one machine.',
+    because: 'Their SSH connections lead to the same machine.',
     remedy: 'Correct their host and port in the config here. Reset nothing.',
   }));

@@ -126,7 +126,7 @@ export const reportUnlistedHosts = (context: FindingContext): readonly RawFindin
     id: 'not-in-peers',
     severity: 'critical',
     title: `Weave runs on ${listNames(running)}, which is no peer`,
-    because: 'No PEERS names it. It can hand out addresses that belong to others.',
+    because: 'It is not listed in PEERS on any host. It can hand out addresses that belong to others.',
     remedy: isLinked
       ? `Remove it, so that the others get its addresses: weave-console remove ${first?.id}. To keep it as a peer: ${ADOPT_COMMAND}.`
       : `Stop weave there and disable its unit. To make it a peer: weave-console add ${first?.id}.`,
@@ -171,7 +171,7 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding | [] => 
     title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
     because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
     remedy: isNamed
-      ? 'Add it to the config before any change: PEERS of a running peer names it.'
+      ? 'Add it to the config before any change: a running peer lists it in PEERS.'
       : 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
   };
 };

@@ -48,7 +48,7 @@ export const adviseOnLockedOutPeers = (
     };
   return {
     ...adviceWithCommands(
-      `No change can mend this. Edit the unit or the environment file on ${listNames(odd)} by hand, so that it has the password of the other peers. Then run there:`,
+      `The console cannot repair this. Edit the unit or the environment file on ${listNames(odd)} by hand, so that it has the password of the other peers. Then run there:`,
       ['systemctl daemon-reload', `systemctl stop ${unit}`, `systemctl start ${unit}`],
     ),
     suggestedChange: undefined,

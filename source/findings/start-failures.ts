@@ -62,7 +62,7 @@ const routeOverlapObstacle = (host: AnyHost, range: string | null): Obstacle | n
   const error = host.facts?.fatalLogLines.find((words) => /overlaps with existing route/.test(words));
   // The log also has failures that are long fixed.
   if (error === undefined || host.facts?.routes.known) return obstacle;
-  return fatalObstacle(() => `Weave said last: ${excerpt(error)}.`, 'Delete the route.');
+  return fatalObstacle(() => `Last line of its log: ${excerpt(error)}.`, 'Delete the route.');
 };
 
 /** Returns an obstacle if a stopped host has old weave data. A member with a unit is meant to keep its data. */

@@ -101,7 +101,7 @@ export const reportPendingMtu = (context: FindingContext): readonly RawFinding[]
       id: 'mtu-pending',
       title: `A new MTU takes effect at the next boot of ${listNames(same)}`,
       because: `The files ask for ${wantedMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
-      remedy: `Take the setting back, or apply it on all hosts now: weave-console set WEAVE_MTU=${wantedMtu(same[0])}.`,
+      remedy: `Undo the edit, or apply it on all hosts now: weave-console set WEAVE_MTU=${wantedMtu(same[0])}.`,
     }),
   );
 };

@@ -39,7 +39,7 @@ const diagnose = (
       return hosts.some((id) => others.some((other) => findMissingLink(context.missingLinks, id, other)))
         ? [
             'No test packet came back, and weave has no working link between these hosts.',
-            'Mend that link first: another finding has its cause.',
+            'Repair that link first. Another finding names the cause.',
           ]
         : [
             'No test packet came back, although weave says that its links are up. Either a filter on a host drops the packets, or UDP between the hosts is lost, which weave notices only after a minute.',
@@ -48,12 +48,12 @@ const diagnose = (
     case 'lossy':
       return [
         'At least 2 of 10 test packets were lost, twice in a row.',
-        'Check the network between the hosts for loss (ip -s link, tc qdisc), and the hosts for load.',
+        'Look for packet loss between the hosts (ip -s link, tc qdisc), and for high load on them.',
       ];
     case 'no-large':
       return [
-        'Small packets pass and large ones vanish, so connections open and then hang. The network carries less than weave has measured.',
-        'Correct the MTU of the network between the hosts, or the filter that drops large UDP packets. If it must stay, restart weave on one side, which measures the path again.',
+        'Small packets pass and large ones vanish, so connections open and then hang. The MTU of the network is smaller than weave has measured.',
+        'Correct the MTU of the network between the hosts, or the filter that drops large UDP packets. If you cannot, restart weave on one side, so that it measures the path again.',
       ];
     case 'no-tcp':
       return [

@@ -145,7 +145,7 @@ const reportOldName = (context: FindingContext, old: OldName): RawFinding => {
   const why =
     successor === null
       ? 'No peer in PEERS has this name, and none sees it.'
-      : `${successor} has another name now, as after a new installation.`;
+      : `${successor} has a new peer name, probably because it was reinstalled.`;
   return {
     id: 'owner-unreachable',
     severity: 'warning',

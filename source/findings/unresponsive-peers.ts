@@ -21,14 +21,14 @@ import {
 
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
   'host-key': 'Compare its host key with the host itself before you accept it.',
-  auth: 'Check user and identity in the config, and authorized_keys there.',
-  dns: 'Check host in the config, and that the name resolves from here.',
-  refused: 'Check host and port in the config, and that sshd runs there.',
+  auth: 'Check "user" and "identity" in the config, and authorized_keys on the host.',
+  dns: 'Check "host" in the config, and that the name resolves on this machine.',
+  refused: 'Check "host" and "port" in the config, and that sshd runs there.',
   timeout: 'Check that the host is up, and the firewalls on the way.',
-  unreachable: 'Check routes and VPN from here, and host in the config.',
+  unreachable: 'Check the routes and the VPN on this machine, and "host" in the config.',
   'no-shell': 'Allow this account a shell there, or to forward the status port (permitopen).',
   closed: 'Read the log of sshd there.',
-  protocol: 'Check that host and port in the config lead to sshd.',
+  protocol: 'Check that "host" and "port" in the config lead to sshd.',
   garbled: 'Check what listens on the status port there, and statusAddress in the config.',
 };
 
@@ -99,7 +99,7 @@ export const reportStoppedPeers = (context: FindingContext): readonly RawFinding
     ...findingAbout(halted, {
       id: 'tcp-refused',
       title: `Weave is stopped on ${listNames(halted)}`,
-      because: 'SSH works, and nothing answers for weave.',
+      because: 'SSH works, but weave does not answer.',
       remedy: 'Start it, unless somebody stopped it on purpose.',
       suggestedChange: suggestChange(restartPeer.kind, halted[0]),
     }),

@@ -65,7 +65,7 @@ const REASONS: Readonly<Record<string, string>> = {
   'no-flock': 'this host has no flock (package util-linux); nothing was changed',
   'no-bash': 'this host has no bash, and its sh has no read -t; nothing was changed',
   'foreign-file':
-    "a file of the lock is no plain file, or another user's. Nothing was changed. Check /run/weave-console and /var/lib/weave-console there",
+    'a file of the lock is not a regular file, or belongs to another user. Nothing was changed. Check /run/weave-console and /var/lib/weave-console there',
   'foreign-folder':
     'a folder of the lock (runtimeDir, stateDir) is a link, or not only root may write there. Nothing was changed. Check it',
   cannot: 'this account may not use the lock there: it needs root or sudo; nothing was changed',

@@ -145,7 +145,7 @@ export const passwordExpiredProblem = (peer: HostConfig): ConnectionProblem => (
 /** Returns the advice for a host key that has changed. `name` is the host's entry in these known_hosts files. */
 export const changedKeyAdvice = (name: string, files: readonly string[]): string => {
   const commands = [...new Set(files)].map((file) => `ssh-keygen -R ${quote(name)} -f ${quote(file)}`);
-  return `Nothing was sent. Somebody may be in between, or the host was installed anew. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ${commands.join(' && ')}`;
+  return `Nothing was sent. Somebody may be intercepting the connection, or the host was reinstalled. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ${commands.join(' && ')}`;
 };
 
 /**

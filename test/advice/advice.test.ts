@@ -13,7 +13,7 @@ import { faults, mistakes, notFollowed, type Row, scenarios } from './situations
 // Advice is a promise: a person who does what a finding or a blocked plan says, and nothing else, gets rid of it.
 
 /** The advice of an effect, which sends a person to the finding of its cause. */
-const SEE_CAUSE = /^Mend that link first/;
+const SEE_CAUSE = /^Repair that link first/;
 
 const adviceName = (site: Site, finding: Finding): string =>
   SEE_CAUSE.test(finding.remedy) ? 'see the cause' : adviceOfFinding(site, finding).name;

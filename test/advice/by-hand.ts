@@ -49,5 +49,5 @@ export const byHand: readonly Work[] = [
     says: /^Add --no-restart after weave launch/,
     work: onEach((machine) => replaceIn(machine, hostPaths.unit, /weave launch/, '$& --no-restart')),
   },
-  { name: 'mend SSH', says: /^Check routes and VPN/, work: ({ clock }) => clock.sleep(MUTE_LASTS) },
+  { name: 'mend SSH', says: /^Check the routes and the VPN/, work: ({ clock }) => clock.sleep(MUTE_LASTS) },
 ];

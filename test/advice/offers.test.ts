@@ -33,7 +33,7 @@ it('a blocked plan names the finding that may be its cause, and the command for 
 
 it.each([
   ['a first password', null, 'The running peers do not encrypt'],
-  ['another password', 'the-old-password', "All get a WEAVE_PASSWORD that weave on h1 doesn't use yet"],
+  ['another password', 'the-old-password', "All hosts get a WEAVE_PASSWORD that weave on h1 doesn't use yet"],
 ])(
   'a sync of %s warns only in its plan, and leaves no file that everybody can read',
   async (_, old, warning) => {

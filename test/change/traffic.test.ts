@@ -61,7 +61,7 @@ describe('traffic', () => {
 
   it('that fails before the change only warns', () => {
     expect(said('traffic', 'traffic-before', tested(cutOff))).toBe(
-      "warn: Traffic fails already, before this change. Containers on h2 can't reach other hosts. For the cause, run: weave-console traffic",
+      "warn: Traffic was already failing before this change. Containers on h2 can't reach other hosts. For the cause, run: weave-console traffic",
     );
   });
 
@@ -157,7 +157,7 @@ describe('containers', () => {
       'a removal',
       'remove-peer',
       'h2',
-      "4 containers on h2 will lose the weave network: c n m p. Move them first. What weave's proxy has started can't be restarted afterwards, and must be created anew: c n.",
+      "4 containers on h2 will lose the weave network: c n m p. Move them first. What weave's proxy has started can't be restarted afterwards, and must be recreated: c n.",
     ],
   ])('get one warning before %s', (_, kind, target, expected) => {
     const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });

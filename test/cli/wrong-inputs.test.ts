@@ -213,7 +213,7 @@ describe('a key file that', () => {
     [
       'the host does not know',
       () => key('stranger'),
-      'was offered. Check user and identity in the config, and authorized_keys there.',
+      'was offered. Check "user" and "identity" in the config, and authorized_keys on the host.',
     ],
   ])('%s', async (_, make, why) => {
     vi.stubEnv('SSH_AUTH_SOCK', '');

@@ -279,7 +279,10 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
   it('touches nothing where a record is no file, or a folder is a link', async () => {
     await lease();
     mkdirSync(join(folders.stateDir, 'lock.json'), { recursive: true, mode: 0o700 });
-    expect(await look()).toMatchObject({ kind: 'unknown', why: expect.stringContaining('no plain file') });
+    expect(await look()).toMatchObject({
+      kind: 'unknown',
+      why: expect.stringContaining('not a regular file'),
+    });
     expect(await swap()).toBe('cannot');
     const linked = join(root, `linked-${made}`);
     symlinkSync(folders.stateDir, linked);
@@ -527,7 +530,10 @@ describe('another user of the host', needs('flock', 'root'), () => {
   ])('gets nothing by %s in a folder of root that was open once', async (_, text) => {
     plant(folders.stateDir, text, `${serializeRecord(record)}\n`);
     await lease();
-    expect(await look()).toMatchObject({ kind: 'unknown', why: expect.stringContaining('no plain file') });
+    expect(await look()).toMatchObject({
+      kind: 'unknown',
+      why: expect.stringContaining('not a regular file'),
+    });
     expect(await swap()).toBe('cannot');
     expect(fenceRefusal(await runFenced())).toBe('record');
     expect(existsSync(join(folders.stateDir, '../made'))).toBe(false);

@@ -33,7 +33,7 @@ it('tells how to mend another --password by hand where the units have the list, 
   };
 
   const [worst] = await findings();
-  expect(worst?.steps?.[0]).toMatch(/^No change can mend this\. Edit the unit .* on h3 by hand/);
+  expect(worst?.steps?.[0]).toMatch(/^The console cannot repair this\. Edit the unit .* on h3 by hand/);
   giveUnit(h3, 'the-password');
   await pasteAll(demo, worst?.steps ?? [], 'h3');
   expect(await findings()).toMatchObject([{ id: 'not-uniform', fix: { kind: 'adopt' } }]);

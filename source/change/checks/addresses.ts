@@ -117,7 +117,7 @@ export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddres
           .filter((entries) => entries.length > 0);
         if (rings.length === 0) return null;
         if (name === null)
-          return inconclusive(`The peer name of ${id} is not known, so neither is what it owns.`);
+          return inconclusive(`The peer name of ${id} is not known, so its addresses cannot be counted.`);
         return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
           ? null
           : `${id} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
@@ -180,7 +180,7 @@ export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): C
       return inconclusive(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
     return owned === 0
       ? null
-      : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join anew: weave-console replace ${id} ${id}.`;
+      : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join as a new peer: weave-console replace ${id} ${id}.`;
   });
 
 /** Checks that the peer answers with its saved peer name. Under another name it would not own its addresses. */

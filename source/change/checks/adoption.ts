@@ -214,6 +214,6 @@ export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Che
     hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>
       pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null
         ? null
-        : `The unit is not in charge of weave on ${id} yet.`,
+        : `The unit does not control weave on ${id} yet.`,
     ),
   );

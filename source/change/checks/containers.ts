@@ -123,7 +123,7 @@ export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =
       const proxied = containers.flatMap(({ name, method }) => (method === 'proxy' ? name : []));
       const anew =
         proxied.length > 0
-          ? ` What weave's proxy has started can't be restarted afterwards, and must be created anew: ${listSome(proxied)}.`
+          ? ` What weave's proxy has started can't be restarted afterwards, and must be recreated: ${listSome(proxied)}.`
           : '';
       return `${loss}: ${names}. Move them first.${anew}`;
     },

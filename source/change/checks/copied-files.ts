@@ -112,7 +112,9 @@ export const warnOfHiddenContent = (
       if (hidden.length + runs.length === 0) return null;
       const sentences = [
         ...(hidden.length === 0 ? [] : [`Copied from ${from} and not shown: ${hidden.join(', ')}.`]),
-        ...(runs.length === 0 ? [] : [`Runs other programs as root, as on ${from}: ${runs.join(', ')}.`]),
+        ...(runs.length === 0
+          ? []
+          : [`These settings decide which programs run as root. Copied from ${from}: ${runs.join(', ')}.`]),
       ];
       return { ...warn(sentences.join(' ')), about: named };
     }),

@@ -67,10 +67,11 @@ const hostShowsNoLife = (id: HostAddress): Check =>
     mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
       const { report, silence, state } = lookUpHost(context, id);
       const old = findOldNames(context.view).find(({ successor }) => successor === id);
-      if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
+      if (old)
+        return `Weave on ${id} is running. To remove its old name: weave-console remove-dead ${old.name}.`;
       const advice = adviceIfAlive(context, id);
       if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
-        return wrongChange(`Weave on ${id} answers, so it lives. ${advice}`);
+        return wrongChange(`Weave on ${id} answers, so it is alive. ${advice}`);
       if (silence === null) return noAnswerIssue(context, id);
       return livenessIssue(
         id,
@@ -123,15 +124,15 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
         .flatMap(({ report }) => report.peers)
         .find(({ name }) => !members.includes(name));
       if (stranger && !(found.kind === 'known' && (found.sure || isIp(id))))
-        return `The others see ${formatPeerRef(stranger)}, which may be ${id}. If so, it lives: fix SSH first.`;
+        return `The others see ${formatPeerRef(stranger)}, which may be ${id}. If so, it is alive: fix SSH first.`;
       if (found.kind !== 'known') return null;
       const { name } = found.ref;
       const twin = reports.find(({ report }) => report.name === name);
-      if (twin) return `${twin.id} itself has the peer name ${name}, so it lives.`;
+      if (twin) return `${twin.id} itself has the peer name ${name}, so it is alive.`;
       const seeing = reportsSeeingPeer(reports, name);
       return seeing.length === 0
         ? null
-        : `${namesWithVerb(seeing, 'still sees', 'still see')} ${id}: it lives, or died just now. Wait a minute.`;
+        : `${namesWithVerb(seeing, 'still sees', 'still see')} ${id}: it is alive, or has only just died. Wait a minute.`;
     }),
   );
 
@@ -153,12 +154,12 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
         const life = livenessIssue(
           one,
           assessLiveness(lookUpHost(context, one), seeing.length > 0),
-          `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`,
+          `${one} is alive but doesn't answer: it may still see ${id}. Fix it first.`,
         );
         return life !== null || acceptedAbsentPeers(context).includes(one)
           ? life
           : warn(
-              `${one} doesn't answer either. If it lives, cut off with ${id}, both hand out the same addresses. Accept only if it is stopped.`,
+              `${one} doesn't answer either. If it is alive and cut off together with ${id}, both hand out the same addresses. Accept only if it is stopped.`,
             );
       }),
     ),
@@ -198,7 +199,7 @@ export const deathRecentlyConfirmed = (
       return null;
     return at !== undefined && context.now - at <= maxConfirmationAge
       ? null
-      : warn(`It is long ago that somebody confirmed that ${id} is dead. Check it once more.`);
+      : warn(`Too much time has passed since somebody confirmed that ${id} is dead. Check it once more.`);
   });
 
 /** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */

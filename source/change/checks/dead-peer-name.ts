@@ -118,7 +118,7 @@ export const peerNameUnused = (name: PeerName, members: readonly HostAddress[]):
     members,
     mandatoryCheck('dead', `No host has the peer name ${name}`, (context) => {
       if ((removalState.read(context.saved).peerName ?? name) !== name)
-        return `This change was begun for another name than ${name}.`;
+        return `This change was started for a different peer name than ${name}.`;
       if (!findOldNames(context.view).some((old) => old.name === name))
         return `${name} is in use, or owns no addresses any more. See the findings.`;
       const stopped = members.find((id) => {

@@ -41,7 +41,7 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
         const isNew = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
         return isNew
           ? warn(
-              `All get a WEAVE_PASSWORD that weave on ${from} doesn't use yet. Afterwards, run weave-console restart --together.`,
+              `All hosts get a WEAVE_PASSWORD that weave on ${from} doesn't use yet. Afterwards, run weave-console restart --together.`,
             )
           : null;
       }
@@ -49,7 +49,7 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
       return now
         ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: weave-console password --off.`
         : warn(
-            'The running peers do not encrypt, and all get a WEAVE_PASSWORD. Afterwards, run weave-console restart --together.',
+            'The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. Afterwards, run weave-console restart --together.',
           );
     }),
   );

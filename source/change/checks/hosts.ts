@@ -226,7 +226,7 @@ export const clocksInSync = (ids: readonly HostAddress[]): Check =>
       const asked = readableHosts(context, ids);
       const result = checkRule(clockRule, asked, { level: warn }).run(context);
       return clockSpread(asked.map((id) => lookUpHost(context, id))) >= CLOCK_LIMIT
-        ? `${result.because} Weave refuses links beyond 15 min.`
+        ? `${result.because} Weave refuses a link if the clocks differ by more than 15 min.`
         : result;
     }),
   );
@@ -239,7 +239,7 @@ export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
       const running = answeringPeerReports(context, ids);
       return wrongChange(
         running.some((one) => hasRing(one.report))
-          ? `Weave on ${listNames(running)} belongs to a cluster already. To give that another peer: weave-console add HOST.`
+          ? `Weave on ${listNames(running)} belongs to a cluster already. To add a peer to that cluster: weave-console add HOST.`
           : `Weave runs on ${listNames(running)} already, and has no addresses yet. To finish that cluster: weave-console prime ${running[0]?.id}.`,
       );
     }

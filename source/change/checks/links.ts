@@ -50,7 +50,9 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
       );
       return missing.length === 0
         ? null
-        : level(`No direct link: ${listNames([...new Set(missing)])}. Traffic takes a detour or none.`);
+        : level(
+            `No direct link: ${listNames([...new Set(missing)])}. Traffic goes through another peer, or is lost.`,
+          );
     }),
   );
 
@@ -99,7 +101,7 @@ export const runsForHandover = (id: HostAddress): Check =>
         const advice =
           seeing.length === 0
             ? `If the host is dead for good: weave-console remove-dead ${id}.`
-            : `${namesWithVerb(seeing, 'still sees', 'still see')} it, so it lives: fix SSH first.`;
+            : `${namesWithVerb(seeing, 'still sees', 'still see')} it, so it is alive: fix SSH first.`;
         return (
           describeMove(context, id) ??
           `${id} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`

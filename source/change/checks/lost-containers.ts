@@ -43,7 +43,7 @@ export const captureContainers = (context: CheckContext, id: HostAddress): Saved
 export const expectsContainers = (saved: SavedState, id: HostAddress): boolean =>
   (containerState.read(saved, id).count ?? 0) !== 0;
 
-/** A container from before that is not on the weave network now. Without `commands` it must be created anew. */
+/** A container from before that is not on the weave network now. Without `commands` it must be recreated. */
 type LostContainer = SavedContainer & { readonly state: string; readonly commands: readonly string[] };
 
 /** Returns what became of a container and what brings it back; null if it is there. A new container of the same name replaces it. */
@@ -70,7 +70,7 @@ const findLoss = (
   const state = isRunning ? 'runs without weave' : 'is not running';
   if (method === 'proxy')
     return wasReset
-      ? lost(`${state}, and must be created anew`)
+      ? lost(`${state}, and must be recreated`)
       : lost(state, `docker ${isRunning ? 'restart' : 'start'} ${name}`);
   const start = isRunning ? [] : [`docker start ${name}`];
   if (method === 'attach') return lost(state, ...start, attach);

@@ -97,7 +97,7 @@ export const peerListsComplete = (
         const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
         return lacking.length === 0 || listed.includes(null)
           ? null
-          : `PEERS on ${listNames(asked)} lacks ${listNames(lacking)}. Correct it, or start anew if that is no peer any more.`;
+          : `PEERS on ${listNames(asked)} lacks ${listNames(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
       },
     ),
   );
@@ -130,7 +130,7 @@ export const whyNotEditable = (
   { path, state, obstacle, writable }: FileState,
 ): CheckIssue => {
   if (state === 'unreadable')
-    return inconclusive(`${path} on ${id} can't be read: this account needs sudo, or it is no text file.`);
+    return inconclusive(`${path} on ${id} can't be read: this account needs sudo, or it is not a text file.`);
   if (obstacle !== null) return `${path} on ${id} ${obstacle}. Edit it by hand.`;
   return writable ? null : `${path} on ${id} can't be written. Is its folder read-only?`;
 };

@@ -119,7 +119,7 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
         return strict.run(context);
       return isWeaveStopped(context, id)
         ? null
-        : warn(`A prime waits for peers. Restarting ${id} may end it: prime again then.`);
+        : warn(`A prime waits for peers. Restarting ${id} may end that prime. If so, run prime again.`);
     }),
   );
 };

@@ -36,7 +36,7 @@ export const noRingYet = (ids: readonly HostAddress[]): Check =>
       new Set(known),
     ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
     return others.length === 0
-      ? `${namesWithVerb(ringed, 'has', 'have')} addresses already, by old data or an earlier prime. Reset weave there first.`
+      ? `${namesWithVerb(ringed, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`
       : `${namesWithVerb(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listNames(ringed)}.`;
   });
 
@@ -130,7 +130,7 @@ export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): 
     if (wrong === undefined)
       return chosen < majorityOf(count)
         ? warn(
-            `By --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
+            `Because of --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
           )
         : null;
     return wrong.isSmall ? `${wrong.text} The cluster could split.` : warn(wrong.text);

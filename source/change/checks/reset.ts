@@ -66,7 +66,7 @@ export const othersAreMajority = (stale: ResetTarget): Check =>
     const { there, all } = countResetPeers(context, stale);
     return there >= majorityOf(all)
       ? null
-      : `${there} of ${all} peers are no majority. Override only if you know that ${stale.id} has the wrong data.`;
+      : `${there} of ${all} peers are not a majority. Override only if you know that ${stale.id} has the wrong data.`;
   });
 
 /** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */
@@ -133,7 +133,7 @@ const issueFromOwnReport = (
   if (groupByOwnership([own, theirs]).sides.length > 1)
     return differsPermanently(context, stale, own, theirs)
       ? null
-      : `${describeRingDisagreement(own, theirs)}. That may pass: check again in a minute.`;
+      : `${describeRingDisagreement(own, theirs)}. That may be temporary: check again in a minute.`;
   return member || countOwnedAddresses(theirs.report, own.report.name) > 0
     ? wrongChange(
         `${id} agrees with the other peers, so its data is not stale. To remove it: weave-console remove ${id}.`,

@@ -99,7 +99,7 @@ export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddr
       );
       return without.length === 0
         ? null
-        : `By ${listNames(without)}, ${id} owns no addresses: there is nothing to take over.`;
+        : `According to ${listNames(without)}, ${id} owns no addresses: there is nothing to take over.`;
     }),
   );
 
@@ -124,7 +124,7 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
       );
       return elsewhere.length === 0
         ? null
-        : `By ${listNames(elsewhere)}, not ${on} has taken over the addresses of ${id}.`;
+        : `According to ${listNames(elsewhere)}, a peer other than ${on} has taken over the addresses of ${id}.`;
     });
   });
 
@@ -140,7 +140,7 @@ export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =
         return inconclusive(
           `rmpeer may have run on ${on}, which can't be checked now. It is not sent again.`,
         );
-      if (facts.running) return `The rmpeer that was sent before still runs on ${on}.`;
+      if (facts.running) return `An rmpeer that was sent earlier is still running on ${on}.`;
       const noted = [...ownedRanges].sort().join();
       const changed = answeringPeerReports(context, others).filter(
         (one) => formatOwnedRanges(one.report, name).join() !== noted,

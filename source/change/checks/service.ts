@@ -207,7 +207,9 @@ export const warnIfNoUnit = (id: HostAddress): Check =>
 export const lockHeldOn = (id: HostAddress): Check =>
   mandatoryCheck('locked', `The lock is held on ${id}`, ({ unlocked }) => {
     const why = unlocked?.get(id);
-    return why === undefined ? null : `The lock is not held on ${id}: ${why}. It is taken again by itself.`;
+    return why === undefined
+      ? null
+      : `The lock is not held on ${id}: ${why}. The console is taking it again.`;
   });
 
 /** Checks that this session holds the maintenance lock on all these hosts. */

@@ -57,7 +57,7 @@ export const sidesAsPlanned = ({ kept, reset }: Split): Check =>
       const others = sides.filter((side) => side !== stays).flat();
       const isSame = others.length === reset.length && others.every((id) => reset.includes(id));
       if (stays !== undefined && more.length === 0 && isSame) return null;
-      return `The sides are not as they were when this was planned${sides.length > 0 ? `: ${formatSides(sides)}` : ''}. Start anew.`;
+      return `The sides have changed since this was planned${sides.length > 0 ? `: ${formatSides(sides)}` : ''}. Start the change again.`;
     },
   );
 
@@ -83,7 +83,7 @@ export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
     );
     return strangers.length === 0
       ? null
-      : `The side of ${listNames(reset)} also has ${listNames([...new Set(strangers)])}, which is no peer here and would hand the old data back. Stop weave there first.`;
+      : `The side of ${listNames(reset)} also has ${listNames([...new Set(strangers)])}, which is not in your config and would give the old data back. Stop weave there first.`;
   });
 
 /**

@@ -83,7 +83,7 @@ export const tombstoneWritten = (on: HostAddress, run: string): Check =>
         if (mine === undefined) return `The peer is not marked as removed on ${on} yet.`;
         return mine.executor === executor
           ? null
-          : `By the mark on ${on}, ${mine.executor ?? 'nobody'} runs rmpeer. It must not run on ${executor ?? 'another host'}.`;
+          : `According to the mark on ${on}, ${mine.executor ?? 'nobody'} runs rmpeer. It must not run on ${executor ?? 'another host'}.`;
       });
     }),
   );

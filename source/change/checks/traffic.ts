@@ -167,7 +167,7 @@ export const warnOfOldTrafficFaults: Check = trafficCheck(
     if (faults.length > 0)
       return faultResult(
         warn,
-        ['Traffic fails already, before this change.', ...faults, ...untested],
+        ['Traffic was already failing before this change.', ...faults, ...untested],
         test,
         context,
       );

@@ -42,7 +42,7 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
   if (step.laterWarnings && checks.every(({ level }) => level === 'pass' || level === 'warn'))
     return [...checks, ...step.laterWarnings(context)];
   if (step.action.kind !== 'command' || stepCommand(step, context) !== null) return checks;
-  const because = `What is known of ${stepHosts(step).join(' ')} is not enough to make the command for it.`;
+  const because = `What is known of ${stepHosts(step).join(' ')} is not enough to build its command.`;
   return [
     ...checks,
     { check: 'command', title: 'The command can be made', mandatory: true, level: 'unknown', because },

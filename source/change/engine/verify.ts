@@ -38,10 +38,10 @@ const lastErrorLine = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>)
 /** Returns the sentence that says why the lock's fence on the host `on` refused a command. */
 const describeFenceRefusal = (outcome: Outcome, on: string): string =>
   ({
-    record: `The lock on ${on} is not ours any more, so the command did not run there.`,
+    record: `The lock on ${on} no longer belongs to this console, so the command did not run there.`,
     lease: `The lock on ${on} had ended when the command came, so it did not run there.`,
     busy: `A command that was sent before still runs on ${on}, so this one did not run there. Wait for it to end, then try again.`,
-    'no-flock': `${on} has no flock (util-linux), by which the lock is kept, so the command did not run there.`,
+    'no-flock': `${on} has no flock (util-linux), which the lock needs, so the command did not run there.`,
     other: `The lock on ${on} could not be confirmed (no reason given), so the command did not run there.`,
   })[fenceRefusal(outcome) ?? 'other'];
 

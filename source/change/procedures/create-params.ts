@@ -46,7 +46,7 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
     return {
       about: () => [
         'Which addresses do containers get? No host may have a route into this range.',
-        `Leave it empty for that of the hosts' files, or else ${BY_SCRIPT['ipalloc-range']}.`,
+        `Leave it empty to use the range in the hosts' files, or else ${BY_SCRIPT['ipalloc-range']}.`,
       ],
       label: 'IP range',
       toArguments: (range) => ({ ask: 'encryption', range: range || undefined }),

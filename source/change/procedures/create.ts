@@ -148,7 +148,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoi
             }),
           ),
         finalCheck({
-          why: 'From now on no quorum is needed for anything.',
+          why: 'Weave itself needs no quorum after this.',
           preconditions: [
             allPeersAnswer(ids),
             ...clusterSettled(ids),

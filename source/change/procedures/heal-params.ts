@@ -40,8 +40,8 @@ const describeNoSplit = ({ cluster, quorum, reports }: ClusterView): string => {
     return 'Only one side of the split answers. Make SSH and weave work on the other side first.';
   const { state, parts } = detectPartition(reports);
   return state === 'split'
-    ? `The peers were not seeded apart, they only can't reach each other: ${formatSides(parts.map((part) => part.map(({ id }) => id)))}. Reset no peer. They join by themselves once the cause is gone, which weave-console status names.`
-    : `There is nothing to heal: the peers of ${cluster} that answer were not seeded apart.`;
+    ? `The peers are one cluster, but can't reach each other: ${formatSides(parts.map((part) => part.map(({ id }) => id)))}. Do not reset any peer. They rejoin once the cause is fixed; weave-console status shows it.`
+    : `There is nothing to heal: the peers of ${cluster} that answer are all in one cluster.`;
 };
 
 /** Returns the commands that keep one side or another, for a split in which none is the largest. */

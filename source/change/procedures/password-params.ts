@@ -54,7 +54,7 @@ const passwordQuestion = (args: Arguments): Prompt | undefined => {
   if (unconfirmed instanceof Secret)
     return hiddenPrompt('Type the new password once more.', 'Repeat it', (again) => {
       if (!again.same(unconfirmed))
-        throw new UsageProblem('That is another password. Try again, or press Esc to start anew.');
+        throw new UsageProblem('The passwords do not match. Try again, or press Esc to start over.');
       return { ...args, askPassword: false, passwordFile: undefined, unconfirmed: undefined, typed: again };
     });
   return askPassword

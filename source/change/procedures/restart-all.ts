@@ -21,7 +21,7 @@ export const restartAllPeers = defineProcedure({
       undo: nothingToUndo(),
       steps: (saved) => [
         preCheck({
-          why: 'All peers must be up and agree. No peer is stopped otherwise.',
+          why: 'All peers must be up and agree. Until then, no peer is stopped.',
           preconditions,
           saveState,
         }),

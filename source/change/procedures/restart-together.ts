@@ -25,7 +25,7 @@ export const restartAllTogether = defineProcedure({
     const restart = restartTogether(members, 'It would keep its old settings, and might be cut off.');
     const steps = [
       preCheck({
-        why: 'Every host must be able to start weave. No peer is stopped otherwise.',
+        why: 'Every host must be able to start weave. Until then, no peer is stopped.',
         preconditions: [
           ...restart.preconditions,
           checkRule(passwordRule, all),

@@ -28,8 +28,8 @@ import { type SettingsChange, setParams } from './set-params.ts';
 const setState = defineState({ settled: listField('settled'), oldMtu: numberField('old-mtu') });
 
 const ROLLOUTS: Readonly<Record<Rollout, string>> = {
-  restart: 'One peer after the other gets it, and is restarted.',
-  reboot: 'One host after the other gets it, and you reboot that host.',
+  restart: 'The peers get the value and are restarted, one at a time.',
+  reboot: 'The hosts get the value one at a time, and you reboot each.',
   together: OUTAGE,
   mtu: OUTAGE,
 };
@@ -136,7 +136,9 @@ const buildChecklist = ({
       ...[...values].map(([name, value]) => (value === null ? `${name} is removed.` : `${name}=${value}`)),
       [...new Set(names.flatMap((name) => weaveSettings.get(name)?.why ?? [])), ROLLOUTS[rollout]].join(' '),
       ...(hidden.length > 0
-        ? [`Weave doesn't show ${listNames(hidden)}, so the proof is its start from the new file.`]
+        ? [
+            `Weave doesn't show ${listNames(hidden)}, so the console verifies only that weave starts from the new file.`,
+          ]
         : []),
     ],
     undo: `Set the old ${names.length > 1 ? 'values' : 'value'} again, which the log has. If there was none: weave-console set --unset ${names.join(' ')}`,

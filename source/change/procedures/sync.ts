@@ -124,7 +124,7 @@ const enableUnitStep = (host: HostConfig, saved: SavedState): Step => {
   const id = host.address;
   return step({
     ...perPeerFields('enable', id, (who) => `Enable weave at boot on ${who}`),
-    why: 'Else weave stays down after a reboot. Nothing starts now.',
+    why: 'Otherwise weave stays down after a reboot. Nothing starts now.',
     optional: skipNote(host, saved),
     preconditions: [...canRunAsRoot(id), unitCanBeEnabled(id), unitReadsPeerList(id)],
     action: commandAction(() => unitEnable(host)),

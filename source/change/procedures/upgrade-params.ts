@@ -112,7 +112,8 @@ const textArgument = (value: Arguments[string]): string | undefined =>
 /** Returns the version without a leading `v`. Throws a UsageProblem if the word is no version. */
 const parseVersion = (word: string): string => {
   const version = word.replace(/^v/, '');
-  if (!isVersion(version)) throw new UsageProblem(`--download: "${word}" is no version, such as 2.9.0.`);
+  if (!isVersion(version))
+    throw new UsageProblem(`--download: "${word}" is not a version. Give one such as 2.9.0.`);
   return version;
 };
 
@@ -203,11 +204,13 @@ const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<R
     .sort(compareNumerically)
     .at(-1);
   if (newest && upgradeProgress(peers) !== null)
-    throw new UsageProblem(`No new script waits. Go on with weave-console upgrade --download ${newest}.`);
+    throw new UsageProblem(
+      `The peers have no new script. Continue with weave-console upgrade --download ${newest}.`,
+    );
   throw new UsageProblem(
     orNewest
       ? 'No upgrade is paused. Press U again, and type a version, file or host.'
-      : 'No new script waits on the peers. Name one: --from FILE, --from HOST or --download VERSION.',
+      : 'No upgrade is paused. Say where to get the new weave: --from FILE, --from HOST or --download VERSION.',
   );
 };
 

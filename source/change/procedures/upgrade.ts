@@ -155,7 +155,7 @@ const trialStep = (id: HostAddress, { version }: TargetRelease): Step =>
   step({
     id: 'trial',
     title: `Judge the trial on ${id}`,
-    why: 'Take days if you like: a pause frees the lock, and U goes on from here.',
+    why: 'Take as long as you need. A pause frees the lock, and U continues the upgrade.',
     on: id,
     safeToAbandon: 'always',
     rollsBack: true,
@@ -203,7 +203,7 @@ const checklistBuilder =
     const hosts = [...source, ...members.filter(({ address }) => !hostAddresses(source).includes(address))];
     const steps = [
       preCheck({
-        why: `Weave ${target.version} must be able to start on every peer. No peer is stopped otherwise.`,
+        why: `Weave ${target.version} must be able to start on every peer. Until then, no peer is stopped.`,
         preconditions: [
           ...targetReleaseCompatible(changed, target),
           ...strictHealthChecks(upAfter(0)),

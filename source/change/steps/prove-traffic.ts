@@ -52,7 +52,7 @@ const baselineStep = ({ before }: TrafficScope): Step =>
   checkStep({
     id: 'traffic',
     title: 'Test traffic',
-    why: 'A fault that is there already must not be blamed on this change.',
+    why: 'This finds faults that exist before the change.',
     traffic: { hosts: before },
     preconditions: [warnOfOldTrafficFaults],
     saveState: captureBaseline,

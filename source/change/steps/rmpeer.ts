@@ -91,11 +91,11 @@ export const confirmDeadStep = ({ id, others, isReinstalled }: Removal, saved: S
       : '';
   const instruction = isName
     ? `Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.${alsoAbsent}`
-    : `Check ${[id, ...absentPeers].join(' and ')} by console or power, not by network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
+    : `Check ${[id, ...absentPeers].join(' and ')} at its own screen or power switch, not over the network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
   return checkStep({
     ...evidence,
     title: `Confirm that ${isReinstalled ? 'the former ' : ''}${id} is ${isName ? 'gone' : 'dead'}`,
-    why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave lives there, two peers hand out the same addresses.`,
+    why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses.`,
     preconditions: noSignOfLife(id, hostAddresses(others)),
     confirm: { kind: 'type', word: isPeerName(id) ? id : (confirmWord ?? id) },
     action: {
@@ -125,7 +125,7 @@ export const addTombstoneStep = (
       on,
       (who) => `Mark ${isReinstalled ? 'the former ' : ''}${id} as removed on ${who}`,
     ),
-    why: 'So that nobody removes it twice, and all see it if it comes back.',
+    why: 'The mark stops a second removal, and shows if the peer comes back.',
     optional: away.includes(on)
       ? `${on} is away`
       : (context) => (hasDied(context) ? `only if weave on ${on} is dead, too: check its console` : null),

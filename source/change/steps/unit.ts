@@ -147,7 +147,7 @@ const copyUnitFileStep = (
   return step({
     id: `unit:${id}`,
     title: `Install ${(path ?? unitName(host.unit)).replace(/.*\//, '')} on ${id}`,
-    why: `It is that of ${from}, without what belongs to that host alone. Nothing restarts.`,
+    why: `It is a copy of the unit of ${from}, without what belongs to that host alone. Nothing restarts.`,
     on: id,
     file: path ?? `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...edit,

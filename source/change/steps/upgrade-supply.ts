@@ -69,7 +69,7 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
   };
   return step({
     ...supplyStepFields('place', 'Put the new script on', peer),
-    why: `It waits beside the old one. It is kept only with sha256 ${target.digest}.`,
+    why: `It is stored beside the old script, if it has sha256 ${target.digest}.`,
     preconditions: [
       lockHeldOn(peer.address),
       withReads(
@@ -77,7 +77,7 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
         mandatoryCheck('script-source', 'The new script is at hand', (context) =>
           command(context)
             ? null
-            : `No host that answers has the script from ${upgrade.from}. Pause, then start anew with upgrade --from.`,
+            : `No host that answers has the script from ${upgrade.from}. Pause, then start again with upgrade --from.`,
         ),
       ),
     ],

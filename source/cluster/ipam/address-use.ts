@@ -72,7 +72,7 @@ export const describeAddressUse = (view: ClusterView): readonly string[] => {
   return [
     use.isComplete
       ? `Addresses in ${use.range}: ${used} used, ${free} free.`
-      : `Addresses in ${use.range}: at least ${used} used, at most ${free} free. Not all peers say how many they use.`,
+      : `Addresses in ${use.range}: at least ${used} used, at most ${free} free. Some peers did not report their use.`,
   ];
 };
 

@@ -33,7 +33,7 @@ export const diagnoseBridge = ({ bridge, routerLinkFaults }: TrafficPath): Diagn
   if (routerLinkFaults.some(({ fault }) => fault === 'missing'))
     return {
       because: 'The link vethwe-bridge, which joins the bridge to the router, is gone.',
-      advice: 'Restart weave there, which makes it anew.',
+      advice: 'Restart weave there, which recreates the link.',
       needsRestart: true,
     };
   return {

@@ -52,7 +52,7 @@ export const manualFixObstacle = (facts: HostFacts): Obstacle | null => {
   if (list.kind === 'unclear')
     return fatalObstacle(
       (on) =>
-        `How weave gets its peers on ${on} is not understood: ${formatLocation(list.place)} ${list.why}.`,
+        `Where weave gets its list of peers on ${on} is not understood: ${formatLocation(list.place)} ${list.why}.`,
       'Change the unit by hand: let it run weave launch $PEERS itself, and set PEERS in a file that it names in EnvironmentFile=.',
     );
   if (list.kind === 'file' && list.file !== file)
@@ -72,6 +72,6 @@ export const manualFixObstacle = (facts: HostFacts): Obstacle | null => {
 
 /** The explanation and advice for a cluster in which no host lists all peers. */
 export const NO_FULL_LIST = {
-  because: 'No host lists all peers: weave has found the others by itself.',
+  because: 'No host lists all peers. Weave has discovered the others by itself.',
   remedy: `To write the complete list on every host: ${ADOPT_COMMAND}.`,
 } as const;

@@ -158,14 +158,17 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const { id, procedure: kind, target, newHosts = [], reason } = record;
       const minorityWarning = minorityRecordWarning(record, status.evidence);
       if (minorityWarning !== null)
-        return refuse(`${minorityWarning} So it can't be resumed. Force unlock, then start it anew.`, view);
+        return refuse(
+          `${minorityWarning} So it can't be resumed. Force unlock, then start the change again.`,
+          view,
+        );
       if (
         !isChangeKind(kind) ||
         (target === null) !== (procedures[kind].scope === 'cluster') ||
         !takesNewHosts(procedures[kind], newHosts.length)
       )
         return refuse(
-          `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.`,
+          `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start the change again.`,
           view,
         );
       const substituteFrom = procedures[kind].params?.substituteFrom;
@@ -175,7 +178,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       };
       if (procedures[kind].params && procedures[kind].params.restore(params) === undefined)
         return refuse(
-          `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed. Force unlock, then start it anew.`,
+          `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed. Force unlock, then start the change again.`,
           view,
         );
       await addresses.follow(addressChangeOf(kind, params));
@@ -189,12 +192,12 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const unknown = record.peers.filter((peer) => findHostConfig(peer) === null);
       if (added.length > 0 && unknown.length > 0)
         return refuse(
-          `This change has ${unknown.join(' ')}, and the config here has ${added.join(' ')} instead. If that host has moved, correct its address in the config, and resume then.`,
+          `This change has ${unknown.join(' ')}, and the config here has ${added.join(' ')} instead. If that host has moved, correct its address in the config, and then resume.`,
           view,
         );
       if (added.length > 0)
         return refuse(
-          `${added.join(' ')} became a peer after ${record.who} started this, and was not checked. Force unlock, then start anew.`,
+          `${added.join(' ')} became a peer after ${record.who} started this, and was not checked. Force unlock, then start the change again.`,
           view,
         );
       const request = {
@@ -214,7 +217,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const { status, view } = await readLock();
       const { takeover } = status;
       if (view.kind === 'held')
-        return refuse('A console is still at this change. Nothing was unlocked.', view);
+        return refuse('A console is still running this change. Nothing was unlocked.', view);
       if (takeover === null) return refuse('There is no unfinished change to unlock.', view);
       const [before, now] = [shownLockRecord(shown), shownLockRecord(view)];
       if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(lockChangedMessage, view);

@@ -160,7 +160,7 @@ describe('a reinstalled host', () => {
     ]);
     expectOnlyRmpeer(bench.plan('reclaim-peer', old), old);
     expect(bench.plan('reclaim-peer', 'h3')).toContain(
-      `blocked: Weave on h3 lives. To remove its old name: weave-console remove-dead ${old}`,
+      `blocked: Weave on h3 is running. To remove its old name: weave-console remove-dead ${old}`,
     );
     expect(bench.plan('add-peer', 'h4') + bench.plan('remove-peer', 'h2')).not.toContain('blocked:');
   });
@@ -206,7 +206,7 @@ it('counts the quorum of prime from consensus=N', () => {
   const planWith = (count: number) =>
     new WatchedBench(3).start(ids(3), `--ipalloc-init consensus=${count} ${three}`).plan('prime', 'h1');
   expect(planWith(5)).toMatch(PASSES);
-  expect(planWith(1)).toContain('warning: By --ipalloc-init, prime needs only 1 of 3 peers.');
+  expect(planWith(1)).toContain('warning: Because of --ipalloc-init, prime needs only 1 of 3 peers.');
   expect(planWith(7)).toContain(
     'h1 needs 4 peers, 2 would be right for 3: it has --ipalloc-init consensus=7.',
   );

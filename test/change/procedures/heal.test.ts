@@ -114,13 +114,13 @@ describe('the side to reset', () => {
       'is never one that only the network has cut off',
       () => later(clusterOf(5), ({ world }) => world.cut(['h1', 'h2', 'h3'], ['h4', 'h5'])),
       'h1',
-      "The peers were not seeded apart, they only can't reach each other: h1 h2 h3 | h4 h5. Reset no peer. They join by themselves once the cause is gone, which weave-console status names.",
+      "The peers are one cluster, but can't reach each other: h1 h2 h3 | h4 h5. Do not reset any peer. They rejoin once the cause is fixed; weave-console status shows it.",
     ],
     [
       'does not exist in a healthy cluster',
       () => clusterOf(3),
       undefined,
-      'There is nothing to heal: the peers of c that answer were not seeded apart.',
+      'There is nothing to heal: the peers of c that answer are all in one cluster.',
     ],
   ])('%s', (_, bench, keep, expected) => {
     expect(chosen(bench(), keep)).toBe(expected);
@@ -240,7 +240,7 @@ describe('the plan of a heal', () => {
     const procedure = planned(bench);
     expect(planPage(procedure, bench.context(procedure)).filter((line) => line.startsWith('▲'))).toEqual([
       expect.stringMatching(
-        /2 containers on h4 h5 will lose the weave network: web db\..* must be created anew: web\.$/,
+        /2 containers on h4 h5 will lose the weave network: web db\..* must be recreated: web\.$/,
       ),
     ]);
   });

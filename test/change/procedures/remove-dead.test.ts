@@ -374,8 +374,8 @@ it('does not end while weave runs on the host again, with its old addresses', ()
 
 it.each<[string, CheckContext['unlocked'], Tombstone, RegExp]>([
   ['in a plan', undefined, markOf(), /weave-console remove 10.77.0.15\.$/],
-  ['before rmpeer', new Map(), markOf(), /lives\. To go on, .* --now weave\S* To keep it: .*force unlock/],
-  ['once rmpeer has begun', new Map(), markOf({ begun: true }), /lives\. To go on, .* --now weave\S*$/],
+  ['before rmpeer', new Map(), markOf(), /is alive\. To go on, .* --now weave\S* To keep it: .*force unlock/],
+  ['once rmpeer has begun', new Map(), markOf({ begun: true }), /is alive\. To go on, .* --now weave\S*$/],
 ])('advises what can be done about a peer that is back %s', (_, unlocked, mark, advice) => {
   const context = dead({ saved, reports: { h5: returned }, hosts: { h1: marking('h1', [mark]) } });
   const checks = runPreconditions(stepOf(remove, 'rmpeer', saved), { ...context, unlocked });

@@ -106,7 +106,7 @@ describe('a new password', () => {
   it('is asked for twice, and must be the same', () => {
     const once = passwordParams.openQuestion({ askPassword: true })?.toArguments('hunter2') ?? {};
     const again = passwordParams.openQuestion(once);
-    expect(() => again?.toArguments('hunter3')).toThrow('That is another password.');
+    expect(() => again?.toArguments('hunter3')).toThrow('The passwords do not match.');
     const args = again?.toArguments('hunter2') ?? {};
     expect(passwordParams.openQuestion(args)).toBeUndefined();
     expect(passwordParams.resolve(args, lookups).secret?.same(new Secret('hunter2'))).toBe(true);

@@ -119,7 +119,7 @@ describe('an unfinished change', () => {
   it('of another version can’t be resumed if this version knows the change differently', async () => {
     expect(await service.resume(record)).toMatchObject({
       ok: false,
-      why: "anna@laptop began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.",
+      why: "anna@laptop began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start the change again.",
     });
   });
 });
