@@ -1,18 +1,41 @@
 import type xterm from '@xterm/headless';
 
-const cell = { width: 8.43, height: 18, font: 14, baseline: 13.5 };
+const cell = { width: 8.43, height: 16.3, font: 14, baseline: 13 };
 const margin = 12;
-const ink = '#d5d9e0';
-const paper = '#14171c';
-/** The sixteen colours of a terminal, in a palette that is readable on `paper`. */
-const sixteen = [
-  '#2b303b', '#f0716e', '#8cc97c', '#e0b860', '#6ea8f5', '#c792ea', '#5fc7c9', '#d5d9e0',
-  '#7d8696', '#ff8b87', '#a6dd98', '#f0cf80', '#8dbdff', '#dcb3f5', '#82dfe0', '#ffffff',
-]; // biome-ignore format: two rows of eight
+
+/** The colours of a terminal: its text, dim text, background, and the sixteen that programs name. */
+export type Palette = {
+  readonly ink: string;
+  readonly dim: string;
+  readonly paper: string;
+  readonly sixteen: readonly string[];
+};
+
+/** A dark terminal, and a light one with the Tango colours of GNOME Terminal. */
+export const palettes = {
+  dark: {
+    ink: '#d5d9e0',
+    dim: '#7d8696',
+    paper: '#14171c',
+    sixteen: [
+      '#1b1f27', '#f0716e', '#8cc97c', '#e0b860', '#6ea8f5', '#c792ea', '#5fc7c9', '#d5d9e0',
+      '#7d8696', '#ff8b87', '#a6dd98', '#f0cf80', '#8dbdff', '#dcb3f5', '#82dfe0', '#ffffff',
+    ], // biome-ignore format: two rows of eight
+  },
+  light: {
+    ink: '#1c1f24',
+    dim: '#767b82',
+    paper: '#ffffff',
+    sixteen: [
+      '#000000', '#cc0000', '#4e9a06', '#c4a000', '#3465a4', '#75507b', '#06989a', '#d3d7cf',
+      '#555753', '#ef2929', '#8ae234', '#fce94f', '#729fcf', '#ad7fa8', '#34e2e2', '#eeeeec',
+    ], // biome-ignore format: two rows of eight
+  },
+} as const satisfies Record<string, Palette>;
 
 const rgb = (value: number): string => `#${value.toString(16).padStart(6, '0')}`;
 
-const indexed = (index: number): string => {
+const indexed = (index: number, { sixteen, ink }: Palette): string => {
   if (index < 16) return sixteen[index] ?? ink;
   if (index >= 232) return rgb((8 + (index - 232) * 10) * 0x010101);
   const level = (n: number) => (n === 0 ? 0 : 55 + n * 40);
@@ -22,20 +45,22 @@ const indexed = (index: number): string => {
 
 type Style = {
   readonly fill: string;
-  readonly back: string;
+  /** Null for the background of the terminal. */
+  readonly back: string | null;
   readonly bold: boolean;
   readonly underline: boolean;
 };
 
-const styleOf = (one: xterm.IBufferCell): Style => {
+const styleOf = (one: xterm.IBufferCell, palette: Palette): Style => {
+  const { ink, dim, paper } = palette;
   const color = (isRgb: boolean, isPalette: boolean, value: number, fallback: string) =>
-    isRgb ? rgb(value) : isPalette ? indexed(value) : fallback;
-  const fore = color(one.isFgRGB(), one.isFgPalette(), one.getFgColor(), one.isDim() ? '#8a92a0' : ink);
+    isRgb ? rgb(value) : isPalette ? indexed(value, palette) : fallback;
+  const fore = color(one.isFgRGB(), one.isFgPalette(), one.getFgColor(), one.isDim() ? dim : ink);
   const back = color(one.isBgRGB(), one.isBgPalette(), one.getBgColor(), paper);
   const inverse = one.isInverse() !== 0;
   return {
     fill: inverse ? back : fore,
-    back: inverse ? fore : back,
+    back: inverse ? fore : back === paper ? null : back,
     bold: one.isBold() !== 0,
     underline: one.isUnderline() !== 0,
   };
@@ -44,14 +69,19 @@ const styleOf = (one: xterm.IBufferCell): Style => {
 /** Neighbouring cells that look alike. */
 type Run = { readonly column: number; readonly style: Style; columns: number; text: string };
 
-const runsOf = (line: xterm.IBufferLine, columns: number, mask: (line: string) => string): readonly Run[] => {
+const runsOf = (
+  line: xterm.IBufferLine,
+  columns: number,
+  mask: (line: string) => string,
+  palette: Palette,
+): readonly Run[] => {
   const masked = mask(line.translateToString(false));
   const plain = masked.length === columns ? masked : null;
   const runs: Run[] = [];
   for (let column = 0; column < columns; column += 1) {
     const one = line.getCell(column);
     if (one === undefined || one.getWidth() === 0) continue;
-    const style = styleOf(one);
+    const style = styleOf(one, palette);
     let run = runs.at(-1);
     if (run === undefined || JSON.stringify(run.style) !== JSON.stringify(style)) {
       run = { column, style, columns: 0, text: '' };
@@ -74,7 +104,7 @@ const drawn = ({ column, columns, text, style }: Run, row: number): readonly str
   const bold = style.bold ? ' font-weight="bold"' : '';
   const underline = style.underline ? ' text-decoration="underline"' : '';
   return [
-    ...(style.back === paper
+    ...(style.back === null
       ? []
       : [`<rect x="${x}" y="${at(y)}" width="${width}" height="${cell.height}" fill="${style.back}"/>`]),
     ...(text.trim() === ''
@@ -86,22 +116,29 @@ const drawn = ({ column, columns, text, style }: Run, row: number): readonly str
 };
 
 /** What a terminal showed, as SVG elements. */
-export type Picture = { readonly columns: number; readonly rows: number; readonly parts: readonly string[] };
+export type Picture = {
+  readonly columns: number;
+  readonly rows: number;
+  readonly paper: string;
+  readonly parts: readonly string[];
+};
 
 /** `mask` replaces text that changes from run to run by text of the same length. */
 export const pictureOf = (
   { buffer, cols, rows }: xterm.Terminal,
   mask: (line: string) => string,
+  palette: Palette = palettes.dark,
 ): Picture => ({
+  paper: palette.paper,
   columns: cols,
   rows,
   parts: Array.from({ length: rows }, (_, row) => {
     const line = buffer.active.getLine(buffer.active.viewportY + row);
-    return line === undefined ? [] : runsOf(line, cols, mask).flatMap((run) => drawn(run, row));
+    return line === undefined ? [] : runsOf(line, cols, mask, palette).flatMap((run) => drawn(run, row));
   }).flat(),
 });
 
-export const svgOf = ({ columns, rows, parts }: Picture): string => {
+export const svgOf = ({ columns, rows, paper, parts }: Picture): string => {
   const width = at(columns * cell.width + 2 * margin);
   const height = at(rows * cell.height + 2 * margin);
   return [
@@ -129,6 +166,7 @@ const KEY_SECONDS = 0.9;
 /** Plays the frames in a loop, by CSS alone. Where motion isn't wanted or possible, only `still` shows. */
 export const movieOf = (frames: readonly Frame[], still: Picture): string => {
   const { columns, rows } = still;
+  const { ink, paper, sixteen } = palettes.dark;
   const timeOf = (some: readonly Frame[]) => some.reduce((sum, { seconds }) => sum + seconds, 0);
   const total = timeOf(frames);
   const rules: string[] = [];
@@ -147,12 +185,12 @@ export const movieOf = (frames: readonly Frame[], still: Picture): string => {
     );
   const parts = frames.flatMap(({ picture, seconds, caption, key }, index) => {
     const end = timeOf(frames.slice(0, index + 1));
-    const label = below(0, ` ${index + 1}/${frames.length}  ${caption}`.padEnd(columns), ink, indexed(0));
+    const label = below(0, ` ${index + 1}/${frames.length}  ${caption}`.padEnd(columns), ink, sixteen[0]);
     const press = ` press ${key} `;
     return [
       ...during(end - seconds, end, [...picture.parts, ...label], picture === still),
       ...(key
-        ? during(end - KEY_SECONDS, end, below(columns - press.length, press, paper, indexed(11)))
+        ? during(end - KEY_SECONDS, end, below(columns - press.length, press, paper, sixteen[11]))
         : []),
     ];
   });
@@ -162,5 +200,5 @@ export const movieOf = (frames: readonly Frame[], still: Picture): string => {
     '@media (prefers-reduced-motion:reduce){g{animation:none!important}}',
     '</style>',
   ];
-  return svgOf({ columns, rows: rows + 2, parts: [...style, ...parts] });
+  return svgOf({ columns, paper, rows: rows + 2, parts: [...style, ...parts] });
 };

@@ -55,3 +55,6 @@ export type MenuBody = { readonly kind: 'menu'; readonly pane: PaneContent; read
 
 /** What a screen shows between its header and its key bar. A component lays out each kind. */
 export type Body = DashboardBody | FocusBody | PageBody | MenuBody;
+
+/** A key on the key bar, and what it does. An essential one stays when others are dropped for lack of room. */
+export type KeyHint = { readonly key: string; readonly label: string; readonly isEssential: boolean };

@@ -1,7 +1,6 @@
 import type { ChangeState } from '../session/change/model.ts';
-import type { Body } from './body.ts';
+import type { Body, KeyHint } from './body.ts';
 import { type Line, plainText } from './canvas/spans.ts';
-import type { KeyHint } from './key-hints.ts';
 import type { ScreenContext } from './screen-context.ts';
 import type { Viewport } from './ui-state.ts';
 

@@ -1,13 +1,11 @@
 import { width } from '../base/text/width.ts';
 import type { HostAddress } from '../host/inventory.ts';
+import type { KeyHint } from './body.ts';
 import { type Line, span } from './canvas/spans.ts';
 import { bindingLabel, keyBindings } from './keys/index.ts';
 import { type KeyName, keyLabel } from './keys/key-names.ts';
 import type { ScreenContext } from './screen-context.ts';
 import type { ScreenName } from './ui-state.ts';
-
-/** A key on the key bar, and what it does. An essential one stays when others are dropped for lack of room. */
-export type KeyHint = { readonly key: string; readonly label: string; readonly isEssential: boolean };
 
 const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
 const essentialOnDashboard: readonly KeyName[] = ['q', 't', '/', 'C'];

@@ -13,11 +13,11 @@ import {
 import { dangerDuringChange } from '../../findings/index.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
-import type { ChecklistContent, FocusBody } from '../body.ts';
+import type { ChecklistContent, FocusBody, KeyHint } from '../body.ts';
 import type { Tone } from '../canvas/palette.ts';
 import { blank, exactWrap, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import { bodyHeight, createDrawing, type Drawing } from '../drawing.ts';
-import { type KeyHint, keyHints } from '../key-hints.ts';
+import { keyHints } from '../key-hints.ts';
 import { keyLabelForAction } from '../keys/change.ts';
 import {
   frameHeight,

@@ -124,7 +124,7 @@ it.each([
 
 it('undoes a new file by deleting it, and a command that changed nothing not at all', () => {
   expect(shownOf(adding().until('write-file', 'ready'))).toContain(
-    'Undo: On h6, as root:\n   rm /etc/sysconfig/weave',
+    'Undo: On h6, as root:\n    rm /etc/sysconfig/weave',
   );
   expect(logged(changes.failed()).undo).toEqual([
     'On h6: systemctl disable weave.service, then weave reset.',
