@@ -1,10 +1,12 @@
 import { memoize } from '../base/memoize.ts';
+import { haveSameFields } from '../base/same-fields.ts';
 import type { Millis } from '../base/time.ts';
 import { currentReport, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { stateFromReport, stateWithoutReport } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
 import { ipamStatus, type PeerName } from '../weave/peer-report.ts';
+import { differsOnlyInUsage } from '../weave/report-summary.ts';
 import {
   allHosts,
   type ClusterView,
@@ -82,7 +84,7 @@ export function buildView(
 
   const directory = buildPeerDirectory(members, memory?.directory);
   const reports = reuseIfUnchanged(currentReports(members), previous?.reports);
-  const reported = linksByPeer(reports, directory);
+  const reported = linksByPeer(reports, directory, memory?.links);
   const stopped = members
     .filter((host) => stateWithoutReport(host) === 'stopped')
     .map(({ peer }) => peer.address);
@@ -151,6 +153,7 @@ export function buildView(
     memory: {
       members: listed.known,
       directory,
+      links: reported,
       pending: trackPendingLinks(members, reported, memory?.pending),
       differences: rings.differences,
       settled:
@@ -162,24 +165,28 @@ export function buildView(
   };
 }
 
-/** Whether the hosts, their reports and their facts are the same objects as in an earlier view. */
+/** Whether two states of a host have the same answers, apart from its containers and their addresses, which no rule reads. */
+const isSameForRules = (before: HostState | undefined, now: HostState): boolean => {
+  if (before?.peer !== now.peer || before.reading?.kind !== now.reading?.kind) return false;
+  const [had, has] = [before.lastReading?.facts, now.lastReading?.facts];
+  return (
+    (had && has ? haveSameFields(had, has, 'containers') : had === has) &&
+    differsOnlyInUsage(currentReport(before), currentReport(now)) &&
+    differsOnlyInUsage(before.lastReport?.report, now.lastReport?.report)
+  );
+};
+
+/** Whether the rules would say the same about these hosts as in an earlier view. */
 const haveSameAnswers = (
   view: ClusterView,
   members: readonly HostState[],
   outside: readonly HostState[],
 ): boolean => {
-  const answers = (host: HostState) => [
-    host.peer,
-    currentReport(host),
-    host.lastReport?.report,
-    host.reading?.kind,
-    host.lastReading?.facts,
-  ];
-  const [before, now] = [allHosts(view).flatMap(answers), [...members, ...outside].flatMap(answers)];
+  const [before, now] = [allHosts(view), [...members, ...outside]];
   return (
     members.length === view.peers.length &&
     before.length === now.length &&
-    before.every((one, at) => one === now[at])
+    now.every((host, at) => isSameForRules(before[at], host))
   );
 };
 
@@ -193,10 +200,17 @@ const reuseIfUnchanged = (
     ? before
     : reports;
 
-const linksByPeer = memoize(
-  (reports: readonly HostReport[], directory: PeerDirectory): ReadonlyMap<HostAddress, ReportedLinks> =>
-    new Map(reports.map(({ id, report }) => [id, reportedLinks(report, id, directory)])),
-);
+/** Returns the links that each peer reports. If none changed it returns `before`, so that what was cached for it stays valid. */
+const linksByPeer = (
+  reports: readonly HostReport[],
+  directory: PeerDirectory,
+  before: ReadonlyMap<HostAddress, ReportedLinks> | undefined,
+): ReadonlyMap<HostAddress, ReportedLinks> => {
+  const links = reports.map(({ id, report }) => [id, reportedLinks(report, id, directory)] as const);
+  return before?.size === links.length && links.every(([id, own]) => before.get(id) === own)
+    ? before
+    : new Map(links);
+};
 
 /** Returns, for each peer, the other peers that see it. */
 const observersByPeer = memoize(

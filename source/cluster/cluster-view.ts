@@ -98,6 +98,8 @@ type Memory = {
   /** Members by the last readable files; null if there were none. */
   readonly members: ReadonlySet<HostAddress> | null;
   readonly directory: PeerDirectory;
+  /** The links that each peer reports. */
+  readonly links: ReadonlyMap<HostAddress, ReportedLinks>;
   readonly pending: PendingLinks;
   readonly differences: RingDifferenceTimes;
   /** While only some reports show that a peer came or went: the view before that. Events skip the views in between. */

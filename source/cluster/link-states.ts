@@ -58,12 +58,23 @@ const RANK: Readonly<Record<Connection['state'], number>> = {
 };
 
 /**
- * Returns the links in a peer's report, matched to the members. It is cached: most reports are the same as in the last
- * view.
+ * Returns the links in a peer's report, matched to the members. It is cached by the report's lists, which stay the same
+ * objects while only containers come and go.
  */
-export const reportedLinks = memoize(readLinks);
+export const reportedLinks = (
+  { connections, peers }: PeerReport,
+  from: HostAddress,
+  directory: PeerDirectory,
+): ReportedLinks => cachedLinks(connections, peers, from, directory);
 
-function readLinks(report: PeerReport, from: HostAddress, directory: PeerDirectory): ReportedLinks {
+const cachedLinks = memoize(readLinks);
+
+function readLinks(
+  connections: readonly Connection[],
+  peers: PeerReport['peers'],
+  from: HostAddress,
+  directory: PeerDirectory,
+): ReportedLinks {
   const faults: LinkFault[] = [];
   const addFault = (to: HostAddress | null, row: Connection): void => {
     const [{ address, info, retry }, fault] = [row, currentFault(row)];
@@ -73,7 +84,7 @@ function readLinks(report: PeerReport, from: HostAddress, directory: PeerDirecto
   // After a broken link is back, its old failure stays listed for a while: the best state counts.
   const best = new Map<HostAddress, Connection>();
   const elsewhere: Connection[] = [];
-  for (const row of report.connections) {
+  for (const row of connections) {
     if (row.fault === 'ourself') continue;
     const to = otherEnd(row, directory);
     if (to === null) elsewhere.push(row);
@@ -95,7 +106,7 @@ function readLinks(report: PeerReport, from: HostAddress, directory: PeerDirecto
     established,
     pending,
     faults,
-    sees: new Set([from, ...report.peers.map(directory.byRef).filter((id) => id !== null)]),
+    sees: new Set([from, ...peers.map(directory.byRef).filter((id) => id !== null)]),
   };
 }
 

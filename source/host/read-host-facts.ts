@@ -164,6 +164,12 @@ const REACHES: readonly PortReachability[] = ['open', 'refused', 'unreachable', 
 const byAddress = <T>(lines: readonly string[], read: (value: string) => T): ReadonlyMap<string, T> =>
   new Map(lines.map(splitFirstWord).map(([value, address]) => [clean(address, 300), read(value)]));
 
+/** Returns the lines between the first and the last line of the probe. */
+const probeLines = (stdout: string): readonly string[] => {
+  const lines = stdout.split('\n');
+  return lines.slice(lines.indexOf(HOST_BEGIN) + 1, lines.lastIndexOf(HOST_END));
+};
+
 /** Parses the output of the host probe into facts. It ignores what a login shell prints around it. */
 export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFacts => {
   const lines = stdout.split('\n');
@@ -173,7 +179,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
   if (begin < 0)
     return { kind: 'garbled', began: false, why: 'this is not the output of the probe', excerpt };
   if (end < begin) return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
-  const said = lines.slice(begin + 1, end);
+  const said = probeLines(stdout);
   const fields = new ProbeFields(said);
   const { file, setup } = readSetup(said, fields, environmentFile);
   const version = fields.text('script-version');
@@ -243,15 +249,29 @@ const steadyPart = (stdout: string): string =>
 export const readProbeClock = (stdout: string): Known<number> =>
   readClock(new ProbeFields(stdout.match(CLOCK_LINES) ?? []));
 
+/** The lines that list containers. They change whenever one starts or stops. */
+const CONTAINER_LINES = /^= (?:attached-container|other-containers) .*\n/gm;
+
 /**
- * Returns a `readHostFacts` for one host that gives the same facts again while nothing but the time has changed there. All that
- * was memoized for them then stays valid. Their `clock` is that of the first such reading.
+ * Returns a `readHostFacts` for one host that gives the same facts again while nothing but the time has changed there. If only
+ * containers have started or stopped, all other fields stay the same objects. What was memoized for them then stays valid.
+ * Their `clock` is that of the first such reading.
  */
 export const createFactsReader = (): typeof readHostFacts => {
-  let last: { readonly text: string; readonly read: ReadHostFacts } | null = null;
+  let last: { readonly text: string; readonly rest: string; readonly read: ReadHostFacts } | null = null;
   return (stdout, environmentFile) => {
     const text = steadyPart(stdout);
-    if (last?.text !== text) last = { text, read: readHostFacts(stdout, environmentFile) };
-    return last.read;
+    if (last?.text === text) return last.read;
+    const rest = text.replace(CONTAINER_LINES, '');
+    const earlier = last?.rest === rest ? last.read : null;
+    const read =
+      earlier?.kind === 'facts'
+        ? {
+            ...earlier,
+            facts: { ...earlier.facts, containers: readContainers(new ProbeFields(probeLines(stdout))) },
+          }
+        : readHostFacts(stdout, environmentFile);
+    last = { text, rest, read };
+    return read;
   };
 };

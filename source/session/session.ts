@@ -9,6 +9,7 @@ import { trackFindingTimes } from '../findings/index.ts';
 import { type HostEvent, type HostState, newHostState, updateHost } from '../host/host-state.ts';
 import { type HostAddress, type HostConfig, type Inventory, isNewlyResolved } from '../host/inventory.ts';
 import { wasRead, wasReadSince } from '../host/peer-state.ts';
+import { differsOnlyInUsage } from '../weave/report-summary.ts';
 import { waitUntil } from './emitter.ts';
 import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
 import type { RawAnswers } from './polling/host-poller.ts';
@@ -153,8 +154,8 @@ export const openSession = (parts: SessionParts): Session => {
   const readInterval = parts.readInterval ?? defaultReadInterval(inventory);
   let askedAt = Number.NEGATIVE_INFINITY;
   /**
-   * Whether an answer needs no new view before the next tick: it is the same report again or a routine reading, and
-   * nobody waits for it.
+   * Whether an answer needs no new view before the next tick: it is a routine reading, or the same report apart from
+   * the usage of addresses, and nobody waits for it.
    */
   const canWaitForTick = (
     { poll, reading }: HostState,
@@ -164,7 +165,7 @@ export const openSession = (parts: SessionParts): Session => {
     if (inventory.interval % tick !== 0) return false;
     if (model.view.change !== null || clock.now() - askedAt < tick || poll?.kind !== 'report') return false;
     return event.kind === 'polled'
-      ? event.result.kind === 'report' && event.result.report === poll.report
+      ? event.result.kind === 'report' && differsOnlyInUsage(event.result.report, poll.report)
       : reading?.kind === event.reading.kind && event.reading.at - reading.at > readInterval * 0.8;
   };
 

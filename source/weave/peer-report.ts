@@ -168,6 +168,21 @@ export const ipamStatus = (report: PeerReport | null): IpamStatus => {
 /** Returns the ring in a report; empty if the peer has none. */
 export const ringEntries = (report: PeerReport): readonly RingEntry[] => report.ipam?.entries ?? [];
 
+/** Whether two rings are equal apart from the versions of their entries, which rise whenever a container starts or stops. */
+export const differOnlyInVersions = (a: readonly RingEntry[], b: readonly RingEntry[]): boolean =>
+  a.length === b.length &&
+  a.every((one, at) => {
+    const other = b[at];
+    return (
+      one === other ||
+      (one.token === other?.token &&
+        one.size === other.size &&
+        one.owner === other.owner &&
+        one.nickname === other.nickname &&
+        one.known === other.known)
+    );
+  });
+
 /** Returns how many addresses the named peer owns by this report. Without a name, it counts those of all owners. */
 export const countOwnedAddresses = (report: PeerReport, name?: PeerName): number =>
   ringEntries(report)

@@ -1,4 +1,5 @@
-import { linkedPeerNames, type PeerReport } from './peer-report.ts';
+import { haveSameFields } from '../base/same-fields.ts';
+import { differOnlyInVersions, linkedPeerNames, type PeerReport } from './peer-report.ts';
 import type { WeaveIpam, WeaveReport } from './report-schema.ts';
 
 /**
@@ -48,7 +49,8 @@ export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): st
 
 /** The summary of a report, by which later summaries can stand in for the report. */
 export type ReportSummary = {
-  readonly text: string;
+  /** Whether it equals an earlier one, apart from the usage. */
+  readonly repeats: (earlier: ReportSummary) => boolean;
   /**
    * Returns the report as it is at a later summary; null if more than the usage has changed, and it must be fetched.
    * While the usage stays the same, so does the object.
@@ -69,6 +71,19 @@ const withUsage = (report: PeerReport, usage: string): PeerReport | null => {
   return { ...report, ipam: { ...ipam, activeIps, entries } };
 };
 
+/** Whether a report is the same object as another, or was made from it by a summary in which only the usage has changed. */
+export const differsOnlyInUsage = (
+  a: PeerReport | null | undefined,
+  b: PeerReport | null | undefined,
+): boolean => {
+  if (a === b) return true;
+  if (!a?.ipam || !b?.ipam || !haveSameFields(a, b, 'ipam')) return false;
+  return (
+    haveSameFields(a.ipam, b.ipam, 'activeIps', 'entries') &&
+    differOnlyInVersions(a.ipam.entries, b.ipam.entries)
+  );
+};
+
 /**
  * Returns the summary of a report. Returns null unless the peer is linked to all peers that it knows: those known only by
  * gossip can come and go without a change in the summary. A weave without `ActiveIPs` can't print a summary.
@@ -87,7 +102,7 @@ export const summarizeReport = (raw: WeaveReport, report: PeerReport): ReportSum
   let lines: ReadonlySet<string> | undefined;
   let latest: { readonly usage: string; readonly report: PeerReport } = { usage: own.usage, report };
   return {
-    text,
+    repeats: (earlier) => earlier.reportAt(text) !== null,
     reportAt: (later) => {
       const { state, usage } = split(later);
       lines ??= new Set(own.state.split('\n'));

@@ -226,3 +226,20 @@ it.each([
   const first = parse('= clock-ms 1000\n= conntrack 10 1000\n= docker 28 1.24\n= firewall accepts');
   expect(parse(second) === first).toBe(isSame);
 });
+
+it.each([
+  ['another container runs', '= attached-container bbbbbbbbbbbb db proxy ok ? 10.32.0.2/12 - -', true],
+  ['a container without weave runs', '= other-containers cccccccccccc', true],
+  ['a container runs, and the bridge is down', '= other-containers cccccccccccc\n= bridge down 1376', false],
+])('when %s, the reader keeps what is still true', (_, more, isKept) => {
+  const reader = createFactsReader();
+  const lines = [
+    '= containers-known yes',
+    '= attached-container aaaaaaaaaaaa web proxy ok ? 10.32.0.1/12 - -',
+  ];
+  const [first, second] = [reader(output(...lines)), reader(output(...lines, more))];
+  if (first.kind !== 'facts' || second.kind !== 'facts') throw new Error('no facts');
+  expect(second).toEqual(readHostFacts(output(...lines, more)));
+  expect(second.facts).not.toEqual(first.facts);
+  expect(second.facts.file === first.facts.file).toBe(isKept);
+});

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readReport } from '../../source/weave/read-report.ts';
-import { renderSummary, SUMMARY_TEMPLATE } from '../../source/weave/report-summary.ts';
+import { differsOnlyInUsage, renderSummary, SUMMARY_TEMPLATE } from '../../source/weave/report-summary.ts';
 import { primed } from '../demo/world/build.ts';
 
 const read = (json: object) => {
@@ -69,6 +69,23 @@ it.each([
   ['has text', /\d+$/, '<no value>'],
 ])('fetches the report if the usage %s', (_, part, instead) => {
   expect(read(healthy).summary?.reportAt(renderSummary(healthy).replace(part, instead))).toBeNull();
+});
+
+const { report: base } = read(healthy);
+const withIpam = (more: object) => ({ ...base, ipam: base.ipam && { ...base.ipam, ...more } });
+const withEntries = (more: object) =>
+  withIpam({ entries: base.ipam?.entries.map((one) => ({ ...one, ...more })) });
+
+it.each([
+  ['more addresses in use', true, withIpam({ activeIps: 9 })],
+  ['newer ranges', true, withEntries({ version: 99 })],
+  ['other owners', false, withEntries({ owner: 'other' })],
+  ['no ranges', false, withIpam({ entries: [] })],
+  ['a container that waits', false, withIpam({ pendingAllocates: 1 })],
+  ['no links', false, { ...base, connections: [] }],
+  ['no answer', false, null],
+])('with %s, only the usage differs: %s', (_, expected, later) => {
+  expect([differsOnlyInUsage(base, later), differsOnlyInUsage(later, base)]).toEqual([expected, expected]);
 });
 
 it('has no summary for a weave that does not count its addresses', () => {

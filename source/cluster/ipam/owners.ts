@@ -99,23 +99,19 @@ type UnknownPeer = PeerRef & {
   readonly share: number;
 };
 
-const mentionedNames = memoize((report: PeerReport): string => {
-  const linked = report.connections.flatMap(({ peer }) => peer?.name ?? []);
-  return [...new Set([...linked, ...ringEntries(report).map(({ owner }) => owner)])].sort().join('\n');
-});
+const connectedNames = memoize((connections: PeerReport['connections']): readonly PeerName[] =>
+  connections.flatMap(({ peer }) => peer?.name ?? []),
+);
 
 /** Finds all peers with a connection or with addresses in these reports, except those with a known name. */
 export function findUnknownPeers(
   reports: readonly PeerReport[],
   known: ReadonlySet<PeerName | null>,
 ): readonly UnknownPeer[] {
-  // Most reports have the same names.
-  if (
-    [...new Set(reports.map(mentionedNames))].every((text) =>
-      text.split('\n').every((name) => known.has(name)),
-    )
-  )
-    return [];
+  const namesOnlyKnown = (report: PeerReport): boolean =>
+    connectedNames(report.connections).every((name) => known.has(name)) &&
+    ringEntries(report).every(({ owner }) => known.has(owner));
+  if (reports.every(namesOnlyKnown)) return [];
   const found = new Map<PeerName, UnknownPeer>();
   const add = ({ name, nickname }: PeerRef, more: Partial<UnknownPeer>): void => {
     const before = found.get(name) ?? { name, nickname: '', address: null, share: 0 };

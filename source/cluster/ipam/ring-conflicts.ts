@@ -1,8 +1,14 @@
+import { memoize } from '../../base/memoize.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { maxGossipTime } from '../../weave/gossip.ts';
-import type { PeerName, PeerReport, RingEntry } from '../../weave/peer-report.ts';
+import {
+  differOnlyInVersions,
+  type PeerName,
+  type PeerReport,
+  type RingEntry,
+} from '../../weave/peer-report.ts';
 import type { PeerDirectory } from '../members/peer-directory.ts';
 import { entriesByToken, type PeerGroups, type RingVersion, TAKEOVER_VERSION_STEP } from './ring.ts';
 
@@ -65,7 +71,10 @@ export function findRingConflicts(
   const conflicts = clusters
     .filter(({ length }) => length > 1)
     .flatMap((rings) => {
-      const owned = [...findDoubleOwners(rings, all), ...findClaimedRanges(rings, all)];
+      const agreeOnOwners = rings.every(({ entries }) =>
+        differOnlyInVersions(entries, rings[0]?.entries ?? []),
+      );
+      const owned = agreeOnOwners ? [] : [...findDoubleOwners(rings, all), ...findClaimedRanges(rings, all)];
       const tokens = new Set(owned.map(({ token }) => token));
       return [...owned, ...findStuckRanges(rings, all).filter(({ token }) => !tokens.has(token))];
     });
@@ -127,6 +136,8 @@ function findClaimedRanges(
   });
 }
 
+const staleEntryKey = memoize(({ token, owner, version }: RingEntry) => `stuck ${token} ${owner} ${version}`);
+
 /** Finds old data that gossip fails to update. It compares only peers that see each other, since a partition may last. */
 function findStuckRanges(
   rings: readonly RingVersion[],
@@ -136,19 +147,30 @@ function findStuckRanges(
     const held = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
     if (held.length < 2) return [];
     const newest = new Map<string, RingEntry>();
-    for (const entry of held.flatMap(({ entries }) => entries))
-      if (entry.version > (newest.get(entry.token)?.version ?? -1)) newest.set(entry.token, entry);
-    return held.flatMap((ring) =>
-      [...newest.values()].flatMap(({ token, owner, version }): RingConflict[] => {
-        const entry = entriesByToken(ring).get(token);
-        if (entry?.owner === owner && entry.version === version) return [];
-        if (now - since(`stuck ${token} ${entry?.owner} ${entry?.version}`) < lag) return [];
+    for (const { entries } of held)
+      for (const entry of entries)
+        if (entry.version > (newest.get(entry.token)?.version ?? -1)) newest.set(entry.token, entry);
+    const stuck: RingConflict[] = [];
+    const ranges = [...newest.values()];
+    for (const ring of held) {
+      for (let at = 0; at < ranges.length; at++) {
+        const { token, owner, version } = ranges[at] as RingEntry;
+        // Mostly all rings have the same ranges, and so need no index.
+        const entry = ring.entries[at]?.token === token ? ring.entries[at] : entriesByToken(ring).get(token);
+        if (entry?.owner === owner && entry.version === version) continue;
+        if (now - since(entry ? staleEntryKey(entry) : `missing ${token}`) < lag) continue;
         const peers = ring.observers.filter((id) => group.includes(id));
-        return [
-          { token, kind: 'stuck', certain: true, lasts: true, peers, owners: [entry?.owner ?? '', owner] },
-        ];
-      }),
-    );
+        stuck.push({
+          token,
+          kind: 'stuck',
+          certain: true,
+          lasts: true,
+          peers,
+          owners: [entry?.owner ?? '', owner],
+        });
+      }
+    }
+    return stuck;
   });
 }
 

@@ -1,7 +1,13 @@
 import { groupsBy, mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { PeerName, PeerRef, PeerReport, RingEntry } from '../../weave/peer-report.ts';
+import {
+  differOnlyInVersions,
+  type PeerName,
+  type PeerRef,
+  type PeerReport,
+  type RingEntry,
+} from '../../weave/peer-report.ts';
 import type { LinkFault } from '../link-states.ts';
 import type { HostReport } from './owners.ts';
 
@@ -44,21 +50,36 @@ export function readAddressSpace(all: readonly HostReport[]): AddressSpace {
   );
   const range = mostCommon(reports.map(({ ipam }) => ipam.range || null));
   const holders = groupsBy(reports, ({ text }) => text).filter(([{ text }]) => text !== '');
-  const age = ({ entries }: RingVersion): number => entries.reduce((sum, { version }) => sum + version, 0);
+  // While containers come and go, each peer has other versions. The shares are the same.
+  const usual = holders[0]?.[0].ipam.entries ?? [];
   return {
     range,
     rangeSize: reports.find(({ ipam }) => ipam.range === range)?.ipam.rangeSize ?? null,
     rings: holders
       .map((held): RingVersion => {
         const { entries } = held[0].ipam;
+        const observers = held.map(({ id }) => id);
+        if (differOnlyInVersions(entries, usual) && entries.every(({ known }) => known))
+          return { observers, entries, shares: sharesIfAllKnown(usual) };
         // Peers with the same text have the same entries, in the same order.
         const known = entries.filter((_, at) => held.some(({ ipam }) => ipam.entries[at]?.known));
-        const reachable = new Set(known.map(({ owner }) => owner));
-        return { observers: held.map(({ id }) => id), entries, shares: computeShares(entries, reachable) };
+        return {
+          observers,
+          entries,
+          shares: computeShares(entries, new Set(known.map(({ owner }) => owner))),
+        };
       })
-      .sort((a, b) => b.observers.length - a.observers.length || age(b) - age(a)),
+      .sort((a, b) => b.observers.length - a.observers.length || ringAge(b.entries) - ringAge(a.entries)),
   };
 }
+
+const ringAge = memoize((entries: readonly RingEntry[]): number =>
+  entries.reduce((sum, { version }) => sum + version, 0),
+);
+
+const sharesIfAllKnown = memoize((entries: readonly RingEntry[]) =>
+  computeShares(entries, new Set(entries.map(({ owner }) => owner))),
+);
 
 function computeShares(
   entries: readonly RingEntry[],
@@ -81,8 +102,10 @@ export const TAKEOVER_VERSION_STEP = 100;
 
 const ownersOf = memoize(({ shares }: RingVersion) => new Set(shares.map(({ name }) => name)));
 /** Returns the entries of a ring by the first address of their range. */
-export const entriesByToken = memoize(
-  ({ entries }: RingVersion) => new Map(entries.map((entry) => [entry.token, entry])),
+export const entriesByToken = ({ entries }: RingVersion): ReadonlyMap<string, RingEntry> =>
+  indexByToken(entries);
+const indexByToken = memoize(
+  (entries: readonly RingEntry[]) => new Map(entries.map((entry) => [entry.token, entry])),
 );
 
 /**
@@ -95,7 +118,7 @@ const wereSeededApart = (
   groups: PeerGroups,
   faults: readonly LinkFault[],
 ): boolean => {
-  if (b.shares.some(({ name }) => ownersOf(a).has(name))) return false;
+  if (a.shares.some(({ name }) => ownersOf(b).has(name))) return false;
   const sideOf = ({ observers }: RingVersion) =>
     groups.filter((group) => observers.some((id) => group.includes(id))).flat();
   const sides = [sideOf(a), sideOf(b)] as const;

@@ -29,13 +29,13 @@ const indexBy = (
 ): Index =>
   buildIndex(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
 
-const ownEndpoints = memoize(({ connections }: PeerReport) =>
+const ownEndpoints = memoize((connections: PeerReport['connections']) =>
   connections.filter(({ outbound, fault }) => outbound && fault === 'ourself').map(({ address }) => address),
 );
 
 /** Returns the addresses at which a peer connected to itself. These are its own addresses. */
 export const selfConnectionAddresses = ({ lastReport }: HostState): readonly string[] =>
-  lastReport ? ownEndpoints(lastReport.report) : [];
+  lastReport ? ownEndpoints(lastReport.report.connections) : [];
 
 const namesOf = ({ peer, lastReport, lastReading }: HostState): readonly string[] => [
   peer.address,

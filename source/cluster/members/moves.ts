@@ -8,7 +8,6 @@ import {
   type ConnectionFault,
   currentFault,
   type PeerName,
-  type PeerReport,
   ringEntries,
 } from '../../weave/peer-report.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
@@ -40,7 +39,7 @@ export const isListed = ({ peers }: ClusterView, ...addresses: readonly string[]
 /** Whether a connection has got past its handshake. */
 export const isLive = ({ state }: Connection): boolean => state === 'established' || state === 'pending';
 
-const unansweredAddresses = memoize(({ connections }: PeerReport): readonly string[] =>
+const unansweredAddresses = memoize((connections: readonly Connection[]): readonly string[] =>
   connections
     .filter((row) => !isLive(row) && row.state !== 'connecting' && NO_ANSWER.includes(currentFault(row)))
     .map(({ address }) => hostPart(address)),
@@ -48,7 +47,7 @@ const unansweredAddresses = memoize(({ connections }: PeerReport): readonly stri
 
 /** The IP addresses that peers dial in vain, and from which no link comes. */
 const deadAddresses = memoize((reports: readonly HostReport[]): readonly string[] => {
-  const dead = new Set(reports.flatMap(({ report }) => unansweredAddresses(report)));
+  const dead = new Set(reports.flatMap(({ report }) => unansweredAddresses(report.connections)));
   if (dead.size === 0) return [];
   for (const { report } of reports)
     for (const row of report.connections) if (isLive(row)) dead.delete(hostPart(row.address));

@@ -104,7 +104,7 @@ export const createHostPoller = (
       asked.kind === 'report' && !needsFull && asked.report.peers.length >= peersForSummary;
     // Not all peers send their report at the same time.
     const until = () => clock.now() + summaryTime * (1 - clock.random() / 2);
-    steady = mayUseSummary && summary && before?.reportAt(summary.text) ? { summary, until: until() } : null;
+    steady = mayUseSummary && before && summary?.repeats(before) ? { summary, until: until() } : null;
     return asked;
   };
 
