@@ -5,13 +5,15 @@ import { fileURLToPath } from 'node:url';
 import buildPrograms from '../test/support/build-programs.ts';
 import { walk } from '../test/support/change-journey.ts';
 import { openScreen, type Screen } from '../test/support/pty.ts';
-import { type Frame, movieOf, type Picture, pictureOf, svgOf } from './svg.ts';
+import { type Frame, movieOf, type Picture, palettes, pictureOf, svgOf } from './svg.ts';
 
 /** One console, of which one or several pictures are kept. */
 type Session = {
   readonly size: readonly [columns: number, rows: number];
   readonly demo: readonly string[];
   readonly env?: Record<string, string>;
+  /** Marks pictures that `--check` leaves out: they show ages and times all over, and golden screens cover their layout. */
+  readonly isUnchecked?: true;
   readonly go: (screen: Screen) => Promise<unknown>;
 };
 
@@ -76,7 +78,50 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
   keep('add.svg', movieOf(frames, still));
 };
 
+const dashboardSizes = [
+  [200, 50],
+  [140, 40],
+  [80, 24],
+] as const;
+
+/** Pictures of the dashboard at each size, dark and light, once it shows `text` and traffic was tested. */
+const dashboards = (name: string, text: RegExp, ...demo: readonly string[]): Session => ({
+  size: dashboardSizes[0],
+  demo,
+  isUnchecked: true,
+  go: async (screen) => {
+    await seen(screen, text);
+    await screen.until((now) => !/checking/.test(now));
+    screen.type('t');
+    await screen.until(/The test took/);
+    screen.type('\u001B');
+    for (const [columns, rows] of dashboardSizes) {
+      screen.resize(columns, rows);
+      const isResized = () => screen.lines()[rows - 3]?.trimEnd().length === columns - 1;
+      await screen.until(
+        (now) => isResized() && /q quit/.test(screen.lines()[rows - 2] ?? '') && /updated \ds ago/.test(now),
+      );
+      for (const [theme, palette] of Object.entries(palettes))
+        keep(
+          `dashboard-${name}-${columns}x${rows}-${theme}.svg`,
+          svgOf(pictureOf(screen.terminal, maskPort, palette)),
+        );
+    }
+  },
+});
+
 const sessions: readonly Session[] = [
+  dashboards('healthy', /quorum ok: 5 of 5.*lock free/, 'healthy', '--containers', '12'),
+  dashboards('broken', /h5 is down.*lock free/, 'dead-peer', '--containers', '12'),
+  dashboards(
+    '100-peers',
+    /quorum ok: 99 of 100.*lock free/,
+    'dead-peer',
+    '--peers',
+    '100',
+    '--containers',
+    '12',
+  ),
   { size: [100, 25], demo: ['healthy', '--speed', '10'], go: wholeAdd },
   { size: [100, 25], demo: ['dead-peer'], go: shows('dead-peer', /lock free[\s\S]*remove dead[\s\S]*h7/) },
   {
@@ -111,15 +156,15 @@ const sessions: readonly Session[] = [
 ];
 
 const here = fileURLToPath(new URL('.', import.meta.url));
+const maskPort = (line: string): string => line.replace(/(127\.77\.\d+\.\d+:)\d{5}\b/g, '$122022');
 /** What differs from run to run, by something as long: people, times, ports, folders and ids. */
 const mask = (line: string): string =>
-  line
+  maskPort(line)
     .replace(/\d\d:\d\d\b/g, '03:02')
     .replace(/(?<=Who {11})\S+ */, (who) => 'anna@laptop'.padEnd(who.length))
     .replace(/(?<=When {10})\d.* UTC */, (when) => '2026-11-23, 03:02:07 to 03:02:23 UTC'.padEnd(when.length))
     .replace(/(?<=traffic proved )(?:just now|\d+s ago) */, (age) => '1s ago'.padEnd(age.length))
     .replace(/ +\d+s ┃/, (age) => '2s ┃'.padStart(age.length))
-    .replace(/(127\.77\.\d+\.\d+:)\d{5}\b/g, '$122022')
     .replace(/weave-demo-\w{6}/g, 'weave-demo-000000')
     .replace(/[0-9a-f]{6}-\d{8}-\d{6}-[0-9a-f]{4}/g, 'fae146-20261123-030207-b0c2');
 
@@ -147,7 +192,8 @@ const state = mkdtempSync(join(tmpdir(), 'weave-screenshots-'));
 
 // `npm run screenshots drift`: only those of one scenario.
 const only = process.argv.slice(2).filter((word) => !word.startsWith('--'));
-for (const { size, demo, env, go } of sessions) {
+for (const { size, demo, env, go, isUnchecked } of sessions) {
+  if (check && isUnchecked) continue;
   if (only.length > 0 && !only.some((word) => demo.includes(word))) continue;
   const [columns, rows] = size;
   const screen = openScreen(

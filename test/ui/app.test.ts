@@ -145,7 +145,7 @@ describe('the terminal', () => {
   it('gets lines of text for a screen reader, in the normal screen', () =>
     withScreen({ screenReader: true, rows: 30 }, async (screen) => {
       expect(screen.alternate()).toBe(false);
-      expect(screen.text()).not.toMatch(/[┏┃╭│▇]/);
+      expect(screen.text()).not.toMatch(/[┏┃╭│■]/);
     }));
 });
 

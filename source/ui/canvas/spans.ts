@@ -60,7 +60,7 @@ export function cutLine(parts: Line, columns: number): Line {
 const withYellowSigns = (part: Span): Line =>
   part.tone === 'warning'
     ? part.text
-        .split(/([▲◐?](?= |$)|▇+)/)
+        .split(/([▲◐?](?= |$)|■+)/)
         .flatMap((text, at) => (text === '' ? [] : span(text, at % 2 ? 'warning' : 'plain')))
     : [part];
 
