@@ -58,7 +58,7 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
       'y',
     );
   };
-  const grid = await seen(screen, /quorum ok: 5 of 5.*lock free[\s\S]*h6[\s\S]*h7/, 'add-1-healthy');
+  const grid = await seen(screen, /quorum ok: 5 of 5.*lock free[\s\S]*h6[\s\S]*h7/);
   frame(grid, 3, 'Five healthy peers. Add a sixth.', 'a');
   screen.type('a');
   frame(await seen(screen, /ADD WHICH HOST[\s\S]*▸ h6/), 2, 'Choose the host.', 'Enter');
@@ -123,7 +123,6 @@ const sessions: readonly Session[] = [
     '12',
   ),
   { size: [100, 25], demo: ['healthy', '--speed', '10'], go: wholeAdd },
-  { size: [100, 25], demo: ['dead-peer'], go: shows('dead-peer', /lock free[\s\S]*remove dead[\s\S]*h7/) },
   {
     size: [100, 25],
     demo: ['waiting-for-quorum'],

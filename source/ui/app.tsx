@@ -22,7 +22,7 @@ import { useLatest } from './hooks/use-latest.ts';
 import { useLoginQuestions } from './hooks/use-login-questions.ts';
 import { pendingConfirmationId, pendingQuestionKey } from './keys/change.ts';
 import type { Ui } from './keys/key-binding.ts';
-import { openChangePlan } from './keys/start.ts';
+import { openChangePlan } from './keys/open-plan.ts';
 import { textWidth } from './pane-content.ts';
 import type { ScreenContext } from './screen-context.ts';
 import { fitsOnScreen } from './screens/change.ts';

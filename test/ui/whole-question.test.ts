@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { findBindings } from '../../source/ui/keys/index.ts';
 import { questionReader, questions } from '../support/read-question.ts';
 import { screens } from '../support/samples.ts';
-import { screenContextFor } from '../support/scenes.ts';
+import { type Shown, screenContextFor } from '../support/scenes.ts';
 
 // test/system/whole-question.test.ts tries every size.
 it.each(questions)('a key counts only after all of the question of %s was on the screen', (name) => {
@@ -15,6 +15,6 @@ it.each(questions)('a key counts only after all of the question of %s was on the
 });
 
 it('a burst of keys scrolls a question by one page only', () => {
-  const context = screenContextFor(screens.plan(), 30, 6);
+  const context = screenContextFor(screens.plan?.() as Shown, 30, 6);
   expect(findBindings([' ', ' ', ' '], { context, on: 'change', target: null })).toHaveLength(1);
 });

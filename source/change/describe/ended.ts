@@ -95,7 +95,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
         record.end === 'paused' ? 'copy this for a colleague' : 'copy this for the ticket',
         'copy',
       ),
-      panelAction('close', 'back to the grid', 'grid'),
+      panelAction('close', 'back to the dashboard', 'dashboard'),
     ],
   );
 };

@@ -3,7 +3,7 @@ import { useMemo } from 'react';
 import { bindingLabel, findBindings } from '../keys/index.ts';
 import { filteredMenus, inputScreens, type KeyBinding, menuScreens, type Ui } from '../keys/key-binding.ts';
 import { keyLabel, maxTypedAtOnce, parseKeys, printable, SingleKey } from '../keys/key-names.ts';
-import { askAddressToAdd } from '../keys/start.ts';
+import { askAddressToAdd } from '../keys/open-plan.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { editField, fieldLength, fieldText, updateDialog } from '../ui-state.ts';
 

@@ -31,7 +31,7 @@ export function useLoginQuestions(
     if (asked !== null && asked !== question) ui.close();
     else if (asked === null && question !== null && questions !== null) {
       if (isFree) ui.ask(loginDialog(question, questions.reply));
-      else ui.say(`${question.where} waits for a login: go back to the grid to answer.`);
+      else ui.say(`${question.where} waits for a login: go back to the dashboard to answer.`);
     }
   }, [question, asked, at.screen, isFree]);
 }

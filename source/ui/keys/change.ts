@@ -15,8 +15,8 @@ import { goBack, goHome, goHomeAfterChange, lastPage, showScreen, type Update } 
 import { goTo, type KeyBinding, type KeyContext, type Label, runUpdate, type Ui } from './key-binding.ts';
 import { type KeyName, keyLabel } from './key-names.ts';
 import { runLockOperation } from './lock.ts';
+import { openChangePlan } from './open-plan.ts';
 import { copyShown } from './pages.ts';
-import { openChangePlan } from './start.ts';
 
 const screenChangedNotice = 'The screen changed. Read it again: nothing was done.';
 
@@ -269,7 +269,7 @@ export const changeKeys: readonly KeyBinding[] = [
     run: goTo({ screen: 'command' }),
   },
   panelActionKey('cancel', 'esc', 'cancel a plan', cancelPlan),
-  panelActionKey('close', 'enter', 'back to the grid, after the end', runUpdate(goHomeAfterChange)),
+  panelActionKey('close', 'enter', 'back to the dashboard, after the end', runUpdate(goHomeAfterChange)),
   panelActionKey('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];
 

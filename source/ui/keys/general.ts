@@ -158,7 +158,11 @@ export const generalKeys: readonly KeyBinding[] = [
     label: (where) => {
       const { on, context } = where;
       if (inputScreens.includes(on)) return on === 'filter' ? 'undo' : 'cancel';
-      return on === 'grid' || isShownChangeOver(where) ? '' : context.state.back.length > 1 ? 'back' : 'grid';
+      return on === 'grid' || isShownChangeOver(where)
+        ? ''
+        : context.state.back.length > 1
+          ? 'back'
+          : 'dashboard';
     },
     run: ({ state, update }) => {
       const { at } = state();

@@ -11,8 +11,9 @@ import type { KeyBinding, KeyContext, Label } from './key-binding.ts';
 import { type KeyName, keyLabel } from './key-names.ts';
 import { lockKeys } from './lock.ts';
 import { gridKeys, pageKeys } from './pages.ts';
+import { whyChangeCannotStart } from './refusals.ts';
 import { searchKeys } from './search.ts';
-import { startKeys, whyChangeCannotStart } from './start.ts';
+import { startKeys } from './start.ts';
 
 /** All key bindings, in the order of the key bar. The bar, the help and the list of actions are made from these. */
 export const keyBindings: readonly KeyBinding[] = [

@@ -4,7 +4,7 @@ import { confirmWordField, reasonField } from '../dialogs.ts';
 import type { LockOperation } from '../hooks/use-change.ts';
 import { goHome, showChange, showScreen } from '../ui-state.ts';
 import { fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
-import { whyReadOnly } from './start.ts';
+import { whyReadOnly } from './refusals.ts';
 
 /**
  * Starts an operation that takes the lock, with `doing` as its progress text. Then shows the change that it started,

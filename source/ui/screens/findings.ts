@@ -20,7 +20,7 @@ import {
 } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import { findFixKey } from '../keys/index.ts';
-import { whyChangeCannotStart } from '../keys/start.ts';
+import { whyChangeCannotStart } from '../keys/refusals.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { shownSeverity } from '../severity.ts';
 import { findingAge } from '../timeline.ts';

@@ -13,7 +13,7 @@ import { keyHints } from '../key-hints.ts';
 import { actionMenuBindings } from '../keys/index.ts';
 import { filteredMenus, type Ui } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
-import { askAddressToAdd, openChangePlan, openPlanToAdd } from '../keys/start.ts';
+import { askAddressToAdd, openChangePlan, openPlanToAdd } from '../keys/open-plan.ts';
 import { frameHeight, minFramedHeight, usableWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { goBack, type MenuName, type ScreenName, type ScreenOf } from '../ui-state.ts';

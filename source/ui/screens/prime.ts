@@ -8,7 +8,7 @@ import { blank, type Line, line, paragraph, span, withRight, wrap, wrapWithLabel
 import { drawRows } from '../canvas/table.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
-import { whyChangeCannotStart } from '../keys/start.ts';
+import { whyChangeCannotStart } from '../keys/refusals.ts';
 import { mainPane, mainTextWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';

@@ -1,0 +1,95 @@
+import { listNames } from '../../base/text/formatting.ts';
+import type { Arguments } from '../../change/params.ts';
+import { addPeer } from '../../change/procedures/add.ts';
+import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
+import { replacePeer } from '../../change/procedures/replace.ts';
+import { allHosts } from '../../cluster/cluster-view.ts';
+import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isWeaveAddress } from '../../remote/weave.ts';
+import { showChange } from '../ui-state.ts';
+import { askArguments } from './ask-arguments.ts';
+import type { Ui } from './key-binding.ts';
+
+/**
+ * Opens the plan of a change once the hosts were read, or shows a notice that says why the change isn't possible.
+ * Nothing is locked or changed yet. `target` is ignored for a change of the whole cluster.
+ */
+export const openChangePlan = async (
+  ui: Ui,
+  kind: ChangeKind,
+  target: HostAddress | null,
+  reason = '',
+  args?: Arguments,
+  newHosts: readonly HostAddress[] = [],
+): Promise<void> => {
+  const { maintenance, say, update } = ui;
+  const question = procedures[kind].params?.openQuestion?.(args ?? {});
+  if (question)
+    return askArguments(
+      ui,
+      procedures[kind],
+      question,
+      (answers) => void openChangePlan(ui, kind, target, reason, answers),
+    );
+  say('Checking the hosts.');
+  const host = procedures[kind].scope === 'cluster' ? null : target;
+  const why = await maintenance.plan({
+    kind,
+    target: host,
+    ...(newHosts.length > 0 && { newHosts }),
+    reason,
+    args,
+  });
+  if (why === null) update(showChange);
+  else say(why);
+};
+
+/** Returns the hosts that a typed answer names. A name that a known host has stands for its address. */
+const typedHosts = ({ session }: Ui, answer: string): readonly HostAddress[] => {
+  const hostOf = createEntryResolver(allHosts(session.snapshot().view));
+  return answer.split(/[\s,]+/).flatMap((word) => (word === '' ? [] : (hostOf(word) ?? word)));
+};
+
+/** Returns why these typed hosts can't be taken, or null. */
+const refuseHosts = (hosts: readonly string[]): string | null => {
+  if (hosts.length === 0) return 'Type an address, or press Esc.';
+  const wrong = hosts.find((host) => !isWeaveAddress(host));
+  return wrong === undefined ? null : `"${wrong}" is not an address.`;
+};
+
+/** Shows the plan to add these hosts. */
+export const openPlanToAdd = (ui: Ui, hosts: readonly HostAddress[]): void =>
+  void openChangePlan(ui, addPeer.kind, hosts[0] ?? null, '', undefined, hosts.slice(1));
+
+/** Asks for the addresses of hosts, which the config need not have, then shows the plan to add them. */
+export const askAddressToAdd = (ui: Ui) =>
+  ui.ask({
+    about: ['Add which hosts? Their addresses, as they should be in PEERS, with spaces between them.'],
+    prompt: 'Address',
+    refuse: (text) => refuseHosts(typedHosts(ui, text)),
+    onAnswer: (text) => openPlanToAdd(ui, typedHosts(ui, text)),
+  });
+
+/** Asks for the host that takes the place of the peer under the cursor, then shows the plan. */
+export const askReplacement = (ui: Ui): void => {
+  const { cursor } = ui.drawing();
+  if (cursor === null) return;
+  const { view } = ui.session.snapshot();
+  const name = displayName(view, cursor);
+  const spares = view.outside.map(({ peer }) => hostDisplayName(view, peer.address));
+  ui.ask({
+    about: [
+      `Replace ${name} with which host? If ${name} was reinstalled, name it again.`,
+      ...(spares.length > 0 ? [`Other hosts of the config: ${listNames(spares)}.`] : []),
+    ],
+    prompt: 'Address',
+    refuse: (text) => {
+      const hosts = typedHosts(ui, text);
+      return hosts.length > 1 ? 'Type one address.' : refuseHosts(hosts);
+    },
+    onAnswer: (text) =>
+      void openChangePlan(ui, replacePeer.kind, cursor, '', undefined, typedHosts(ui, text)),
+  });
+};
