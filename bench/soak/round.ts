@@ -11,8 +11,8 @@ const ESC = '\u001b';
 /** Findings, links, addresses, events, lock, config, help, a peer and its log. */
 const TOUR = [...['f', 'm', 'i', 'e', 'l', 'A', '?', 'j\ro'].join(ESC), ESC];
 
-const untilHeader = (screen: Screen, holds: (header: string) => boolean) =>
-  screen.until((text) => holds(text.split('\n')[0] ?? ''), 120_000);
+const untilHeader = (screen: Screen, holds: (header: string) => boolean, limit = 120_000) =>
+  screen.until((text) => holds(text.split('\n')[0] ?? ''), limit);
 
 export const untilHealthy = (screen: Screen, peers: number) =>
   untilHeader(screen, (header) => new RegExp(`healthy.* ${peers} of ${peers}.*lock free`).test(header));
@@ -20,8 +20,14 @@ export const untilHealthy = (screen: Screen, peers: number) =>
 /** Runs a traffic test from the keyboard. Resolves with whether it proved the traffic. */
 const testTraffic = async (screen: Screen): Promise<boolean> => {
   const isTesting = (header: string) => /\btesting\b/.test(header);
-  screen.type('t');
-  await untilHeader(screen, isTesting);
+  // A busy console takes Esc and the key after it for one key, so it may need to be pressed again.
+  const start = (tries: number): Promise<unknown> => {
+    screen.type('t');
+    return untilHeader(screen, isTesting, 3000).catch((error) =>
+      tries > 1 ? start(tries - 1) : Promise.reject(error),
+    );
+  };
+  await start(10);
   const text = await untilHeader(screen, (header) => !isTesting(header));
   screen.type(ESC);
   await sleep(400);

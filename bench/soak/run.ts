@@ -52,7 +52,7 @@ const socket = join(folder, 'probe');
 const connected = once(createServer().listen(socket), 'connection');
 const screen = openScreen(
   ['--config', demo.configFile],
-  { columns: 140, rows: 40 },
+  { columns: 160, rows: 40 },
   {
     NODE_OPTIONS: `--expose-gc --disable-warning=ExperimentalWarning --import ${join(folder, 'probe.mjs')}`,
     XDG_STATE_HOME: folder,
