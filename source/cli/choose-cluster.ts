@@ -13,9 +13,9 @@ import { connect, printWaitNotice } from './connect.ts';
 import { isHostName } from './find-host.ts';
 import { type CommonOptions, formatClusterOptions, formatCommandLine } from './options.ts';
 
-/** The cluster that was asked for, or the config with the clusters to choose from. */
+/** The cluster that was asked for, or the config with the clusters to choose from. `--peers` needs no config. */
 type Choice =
-  | { readonly kind: 'one'; readonly cluster: Cluster }
+  | { readonly kind: 'one'; readonly cluster: Cluster; readonly config?: ConfigEntries }
   | { readonly kind: 'several'; readonly config: ConfigEntries };
 
 /** Returns the options of the command line that override settings of the config. */
@@ -72,7 +72,8 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
   const { path, entries } = config;
   if (name === undefined && entries.length > 1) return { kind: 'several', config };
   const entry = entries.find((one) => name === undefined || one.name === name);
-  if (entry !== undefined) return { kind: 'one', cluster: await clusterFromEntry(path, entry, options) };
+  if (entry !== undefined)
+    return { kind: 'one', cluster: await clusterFromEntry(path, entry, options), config };
   const origin = options.isClusterFromEnvironment ? ' The name comes from WEAVE_CONSOLE_CLUSTER.' : '';
   throw new UsageProblem(
     noSuchCluster(

@@ -1,13 +1,16 @@
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { canResolveHost, chooseCluster } from './choose-cluster.ts';
+import type { ConfigEntries, ConfigEntry } from '../disk/config.ts';
+import { canResolveHost, chooseCluster, clusterFromEntry } from './choose-cluster.ts';
+import type { Cluster } from './cluster.ts';
 import { typedOptions, withNamedTarget } from './cluster-argument.ts';
-import { exitCode } from './exit-code.ts';
 import { type CommonOptions, formatCommandLine, resumeCommand } from './options.ts';
-import { requireTerminal } from './terminal.ts';
+import { requireTerminal, type Terminal } from './terminal.ts';
+
+const noSshOptions = { user: undefined, port: undefined, jump: undefined, identity: undefined };
 
 /**
- * Runs `weave-console` without a command: opens the console, after a menu if there are several clusters. Returns the
- * exit code.
+ * Runs `weave-console` without a command: opens the console of the cluster, or the overview if the config has several and
+ * none is named. Returns the exit code.
  */
 export const openCluster = async (options: CommonOptions): Promise<number> => {
   const terminal = requireTerminal(
@@ -16,17 +19,35 @@ export const openCluster = async (options: CommonOptions): Promise<number> => {
     `To print the state: ${formatCommandLine(['status'], options)}`,
   );
   const choice = await chooseCluster(options);
-  if (choice.kind === 'several') {
-    const { chooseName } = await import('../ui/choose.tsx');
-    const cluster = await chooseName(
-      'Which cluster?',
-      choice.config.entries.map(({ name }) => name),
-      terminal,
-    );
-    return cluster === null ? exitCode.unfinished : openCluster({ ...options, cluster });
-  }
+  if (choice.kind === 'several') return openSeveral(choice.config, terminal, options);
+  if (choice.config && choice.config.entries.length > 1)
+    return openSeveral(choice.config, terminal, options, choice.cluster);
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(choice.cluster, terminal, { resume: resumeCommand(options) });
+};
+
+/** Opens the overview of a config with several clusters; or the console of `named`, from which a key leads there. */
+const openSeveral = async (
+  config: ConfigEntries,
+  terminal: Terminal,
+  options: CommonOptions,
+  named?: Cluster,
+): Promise<number> => {
+  const [{ openOverview }, { watchCluster }] = await Promise.all([
+    import('./open-overview.ts'),
+    import('./watch-cluster.ts'),
+  ]);
+  // How the named cluster is reached says nothing about the others.
+  const shared = named ? { ...options, ...noSshOptions } : options;
+  const watch = async (entry: ConfigEntry) => {
+    const own = { ...shared, cluster: entry.name };
+    return watchCluster(await clusterFromEntry(config.path, entry, own), { resume: resumeCommand(own) });
+  };
+  const first = named && {
+    name: named.inventory.cluster,
+    cluster: await watchCluster(named, { resume: resumeCommand(options) }),
+  };
+  return openOverview(config, terminal, watch, first);
 };
 
 /** A word that is no command, and the commands that are like it. */

@@ -7,13 +7,14 @@ import { isSea } from 'node:sea';
 import { Option } from 'commander';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type Release, releases } from '../demo/releases.ts';
-import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
+import { faultsOfCluster, remoteFaults, serveFaults } from '../demo/remote-faults.ts';
 import { type ScenarioName, scenarioNames, USUAL_CONTAINERS } from '../demo/scenario-names.ts';
 import { journalFolder } from '../disk/journal.ts';
 import type { Faults } from '../ports.ts';
 import { localUserName } from '../ssh/local-identity.ts';
 import { problemFromError } from '../ssh/ssh-problems.ts';
-import { loadCluster } from './choose-cluster.ts';
+import { loadCluster, requireClusters } from './choose-cluster.ts';
+import type { Cluster } from './cluster.ts';
 import { exitCode } from './exit-code.ts';
 import { addDisplayOptions, type CommandLine, type CommonOptions, numberParser } from './options.ts';
 import { print, requireTerminal, untilStopped } from './terminal.ts';
@@ -25,6 +26,7 @@ type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
   readonly containers?: number;
   readonly speed: number;
   readonly seed?: number;
+  readonly clusters?: boolean;
   readonly headless?: boolean;
 };
 
@@ -42,6 +44,12 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     .option('--containers <N>', 'how many containers on each peer', numberParser('N', 0, 500, true))
     .option('--speed <FACTOR>', 'how much faster than real weave', numberParser('FACTOR', 0.1, 100, false), 1)
     .option('--seed <N>', 'the same names and addresses each time', numberParser('N', 0, 2 ** 31 - 1, true))
+    .addOption(
+      new Option('--clusters', 'four clusters, one of them broken, in the overview').conflicts([
+        'scenario',
+        'peers',
+      ]),
+    )
     .option('--headless', 'only the cluster: prints the path of its config file as JSON')
     .action((options: Options) => start<Options>(runDemo, options));
 };
@@ -63,42 +71,57 @@ const runDemo = async (options: Options): Promise<number> => {
   const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild(options)]);
   try {
     if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
-    const cluster = await loadCluster({ config: child.config, color: options.color, isDemo: true });
-    const hosts = cluster.inventory.hosts.map((host) => ({
-      ...host,
-      refusedAs: problemFromError(
-        { name: 'Error', code: 'EHOSTUNREACH', message: '' },
-        host.address,
-        'connect',
-      ),
-    }));
-    return await openConsole({ ...cluster, inventory: { ...cluster.inventory, hosts } }, terminal, {
-      faults: child.faults,
-      resume: null,
-    });
+    const load = async (cluster?: string) =>
+      withHostsThatGoOff(
+        await loadCluster({ config: child.config, cluster, color: options.color, isDemo: true }),
+      );
+    if (!options.clusters)
+      return await openConsole(await load(), terminal, { faults: child.faults, resume: null });
+    const [{ openOverview }, { watchCluster }] = await Promise.all([
+      import('./open-overview.ts'),
+      import('./watch-cluster.ts'),
+    ]);
+    return await openOverview(requireClusters(child), terminal, async ({ name }) =>
+      watchCluster(await load(name), { faults: faultsOfCluster(child.faults, name), resume: null }),
+    );
   } finally {
     await child.stop();
   }
 };
 
+/** Lets a simulated host that is off look unreachable. All it can really do is refuse SSH, which would show that it is on. */
+const withHostsThatGoOff = (cluster: Cluster): Cluster => {
+  const hosts = cluster.inventory.hosts.map((host) => ({
+    ...host,
+    refusedAs: problemFromError(
+      { name: 'Error', code: 'EHOSTUNREACH', message: '' },
+      host.address,
+      'connect',
+    ),
+  }));
+  return { ...cluster, inventory: { ...cluster.inventory, hosts } };
+};
+
+/** Starts the demo's cluster or clusters. `fields` are those of the line that `--headless` prints. */
+const startClusters = async (options: Options) => {
+  const { scenario = 'healthy', weave: release, speed, peers, containers, seed, interval } = options;
+  const common = { release, user: localUserName(), speed, containers, seed, interval };
+  if (options.clusters) {
+    const { startSeveralDemos } = await import('../demo/several-clusters.ts');
+    const demos = await startSeveralDemos(common);
+    return { ...demos, fields: { clusters: demos.names } };
+  }
+  const { startDemo } = await import('../demo/cluster.ts');
+  const demo = await startDemo({ ...common, scenario, peers });
+  return { ...demo, fields: { cluster: demo.cluster, peers: demo.peers, spares: demo.spares } };
+};
+
 /** Runs the cluster until it is stopped. Prints a line of JSON when it is up. */
 const runHeadless = async (options: Options): Promise<number> => {
-  const { scenario = 'healthy', weave, speed, peers, containers, seed, interval } = options;
   const stopped = untilStopped();
-  const { startDemo } = await import('../demo/cluster.ts');
-  const cluster = await startDemo({
-    scenario,
-    release: weave,
-    user: localUserName(),
-    speed,
-    peers,
-    containers,
-    seed,
-    interval,
-  });
+  const cluster = await startClusters(options);
   serveFaults(process, cluster.faults);
-  const { configFile: config, cluster: name, peers: members, spares } = cluster;
-  print(JSON.stringify({ config, cluster: name, peers: members, spares, pid: process.pid }));
+  print(JSON.stringify({ config: cluster.configFile, ...cluster.fields, pid: process.pid }));
   await Promise.race([stopped, once(process, 'disconnect')]);
   await cluster.stop();
   // An open channel to the console would keep this process alive.

@@ -13,13 +13,14 @@ import { systemClock } from '../disk/clock.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ChangeService } from '../session/change/model.ts';
 import { waitUntil } from '../session/emitter.ts';
+import { createFirstReadCheck } from '../session/first-read.ts';
 import type { Session } from '../session/model.ts';
 import { loadCluster } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
 import { resolveHost } from './find-host.ts';
 import { lockPage, refuseNewerLock } from './lock.ts';
 import { type CommonOptions, formatCommandLine } from './options.ts';
-import { createChangeService, createFirstReadCheck, withSession } from './session.ts';
+import { createChangeService, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
 import { runUnattended } from './unattended.ts';
 

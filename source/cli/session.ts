@@ -1,11 +1,9 @@
 import packageJson from '../../package.json' with { type: 'json' };
-import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../disk/clock.ts';
 import { journalFolder, openJournal } from '../disk/journal.ts';
 import { saveLastTraffic } from '../disk/last-traffic.ts';
 import type { Inventory } from '../host/inventory.ts';
-import { wasRead } from '../host/peer-state.ts';
 import type { Journal } from '../ports.ts';
 import type { ChangeService } from '../session/change/model.ts';
 import { openChangeService } from '../session/change/service.ts';
@@ -16,22 +14,6 @@ import { localIdentity, newUniqueId } from '../ssh/local-identity.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
 import { resolveParams } from './resolve-params.ts';
-
-/** How long to wait for slow hosts once every peer was polled, in ms. */
-const hostTimeout = 5000;
-
-/**
- * Returns a predicate for whether the first view of the cluster is complete: every peer was polled, and either all
- * their hosts were read or 5 s have passed since. The predicate keeps that time, so use one for each session.
- */
-export const createFirstReadCheck = (): ((view: ClusterView, now: number) => boolean) => {
-  let polledAt: number | null = null;
-  return ({ peers }, now) => {
-    if (peers.some(({ host }) => host.poll === null)) return false;
-    polledAt ??= now;
-    return peers.every(wasRead) || now - polledAt > hostTimeout;
-  };
-};
 
 /** Connects to the cluster and polls it while `work` runs, then closes the connections. */
 export const withSession = async <T>(

@@ -38,17 +38,24 @@ const checkCluster = async (path: string, entry: ConfigEntry, options: CommonOpt
   }
 };
 
-/** Checks all clusters of the config at the same time, and returns them worst first. Nobody is asked for a password. */
+/**
+ * Checks all clusters of the config at the same time, and returns them worst first. Nobody is asked for a password. If one
+ * is slow, a person in a terminal gets the results of the others as they come.
+ */
 const checkAllClusters = async (options: CommonOptions): Promise<readonly Checked[]> => {
   const { path, entries } = requireClusters(options);
   const open = new Set(entries.map(({ name }) => name));
-  const cancel = systemClock.after(noticeTime, () =>
-    printWaitNotice(`Still checking ${clean([...open].join(', '))}.`),
-  );
-  const all = entries.map((entry) =>
+  const checks = entries.map((entry) =>
     checkCluster(path, entry, options).finally(() => open.delete(entry.name)),
   );
-  return (await Promise.all(all).finally(cancel)).sort((a, b) => worstFirst(a.summary, b.summary));
+  const tell = ({ summary: { name, headline } }: Checked) => {
+    if (open.size > 0) printWaitNotice(`  ${clean(name, 100)}: ${headline.text}`);
+  };
+  const cancel = systemClock.after(noticeTime, () => {
+    printWaitNotice(`Still checking ${clean([...open].join(', '))}.`);
+    for (const check of checks) check.then(tell, () => {});
+  });
+  return (await Promise.all(checks).finally(cancel)).sort((a, b) => worstFirst(a.summary, b.summary));
 };
 
 /** Returns the lines that say why nothing is known of a cluster; none if its peers answered. */
@@ -63,7 +70,7 @@ const problemReport = (all: readonly Checked[]): readonly string[] =>
 
 const overviewPage = (all: readonly Checked[], options: CommonOptions): readonly string[] => {
   const problems = problemReport(all);
-  const worst = all.find(({ status, summary }) => status !== null && summary.headline.tone !== 'good');
+  const worst = all.find((one) => isKnownVerdict(verdictOf(one)) && one.summary.headline.tone !== 'good');
   return [
     ...formatTable([
       ['CLUSTER', 'READY', 'LOCK', 'STATE'],

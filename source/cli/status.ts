@@ -7,6 +7,7 @@ import { loadLastTraffic } from '../disk/last-traffic.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { formatMetrics } from '../findings/metrics.ts';
 import { type LockView, lockDocument, lockLine } from '../session/change/lock-view.ts';
+import { createFirstReadCheck } from '../session/first-read.ts';
 import type { ClusterEvent, Session } from '../session/model.ts';
 import { loadCluster, withClusterArgument } from './choose-cluster.ts';
 import { typedOptions } from './cluster-argument.ts';
@@ -22,7 +23,7 @@ import {
 } from './options.ts';
 import { readStatus, runningAdd, toDocument, toMeasured } from './read-status.ts';
 import { replaySnapshot, snapshotOption } from './replay.ts';
-import { createFirstReadCheck, withSession } from './session.ts';
+import { withSession } from './session.ts';
 import { printAllClusters } from './status-all.ts';
 import { statusPage } from './status-page.ts';
 import { print, untilStopped } from './terminal.ts';

@@ -61,3 +61,28 @@ export const remoteFaults = (child: Pick<ChildProcess, 'send' | 'on' | 'connecte
       }),
   };
 };
+
+/** Joins the faults of several clusters, so that one channel serves them. Each id begins with its cluster and a space. */
+export const combineFaults = (byCluster: ReadonlyMap<string, Faults>): Faults => ({
+  items: () =>
+    [...byCluster].flatMap(([name, faults]) =>
+      faults.items().map((item) => ({ ...item, id: `${name} ${item.id}` })),
+    ),
+  run: async (id) => {
+    const [name = '', ...rest] = id.split(' ');
+    const faults = byCluster.get(name);
+    if (faults === undefined) throw new Error(`no demo cluster ${name}`);
+    return faults.run(rest.join(' '));
+  },
+});
+
+/** Returns the faults of one cluster among those that `combineFaults` has joined. */
+export const faultsOfCluster = (all: Faults, name: string): Faults => ({
+  items: () =>
+    all
+      .items()
+      .flatMap((item) =>
+        item.id.startsWith(`${name} `) ? { ...item, id: item.id.slice(name.length + 1) } : [],
+      ),
+  run: (id) => all.run(`${name} ${id}`),
+});

@@ -1,15 +1,23 @@
 import { once } from 'node:events';
 import { render, useStdout } from 'ink';
-import { useInsertionEffect } from 'react';
+import { type ReactNode, useInsertionEffect } from 'react';
 import type { Millis } from '../base/time.ts';
 import { App, type AppProps } from './app.tsx';
 import { createAttentionSignal } from './attention.ts';
 import { consoleModes, guardPastes, restoreRawMode } from './repair-terminal.ts';
 import { ShownFrame } from './shown-frame.ts';
 
-type ConsoleProps = Omit<AppProps, 'onQuit' | 'suspend' | 'repair' | 'shownFrame' | 'onNeed'> & {
+/** The props of the console that belong to its cluster. */
+export type ClusterProps = Omit<
+  AppProps,
+  'onQuit' | 'onClusters' | 'suspend' | 'repair' | 'shownFrame' | 'onNeed'
+> & {
   /** Whether to ring the bell when a long step needs a person again. */
   readonly bell: boolean;
+};
+
+/** The props that belong to the terminal, whatever it shows. */
+export type TerminalProps = {
   /** Replaces the handling of Ctrl-Z. It is for tests, as are `stdout` and `stdin`. */
   readonly suspend?: () => Promise<void>;
   /** Ends the console without a question. */
@@ -25,24 +33,31 @@ type ConsoleProps = Omit<AppProps, 'onQuit' | 'suspend' | 'repair' | 'shownFrame
 /** The most frames a second for updates from the cluster. Keys and resizes are drawn at once. */
 const maxFps = 30;
 
+/** What a screen may ask of the terminal. */
+export type Display = Pick<AppProps, 'suspend' | 'repair' | 'onQuit'> & {
+  /** Replaces what is shown. */
+  readonly show: (screen: ReactNode) => void;
+  /** Returns the console of a cluster, to be shown next. `onClusters` leaves it for the overview. */
+  readonly consoleFor: (props: ClusterProps, onClusters: (() => void) | null) => ReactNode;
+};
+
+/** Shows the console of one cluster, as `runInTerminal` does. */
+export const runConsole = (props: ClusterProps & TerminalProps): Promise<void> =>
+  runInTerminal(props, (display) => display.consoleFor(props, null));
+
 /**
- * Shows the console until somebody quits or `leave` is aborted. The terminal is restored however it ends. Rejects after an
- * error in a screen.
+ * Shows the screen that `first` returns until somebody quits or `leave` is aborted. The terminal is restored however it
+ * ends. Rejects after an error in a screen.
  */
-export async function runConsole({
-  stdout,
-  stdin,
-  screenReader,
-  suspend,
-  leave,
-  now,
-  bell,
-  ...props
-}: ConsoleProps): Promise<void> {
+export async function runInTerminal(
+  { stdout, stdin, screenReader, suspend, leave, now }: TerminalProps,
+  first: (display: Display) => ReactNode,
+): Promise<void> {
   const hasScreenReader = screenReader ?? process.env.INK_SCREEN_READER === 'true';
-  const shownFrame = new ShownFrame(now, props.session.snapshot().inventory.quiet);
   const terminal = stdout ?? process.stdout;
-  const onNeed = createAttentionSignal((text) => terminal.write(text), now, bell);
+  /** These belong to the console that was opened last. A new console gets its own, so no confirmation carries over. */
+  let shownFrame: ShownFrame | undefined;
+  let onNeed: AppProps['onNeed'] | undefined;
   let away = false;
   /** Lets another program have the terminal. */
   const whileAway = <T,>(work: () => Promise<T>): Promise<T> => {
@@ -56,33 +71,50 @@ export async function runConsole({
   const keyboard = stdin ?? process.stdin;
   keyboard.setRawMode(true);
   const unguard = guardPastes(keyboard);
-  const instance = render(
+  const inTerminal = (screen: ReactNode) => (
     <>
       {!hasScreenReader && <EmptyScreen />}
-      <App
-        {...props}
-        onNeed={onNeed}
-        shownFrame={shownFrame}
-        suspend={() => whileAway(suspend ?? stopThisJob)}
-        shell={(peer) => whileAway(() => props.shell(peer))}
-        repair={() => repair()}
-        onQuit={() => instance.unmount()}
-      />
-    </>,
-    {
-      stdout: terminal,
-      stdin: keyboard,
-      exitOnCtrlC: false,
-      patchConsole: false,
-      interactive: true,
-      // A screen reader needs the scrollback, but the grid must not leave its frames there.
-      alternateScreen: !hasScreenReader,
-      incrementalRendering: true,
-      isScreenReaderEnabled: hasScreenReader,
-      maxFps,
-      onRender: () => shownFrame.written(),
-    },
+      {screen}
+    </>
   );
+  const display: Display = {
+    suspend: () => whileAway(suspend ?? stopThisJob),
+    repair: () => repair(),
+    onQuit: () => instance.unmount(),
+    show: (screen) => {
+      onNeed?.(null);
+      instance.rerender(inTerminal(screen));
+    },
+    consoleFor: ({ bell, ...props }, onClusters) => {
+      shownFrame = new ShownFrame(now, props.session.snapshot().inventory.quiet);
+      onNeed = createAttentionSignal((text) => terminal.write(text), now, bell);
+      return (
+        <App
+          {...props}
+          onClusters={onClusters}
+          onNeed={onNeed}
+          shownFrame={shownFrame}
+          suspend={display.suspend}
+          shell={(peer) => whileAway(() => props.shell(peer))}
+          repair={display.repair}
+          onQuit={display.onQuit}
+        />
+      );
+    },
+  };
+  const instance = render(inTerminal(first(display)), {
+    stdout: terminal,
+    stdin: keyboard,
+    exitOnCtrlC: false,
+    patchConsole: false,
+    interactive: true,
+    // A screen reader needs the scrollback, but the grid must not leave its frames there.
+    alternateScreen: !hasScreenReader,
+    incrementalRendering: true,
+    isScreenReaderEnabled: hasScreenReader,
+    maxFps,
+    onRender: () => shownFrame?.written(),
+  });
   /**
    * Draws the whole screen. Ink writes only lines that differ from its last frame. But a terminal that shrinks moves
    * what it showed, also when it has its old size again at once (a tmux zoom and back), so each SIGWINCH needs this.
@@ -120,7 +152,7 @@ export async function runConsole({
     unguard();
     leave?.removeEventListener('abort', left);
     clearImmediate(pending);
-    onNeed(null);
+    onNeed?.(null);
     instance.cleanup();
   }
 }

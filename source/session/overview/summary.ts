@@ -2,7 +2,13 @@ import { clean } from '../../base/text/clean.ts';
 import { plural } from '../../base/text/formatting.ts';
 import { addClusterOptions } from '../../base/text/printed-commands.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { describeQuorum, hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
+import {
+  describeQuorum,
+  describeRow,
+  hostDisplayName,
+  type PeerRow,
+  type StyledText,
+} from '../../cluster/describe/peer-status.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { collectFindings, describeHealth } from '../../findings/index.ts';
 import { isKnownVerdict, judgeCluster, type Verdict, verdicts } from '../../findings/verdict.ts';
@@ -30,8 +36,10 @@ export type ClusterSummary = {
   /** How many peers are ready: `4 of 5`. */
   readonly ready: string;
   readonly lock: SummaryText;
-  /** Its findings with their causes, its quorum and its lock; or why nothing is known. */
+  /** Its findings with their causes, its lock and its quorum; or why nothing is known. */
   readonly details: readonly SummaryText[];
+  /** Its peers, those that aren't ready first; none if no peer answers. */
+  readonly peers: readonly PeerRow[];
 };
 
 /** What is known of a cluster. `lock` is null before it was read. */
@@ -39,11 +47,15 @@ export type ClusterFacts = {
   readonly view: ClusterView;
   readonly lock: LockView | null;
   readonly lastTraffic: TrafficTest | null;
+  /** Whether a login or sudo waits for a person's answer. */
+  readonly isAsking?: boolean;
 };
 
 const plain = (text: string): SummaryText => ({ tone: 'plain', text });
 
-const nothingKnown = { ready: '?', lock: plain('?') };
+const openToAnswer = plain('A host asks for a password, or its host key is new. Open the cluster to answer.');
+
+const nothingKnown = { ready: '?', lock: plain('?'), peers: [] };
 
 /** Returns the summary of a cluster whose first answers are awaited. */
 export const summarizePending = (name: string): ClusterSummary => ({
@@ -89,7 +101,7 @@ const summarizeSilent = ({ cluster: name, peers }: ClusterView, verdict: Verdict
       verdict: 'no-login',
       headline: { tone: 'unknown', text: 'not checked: the login needs you' },
       ...nothingKnown,
-      details: [plain('A host asks for a password, or its host key is new. Open the cluster to answer.')],
+      details: [openToAnswer],
     };
   return {
     name,
@@ -137,19 +149,31 @@ export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
       lockLine(lock, (id) => hostDisplayName(view, id)),
       view.naming,
     );
+  const peers = view.peers
+    .toSorted((a, b) => Number(a.state === 'ready') - Number(b.state === 'ready'))
+    .map((peer) => describeRow(view, peer));
+  /** A warning is red if it is about a peer that is red in its row, as in the console. */
+  const toneFor = (tone: SummaryText['tone'], ids?: readonly string[]) =>
+    tone === 'warning' &&
+    peers.some(({ address, state }) => state.tone === 'critical' && (ids?.includes(address) ?? true))
+      ? 'critical'
+      : tone;
+  const worst = describeWorst(facts, verdict);
   return {
     name: view.cluster,
     verdict,
-    headline: describeWorst(facts, verdict),
+    headline: { ...worst, tone: shownLock.tone === 'critical' ? 'critical' : toneFor(worst.tone) },
     ready: `${view.peers.filter(({ state }) => state === 'ready').length} of ${view.peers.length}`,
     lock: shownLock,
+    peers,
     details: [
-      describeQuorum(view),
-      ...(lockText === null || lock?.kind === 'free' ? [] : [{ tone: shownLock.tone, text: lockText }]),
-      ...collectFindings(view).flatMap(({ severity, title, because }) => [
-        { tone: severity, text: title },
+      ...(facts.isAsking ? [openToAnswer] : []),
+      ...collectFindings(view).flatMap(({ severity, title, because, peers: ids }) => [
+        { tone: toneFor(severity, ids), text: title },
         plain(because),
       ]),
+      ...(lockText === null || lock?.kind === 'free' ? [] : [{ tone: shownLock.tone, text: lockText }]),
+      describeQuorum(view),
     ],
   };
 };

@@ -12,7 +12,7 @@ const rows = [
   [
     'no-quorum',
     factsOf('priming', models.priming()),
-    'warning',
+    'critical',
     /^prime waits: 2 of 3 needed; Weave is stopped/,
     'free',
   ],

@@ -1,0 +1,159 @@
+import { errorMessage } from '../../base/text/formatting.ts';
+import type { Millis } from '../../base/time.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { loginWaitsFor } from '../../host/host-state.ts';
+import { sudoModeFor } from '../../remote/command.ts';
+import type { LockView } from '../change/lock-view.ts';
+import { createEmitter } from '../emitter.ts';
+import { createFirstReadCheck } from '../first-read.ts';
+import type { Model, Session } from '../model.ts';
+import {
+  type ClusterSummary,
+  summarizeCluster,
+  summarizePending,
+  summarizeProblem,
+  worstFirst,
+} from './summary.ts';
+
+/** What the overview needs of a cluster that is being polled. */
+export type OverviewSource = {
+  readonly session: Session;
+  readonly readLock: () => Promise<LockView>;
+  /** Whether a login or sudo waits for an answer, which a person can give only in the console of that cluster. */
+  readonly isAsking: () => boolean;
+};
+
+/** One line of the overview. */
+export type OverviewRow = ClusterSummary & {
+  /** False while its ssh_config is being read, and if its config is wrong. */
+  readonly canOpen: boolean;
+  readonly isReadOnly: boolean;
+  /** The colour of its name in the config. */
+  readonly color: string | null;
+};
+
+/** The live state of several clusters. It changes nothing on the hosts. */
+export interface Overview {
+  /** Returns the clusters, worst first. The list keeps its identity until something in it changes. */
+  snapshot(): readonly OverviewRow[];
+  /** Calls `listener` when the list may have changed. Locks are read only while somebody listens. */
+  subscribe(listener: () => void): () => void;
+  /** Polls a cluster and reads its lock at once, also if its last login failed a moment ago. */
+  checkAgain(name: string): void;
+}
+
+/** Returns how old a lock may get before it is read again, which costs a sudo on every peer. */
+const maxLockAge = ({ peers }: ClusterView): Millis =>
+  Math.min(Math.max(5_000, peers.length * 1_000), 30_000);
+
+/** Whether no login has ended yet, well or badly. */
+const isLoggingIn = ({ peers }: ClusterView): boolean =>
+  peers.every(({ host }) => (loginWaitsFor(host.poll) ?? 'person') !== 'person');
+
+/** A read-only console asks for a sudo password only on its lock screen, and the overview must not make it ask earlier. */
+const mayReadLock = ({ inventory }: Model): boolean =>
+  !inventory.readOnly || inventory.hosts.every((host) => sudoModeFor(host) !== 'password');
+
+/** Follows one cluster for its row. `onLock` is called when its lock was read. */
+const followCluster = (name: string, { session, readLock, isAsking }: OverviewSource, onLock: () => void) => {
+  const isFirstRead = createFirstReadCheck();
+  let wasRead = false;
+  let lock: { readonly view: LockView; readonly at: Millis } | null = null;
+  let [isReadingLock, isLockDue] = [false, false];
+  const isRead = ({ view, now }: Model): boolean =>
+    (wasRead ||= isFirstRead(view, now) && !isLoggingIn(view));
+  const lockAge = ({ now }: Model): Millis => now - (lock?.at ?? Number.NEGATIVE_INFINITY);
+  const readLockIfDue = (): void => {
+    const model = session.snapshot();
+    if (isReadingLock || !isRead(model) || !mayReadLock(model)) return;
+    if (!isLockDue && lockAge(model) < maxLockAge(model.view)) return;
+    [isReadingLock, isLockDue] = [true, false];
+    void readLock()
+      .catch((error: unknown): LockView => ({ kind: 'unknown', why: errorMessage(error), evidence: [] }))
+      .then((view) => {
+        isReadingLock = false;
+        lock = { view, at: session.snapshot().now };
+        onLock();
+      });
+  };
+  return {
+    readLockIfDue,
+    expireLock: (): void => {
+      isLockDue = true;
+    },
+    row: (): OverviewRow => {
+      const model = session.snapshot();
+      // Nobody reads the lock while a console is open. What is that old must not pass for the present.
+      const known = lockAge(model) < 3 * maxLockAge(model.view) ? lock?.view : null;
+      const facts = {
+        view: model.view,
+        lock: known ?? null,
+        lastTraffic: model.traffic.last,
+        isAsking: isAsking(),
+      };
+      const summary = isRead(model) ? summarizeCluster(facts) : summarizePending(name);
+      return {
+        ...summary,
+        canOpen: true,
+        isReadOnly: model.inventory.readOnly,
+        color: model.inventory.color,
+      };
+    },
+    session,
+  };
+};
+
+/**
+ * Creates the overview of these clusters, by their names in the order of the config. Each promise gives the cluster, or the
+ * message that says why it can't be used. The overview has no timers, so it ends when their sessions are stopped.
+ */
+export const createOverview = (sources: ReadonlyMap<string, Promise<OverviewSource | string>>): Overview => {
+  const { subscribe, emit } = createEmitter();
+  const clusters = new Map<string, ReturnType<typeof followCluster>>();
+  const problems = new Map<string, string>();
+  let listeners = 0;
+  for (const [name, coming] of sources)
+    void coming.then((source) => {
+      if (typeof source === 'string') problems.set(name, source);
+      else {
+        const cluster = followCluster(name, source, emit);
+        clusters.set(name, cluster);
+        source.session.subscribe(() => {
+          if (listeners > 0) cluster.readLockIfDue();
+          emit();
+        });
+      }
+      emit();
+    });
+
+  const rowOf = (name: string): OverviewRow => {
+    const problem = problems.get(name);
+    const closed = () => (problem === undefined ? summarizePending(name) : summarizeProblem(name, problem));
+    return clusters.get(name)?.row() ?? { ...closed(), canOpen: false, isReadOnly: false, color: null };
+  };
+  let last = { rows: [] as readonly OverviewRow[], text: '' };
+  return {
+    snapshot: () => {
+      const rows = [...sources.keys()].map(rowOf).sort(worstFirst);
+      const text = JSON.stringify(rows);
+      if (text !== last.text) last = { rows, text };
+      return last.rows;
+    },
+    subscribe: (listener) => {
+      const unsubscribe = subscribe(listener);
+      listeners += 1;
+      for (const cluster of clusters.values()) {
+        cluster.expireLock();
+        cluster.readLockIfDue();
+      }
+      return () => {
+        listeners -= 1;
+        unsubscribe();
+      };
+    },
+    checkAgain: (name) => {
+      clusters.get(name)?.session.pollNow();
+      clusters.get(name)?.expireLock();
+    },
+  };
+};

@@ -1,0 +1,200 @@
+import { clean } from '../../base/text/clean.ts';
+import { plural } from '../../base/text/formatting.ts';
+import { truncate } from '../../base/text/width.ts';
+import type { PeerRow } from '../../cluster/describe/peer-status.ts';
+import type { OverviewRow } from '../../session/overview/overview.ts';
+import type { SummaryText } from '../../session/overview/summary.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { badgeTone } from '../canvas/palette.ts';
+import { fitText, type Line, line, plainText, type Span, span, wrap } from '../canvas/spans.ts';
+import { type Column, columnWidth, drawTable, layOutTable } from '../canvas/table.ts';
+import { fittingHints, type KeyHint } from '../key-hints.ts';
+import {
+  firstLines,
+  frameHeight,
+  type PaneContent,
+  separated,
+  textWidth,
+  thinPane,
+  usableWidth,
+  wideColumns,
+} from '../pane-content.ts';
+
+/** What the overview shows: its first line, the table of clusters, the panes of the selected one, and the keys. */
+export type OverviewContent = {
+  readonly header: Line;
+  readonly table: PaneContent;
+  readonly panes: readonly PaneContent[];
+  readonly keys: readonly KeyHint[];
+};
+
+/** Returns the name of a cluster as it can be printed. That of a wrong entry may have any characters. */
+const printableName = ({ name }: OverviewRow): string => clean(name, 100);
+
+const signOf = ({ tone }: SummaryText): string => (tone === 'unknown' ? '?' : severityGlyph[tone]);
+
+const withSign = (text: SummaryText): Span => span(`${signOf(text)} ${text.text}`, text.tone);
+
+const isTrouble = ({ tone }: SummaryText): boolean => tone === 'critical' || tone === 'warning';
+
+/** Returns how many clusters are in each state, worst first: `1 needs attention`, `3 healthy`. */
+const countStates = (rows: readonly OverviewRow[]): readonly SummaryText[] => {
+  const count = (...tones: readonly SummaryText['tone'][]) =>
+    rows.filter(({ headline }) => tones.includes(headline.tone)).length;
+  const troubled = count('critical', 'warning');
+  const counts: readonly (readonly [number, SummaryText['tone'], string])[] = [
+    [
+      troubled,
+      count('critical') > 0 ? 'critical' : 'warning',
+      `${troubled === 1 ? 'needs' : 'need'} attention`,
+    ],
+    [count('unknown'), 'unknown', 'not known'],
+    [count('plain', 'info'), 'plain', 'checking'],
+    [count('good'), 'good', 'healthy'],
+  ];
+  return counts.flatMap(([number, tone, words]) => (number > 0 ? { tone, text: `${number} ${words}` } : []));
+};
+
+const lockText = ({ lock, isReadOnly }: OverviewRow): string =>
+  isReadOnly ? `${lock.text}, read-only` : lock.text;
+
+const padding = [0, 2] as const;
+
+/** Returns the columns of the table for a text of this width. The state gets what the others leave. */
+const clusterColumns = (rows: readonly OverviewRow[], width: number): readonly Column<OverviewRow>[] => {
+  const maxWidth = Math.max(7, Math.floor(width / 4));
+  const before: readonly Column<OverviewRow>[] = [
+    { cell: (_, isSelected) => (isSelected ? '▸' : ''), width: 2 },
+    {
+      title: 'CLUSTER',
+      cell: (row) => span(printableName(row), row.color === null ? 'strong' : badgeTone(row.color)),
+      minWidth: 7,
+      maxWidth,
+    },
+    { title: 'READY', cell: ({ ready }) => ready, minWidth: 6, padding: [2, 2] },
+    { title: 'LOCK', cell: (row) => span(lockText(row), row.lock.tone), minWidth: 4, maxWidth, padding },
+  ];
+  const used = before.reduce(
+    (sum, column) =>
+      sum + columnWidth(column, rows) + (column.padding?.[0] ?? 0) + (column.padding?.[1] ?? 0),
+    0,
+  );
+  return [
+    ...before,
+    { title: 'STATE', cell: ({ headline }) => withSign(headline), width: Math.max(1, width - used) },
+  ];
+};
+
+/** Returns how many clusters the table shows at once, on a screen of this height. */
+export const pageSize = (height: number): number => Math.max(1, Math.floor(height * 0.6) - frameHeight - 2);
+
+const tablePane = (
+  rows: readonly OverviewRow[],
+  selected: number,
+  width: number,
+  page: number,
+): PaneContent => {
+  const { header, drawRow } = layOutTable(clusterColumns(rows, textWidth(width)), rows);
+  const top = Math.max(0, Math.min(selected - (page >> 1), rows.length - page));
+  const shown = rows.slice(top, top + page);
+  const lines = shown.map((row, at) =>
+    top + at === selected
+      ? line(fitText(plainText(drawRow(row, true)), textWidth(width)), 'selected')
+      : drawRow(row),
+  );
+  return {
+    ...thinPane('clusters, worst first', width, [header, ...lines]),
+    footer:
+      shown.length < rows.length
+        ? line(` ${top + 1} to ${top + shown.length} of ${rows.length} `, 'dim')
+        : [],
+  };
+};
+
+/** Wraps the details of a cluster. A finding has its sign, and other texts are indented below it. */
+const detailLines = ({ details }: OverviewRow, width: number): readonly Line[] =>
+  details.flatMap((detail) =>
+    wrap(detail.text, width - 2).map((text, at) => [
+      span(at === 0 && detail.tone !== 'plain' ? `${signOf(detail)} ` : '  ', detail.tone),
+      span(text, isTrouble(detail) ? 'strong' : 'plain'),
+    ]),
+  );
+
+const peerColumns: readonly Column<PeerRow>[] = [
+  { title: 'PEER', cell: ({ name }) => name, minWidth: 4, maxWidth: 24, padding },
+  { title: 'STATE', cell: ({ state }) => withSign(state), minWidth: 5, padding },
+  { title: 'ADDRESS', cell: ({ address }) => address, minWidth: 7, maxWidth: 24, padding },
+  { title: 'LINKS', cell: ({ links }) => links },
+];
+
+/** Returns the panes about one cluster, in `room` lines. A narrow screen has its peers in the same pane. */
+const detailPanes = (row: OverviewRow, columns: number, room: number): readonly PaneContent[] => {
+  if (room <= frameHeight) return [];
+  const peers = row.peers.length > 0 ? drawTable(peerColumns, row.peers) : [];
+  const sideWidth = columns >= wideColumns && peers.length > 0 ? Math.floor(usableWidth(columns) * 0.45) : 0;
+  const width = usableWidth(columns) - sideWidth;
+  const fitted = (lines: readonly Line[]) =>
+    firstLines(lines, room - frameHeight, row.canOpen ? 'Enter' : 'weave-console status --all');
+  const details = detailLines(row, textWidth(width));
+  const { tone } = row.headline;
+  const main: PaneContent = {
+    ...thinPane(printableName(row), width, fitted(separated(details, sideWidth > 0 ? [] : peers))),
+    ...((tone === 'critical' || tone === 'warning' || tone === 'unknown') && { frame: 'heavy', tone }),
+  };
+  return sideWidth > 0 ? [main, thinPane(`peers: ${row.ready} ready`, sideWidth, fitted(peers))] : [main];
+};
+
+const keysFor = (row: OverviewRow | undefined, columns = 200): readonly KeyHint[] => [
+  ...(row?.canOpen
+    ? [
+        {
+          key: 'Enter',
+          label: `open ${truncate(printableName(row), Math.max(4, columns - 21))}`,
+          isEssential: true,
+        },
+        { key: 'r', label: 'check again', isEssential: false },
+      ]
+    : []),
+  { key: 'Up Down', label: 'select', isEssential: false },
+  { key: 'q', label: 'quit', isEssential: true },
+];
+
+/** Returns what the overview shows on a screen of this size. */
+export const overviewContent = (
+  rows: readonly OverviewRow[],
+  selected: number,
+  columns: number,
+  height: number,
+): OverviewContent => {
+  const row = rows[selected];
+  const table = tablePane(rows, selected, usableWidth(columns), pageSize(height));
+  const room = height - table.lines.length - frameHeight - 2;
+  return {
+    header: [
+      span(` ${plural(rows.length, 'cluster')} `, 'inverse'),
+      ...countStates(rows).flatMap((count, at) => [span(at === 0 ? ' ' : '   '), withSign(count)]),
+    ],
+    table,
+    panes: row === undefined ? [] : detailPanes(row, columns, room),
+    keys: fittingHints(keysFor(row, columns), columns - 2),
+  };
+};
+
+/** Returns the overview as sentences for a screen reader: every cluster, then the details of the selected one, and the keys. */
+export const spokenOverview = (rows: readonly OverviewRow[], selected: number): readonly string[] => {
+  const said = (text: string) => text.replace(/^\?/, 'not known');
+  const row = rows[selected];
+  return [
+    `${plural(rows.length, 'cluster')}: ${countStates(rows)
+      .map(({ text }) => text)
+      .join(', ')}.`,
+    ...rows.map(
+      (one) =>
+        `${printableName(one)}: ${one.headline.text}. Peers ready: ${said(one.ready)}. Lock: ${said(lockText(one))}.`,
+    ),
+    ...(row ? [`Selected: ${printableName(row)}.`, ...row.details.map(({ text }) => text)] : []),
+    `Keys: ${keysFor(row)
+      .map(({ key, label }) => `${key} ${label}`)
+      .join(', ')}.`,
+  ];
+};

@@ -1,0 +1,74 @@
+import { useApp, useInput, usePaste } from 'ink';
+import { useEffect, useState, useSyncExternalStore } from 'react';
+import type { Overview, OverviewRow } from '../../session/overview/overview.ts';
+import { useLatest } from '../hooks/use-latest.ts';
+import { type KeyName, parseKeys, SingleKey } from '../keys/key-names.ts';
+import type { Display } from '../run.tsx';
+
+/** What the overview shows, and what its keys do. */
+export type OverviewControls = Pick<Display, 'suspend' | 'repair' | 'onQuit'> & {
+  readonly overview: Overview;
+  /** The cluster on which the cursor starts; null for the worst. */
+  readonly initialCluster: string | null;
+  readonly onOpen: (name: string) => void;
+};
+
+/** How far each key moves the cursor, for a page of this many rows. */
+const moves = (page: number): Readonly<Record<KeyName, number>> => ({
+  down: 1,
+  j: 1,
+  up: -1,
+  k: -1,
+  'page-down': page,
+  'page-up': -page,
+  end: Number.POSITIVE_INFINITY,
+  home: Number.NEGATIVE_INFINITY,
+});
+
+const indexOf = (rows: readonly OverviewRow[], name: string | null): number =>
+  Math.max(
+    0,
+    rows.findIndex((row) => row.name === name),
+  );
+
+/**
+ * Returns the rows of the overview and the index of the selected one, and handles the keys. The cursor belongs to a cluster,
+ * not to a line. Only at the start it stays on top, until all clusters were checked or a key is pressed.
+ */
+export function useOverview(controls: OverviewControls, page: number) {
+  const { overview, onOpen, onQuit } = controls;
+  const rows = useSyncExternalStore(overview.subscribe, overview.snapshot);
+  const cursor = useLatest(controls.initialCluster);
+  const [singleKey] = useState(() => new SingleKey());
+  const { suspendTerminal } = useApp();
+  const settledOn = rows.every(({ verdict }) => verdict !== null) ? rows[0]?.name : undefined;
+  useEffect(() => {
+    if (cursor.current() === null && settledOn !== undefined) cursor.set(settledOn);
+  }, [settledOn, cursor.current, cursor.set]);
+
+  const onKey = (name: KeyName): void => {
+    const at = indexOf(rows, cursor.current());
+    const step = moves(page)[name] ?? 0;
+    // The arrows go round, as in every menu.
+    const next =
+      Math.abs(step) === 1 ? (at + step) % rows.length : Math.min(Math.max(0, at + step), rows.length - 1);
+    const row = rows.at(next);
+    if (row === undefined) return;
+    cursor.set(row.name);
+    // The keys that came with Enter were not typed for the console that would get them.
+    if (name === 'enter' && row.canOpen) singleKey.whenAlone(() => onOpen(row.name), ignore);
+    if (name === 'r') overview.checkAgain(row.name);
+    if (name === 'ctrl-l') controls.repair();
+    if (name === 'ctrl-z') void suspendTerminal(controls.suspend);
+    if (name === 'q' || name === 'esc' || name === 'ctrl-c') onQuit();
+  };
+  useInput((input, key) => {
+    singleKey.count();
+    for (const name of parseKeys(input, key)) onKey(name);
+  });
+  // Without a listener, a paste would come as keys.
+  usePaste(ignore);
+  return { rows, selected: indexOf(rows, cursor.state) };
+}
+
+const ignore = () => {};
