@@ -4,7 +4,7 @@ import { addClusterOptions } from '../base/text/printed-commands.ts';
 import type { Millis } from '../base/time.ts';
 import { preCheckBlockReason } from '../change/planning.ts';
 import { createCluster } from '../change/procedures/create.ts';
-import { type ClusterView, changesMembers } from '../cluster/cluster-view.ts';
+import { type ClusterView, changedHosts, changesMembers } from '../cluster/cluster-view.ts';
 import {
   describePeer,
   displayName,
@@ -217,8 +217,9 @@ export const describeHealth = (view: ClusterView): StatusText => {
     return { tone: 'critical', text: split.length <= MAX_HEADLINE ? split : 'SPLIT', short: 'SPLIT' };
   const [worst] = open;
   if (worst === undefined) {
-    // Most findings leave out the target of a running change.
-    const target = view.peers.find(({ id, state }) => id === view.change?.target && state !== 'ready');
+    // Most findings leave out the hosts that a running change is about.
+    const changing = changedHosts(view.change);
+    const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');
     if (target) {
       const state =
         currentHost(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;

@@ -1,5 +1,6 @@
 import { groupsBy } from '../base/majority.ts';
 import { listNames, namesWithVerb } from '../base/text/formatting.ts';
+import type { Millis } from '../base/time.ts';
 import { describePeer, peerStatus } from '../cluster/describe/peer-status.ts';
 import { linkState } from '../cluster/link-states.ts';
 import type { MissingLink } from '../cluster/missing-links.ts';
@@ -13,6 +14,7 @@ import {
   findingAbout,
   findMember,
   inConfigOrder,
+  type Member,
   membersWhere,
   type RawFinding,
 } from './finding.ts';
@@ -80,6 +82,11 @@ const UNPRIMED = {
 const BY_STATE: Partial<Record<PeerState, Pick<RawFinding, 'id' | 'because' | 'remedy'>>> = {
   idle: { id: 'not-primed', ...UNPRIMED },
   waiting: { id: 'awaiting-consensus', ...UNPRIMED },
+  stopped: {
+    id: 'not-ready',
+    because: 'Nothing answers for weave, and the host has not been read yet to see why.',
+    remedy: 'If this stays, check that the host is up, and its load.',
+  },
   silent: {
     id: 'unseen',
     because: 'SSH fails, and no peer has a working link there.',
@@ -92,6 +99,13 @@ const UNEXPLAINED = {
   because: 'The cause is not known yet.',
   remedy: 'Check the host, and the log of weave there: docker logs weave.',
 };
+
+/** How long the finding for a stopped weave waits for the first reading of its host, which tells the cause. */
+const readingWait: Millis = 1_500;
+
+/** Whether it is too early to report a peer. A host that hangs or has lost power is not read for a long time. */
+const isTooEarly = (peer: Member, now: Millis): boolean =>
+  isBeingChecked(peer) && now - (peer.host.since ?? now) < readingWait;
 
 const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly RawFinding[] => {
   const peers = context.peers.filter(({ id }) => ids.includes(id));
@@ -118,7 +132,7 @@ export const withSymptoms = (
   const { changing, missingLinks } = context;
   const unready = membersWhere(
     context,
-    (peer) => peer.state !== 'ready' && (changing.includes(peer.id) || !isBeingChecked(peer)),
+    (peer) => peer.state !== 'ready' && (changing.includes(peer.id) || !isTooEarly(peer, context.at)),
   );
   if (unready.length === 0) return found;
   const causes = found.filter(explainsLinks);

@@ -306,6 +306,13 @@ describe('a running change', () => {
     ]);
   });
 
+  it('is not healthy while any of the hosts that it has added is not ready', () => {
+    const change = { kind: 'add-peers', effect: 'adds' as const, target: address(2), newHosts: [address(3)] };
+    const built = view(withLook(hosts(4), 3, silent()), undefined, change);
+    expect(describeHealth(built)).toEqual({ tone: 'warning', text: 'd: no SSH' });
+    expect(contradictionIn(built)).toBeNull();
+  });
+
   it('shows the host that it adds as joining', () => {
     const lists = Object.fromEntries(all(4).map((_, id) => [id, { file: file(all(id < 3 ? 3 : 4)) }]));
     const before = view(hosts(3));
@@ -316,6 +323,14 @@ describe('a running change', () => {
     });
     expect(describeJoining(built)).toBe('joining: d (10.0.0.4), linked with 3 of 3 peers');
   });
+});
+
+it.each([
+  ['waits a moment for the cause', 2000, []],
+  ['is reported without it', 2500, ['c: stopped']],
+])('a stopped weave on a host that was not read yet %s', (_, now, titles) => {
+  const given = [...hosts(3).slice(0, 2), watch(address(2), down, { since: 1000 })];
+  expect(collectFindings(buildView('c', given, { now })).map(({ title }) => title)).toEqual(titles);
 });
 
 it.each([

@@ -1,5 +1,5 @@
 import { statusExitCode } from '../../source/cli/exit-code.ts';
-import type { ClusterView } from '../../source/cluster/cluster-view.ts';
+import { type ClusterView, changedHosts } from '../../source/cluster/cluster-view.ts';
 import { describePeer } from '../../source/cluster/describe/peer-status.ts';
 import { collectFindings, describeHealth } from '../../source/findings/index.ts';
 
@@ -16,7 +16,9 @@ export const contradictionIn = (view: ClusterView): string | null => {
     ({ id, state, host }) =>
       state !== 'unseen' &&
       !(state === 'stopped' && host.reading === null) &&
-      !(id === change?.target ? findings : problems).some((finding) => finding.peers.includes(id)),
+      !(changedHosts(change).includes(id) ? findings : problems).some((finding) =>
+        finding.peers.includes(id),
+      ),
   );
   const isUnlinked = (id: string, other: (typeof peers)[number]) =>
     other.id !== id && other.reported !== null && other.reported.states.get(id) !== 'established';
