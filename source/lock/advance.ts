@@ -20,7 +20,7 @@ import {
   withVoter,
   writeRecord,
 } from './state.ts';
-import { areEnoughVoters, decideLock } from './votes.ts';
+import { areEnoughVoters, countShortage, decideLock } from './votes.ts';
 
 const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 
@@ -31,14 +31,14 @@ const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 const refuse = (state: LockState, why: LockRefusal): LockState =>
   startLeaving(state, { kind: 'refused', why, leftOn: [] }, state.options.takeover === null);
 
-const tooFew = (state: LockState, have: number, need: number): LockRefusal => {
+const tooFew = (state: LockState, held: readonly HostAddress[], need: number): LockRefusal => {
   const without = [...state.voters].filter(([, { writtenRevision }]) => writtenRevision === null);
   const missing = new Map(
     without.map(([peer, { problem }]) => [peer, problem ?? 'it did not get our record'] as const),
   );
   // A peer that answered is alive, even if it can't be locked. Nobody may declare it dead.
   const unknown = without.flatMap(([peer, { peerLock }]) => (peerLock?.kind === 'unreachable' ? [] : [peer]));
-  return { kind: 'too-few', have, need, missing, unknown };
+  return { kind: 'too-few', ...countShortage(held, need, state.options), missing, unknown };
 };
 
 /** Starts to read the lock of every voter that has not answered yet and is not being read already. */
@@ -118,8 +118,7 @@ const advanceLeasing = (
   if (live.length === 0 && untried.length > 0) return openLeases(state, untried.slice(0, 1), now);
   if (live.length > 0 && untried.length > 0 && live.length + untried.length >= need)
     return openLeases(state, untried, now);
-  if (!areEnoughVoters(live, need, state.options))
-    return [refuse(state, tooFew(state, live.length, need)), []];
+  if (!areEnoughVoters(live, need, state.options)) return [refuse(state, tooFew(state, live, need)), []];
   return forEachPeer({ ...state, phase: { kind: 'writing', need } }, live, (after, peer) => {
     const expected = from.get(peer);
     return expected === undefined ? [after, []] : writeRecord(after, peer, expected);
@@ -135,7 +134,7 @@ const advanceWriting = (state: LockState, need: number, now: Millis): LockUpdate
   );
   if (!areEnoughVoters(written, need, state.options)) {
     const raced = [...state.voters].find(([, voter]) => voter.lease.kind === 'live' && voter.replaced);
-    const why: LockRefusal = raced ? { kind: 'raced', peer: raced[0] } : tooFew(state, written.length, need);
+    const why: LockRefusal = raced ? { kind: 'raced', peer: raced[0] } : tooFew(state, written, need);
     return [refuse(state, why), []];
   }
   // If leasing took too long, heartbeats must confirm the leases first.

@@ -31,6 +31,9 @@ type VoterState =
   | { readonly kind: 'broken'; readonly why: string }
   | { readonly kind: 'unknown' | 'unreachable'; readonly why: string };
 
+/** How many of the `count` members can be locked, and how many must be. */
+type MemberCount = Readonly<Record<'have' | 'need' | 'count', number>>;
+
 /** Whether we may take the lock. All answers but `take` are shown to a person. */
 export type LockDecision =
   | { readonly kind: 'take'; readonly from: ReadonlyMap<HostAddress, ExpectedRecord>; readonly need: number }
@@ -45,6 +48,8 @@ export type LockDecision =
       readonly kind: 'too-few';
       readonly have: number;
       readonly need: number;
+      /** Set if there are enough voters, but too few of them are members. */
+      readonly ofMembers?: MemberCount;
       readonly missing: ReadonlyMap<HostAddress, string>;
       /** Missing peers that may be alive: they answered, or they aren't in the config. */
       readonly unknown: readonly HostAddress[];
@@ -134,6 +139,19 @@ export const areEnoughVoters = (
   (survivors !== null ||
     members.length === 0 ||
     held.filter((peer) => members.includes(peer)).length >= majorityOf(members.length));
+
+/** Returns the figures of a `too-few` decision, if only the peers `held` can be locked. */
+export const countShortage = (
+  held: readonly HostAddress[],
+  need: number,
+  options: Pick<DecisionOptions, 'members' | 'survivors'>,
+): Pick<TooFewDecision, 'have' | 'need' | 'ofMembers'> => {
+  const { members } = options;
+  const counted = { have: held.length, need };
+  if (held.length < need || areEnoughVoters(held, need, options)) return counted;
+  const have = held.filter((peer) => members.includes(peer)).length;
+  return { ...counted, ofMembers: { have, need: majorityOf(members.length), count: members.length } };
+};
 
 const sentOrder: readonly LockStep['sent'][] = ['nothing', 'earlier', 'this'];
 const progress = ({ step }: LockRecord): number =>
@@ -238,5 +256,5 @@ export const decideLock = (
   )
     return { kind: 'take', from, need };
   const missing = new Map(states.flatMap(([peer, one]) => ('why' in one ? [[peer, one.why]] : [])));
-  return { kind: 'too-few', have: from.size, need, missing, unknown };
+  return { kind: 'too-few', ...countShortage([...from.keys()], need, consent), missing, unknown };
 };

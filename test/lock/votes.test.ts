@@ -104,9 +104,10 @@ describe('decide', () => {
 
   it('needs a majority of the members, and one of all that vote', () => {
     const withNewHost = decideOn([free, free, gone, gone, free], { members: peersOf(4) });
-    expect(withNewHost).toMatchObject({ kind: 'too-few', have: 3, need: 3 });
+    expect(withNewHost).toMatchObject({ kind: 'too-few', ofMembers: { have: 2, need: 3, count: 4 } });
     const without = decideOn([free, free, gone, gone], { members: peersOf(3) });
     expect(without).toMatchObject({ kind: 'too-few', have: 2, need: 3 });
+    expect(without).not.toHaveProperty('ofMembers');
   });
 
   it('replaces exactly the records that it saw', () => {

@@ -72,10 +72,11 @@ export const buildLockView = (
       };
     }
     case 'too-few': {
+      const { have, need } = decision.ofMembers ?? decision;
       const missing = groupMessagesByText([...decision.missing]).join('; ');
       return {
         kind: decision.unknown.length > 0 ? 'unknown' : 'too-few',
-        why: `${decision.have} of the ${decision.need} peers needed can be locked: ${missing}`,
+        why: `${have} of the ${need} peers needed can be locked: ${missing}`,
         evidence,
       };
     }

@@ -12,6 +12,7 @@ import { changedHosts } from '../../cluster/cluster-view.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
+import { mergeVoters } from '../../lock/votes.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import { waitUntil } from '../emitter.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
@@ -205,8 +206,16 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
         takeover: { consent: takeover, step: record.step },
       };
       const forbidden = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
+      // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for one
+      // host only: majorities of two lists that differ by one host always overlap.
+      const isRemoval = procedures[kind].effect === 'removes' && newHosts.length === 0;
+      const leaving = record.peers.filter((peer) => isRemoval && peer === target);
       const taken = await take(
-        { ...request, peers: [...request.peers, ...record.peers] },
+        {
+          ...request,
+          peers: [...request.peers, ...record.peers],
+          members: mergeVoters(request.members ?? request.peers, leaving),
+        },
         { forbidden, consent },
       );
       if (!taken.ok) return taken;

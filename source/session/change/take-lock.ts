@@ -56,8 +56,9 @@ export const takeLock = async (
     if (!isTemporary || clock.now() > started + retryTime) {
       const failed = 'The cluster could not be locked';
       if (why?.kind === 'too-few') {
-        const count = mergeVoters(request.peers).length;
-        return refuseNow(`${failed}: ${why.have} of ${count} can be locked, ${why.need} are needed.`, why);
+        const { have, need, count } = why.ofMembers ?? { ...why, count: mergeVoters(request.peers).length };
+        const counted = `${have} of ${why.ofMembers ? `its ${count} current peers` : count}`;
+        return refuseNow(`${failed}: ${counted} can be locked, ${need} are needed.`, why);
       }
       const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;
       return refuseNow(isOutdated ? lockChangedMessage : `${failed}.`);
