@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { hostPaths } from '../../source/demo/machine/files.ts';
+import { unitLaunchOptions } from '../../source/demo/machine/launch.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import type { ChangeVerb } from './schedule.ts';
 import { formerAddress } from './world/addresses.ts';
 import { modeOf } from './world/files.ts';
-import type { Host } from './world/host.ts';
+import type { Host, Settings } from './world/host.ts';
 import { passwordIn } from './world/programs.ts';
 
 /** A change as a person means it. The judge knows a change by this, and not by what the console makes of it. */
@@ -15,8 +16,8 @@ export type Wish = Omit<ChangeRequest, 'reason' | 'params'> & {
   readonly leaving?: readonly string[];
   /** Whether it may be left between two peers, with the lock free. */
   readonly mayRest?: true;
-  /** Whether a peer is as this change must leave it. `accepted`: the checks whose warnings people accepted. */
-  readonly isDoneOn?: (host: Host, accepted: ReadonlySet<string>) => boolean;
+  /** Whether a peer is as this change must leave it. `before`: how the change found it. `accepted`: the checks whose warnings people accepted. */
+  readonly isDoneOn?: (host: Host, before: Settings, accepted: ReadonlySet<string>) => boolean;
 };
 
 /** Returns the wish for the addresses that an event names. */
@@ -37,8 +38,8 @@ const PASSWORD_FILE = 'test/simulation/files/password';
 
 const passwordInUse = ({ machine }: Host) => machine.host.weaver?.options.password;
 
-const hasNewPassword = (host: Host): boolean =>
-  ![null, passwordIn(host.atDusk.file)].includes(passwordIn(host.environmentFile)) &&
+const hasNewPassword = (host: Host, before: Settings): boolean =>
+  ![null, passwordIn(before.file)].includes(passwordIn(host.environmentFile)) &&
   passwordInUse(host) === passwordIn(host.environmentFile) &&
   modeOf(host.machine.files, hostPaths.environmentFile) === '600';
 
@@ -49,14 +50,21 @@ const set = (name: string, value: string, isApplied = (_: Host) => true): Wish =
   isDoneOn: (host) => host.machine.host.weaver?.options.variables?.[name] === value && isApplied(host),
 });
 
-const wasRestarted = ({ machine, atDusk }: Host): boolean => machine.host.weaver !== atDusk.weaver;
+const wasRestarted = ({ machine }: Host, before: Settings): boolean => machine.host.weaver !== before.weaver;
+
+const runsWithItsFiles = ({ machine, weaver }: Host): boolean => {
+  const unit = machine.readUnit();
+  const next = unit && unitLaunchOptions(machine.files, unit, machine.host.name);
+  const { password, variables } = weaver?.options ?? {};
+  return password === next?.password && isDeepStrictEqual(variables, next?.variables);
+};
 
 /** Whether a peer is as the rollback of `set` or `password` must leave it. */
-export const isRestored = (host: Host): boolean =>
-  host.environmentFile === host.atDusk.file &&
-  passwordInUse(host) === passwordIn(host.atDusk.file) &&
-  host.machine.host.path.mtu === host.atDusk.mtu &&
-  isDeepStrictEqual(host.weaver?.options.variables, host.atDusk.weaver?.options.variables);
+export const isRestored = (host: Host, before: Settings): boolean =>
+  host.environmentFile === before.file &&
+  host.machine.host.path.mtu === before.mtu &&
+  host.weaver !== null &&
+  (host.weaver === before.weaver || runsWithItsFiles(host));
 
 /** The changes, by their verbs. Files are named from the project's folder. */
 export const changes: Readonly<Record<ChangeVerb, Meaning>> = {
@@ -75,7 +83,7 @@ export const changes: Readonly<Record<ChangeVerb, Meaning>> = {
   restart: (target) => ({
     kind: 'restart-peer',
     target,
-    isDoneOn: (host) => host.address !== target || wasRestarted(host),
+    isDoneOn: (host, before) => host.address !== target || wasRestarted(host, before),
   }),
   maintain: (target) => ({ kind: 'restart-peer', target, args: { maintenance: true } }),
   reset: (target) => ({ kind: 'wipe-peer', target }),
@@ -84,7 +92,8 @@ export const changes: Readonly<Record<ChangeVerb, Meaning>> = {
     kind: 'bootstrap',
     target: null,
     args: { encrypt: true, range: '10.40.0.0/16' },
-    isDoneOn: (host) => hasNewPassword(host) && host.machine.host.weaver?.options.range === '10.40.0.0/16',
+    isDoneOn: (host, before) =>
+      hasNewPassword(host, before) && host.machine.host.weaver?.options.range === '10.40.0.0/16',
   }),
   heal: () => ({ kind: 'heal-split', target: null }),
   'restart-all': () => ({ kind: 'restart-all', target: null, isDoneOn: wasRestarted }),
@@ -94,8 +103,8 @@ export const changes: Readonly<Record<ChangeVerb, Meaning>> = {
     kind: 'password',
     target: null,
     args: { passwordFile: PASSWORD_FILE },
-    isDoneOn: (host, accepted) =>
-      hasNewPassword(host) &&
+    isDoneOn: (host, before, accepted) =>
+      hasNewPassword(host, before) &&
       (accepted.has('password-substitute') ||
         `${passwordInUse(host)}\n` === readFileSync(PASSWORD_FILE, 'utf8')),
   }),

@@ -61,7 +61,7 @@ it.each([
   ],
   [
     'a host is added while an upgrade rests, and the peers run two versions',
-    'seed 1025 peers 3; 0s upgrade cleo; ran:unit-start#1+6s pause cleo; ran:lock-release#1+0.1s add ben h4',
+    'seed 1025 peers 3; 0s upgrade cleo; seen:stop#2 pause cleo; ran:lock-release#1+0.1s add ben h4',
     'ben sees finished',
   ],
   [
@@ -93,6 +93,36 @@ it.each([
     'a new password is not rolled back to files with different passwords',
     'seed 4944 peers 3 encrypted; 70s password anna; ran:write-environment#1 crash sender; ran:write-environment#1+15s unlock cleo; ran:write-environment#1+15s password cleo; sent:change#7+4s restore sender',
     'cleo sees finished',
+  ],
+  [
+    'an add stops at its final check when a peer that was seeded apart comes back',
+    'seed 5737 peers 3 apart; 0s reboot h3 900s; 70s add cleo h4; sent:lock-record#24 kill receiver 90s',
+    'Heal the split first',
+  ],
+  [
+    'the header is not green over the second host of an add',
+    'seed 9654 peers 3 spares 2; 70s add anna h4,h5; ran:lock-release#1 cut sender receiver 0s',
+    'anna sees finished',
+  ],
+  [
+    'a stopped peer has a finding although its host loses power before it is read',
+    'seed 9983 peers 3 encrypted; 0s kill h3 900s; 70s restart-together anna; 70.02s reboot h3 90s',
+    'anna began restart-together',
+  ],
+  [
+    'a removal is resumed with the peers that it began with, while another is away',
+    'seed 10756 peers 3 moved; 70s remove ben h1; sent:change#4 cut ben h3,h2 20s',
+    'dora sees finished',
+  ],
+  [
+    'the rollback of a second password goes back to the first',
+    'seed 12188 peers 3; 70s password anna; ran:lock-release#1+0.1s password ben; ran:change#7+4s restore sender',
+    'ben comes to restart-back',
+  ],
+  [
+    'the finding of a running add stands for each of its hosts',
+    'seed 13210 peers 3 spares 2; 70s add anna h4,h5; ran:lock-release#1 cut sender all 0s',
+    'anna sees finished',
   ],
   [
     'the limit: a config with the old address of a moved host must be corrected before a resume',

@@ -84,7 +84,7 @@ export const playNight = async (schedule: Schedule): Promise<Log> => {
     for (const judge of [traffic.judge, judgeResult]) if (person.turn) judge(person.turn.change, entry);
     if (entry.kind === 'arrived') {
       log.say(`${person.name} comes to ${entry.step}`);
-      pass('seen:step', person);
+      for (const word of ['step', entry.step.split(':')[0]]) pass(`seen:${word}`, person);
     }
     if (entry.kind === 'intent')
       pass(
@@ -123,7 +123,15 @@ export const playNight = async (schedule: Schedule): Promise<Log> => {
           kind === 'lost' && log.count('commands', `lost ${hasRun ? 'after' : 'before'} their end`),
       };
     };
-  const site = { ...cluster, history, log, isStrict: traits.includes('strict'), tap, onEntry };
+  const site = {
+    ...cluster,
+    history,
+    log,
+    isStrict: traits.includes('strict'),
+    wasSplit: traits.includes('apart'),
+    tap,
+    onEntry,
+  };
   const people = [...names, 'dora'].map(
     (name, at) => new Person(name, site, seededRandom(seed + (at + 1) * 2 ** 28)),
   );

@@ -23,6 +23,8 @@ export type Site = Cluster & {
   readonly tap: (person: Person, host: Host) => Tap;
   /** In a strict night people are patient, skip nothing that is stuck, and have only the peers in their config. */
   readonly isStrict: boolean;
+  /** Whether the night began with two clusters. */
+  readonly wasSplit: boolean;
   /** Is told of each entry in the log of a change. */
   readonly onEntry: (person: Person, entry: JournalEntry) => void;
 };
@@ -90,6 +92,7 @@ export class Person {
       permits: [],
       objections: [],
     };
+    history.opened(this.turn.change.wish, hosts);
     return drive(started.maintenance, {
       turn: this.turn,
       process,

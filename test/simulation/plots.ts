@@ -142,7 +142,7 @@ export const plots: readonly (readonly [weight: number, plot: (cast: Cast) => Pl
     1,
     ({ pick }) => ({
       verb: 'roll-back',
-      before: ['0s upgrade cleo', `ran:unit-start#${pick(1, 2)}+6s pause cleo`],
+      before: ['0s upgrade cleo', `seen:stop#${pick(2, 3)} pause cleo`],
       commands: TURN,
     }),
   ],

@@ -1,7 +1,7 @@
 import { memoize } from '../../../source/base/memoize.ts';
 import type { Weaver } from '../../../source/demo/world/host.ts';
 import type { Wish } from '../changes.ts';
-import type { Host } from '../world/host.ts';
+import type { Host, Settings } from '../world/host.ts';
 
 export type Change = { readonly id: string; readonly kind: string; readonly wish: Wish };
 
@@ -29,6 +29,8 @@ export class History {
   /** The hosts on which a change stopped weave, with that weave. */
   readonly stopped = new Map<Host, Weaver | null>();
 
+  readonly #found = new Map<Wish, ReadonlyMap<Host, Settings>>();
+
   constructor(peers: readonly Host[]) {
     this.members = new Set(peers.map(({ address }) => address));
   }
@@ -38,6 +40,16 @@ export class History {
     const ticket = `ticket ${this.wishes.size + 1}`;
     this.wishes.set(ticket, wish);
     return ticket;
+  }
+
+  /** A person has begun or resumed the change for this wish. */
+  opened(wish: Wish, hosts: readonly Host[]): void {
+    if (!this.#found.has(wish)) this.#found.set(wish, new Map(hosts.map((host) => [host, host.settings])));
+  }
+
+  /** How the change for this wish found a host. An earlier change of the night may have altered it. */
+  before(wish: Wish, host: Host): Settings {
+    return this.#found.get(wish)?.get(host) ?? host.settings;
   }
 
   started(change: Change): void {

@@ -4,7 +4,7 @@ import { type Change, lockFileOn } from './history.ts';
 import { FIRST_LOOK, troublesOf } from './owners.ts';
 
 /** Why a check should stop this change until somebody has repaired the cluster. Null if nothing should. */
-const needsRepair = ({ kind, wish }: Change, { hosts, history }: Site): string | null => {
+const needsRepair = ({ kind, wish }: Change, { hosts, history, wasSplit }: Site): string | null => {
   const { target, joining = [], leaving = [] } = wish;
   const others = hosts.filter(({ address }) => ![target, ...joining, ...leaving].includes(address));
   const host = hosts.find(({ address }) => address === target);
@@ -15,9 +15,14 @@ const needsRepair = ({ kind, wish }: Change, { hosts, history }: Site): string |
     return 'another change was unlocked halfway';
   if (
     history.restored.has(wish) &&
-    hosts.some((one) => history.skipped.has(one.address) && one.environmentFile !== one.atDusk.file)
+    hosts.some(
+      (one) => history.skipped.has(one.address) && one.environmentFile !== history.before(wish, one).file,
+    )
   )
     return 'a peer was left out of the rollback';
+  const isHealed = [wish, ...history.granted].some((one) => one.kind === 'heal-split');
+  if (wasSplit && !isHealed && troublesOf(hosts).some(({ isShared }) => isShared))
+    return 'the cluster was split before';
   if (others.some((one) => history.members.has(one.address) && isDown(one))) return 'a peer is down';
   if (others.some(({ address, weaver }) => history.removed.has(address) && weaver))
     return 'a dead peer is back';

@@ -5,8 +5,12 @@ import type { Host } from '../world/host.ts';
 import { type Change, type History, named } from './history.ts';
 
 /** Whether a peer is as a change must leave it, or its rollback. */
-export const hasResult = (host: Host, wish: Wish, { restored, accepted }: History): boolean =>
-  restored.has(wish) ? isRestored(host) : (wish.isDoneOn?.(host, accepted) ?? true);
+export const hasResult = (host: Host, wish: Wish, history: History): boolean => {
+  const before = history.before(wish, host);
+  return history.restored.has(wish)
+    ? isRestored(host, before)
+    : (wish.isDoneOn?.(host, before, history.accepted) ?? true);
+};
 
 /** A change that ends as done has its result on every peer, except where a person has skipped a step. */
 export const resultJudge =

@@ -27,13 +27,14 @@ export const unwrap = (command: Command) => {
 export const isChange = ({ effect, name }: Command): boolean =>
   effect === 'changes' && !name.startsWith('lock-') && name !== 'traffic';
 
+/** What a change may alter on a host, at one moment. */
+export type Settings = { readonly file: string | null; readonly weaver: Weaver | null; readonly mtu: number };
+
 /** A host as SSH finds it: it runs the console's commands. */
 export class Host {
   readonly machine: Machine;
   readonly id: string;
   readonly address: string;
-  /** How the night found it. */
-  readonly atDusk: { readonly file: string | null; readonly weaver: Weaver | null; readonly mtu: number };
   readonly lock = new LockPeer();
   /** Commands that write wait here before they start, as behind a slow sudo. */
   readonly stall: Gate;
@@ -47,7 +48,6 @@ export class Host {
     this.machine = machine;
     this.id = machine.host.id;
     this.address = machine.host.address;
-    this.atDusk = { file: this.environmentFile, weaver: this.weaver, mtu: machine.host.path.mtu };
     this.stall = new Gate(machine.world.timeline);
     machine.world.onChange(() => machine.host.up || this.lock.reboot());
   }
@@ -58,6 +58,10 @@ export class Host {
 
   get environmentFile(): string | null {
     return this.machine.files.read(hostPaths.environmentFile);
+  }
+
+  get settings(): Settings {
+    return { file: this.environmentFile, weaver: this.weaver, mtu: this.machine.host.path.mtu };
   }
 
   get hidesLock(): boolean {
