@@ -36,7 +36,7 @@ const isDemoCluster = ({ cluster, hosts }: Inventory): boolean =>
   cluster.startsWith('demo-') && hosts.some(({ address }) => address.startsWith('127.77.'));
 
 /** Opens the log of a change. That of a demo cluster is marked, which keeps it out of `history`. */
-const openLog = (inventory: Inventory, run: string): Journal => {
+export const openLog = (inventory: Inventory, run: string): Journal => {
   const log = openJournal(journalFolder(), run);
   if (!isDemoCluster(inventory)) return log;
   return {

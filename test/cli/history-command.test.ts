@@ -1,8 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { journalFolder } from '../../source/disk/journal.ts';
+import { openLog } from '../../source/cli/session.ts';
+import { journalFolder, loadJournal, readHeadings } from '../../source/disk/journal.ts';
 import { historySchema } from '../../source/findings/history-document.ts';
+import { inventoryOf } from '../support/fleet.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
 import { temporaryFolder } from '../support/keys.ts';
 import { runMain } from '../support/run-main.ts';
 
@@ -83,4 +86,15 @@ it.each([
     stdout: '',
     stderr: expect.stringContaining(why),
   });
+});
+
+it.each([
+  ['a demo cluster', 'demo-healthy', '127.77.0.11', true],
+  ['a real cluster with such a name', 'demo-healthy', '10.0.0.11', false],
+])('marks the log of %s', (_, cluster, address, isDemo) => {
+  vi.stubEnv('XDG_STATE_HOME', join(home.path, address));
+  const log = openLog({ ...inventoryOf(inventoryPeer({ address })), cluster }, 'new');
+  for (const entry of loadJournal(logs, 'bbb')?.entries ?? []) log.append(entry);
+  log.close();
+  expect(readHeadings(journalFolder())).toMatchObject([{ isDemo }]);
 });

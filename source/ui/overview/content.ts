@@ -4,11 +4,12 @@ import { truncate } from '../../base/text/width.ts';
 import type { PeerRow } from '../../cluster/describe/peer-status.ts';
 import type { OverviewRow } from '../../session/overview/overview.ts';
 import type { SummaryText } from '../../session/overview/summary.ts';
+import type { KeyHint } from '../body.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { badgeTone } from '../canvas/palette.ts';
 import { fitText, type Line, line, plainText, type Span, span, wrap } from '../canvas/spans.ts';
 import { type Column, columnWidth, drawTable, layOutTable } from '../canvas/table.ts';
-import { fittingHints, type KeyHint } from '../key-hints.ts';
+import { fittingHints } from '../key-hints.ts';
 import {
   firstLines,
   frameHeight,
