@@ -15,12 +15,12 @@ const untilHeader = (screen: Screen, holds: (header: string) => boolean, limit =
   screen.until((text) => holds(text.split('\n')[0] ?? ''), limit);
 
 export const untilHealthy = (screen: Screen, peers: number) =>
-  untilHeader(screen, (header) => new RegExp(`healthy.* ${peers} of ${peers}.*lock free`).test(header));
+  untilHeader(screen, (header) => new RegExp(`✔ healthy.* ${peers} of ${peers}.*lock free`).test(header));
 
 /** Runs a traffic test from the keyboard. Resolves with whether it proved the traffic. */
 const testTraffic = async (screen: Screen): Promise<boolean> => {
   const isTesting = (header: string) => /\btesting\b/.test(header);
-  // A busy console takes Esc and the key after it for one key, so it may need to be pressed again.
+  // The console refuses a test while it is still checking a peer.
   const start = (tries: number): Promise<unknown> => {
     screen.type('t');
     return untilHeader(screen, isTesting, 3000).catch((error) =>
@@ -78,7 +78,7 @@ export const round = async (demo: DemoCluster, screen: Screen, number: number) =
   await faults.run(`drop ${dropped}`);
   world.cut(...stage.sides);
   await lookAround(screen);
-  await untilHeader(screen, (header) => !header.includes('healthy'));
+  await untilHeader(screen, (header) => !header.includes('✔ healthy'));
   await testTraffic(screen);
 
   await faults.run('heal');
