@@ -38,10 +38,13 @@ const PASSWORD_FILE = 'test/simulation/files/password';
 
 const passwordInUse = ({ machine }: Host) => machine.host.weaver?.options.password;
 
-const hasNewPassword = (host: Host, before: Settings): boolean =>
-  ![null, passwordIn(before.file)].includes(passwordIn(host.environmentFile)) &&
+const hasPassword = (host: Host): boolean =>
+  passwordIn(host.environmentFile) !== null &&
   passwordInUse(host) === passwordIn(host.environmentFile) &&
   modeOf(host.machine.files, hostPaths.environmentFile) === '600';
+
+const hasNewPassword = (host: Host, before: Settings): boolean =>
+  hasPassword(host) && passwordInUse(host) !== passwordIn(before.file);
 
 const set = (name: string, value: string, isApplied = (_: Host) => true): Wish => ({
   kind: 'set',
@@ -92,8 +95,7 @@ export const changes: Readonly<Record<ChangeVerb, Meaning>> = {
     kind: 'bootstrap',
     target: null,
     args: { encrypt: true, range: '10.40.0.0/16' },
-    isDoneOn: (host, before) =>
-      hasNewPassword(host, before) && host.machine.host.weaver?.options.range === '10.40.0.0/16',
+    isDoneOn: (host) => hasPassword(host) && host.machine.host.weaver?.options.range === '10.40.0.0/16',
   }),
   heal: () => ({ kind: 'heal-split', target: null }),
   'restart-all': () => ({ kind: 'restart-all', target: null, isDoneOn: wasRestarted }),
@@ -104,9 +106,8 @@ export const changes: Readonly<Record<ChangeVerb, Meaning>> = {
     target: null,
     args: { passwordFile: PASSWORD_FILE },
     isDoneOn: (host, before, accepted) =>
-      hasNewPassword(host, before) &&
-      (accepted.has('password-substitute') ||
-        `${passwordInUse(host)}\n` === readFileSync(PASSWORD_FILE, 'utf8')),
+      (hasPassword(host) && `${passwordInUse(host)}\n` === readFileSync(PASSWORD_FILE, 'utf8')) ||
+      (accepted.has('password-substitute') && hasNewPassword(host, before)),
   }),
   'password-off': () => ({
     kind: 'password-off',

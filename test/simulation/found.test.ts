@@ -125,6 +125,16 @@ it.each([
     'anna sees finished',
   ],
   [
+    'the same chosen password may be set twice',
+    'seed 206 peers 3; 70s password-from-file anna; ran:lock-release#1+0.1s password-from-file ben',
+    'ben sees finished',
+  ],
+  [
+    'the header is not green over the new host of a replacement',
+    'seed 14289 peers 3 encrypted; 70s replace anna h2,h4; ran:lock-release#3 cut sender receiver 0s',
+    'anna sees finished',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s',
     'the config here has 10.0.0.3 instead',

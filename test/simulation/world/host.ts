@@ -61,7 +61,7 @@ export class Host {
   }
 
   get settings(): Settings {
-    return { file: this.environmentFile, weaver: this.weaver, mtu: this.machine.host.path.mtu };
+    return { file: this.environmentFile, weaver: this.machine.host.weaver, mtu: this.machine.host.path.mtu };
   }
 
   get hidesLock(): boolean {
