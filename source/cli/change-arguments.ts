@@ -59,8 +59,10 @@ export const splitClusterFromChange = <Options extends CommonOptions>(
   options: Options,
 ) => {
   const spec = procedures[selectedKind(verb, options)];
-  const hosts = spec.scope === 'cluster' && spec.members !== 'new' ? 0 : 1;
-  return splitClusterWord(words, options, hosts + positionalSpecs(spec.params?.args).length);
+  // An optional peer counts as needed: `upgrade --back PEER` must never become a rollback of all peers.
+  const single = positionalSpecs(spec.params?.args).filter(([, { syntax }]) => !syntax.includes('...'));
+  const needed = (spec.scope === 'cluster' ? 0 : 1) + single.length;
+  return splitClusterWord(words, options, { needed, takesHosts: needed > 0 || spec.members === 'new' });
 };
 
 /**

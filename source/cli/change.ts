@@ -66,7 +66,7 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
     .description('resume an unfinished change')
     .argument('[CLUSTER]', 'a cluster of the config file; a host is not needed, because the lock knows it')
     .action((word: string | undefined, options: CommonOptions) =>
-      start((all) => runResumeCommand(splitClusterWord([word ?? []].flat(), all, 0).options), options),
+      start((all) => runResumeCommand(splitClusterWord([word ?? []].flat(), all).options), options),
     );
 };
 

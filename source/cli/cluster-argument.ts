@@ -53,9 +53,11 @@ const hasHost = (entry: ConfigEntry | undefined, word: string): boolean =>
   entry.problem === undefined &&
   entry.config.hosts.some(({ address, host }) => word === address || word === host);
 
+/** How many words a command needs for itself, and whether the first may be a host. */
+type OwnWords = { readonly needed?: number; readonly takesHosts?: boolean };
+
 /**
- * Splits the arguments of a command into the cluster, if the first one names it, and the command's own `words`. `needed`
- * is the number of words that the command needs for itself.
+ * Splits the arguments of a command into the cluster, if the first one names it, and the command's own `words`.
  *
  * A cluster that was saved from one host has the name of that host. So where the command has a cluster without the word,
  * a host of that cluster stays a host, and so does a word that the command can't do without.
@@ -63,7 +65,7 @@ const hasHost = (entry: ConfigEntry | undefined, word: string): boolean =>
 export const splitClusterWord = <Options extends Selection>(
   words: readonly string[],
   options: Options,
-  needed: number,
+  { needed = 0, takesHosts = false }: OwnWords = {},
 ): { readonly options: Options; readonly words: readonly string[] } => {
   const [first, ...rest] = words;
   const typed = typedOptions(options);
@@ -71,6 +73,6 @@ export const splitClusterWord = <Options extends Selection>(
   const entries = configuredEntries(options);
   const isOnlyCluster = entries.length === 1;
   const implied = isOnlyCluster ? entries[0] : entries.find(({ name }) => name === options.cluster);
-  const isOwnWord = needed > 0 && (hasHost(implied, first) || (isOnlyCluster && rest.length < needed));
+  const isOwnWord = (takesHosts && hasHost(implied, first)) || (isOnlyCluster && rest.length < needed);
   return isOwnWord ? { options, words } : { options: { ...typed, cluster: first }, words: rest };
 };

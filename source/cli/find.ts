@@ -58,7 +58,7 @@ const runFind = async (given: Options & { readonly words: readonly string[] }): 
   // A single word is always the query: a container may have the name of a cluster.
   const hasCluster = given.words.length > 1 && given.snapshot === undefined;
   const { options, words } = hasCluster
-    ? splitClusterWord(given.words, given, 0)
+    ? splitClusterWord(given.words, given)
     : { options: given, words: given.words };
   const [typed, ...more] = words;
   if (more.length > 0)

@@ -87,7 +87,7 @@ const readPlanWords = (given: PlanOptions) => {
   const all = [given.word, ...given.hosts];
   const first = changeKindsByCommand.has(given.word)
     ? { options: given, words: all }
-    : splitClusterWord(all, given, 0);
+    : splitClusterWord(all, given);
   const [word = given.word, ...rest] = first.words;
   const verb = changeKindsByCommand.get(word);
   if (verb === undefined)
