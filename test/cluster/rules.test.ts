@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { configTable, syncSources } from '../../source/cluster/describe/config-table.ts';
+import { configRows } from '../../source/cluster/describe/config-rows.ts';
+import { syncSources } from '../../source/cluster/describe/config-table.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { PeerReport } from '../../source/weave/peer-report.ts';
 import { file, known } from '../support/host-mesh.ts';
@@ -29,14 +30,17 @@ const viewOf = (...peers: readonly Peer[]) =>
     { now: 2000 },
   );
 
-/** The cells of one peer that are not ok. */
-const cellsOf = (peer: number, ...peers: readonly Peer[]): string =>
-  configTable(viewOf(...peers))
-    .columns.flatMap(({ title, cells }) => {
-      const { state = 'ok', word = '' } = cells[peer] ?? {};
-      return state === 'ok' ? [] : [state === 'unknown' ? `${title}?` : `${title}: ${word}`];
-    })
-    .join(', ');
+/** What the config screen says of the second peer: each difference, and each setting that is not known there. */
+const saidOfSecond = (...peers: readonly Peer[]): string =>
+  configRows(viewOf(...peers))
+    .flatMap(({ label, value, differences, unknown }) => [
+      ...differences.map(
+        ({ peers: differing, text }) =>
+          `${label}${differing.join() === ids[1] ? '' : ' elsewhere'}: ${text}.`,
+      ),
+      ...(value !== null && unknown.includes(ids[1] ?? '') ? [`${label}?`] : []),
+    ])
+    .join(' ');
 
 const password = (digest: string | null, over: Partial<PeerReport> = { encryption: true }): Peer => ({
   file: {
@@ -49,91 +53,77 @@ const unit = (over: Parameters<typeof unitFacts>[0]): Peer => ({ host: { unit: k
 const settings = (given: Record<string, string>): Peer => ({ file: { settings: given } });
 
 describe('the config screen', () => {
-  it.each<readonly [string, Peer, string, string]>([
-    ['nothing', {}, '', ''],
-    ['another list', { file: { peers: ids.slice(1, 2) } }, 'PEERS: differs', 'PEERS on h2: lacks h1 h3.'],
-    [
-      'an entry twice',
-      { file: { peers: [...ids, '10.77.0.11'] } },
-      'PEERS: differs',
-      'PEERS on h2: names h1 twice.',
-    ],
-    ['no PEERS', { file: { peers: null } }, 'PEERS: differs', 'PEERS on h2: not set.'],
+  it.each<readonly [string, Peer, string]>([
+    ['nothing', {}, ''],
+    ['another list', { file: { peers: ids.slice(1, 2) } }, 'PEERS: lacks h1 h3.'],
+    ['an entry twice', { file: { peers: [...ids, '10.77.0.11'] } }, 'PEERS: names h1 twice.'],
+    ['no PEERS', { file: { peers: null } }, 'PEERS: not set.'],
     [
       'no file',
       { file: { state: 'missing', peers: null, settings: {} } },
-      'PEERS: differs',
-      'PEERS on h2: not set.',
+      'PEERS: not set. Settings file: none.',
     ],
     [
       'an unreadable file',
       { file: { state: 'unreadable', peers: null, settings: {} } },
-      'PEERS?, password?, variables?, in use?',
-      '',
+      'Password? Password in use? PEERS? Settings?',
     ],
     [
       'a hidden value',
       { file: { settings: { PEERS: '', WEAVE_MTU: '1400', X: '(removed)' }, hidden: { X: 'a' } } },
-      'variables: differs',
-      'Settings on h2: X another value (hidden), the others not set.',
+      'Settings: X another value (hidden), the others not set.',
     ],
     [
       'another value',
       settings({ PEERS: '', WEAVE_MTU: '1300' }),
-      'variables: differs',
-      'Settings on h2: WEAVE_MTU 1300, the others 1400.',
+      'Settings: WEAVE_MTU 1300, the others 1400.',
     ],
     [
       'a launch option',
       settings({ PEERS: '--no-dns', WEAVE_MTU: '1400' }),
-      'variables: differs',
-      'Settings on h2: launch options --no-dns, the others not set.',
+      'Settings: launch options --no-dns, the others not set.',
     ],
-    [
-      'a password',
-      password('x'),
-      'password: set, encryption: on',
-      'WEAVE_PASSWORD on h2: set, the others have none. Encryption on h2: on, the others off.',
-    ],
+    ['a password', password('x'), 'Encryption: on. Password: set, the others have none.'],
     [
       'a password that weave does not use',
       password('x', {}),
-      'password: set, in use: not used',
-      'WEAVE_PASSWORD on h2: set, the others have none. WEAVE_PASSWORD on h2: set in the file, but weave runs without it.',
+      'Password: set, the others have none. Password in use: set in the file, but weave runs without it.',
     ],
-    ['another unit', unit({ digest: 'bb' }), 'unit: differs', 'Unit file on h2: differs from the others.'],
+    ['another unit', unit({ digest: 'bb' }), 'Unit file: differs from the others.'],
     [
       'no unit',
       unit({ load: 'not-found', digest: null, enabled: '' }),
-      'unit: differs, boot?',
-      'Unit file on h2: differs from the others.',
+      'Unit file: differs from the others. Start at boot?',
     ],
-    ['a disabled unit', unit({ enabled: 'disabled' }), 'boot: disabled', 'Start at boot on h2: disabled.'],
-    ['an unknown unit', { host: { unit: unknownFact } }, 'unit?, boot?', ''],
-    [
-      'another version',
-      { report: { version: '2.8.0' } },
-      'version: 2.8.0',
-      'Weave version on h2: 2.8.0, the others 2.8.1.',
-    ],
-    ['a wrong clock', { skew: 75_400 }, 'clock: +75 s', 'Clock on h2: 75 s ahead.'],
-    ['a nearly right clock', { skew: 59_000 }, '', ''],
-    [
-      'other targets',
-      { report: { targets: [] } },
-      'targets: differs',
-      'Peer list in use on h2: lacks h1 h3 10.77.0.14 10.77.0.15.',
-    ],
-    ['no report', { report: null }, 'version?, range?, encryption?, in use?, targets?', ''],
-  ])('of three peers, of which one has %s', (_, peer, cells, sentences) => {
-    expect([cellsOf(0, {}, peer), cellsOf(1, {}, peer)]).toEqual(['', cells]);
-    expect(configTable(viewOf({}, peer)).differences.join(' ')).toBe(sentences);
+    ['a disabled unit', unit({ enabled: 'disabled' }), 'Start at boot: disabled.'],
+    ['an unknown unit', { host: { unit: unknownFact } }, 'Unit file? Start at boot?'],
+    ['another version', { report: { version: '2.8.0' } }, 'Weave version: 2.8.0.'],
+    ['a wrong clock', { skew: 75_400 }, 'Clock: 75 s ahead.'],
+    ['a nearly right clock', { skew: 59_000 }, ''],
+    ['other targets', { report: { targets: [] } }, 'PEERS in use: lacks h1 h3 10.77.0.14 10.77.0.15.'],
+    ['no report', { report: null }, 'Weave version? IP range? Encryption? Password in use? PEERS in use?'],
+  ])('of three peers, of which one has %s', (_, peer, said) => {
+    expect(saidOfSecond({}, peer)).toBe(said);
+  });
+
+  it('has each value once, and says of the password only that it is set', () => {
+    const rows = configRows(viewOf(password('x'), password('x'), password('x')));
+    expect(Object.fromEntries(rows.map(({ label, value }) => [label, value]))).toMatchObject({
+      'Weave version': '2.8.1',
+      'IP range': '10.32.0.0/12',
+      Encryption: 'on',
+      Password: 'set',
+      PEERS: ids.join(' '),
+      Settings: 'WEAVE_MTU=1400 --no-restart',
+    });
   });
 
   it('compares passwords by digest, if all hosts have one', () => {
-    expect(cellsOf(1, password('x'), password('y'), password('x'))).toBe('password: set');
-    expect(cellsOf(1, password('x'), password(null), password('x'))).toBe('');
-    expect(cellsOf(1, password('x'), {}, password('x'))).toContain('password: none');
+    expect(saidOfSecond(password('x'), password('y'), password('x'))).toBe(
+      'Password: another one than the others have.',
+    );
+    expect(saidOfSecond(password('x'), password(null), password('x'))).toBe('');
+    expect(saidOfSecond(password('x'), {}, password('x'))).toContain('Password: not set.');
   });
 
   it('offers the peer with the fewest differences first, to copy its files', () => {

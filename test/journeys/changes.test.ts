@@ -102,7 +102,7 @@ describe.concurrent('a person at the keyboard', () => {
     const before = pids();
     await screen.until(/quorum ok: 5 of 5/);
     screen.type('A');
-    await screen.until(/CONFIG: 3 peers differ[\s\S]*PEERS on h3: lacks h5/);
+    await screen.until(/CONFIG: 3 peers differ[\s\S]*h3: lacks h5/);
     screen.type('A');
     await screen.until(/WHICH HOST HAS THE RIGHT FILES\?[\s\S]*h1 +127\.77\.0\.11 +looks right/);
     screen.type(keys.enter);

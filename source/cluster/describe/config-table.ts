@@ -1,24 +1,12 @@
 import { memoize } from '../../base/memoize.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import {
-  consistencyRules,
-  passwordRule,
-  settingsRule,
-  startAtBootRule,
-  unitRule,
-} from '../rules/consistency-rules.ts';
+import { passwordRule, settingsRule, startAtBootRule, unitRule } from '../rules/consistency-rules.ts';
 import { peerListRule } from '../rules/peer-list-rules.ts';
-import { createRuleContext, describeProblems, type Rule, type RuleResult } from '../rules/rule.ts';
+import { createRuleContext, type Rule } from '../rules/rule.ts';
 import { withHostNames } from './peer-status.ts';
 
 type Peers = Pick<ClusterView, 'peers' | 'outside'>;
-
-/** The content of the config screen: a column for each rule with a cell for each peer, and a sentence for each difference. */
-export type ConfigTable = {
-  readonly columns: readonly { readonly title: string; readonly cells: readonly RuleResult[] }[];
-  readonly differences: readonly string[];
-};
 
 const checkPeers = (rules: readonly Rule[], { peers }: Peers) => {
   const cluster = createRuleContext(peers.map(({ host }) => host));
@@ -51,14 +39,3 @@ export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
     .map(({ id }) => ({ id, differences: differencesOn(id) }))
     .toSorted((a, b) => a.differences.length - b.differences.length);
 });
-
-/** Checks all consistency rules on the peers, and returns the content of the config screen. */
-export const configTable = (view: Peers): ConfigTable => {
-  const checked = checkPeers(consistencyRules, view);
-  return {
-    columns: checked.map(({ rule, cells }) => ({ title: rule.column ?? rule.id, cells })),
-    differences: checked
-      .flatMap(({ rule, cells }) => describeProblems(rule, cells))
-      .map((text) => withHostNames(view, text)),
-  };
-};

@@ -25,10 +25,8 @@ export const overruleNewcomers = (
   if (outvoted.length === 0 || usual.length === 0 || !usual.every(isNew) || outvoted.some(isNew))
     return results;
   return results.map((result) => {
-    const { host, state, word } = result;
+    const { host, state } = result;
     if (state === 'unknown') return result;
-    return state === 'ok'
-      ? problemResult(host, `not as on ${listNames(outvoted)}`, word)
-      : okResult(host, word);
+    return state === 'ok' ? problemResult(host, `not as on ${listNames(outvoted)}`) : okResult(host);
   });
 };

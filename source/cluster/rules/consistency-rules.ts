@@ -25,11 +25,10 @@ type SameValue = Omit<Rule, 'check'> & {
   /** Returns the value of a host; null if it is not known. */
   readonly read: (host: Host, all: readonly Host[]) => string | null;
   readonly reason: (own: string, usual: string) => string;
-  readonly word?: (own: string) => string;
 };
 
 /** Creates a rule that all hosts have the same value. The most common value counts as the right one. */
-const majorityRule = ({ read, reason, word, ...given }: SameValue): Rule => ({
+const majorityRule = ({ read, reason, ...given }: SameValue): Rule => ({
   ...given,
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
@@ -38,7 +37,7 @@ const majorityRule = ({ read, reason, word, ...given }: SameValue): Rule => ({
     return ids.map((id, index) => {
       const own = values[index] ?? null;
       if (own === null || usual === null) return unknownResult(id);
-      return own === usual ? okResult(id, word?.(own)) : problemResult(id, reason(own, usual), word?.(own));
+      return own === usual ? okResult(id) : problemResult(id, reason(own, usual));
     });
   },
 });
@@ -54,9 +53,7 @@ const unlessFileMissing = (rule: Rule): Rule => ({
   check: (cluster, ids) =>
     rule
       .check(cluster, ids)
-      .map((result) =>
-        lacksFile(cluster.hosts.get(result.host)) ? okResult(result.host, 'no file') : result,
-      ),
+      .map((result) => (lacksFile(cluster.hosts.get(result.host)) ? okResult(result.host) : result)),
 });
 
 /** Returns the password of a host; null if it is not known. */
@@ -82,7 +79,6 @@ export const passwordRule: Rule = unlessFileMissing(
       const hasDigests = all.map(passwordOf).every((other) => !other?.value || other.digest);
       return (hasDigests && own.digest) || 'set';
     },
-    word: (own) => (own === '' ? 'none' : 'set'),
     reason: (own, usual) => {
       if (own === '') return 'not set';
       return usual === '' ? 'set, the others have none' : 'another one than the others have';
@@ -98,7 +94,6 @@ export const passwordInUseRule: Rule = {
   id: 'password-in-use',
   subject: PASSWORD,
   headline: 'Old password in use',
-  column: 'in use',
   title: 'Weave runs with the password of its file',
   from: 'host',
   action:
@@ -109,12 +104,12 @@ export const passwordInUseRule: Rule = {
       if (own === null || host.report === null) return unknownResult(host.id);
       const running = host.facts?.file.runningPasswordDigest ?? null;
       if (own.digest !== null && running !== null && own.digest !== running)
-        return problemResult(host.id, 'changed in the file since weave started', 'old');
+        return problemResult(host.id, 'changed in the file since weave started');
       const next = host.facts && nextLaunch(host.facts);
       if (own.value === '' && host.report.encryption && next?.hasAllOptions && next.hasAllVariables)
-        return problemResult(host.id, 'removed from the file since weave started', 'old');
+        return problemResult(host.id, 'removed from the file since weave started');
       return own.value !== '' && host.report.encryption === false
-        ? problemResult(host.id, 'set in the file, but weave runs without it', 'not used')
+        ? problemResult(host.id, 'set in the file, but weave runs without it')
         : okResult(host.id);
     }),
 };
@@ -234,7 +229,7 @@ export const startAtBootRule: Rule = {
     selectHosts(cluster, ids).map(({ id, unit }) => {
       const starts = unit === null || unit.load === 'not-found' ? null : startsAtBoot(unit.enabled);
       if (unit === null || starts === null) return unknownResult(id);
-      return starts ? okResult(id, unit.enabled) : problemResult(id, unit.enabled, unit.enabled);
+      return starts ? okResult(id) : problemResult(id, unit.enabled);
     }),
 };
 
@@ -246,7 +241,6 @@ export const versionRule: Rule = majorityRule({
   from: 'weave',
   action: 'Finish the upgrade, one peer at a time.',
   read: ({ report }) => report?.version || null,
-  word: String,
   reason: bothValues,
 });
 
@@ -283,7 +277,6 @@ export const encryptionRule: Rule = majorityRule({
   from: 'weave',
   action: `Set the same ${PASSWORD} everywhere (sync config), then restart the peers that differ.`,
   read: ({ report }) => (report?.encryption == null ? null : report.encryption ? 'on' : 'off'),
-  word: String,
   reason: bothValues,
 });
 
@@ -304,11 +297,7 @@ export const clockRule: Rule = {
       const off = Math.round((skew - middle) / 1000);
       return Math.abs(skew - middle) <= CLOCK_TOLERANCE
         ? okResult(id)
-        : problemResult(
-            id,
-            `${Math.abs(off)} s ${off < 0 ? 'behind' : 'ahead'}`,
-            `${off > 0 ? '+' : ''}${off} s`,
-          );
+        : problemResult(id, `${Math.abs(off)} s ${off < 0 ? 'behind' : 'ahead'}`);
     });
   },
 };
@@ -319,7 +308,7 @@ export const clockSpread = (hosts: readonly Host[]): Millis => {
   return skews.length === 0 ? 0 : Math.max(...skews) - Math.min(...skews);
 };
 
-/** All rules that compare the peers, in the order of the columns of the config screen. */
+/** All rules that compare the peers. */
 export const consistencyRules: readonly Rule[] = [
   peerListRule,
   passwordRule,

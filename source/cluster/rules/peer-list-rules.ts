@@ -85,7 +85,6 @@ export const hasNoFullList = (cluster: RuleContext, ids: readonly HostAddress[])
 export const peerListRule: Rule = {
   id: 'lists',
   subject: 'PEERS',
-  column: 'PEERS',
   title: 'PEERS is the same on all hosts',
   from: 'host',
   action: 'Sync the config.',

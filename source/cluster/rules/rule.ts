@@ -28,8 +28,6 @@ export const createRuleContext = (
 export type RuleResult = {
   readonly host: HostAddress;
   readonly state: 'ok' | 'problem' | 'unknown';
-  /** A few words for a table. */
-  readonly word: string;
   /** What is wrong, to follow `SUBJECT on HOSTS: `. */
   readonly reason: string;
 };
@@ -41,8 +39,6 @@ export type Rule = {
   readonly subject: string;
   /** What is wrong, to stand before `on HOSTS`; default: SUBJECT differs. */
   readonly headline?: string;
-  /** Its column on the config screen; default: its id. */
-  readonly column?: string;
   /** The sentence that is true if it holds. */
   readonly title: string;
   /** The source of its data: weave's report, or the facts of the host. */
@@ -54,26 +50,15 @@ export type Rule = {
 };
 
 /** Creates the result for a host on which a rule holds. */
-export const okResult = (host: HostAddress, word = 'same'): RuleResult => ({
-  host,
-  state: 'ok',
-  word,
-  reason: '',
-});
+export const okResult = (host: HostAddress): RuleResult => ({ host, state: 'ok', reason: '' });
 /** Creates the result for a host on which a rule fails. */
-export const problemResult = (host: HostAddress, reason: string, word = 'differs'): RuleResult => ({
+export const problemResult = (host: HostAddress, reason: string): RuleResult => ({
   host,
   state: 'problem',
-  word,
   reason,
 });
 /** Creates the result for a host whose data is missing. */
-export const unknownResult = (host: HostAddress): RuleResult => ({
-  host,
-  state: 'unknown',
-  word: 'unknown',
-  reason: '',
-});
+export const unknownResult = (host: HostAddress): RuleResult => ({ host, state: 'unknown', reason: '' });
 
 /** Returns the results that are problems. */
 export const failedResults = (results: readonly RuleResult[]): readonly RuleResult[] =>

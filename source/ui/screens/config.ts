@@ -1,59 +1,76 @@
-import { plural } from '../../base/text/formatting.ts';
-import { type ConfigTable, configTable } from '../../cluster/describe/config-table.ts';
+import { groupsBy } from '../../base/majority.ts';
+import { formatNameRange, plural } from '../../base/text/formatting.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { type ConfigRow, configRows } from '../../cluster/describe/config-rows.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
-import { failedResults } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { Tone } from '../canvas/palette.ts';
-import { blank, type Line, span, wrapWithLabel } from '../canvas/spans.ts';
-import { type Column, columnWidth, drawTable } from '../canvas/table.ts';
+import { blank, fitText, type Line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { drawPage } from './page.ts';
 
-const signs = { ok: '✔', problem: '▲', unknown: '?' } as const;
-const tones: Readonly<Record<keyof typeof signs, Tone>> = { ok: 'good', problem: 'warning', unknown: 'info' };
+/** The width of the names of the settings, with the gap behind them. */
+const labelWidth = 17;
 
-/** The width of a cell: a symbol, a word and a gap. */
-const cellWidth = 12;
+const namesOf = (view: ClusterView, ids: readonly HostAddress[]): string =>
+  formatNameRange(ids.map((id) => displayName(view, id)));
 
-/** Draws the table of peers and settings. A table that is too wide is split into blocks below each other. */
-function tableLines(
-  { model: { view }, columns: room }: ScreenContext,
-  { columns }: ConfigTable,
-  peers: readonly HostAddress[],
-): readonly Line[] {
-  const name: Column<HostAddress> = { cell: (id) => displayName(view, id), minWidth: 4, padding: [1, 2] };
-  const rules = columns.map(
-    ({ title, cells }): Column<HostAddress> => ({
-      title,
-      width: cellWidth,
-      cell: (id) => {
-        const { state = 'unknown', word = 'unknown' } = cells.find(({ host }) => host === id) ?? {};
-        return span(`${signs[state]} ${word}`, tones[state]);
-      },
-    }),
-  );
-  const perBlock = Math.max(1, Math.floor((room - columnWidth(name, peers) - 3) / cellWidth));
-  return Array.from({ length: Math.ceil(rules.length / perBlock) }, (_, at) =>
-    rules.slice(at * perBlock, (at + 1) * perBlock),
-  ).flatMap((block) => [...drawTable([name, ...block], peers), blank]);
+const isFaulty = ({ differences, mayDiffer }: ConfigRow): boolean => differences.length > 0 && !mayDiffer;
+
+/** Draws a setting: its usual value, and below it each other value with the peers that have it. */
+function rowLines(view: ClusterView, row: ConfigRow, columns: number): readonly Line[] {
+  const { label, value, differences } = row;
+  const isUnknown = value === null && differences.length === 0;
+  const sign = isFaulty(row) ? span(' ▲ ', 'warning') : isUnknown ? span(' ? ', 'info') : span(' ✔ ', 'good');
+  const others = differences.map(({ peers, text }) => `${namesOf(view, peers)}: ${text}`);
+  const texts = isUnknown ? ['not known'] : [value ?? [], others].flat();
+  return texts
+    .flatMap((text, at) =>
+      wrapWithLabel(
+        span(fitText(at === 0 ? label : '', labelWidth), 'dim'),
+        text,
+        Math.max(labelWidth + 10, columns - 4),
+        isFaulty(row) && others.includes(text) ? 'strong' : 'plain',
+      ),
+    )
+    .map((parts, at) => [at === 0 ? sign : span('   '), ...parts]);
 }
 
-/** Draws the screen that compares the files and settings that should be the same on all peers. */
+/** Draws a sentence for each group of peers that could not be compared in the same settings. */
+function unknownLines(view: ClusterView, rows: readonly ConfigRow[], columns: number): readonly Line[] {
+  const known = rows.filter(({ unknown }) => unknown.length < view.peers.length);
+  const missingOn = (id: HostAddress) => known.filter(({ unknown }) => unknown.includes(id));
+  const ids = view.peers.map(({ id }) => id).filter((id) => missingOn(id).length > 0);
+  const labels = (id: HostAddress) =>
+    missingOn(id)
+      .map(({ label }) => label)
+      .join(', ');
+  return groupsBy(ids, labels).flatMap((same) => {
+    const text =
+      missingOn(same[0]).length === known.length
+        ? `Nothing is known of ${namesOf(view, same)}.`
+        : `Not known of ${namesOf(view, same)}: ${labels(same[0])}.`;
+    return wrapWithLabel(span(' ? ', 'info'), text, columns - 1);
+  });
+}
+
+/** Draws the screen with the settings of the cluster: each value once, and the peers that differ. Differences come first. */
 export function configScreen(context: ScreenContext): Drawing {
-  const table = configTable(context.model.view);
-  const ids = context.model.view.peers.map(({ id }) => id);
-  const differing = failedResults(table.columns.flatMap(({ cells }) => cells)).map(({ host }) => host);
-  const isUnread = table.columns.some(({ cells }) => cells.every(({ state }) => state === 'unknown'));
-  const differingPeers = ids.filter((id) => differing.includes(id));
-  const words = table.differences.flatMap((text) => wrapWithLabel(' ▲ ', text, context.columns - 1));
-  const same = isUnread ? 'no difference found' : 'the same on all peers';
+  const { model, columns } = context;
+  const { view } = model;
+  const rows = configRows(view);
+  const faulty = rows.filter(isFaulty);
+  const differing = new Set(faulty.flatMap(({ differences }) => differences.flatMap(({ peers }) => peers)));
+  const isWhole = rows.every(({ unknown, mayDiffer }) => mayDiffer || unknown.length === 0);
+  const same = isWhole ? 'the same on all peers' : 'no difference found';
+  const blocks = [
+    faulty.flatMap((row) => rowLines(view, row, columns)),
+    unknownLines(view, rows, columns),
+    rows.filter((row) => !isFaulty(row)).flatMap((row) => rowLines(view, row, columns)),
+  ].filter((block) => block.length > 0);
   return drawPage(context, 'config', {
-    title: `CONFIG: ${differingPeers.length === 0 ? same : plural(differingPeers.length, 'peer differs', 'peers differ')}`,
-    lines: [
-      ...tableLines(context, table, [...differingPeers, ...ids.filter((id) => !differingPeers.includes(id))]),
-      ...words,
-    ],
-    name: 'the config differences',
+    title: `CONFIG: ${differing.size === 0 ? same : plural(differing.size, 'peer differs', 'peers differ')}`,
+    lines: blocks.flatMap((block) => [blank, ...block]).slice(1),
+    name: 'the config',
   });
 }

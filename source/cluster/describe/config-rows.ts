@@ -1,0 +1,159 @@
+import { groupsBy, mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { formatNameRange, plural } from '../../base/text/formatting.ts';
+import { REDACTED } from '../../base/text/secret.ts';
+import { displayPath } from '../../host/files/unit-directives.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { Host } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { analyzeStartup } from '../../host/startup/startup.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import * as rules from '../rules/consistency-rules.ts';
+import { activePeerListRule, peerListRule } from '../rules/peer-list-rules.ts';
+import {
+  createRuleContext,
+  failedResults,
+  okResult,
+  problemResult,
+  type Rule,
+  type RuleResult,
+  selectHosts,
+  unknownResult,
+} from '../rules/rule.ts';
+import { withHostNames } from './peer-status.ts';
+
+/** One setting on the config screen: the value that most peers have, and the peers that have another. */
+export type ConfigRow = {
+  readonly label: string;
+  /** Null if no peer tells it, or if none has it right. */
+  readonly value: string | null;
+  /** Whether a difference does no harm, as with the version of Docker. */
+  readonly mayDiffer: boolean;
+  readonly differences: readonly { readonly peers: readonly HostAddress[]; readonly text: string }[];
+  readonly unknown: readonly HostAddress[];
+};
+
+/** Returns the value of a setting on a host, for people; null if it is not known. */
+type ValueOf = (host: Host, view: ClusterView) => string | null | undefined;
+
+/** A setting. Without a `rule`, its values are compared as they are. A `value` that is a text says that the rule holds. */
+type Setting = {
+  readonly label: string;
+  readonly mayDiffer?: true;
+  /** Whether a peer that differs is shown with its own value, in place of the rule's sentence. */
+  readonly showsOwn?: true;
+} & (
+  | { readonly rule: Rule; readonly value: ValueOf | string }
+  | { readonly rule?: undefined; readonly value: ValueOf }
+);
+
+/** The most entries of PEERS that are listed. */
+const MAX_ENTRIES = 12;
+
+const peerList: ValueOf = ({ facts }, view) => {
+  const entries = facts && analyzeStartup(facts).peers;
+  if (!entries) return null;
+  if (entries.length === 0) return 'not set';
+  if (entries.length <= MAX_ENTRIES) return entries.join(' ');
+  const names = formatNameRange(entries.map((entry) => withHostNames(view, entry)));
+  return `${plural(entries.length, 'entry', 'entries')}${names.includes(' ') ? '' : `: ${names}`}`;
+};
+
+/** Lists the variables of the environment files and the launch options, without PEERS and the password. */
+const settingsOf = memoize((facts: HostFacts): string => {
+  const { variables, holders, options } = analyzeStartup(facts);
+  const assignments = [...variables].flatMap(([name, { value, file }]) =>
+    file && value !== '' && name !== 'WEAVE_PASSWORD' && !holders.includes(name) ? `${name}=${value}` : [],
+  );
+  const flags = options.flatMap(({ option, value }) =>
+    option === null || option === 'password' ? [] : `--${option}${value === '' ? '' : `=${value}`}`,
+  );
+  return [...assignments, ...flags].join(' ').replaceAll(REDACTED, '(hidden)') || 'none';
+});
+
+const rangeOf: ValueOf = ({ report }) => {
+  const { range, defaultSubnet } = report?.ipam ?? {};
+  return (
+    range && (defaultSubnet && defaultSubnet !== range ? `${range}, default subnet ${defaultSubnet}` : range)
+  );
+};
+
+const mtuOf: ValueOf = ({ facts }) => {
+  const bridge = facts?.path?.bridge;
+  return bridge?.known && bridge.value.state !== 'missing' ? `${bridge.value.mtu}` : null;
+};
+
+const dockerOf: ValueOf = ({ facts }) => {
+  const docker = facts?.start.docker;
+  return typeof docker === 'string' ? docker : docker?.version;
+};
+
+const filesOf: ValueOf = ({ facts }) =>
+  facts &&
+  (analyzeStartup(facts)
+    .files.flatMap(({ name, state }) => (state === 'missing' ? [] : displayPath(name)))
+    .join(' ') ||
+    'none');
+
+const unitOf: ValueOf = ({ facts, unit }) => {
+  if (unit?.load === 'not-found') return 'no unit';
+  const dropIns = facts?.setup?.dropIns.length ?? 0;
+  return `${facts?.setup?.unit ?? 'weave.service'}${dropIns === 0 ? '' : `, with ${plural(dropIns, 'drop-in')}`}`;
+};
+
+const passwordOf: ValueOf = ({ facts }) =>
+  facts && (analyzeStartup(facts).password?.value ? 'set' : 'not set');
+
+/** The settings of the config screen, in its order. */
+const settings: readonly Setting[] = [
+  { label: 'Weave version', rule: rules.versionRule, value: ({ report }) => report?.version, showsOwn: true },
+  { label: 'IP range', rule: rules.rangeRule, value: rangeOf, showsOwn: true },
+  { label: 'MTU', value: mtuOf },
+  {
+    label: 'Encryption',
+    rule: rules.encryptionRule,
+    value: ({ report }) => (report?.encryption ? 'on' : 'off'),
+    showsOwn: true,
+  },
+  { label: 'Password', rule: rules.passwordRule, value: passwordOf },
+  { label: 'Password in use', rule: rules.passwordInUseRule, value: 'as in the file' },
+  { label: 'PEERS', rule: peerListRule, value: peerList },
+  { label: 'PEERS in use', rule: activePeerListRule, value: 'as in the file' },
+  { label: 'Settings', rule: rules.settingsRule, value: ({ facts }) => facts && settingsOf(facts) },
+  { label: 'Settings file', value: filesOf, mayDiffer: true },
+  { label: 'Unit file', rule: rules.unitRule, value: unitOf },
+  { label: 'Start at boot', rule: rules.startAtBootRule, value: 'enabled' },
+  { label: 'Docker version', value: dockerOf, mayDiffer: true },
+  { label: 'Clock', rule: rules.clockRule, value: 'within 1 min of the others' },
+];
+
+function compareValues(hosts: readonly Host[], values: readonly (string | null)[]): readonly RuleResult[] {
+  const usual = mostCommon(values);
+  return hosts.map(({ id }, index) => {
+    const own = values[index] ?? null;
+    if (own === null) return unknownResult(id);
+    return own === usual ? okResult(id) : problemResult(id, own);
+  });
+}
+
+/** Compares the peers, and returns a row for each setting. */
+export const configRows = memoize((view: ClusterView): readonly ConfigRow[] => {
+  const cluster = createRuleContext(view.peers.map(({ host }) => host));
+  const ids = view.peers.map(({ id }) => id);
+  const hosts = selectHosts(cluster, ids);
+  return settings.map(({ label, rule, value, mayDiffer = false, showsOwn }) => {
+    const values = hosts.map((host) => (typeof value === 'string' ? value : value(host, view)) || null);
+    const results = rule?.check(cluster, ids) ?? compareValues(hosts, values);
+    const textOf = ({ host, reason }: RuleResult) => (showsOwn && values[ids.indexOf(host)]) || reason;
+    return {
+      label,
+      value: mostCommon(values.filter((_, index) => results[index]?.state === 'ok')),
+      mayDiffer,
+      differences: groupsBy(failedResults(results), textOf).map((same) => ({
+        peers: same.map(({ host }) => host),
+        text: withHostNames(view, textOf(same[0])),
+      })),
+      unknown: results.flatMap(({ host, state }) => (state === 'unknown' ? host : [])),
+    };
+  });
+});
