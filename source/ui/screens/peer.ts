@@ -4,20 +4,20 @@ import { describePeer, displayName, nameWithAddress } from '../../cluster/descri
 import { collectFindings } from '../../findings/index.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from '../../host/host-facts.ts';
 import { currentReading } from '../../host/host-state.ts';
-import type { HostAddress } from '../../host/inventory.ts';
 import type { Known } from '../../host/probe-fields.ts';
 import { describeStartup } from '../../host/startup/describe-startup.ts';
 import type { Model } from '../../session/model.ts';
 import type { Connection } from '../../weave/peer-report.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import type { Tone } from '../canvas/palette.ts';
-import { blank, fitText, hardWrap, indented, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
+import { blank, fitText, indented, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { containerSection } from './containers.ts';
 import { findingLines } from './findings.ts';
 import { linkSign } from './links.ts';
+import { logLines } from './log.ts';
 import { drawPage } from './page.ts';
 
 /** A labelled fact about a peer. */
@@ -99,15 +99,6 @@ function connectionLines(connection: Connection, columns: number): readonly Line
     ],
     ...(state === 'established' || info === '' ? [] : wrapWithLabel('      ', info, columns)),
   ];
-}
-
-function logLines({ model, columns }: ScreenContext, id: HostAddress): readonly Line[] {
-  const log = model.logs.get(id);
-  if (log === undefined) return [];
-  if (log.kind === 'asking') return [line('   reading')];
-  if (log.kind === 'failed') return wrapWithLabel('   ', log.why, columns, 'critical');
-  if (log.lines.length === 0) return [line('   The log is empty.')];
-  return log.lines.flatMap((text) => hardWrap(text, columns - 3).map((part) => line(`   ${part}`)));
 }
 
 /** Draws the screen with all that is known of one peer: state, findings, weave, host, connections, containers and log. */
