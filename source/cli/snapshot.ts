@@ -4,15 +4,19 @@ import packageJson from '../../package.json' with { type: 'json' };
 import { MAX_LOCK_BYTES } from '../base/limits.ts';
 import { plural } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { changeEvents } from '../change/describe/events.ts';
 import { buildChangeRecord } from '../change/history/record.ts';
+import { buildView } from '../cluster/build-view.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
 import { loadLastTraffic } from '../disk/last-traffic.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
+import { buildTimeline } from '../findings/timeline/index.ts';
+import { historyParts } from '../host/history.ts';
+import { newHostState, updateHost } from '../host/host-state.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { readLockCommand } from '../remote/lock/read.ts';
 import { quote } from '../remote/quote.ts';
+import { createHistoryReader } from '../session/polling/history.ts';
 import { openSession } from '../session/session.ts';
 import { anonymizeSnapshot } from '../snapshot/anonymize.ts';
 import { storedFacts, storedLock, storedReport } from '../snapshot/answers.ts';
@@ -59,8 +63,8 @@ export const snapshotCommands = ({ program, start }: CommandLine): void => {
     .action((file: string, options: CommonOptions) => start(runOpen, { ...options, file }));
 };
 
-/** Asks a host what `status` asks, and keeps its answers as they came. */
-const recordHost = async (peer: HostConfig, { parts, read }: Connections): Promise<SnapshotHost> => {
+/** Asks a host what `status` asks, and for its history. `stored` has its answers as they came. */
+const recordHost = async (peer: HostConfig, { parts, read }: Connections) => {
   const { address, user, unit, weave, environmentFile } = peer;
   const raw = { report: '', facts: '' };
   const poller = parts.pollerOf(peer, raw);
@@ -69,13 +73,19 @@ const recordHost = async (peer: HostConfig, { parts, read }: Connections): Promi
     poller.read(),
     read(address).read(readLockCommand(peer), { maxBytes: MAX_LOCK_BYTES }),
   ]);
-  return {
+  const stored: SnapshotHost = {
     address,
     settings: { user, unit, weave, environmentFile },
     report: storedReport(poll, raw.report),
     facts: storedFacts(reading, raw.facts),
     lock: storedLock(lock),
   };
+  const polled = updateHost(newHostState(peer), { kind: 'polled', id: address, result: poll });
+  const history =
+    reading.kind === 'facts'
+      ? await createHistoryReader(read, parts.clock)(peer, reading, historyParts)
+      : undefined;
+  return { stored, state: { ...updateHost(polled, { kind: 'read', id: address, reading }), history } };
 };
 
 /** Collects events for `seconds`, then reads every host once. Returns the snapshot, with secrets removed. */
@@ -86,17 +96,36 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
   const session = seconds > 0 ? openSession(connections.parts) : null;
   if (session) printWaitNotice(`Collecting events for ${seconds} s.`);
   await sleep(seconds * 1000);
-  const recorded = Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections)));
+  const seen = session?.snapshot().events ?? [];
+  const recorded = await Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections))).finally(
+    session?.stop ?? connections.parts.close,
+  );
+  const { clock } = connections.parts;
+  const view = buildView(
+    inventory.cluster,
+    recorded.map(({ state }) => state),
+    { now: clock.now() },
+  );
+  const wall = clock.wall();
   const traffic = loadLastTraffic(inventory);
   return removeSecrets({
     format: SNAPSHOT_FORMAT,
     schema: SNAPSHOT_SCHEMA,
     version: packageJson.version,
-    at: new Date(connections.parts.clock.wall()).toISOString(),
+    at: new Date(wall).toISOString(),
     cluster: inventory.cluster,
-    events: [...(session?.snapshot().events ?? []), ...(change ? changeEvents(change) : [])],
+    events: [
+      ...buildTimeline({
+        view,
+        wall,
+        seen,
+        firstSeen: new Map(),
+        records: change ? [change] : [],
+        lock: null,
+      }),
+    ],
     ...(traffic && traffic.pairs.length <= MOST_SNAPSHOT_PAIRS && { traffic }),
-    hosts: await recorded.finally(session?.stop ?? connections.parts.close),
+    hosts: recorded.map(({ stored }) => stored),
   });
 };
 
@@ -124,7 +153,7 @@ const describeContents = (
   "  weave's reports: peers, links, address range and shares",
   '  PEERS, settings and launch lines without secrets, unit states, versions and the lock',
   `  the containers on weave with their names, ids, addresses and DNS names${traffic ? ', and the last traffic test' : ''}`,
-  `  ${plural(events.length, 'event')}: the steps of your last change, and what --watch saw`,
+  `  ${plural(events.length, 'event')}: the timeline, with who made each change and its ticket`,
   isAnonymous
     ? '  other names and addresses in place of those of hosts, peers and people, and other names and ids for containers'
     : '  names, addresses, routes, users, paths and errors (--anonymous hides these)',

@@ -5,6 +5,7 @@ import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
 import { followLock } from '../session/change/lock-view.ts';
 import type { OverviewSource } from '../session/overview/overview.ts';
+import { createHistoryReader } from '../session/polling/history.ts';
 import { pollHostOnce } from '../session/polling/poll-once.ts';
 import type { HostPoller } from '../session/polling/polling.ts';
 import { openSession } from '../session/session.ts';
@@ -89,9 +90,16 @@ export const watchCluster = async (
   const connections = given ?? (await connect(inventory, questions));
   // The traffic of a demo or a rehearsal says nothing about a real cluster, and a snapshot has its own test.
   const isReal = resume !== null;
-  const parts = isReal
-    ? { ...connections.parts, lastTraffic: loadLastTraffic(inventory) }
-    : connections.parts;
+  // The overview shows no timeline, and a snapshot has its own.
+  let needsHistory = false;
+  const parts = {
+    ...connections.parts,
+    ...(isReal && { lastTraffic: loadLastTraffic(inventory) }),
+    history: {
+      read: createHistoryReader(connections.read, connections.parts.clock),
+      isWanted: () => needsHistory,
+    },
+  };
   const session = openSession(
     discover === undefined
       ? parts
@@ -132,25 +140,32 @@ export const watchCluster = async (
     session,
     readLock: readCurrentLock,
     isAsking: () => questions.current() !== null,
-    consoleProps: (terminal, shell) => ({
-      session,
-      faults: faults ?? null,
-      service: work?.service ?? null,
-      readLock: readCurrentLock,
-      // The logs of a demo are about earlier demos.
-      lastRecord: resume === null ? null : buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
-      readLastRecord: () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
-      bell: terminal.bell && inventory.bell !== false,
-      findTarget: (kind, word) => resolveTargetInConsole(kind, word, session.snapshot()),
-      options: terminal,
-      save: save ?? null,
-      questions,
-      shell: async (peer) => (inventory.copy ? `A ${inventory.copy.kind} has no shell.` : shell(peer)),
-      // In a ticket, a rehearsal must not pass for the real change.
-      copy: (text) => copyToClipboard(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),
-      testTraffic,
-      wall: parts.clock.wall,
-    }),
+    consoleProps: (terminal, shell) => {
+      needsHistory = inventory.copy?.kind !== 'snapshot';
+      return {
+        session,
+        faults: faults ?? null,
+        service: work?.service ?? null,
+        readLock: readCurrentLock,
+        // The logs of a demo are about earlier demos.
+        lastRecord:
+          resume === null ? null : buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
+        readLastRecord: () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
+        bell: terminal.bell && inventory.bell !== false,
+        findTarget: (kind, word) => resolveTargetInConsole(kind, word, session.snapshot()),
+        options: terminal,
+        save: save ?? null,
+        questions,
+        shell: async (peer) => {
+          if (inventory.copy) return `A ${inventory.copy.kind} has no shell.`;
+          return faults ? 'The demo has no shell.' : shell(peer);
+        },
+        // In a ticket, a rehearsal must not pass for the real change.
+        copy: (text) => copyToClipboard(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),
+        testTraffic,
+        wall: parts.clock.wall,
+      };
+    },
     exitSummary: () =>
       work === null ? { lines: [], code: exitCode.done } : buildExitSummary(work.left(), resume),
   };

@@ -9,6 +9,7 @@ import { createFaultMenu } from './faults.ts';
 import { createStatusPort } from './http.ts';
 import { hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
+import { addPast } from './past.ts';
 import type { Release } from './releases.ts';
 import { makeDemoFolder, removeDemoFolder } from './sandbox/folder.ts';
 import { loginEnvironment, standIns, writePrograms } from './sandbox/sandbox.ts';
@@ -178,6 +179,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     }
 
     await (isCopy ? restoreCopiedState(stage, copies) : setUpScenario(scenario, stage));
+    if (!isCopy) addPast(stage);
     const ports = new Map<Machine, number>();
     for (const [machine, server] of servers) {
       ports.set(machine, await server.listen());

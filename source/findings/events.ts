@@ -7,7 +7,6 @@ import {
   displayName,
   hostDisplayName,
   peerStatus,
-  type Severity,
   type StyledText,
 } from '../cluster/describe/peer-status.ts';
 import { linkState } from '../cluster/link-states.ts';
@@ -19,17 +18,9 @@ import type { HostAddress } from '../host/inventory.ts';
 import { type PeerState, stateFromReport, wasRead } from '../host/peer-state.ts';
 import { containerLosses } from './container-events.ts';
 import { type Finding, fixCommand } from './finding.ts';
-import { collectFindings, describeHealth, isBeingFixed, SEVERITY_RANK } from './index.ts';
+import { collectFindings, describeHealth, isBeingFixed, isDanger, SEVERITY_RANK } from './index.ts';
 import { SYMPTOM_IDS } from './symptoms.ts';
-
-/**
- * A difference between two views of the cluster, as a line for the list of events. `peer` is set if it is about one host.
- */
-export type ViewChange = {
-  readonly peer: HostAddress | null;
-  readonly severity: Severity | 'good';
-  readonly text: string;
-};
+import { type Absence, mayBeEffectOf, type ViewChange } from './view-change.ts';
 
 const toViewChange = (peer: HostAddress | null, { tone, text }: StyledText): ViewChange => ({
   peer,
@@ -37,20 +28,40 @@ const toViewChange = (peer: HostAddress | null, { tone, text }: StyledText): Vie
   text,
 });
 
-/** Returns the events between two views: first those of the cluster, then of its peers, containers and links, then of the findings. */
+const peerEvent = (view: ClusterView, id: HostAddress, { tone, text }: StyledText): ViewChange => ({
+  ...toViewChange(id, { tone, text: `${displayName(view, id)}: ${text}` }),
+  what: text,
+});
+
+/** Returns the events of the cluster, of its peers and of their containers. */
+const stateChanges = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
+  ...clusterChanges(previous, next).map((text) => toViewChange(null, text)),
+  ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
+  ...containerLosses(previous, next).map(({ id, text }) => peerEvent(next, id, { tone: 'warning', text })),
+];
+
+const problemChanges = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
+  ...linkChanges(previous, next),
+  ...findingChanges(previous, next),
+];
+
+/**
+ * Returns the events between two views. While a change runs, what it may have caused is held back. When it ends, the
+ * cluster is compared with that before the change, so that only what has lasted makes an event.
+ */
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const settled = previous.memory.settled ?? previous;
-  return [
-    ...clusterChanges(previous, next).map((text) => toViewChange(null, text)),
+  const events = [
     ...memberChanges(previous, next),
-    ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
-    ...containerLosses(previous, next).map(({ id, text }) =>
-      toViewChange(id, {
-        tone: id === next.change?.target ? 'info' : 'warning',
-        text: `${displayName(next, id)}: ${text}`,
-      }),
-    ),
-    ...(next.memory.settled ? [] : [...linkChanges(settled, next), ...findingChanges(settled, next)]),
+    ...stateChanges(previous, next),
+    ...(next.memory.settled ? [] : problemChanges(previous.memory.settled ?? previous, next)),
+  ];
+  const change = next.change ?? previous.change;
+  if (!change) return events;
+  const before = next.change ? undefined : previous.memory.beforeChange;
+  const lasting = before ? [...stateChanges(before, next), ...problemChanges(before, next)] : [];
+  return [
+    ...events.filter((event) => !mayBeEffectOf(change, event)),
+    ...lasting.filter((event) => mayBeEffectOf(change, event)),
   ];
 }
 
@@ -94,11 +105,21 @@ function stateIgnoringLinks(peer: PeerView, view: ClusterView): PeerState | 'dow
   return appearsDown(peer, view) ? 'down' : peer.state;
 }
 
+/** For each state of a peer, what it says about its absence. */
+const ABSENCE_BY_STATE: Readonly<Partial<Record<PeerState | 'down', Absence['kind']>>> = {
+  stopped: 'stopped',
+  down: 'down',
+  silent: 'silent',
+  hung: 'hung',
+  ready: 'back',
+  idle: 'back',
+};
+
 function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
   const { id, name, version, state, host } = now;
   const old = previous.peers.find((peer) => peer.id === id);
   if (old === undefined) return [];
-  const texts: StyledText[] = [];
+  const events: ViewChange[] = [];
   const [was, is] = [stateIgnoringLinks(old, previous), stateIgnoringLinks(now, next)];
   if (was !== is && was !== 'unseen' && is !== 'unseen') {
     const { tone, text } = describePeer(now, next);
@@ -106,22 +127,25 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
       state === 'silent' && old.state !== state && host.poll?.kind === 'silent' && host.poll.why.text;
     // The reports of the other peers may still be from before its start.
     const isLinked = now.links.established >= now.links.expected;
-    if (is === 'ready' && peerStatus(now, next) === 'degraded')
-      texts.push(isLinked ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'running' });
-    else texts.push({ tone, text: error ? `${text}. ${withoutRetry(error)}` : text });
+    const started: StyledText = isLinked
+      ? { tone: 'good', text: 'ready' }
+      : { tone: 'plain', text: 'running' };
+    const isStarting = is === 'ready' && peerStatus(now, next) === 'degraded';
+    const kind = ABSENCE_BY_STATE[is];
+    events.push({
+      ...peerEvent(
+        next,
+        id,
+        isStarting ? started : { tone, text: error ? `${text}. ${withoutRetry(error)}` : text },
+      ),
+      ...(kind && { absence: { kind, groups: [[id]] } }),
+    });
   }
   if (old.name !== null && name !== null && old.name !== name)
-    texts.push({ tone: 'warning', text: `peer name is ${name}, was ${old.name}` });
+    events.push(peerEvent(next, id, { tone: 'warning', text: `peer name is ${name}, was ${old.name}` }));
   if (old.version !== null && version !== null && old.version !== version)
-    texts.push({ tone: 'plain', text: `weave is ${version}, was ${old.version}` });
-  // What a change does to its own target is no alarm.
-  const isMeant = id === next.change?.target;
-  return texts.map(({ tone, text }) =>
-    toViewChange(id, {
-      tone: isMeant && tone !== 'good' ? 'info' : tone,
-      text: `${displayName(next, id)}: ${text}`,
-    }),
-  );
+    events.push(peerEvent(next, id, { tone: 'plain', text: `weave is ${version}, was ${old.version}` }));
+  return events;
 }
 
 /** Whether either end reports the link. Null unless both answer: a peer that is down makes one event, not one for each link. */
@@ -138,16 +162,19 @@ function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewCha
   const peers = (previous.reports === next.reports ? [] : next.peers)
     .filter((peer) => lacksLinks(peer) || lacksLinks(old.get(peer.id)))
     .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));
-  const eventsFor = (isUp: boolean, tone: StyledText['tone'], words: string) => {
+  const eventsFor = (isUp: boolean, tone: StyledText['tone'], words: string): readonly ViewChange[] => {
     const links = peers.flatMap((a, at) =>
       peers
         .filter(
           (b, later) =>
             later > at && isLinkUp(a, b) === isUp && isLinkUp(old.get(a.id), old.get(b.id)) === !isUp,
         )
-        .map((b) => `${displayName(next, a.id)}–${displayName(next, b.id)}`),
+        .map((b) => [a.id, b.id]),
     );
-    return links.length === 0 ? [] : [toViewChange(null, { tone, text: `${words}: ${listNames(links)}` })];
+    if (links.length === 0) return [];
+    const names = links.map((ends) => ends.map((id) => displayName(next, id)).join('–'));
+    const event = toViewChange(null, { tone, text: `${words}: ${listNames(names)}` });
+    return [{ ...event, peers: [...new Set(links.flat())], absence: { kind: 'link', groups: links } }];
   };
   return [...eventsFor(false, 'warning', 'Link lost'), ...eventsFor(true, 'good', 'Link up')];
 }
@@ -168,6 +195,7 @@ const REPEATS: Readonly<Record<string, readonly string[]>> = {
   tcp: ['stopped', 'down'],
   unseen: ['silent', 'down'],
   'owner-unreachable': ['down'],
+  'weaver-hangs': ['hung'],
 };
 
 /** Returns the identity of a finding, which stays the same if only its wording changes. */
@@ -180,22 +208,10 @@ const isWithin = (peers: readonly HostAddress[], all: readonly HostAddress[]): b
 const findingsWithoutSymptoms = (view: ClusterView): readonly Finding[] =>
   collectFindings(view).filter(({ id }) => !SYMPTOM_IDS.includes(id));
 
-/** When a change ends, returns the findings about its target that it has hidden. Only now can they count as solved. */
-function hiddenByChange(previous: ClusterView, next: ClusterView): readonly Finding[] {
-  const { change, memory } = previous;
-  if (!change?.target || next.change || !memory.beforeChange) return [];
-  const shown = new Set(findingsWithoutSymptoms(previous).map(keyOf));
-  return findingsWithoutSymptoms(memory.beforeChange).filter(
-    (finding) => finding.peers.some((id) => id === change.target) && !shown.has(keyOf(finding)),
-  );
-}
-
 /** Returns the events for new findings, for findings that now affect fewer peers, and for solved ones. */
 function findingChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const [before, now] = [previous, next].map((view) => new Set(findingsWithoutSymptoms(view).map(keyOf)));
-  const ended = [...findingsWithoutSymptoms(previous), ...hiddenByChange(previous, next)].filter(
-    (finding) => !now?.has(keyOf(finding)),
-  );
+  const ended = findingsWithoutSymptoms(previous).filter((finding) => !now?.has(keyOf(finding)));
   const added = findingsWithoutSymptoms(next).filter(
     (finding) => !before?.has(keyOf(finding)) && !isBeingFixed(next, finding),
   );
@@ -205,12 +221,30 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
   const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isSolved(finding, next));
   return [
     ...news.flatMap((finding) => newFinding(finding, collectFindings(previous), ended, next)),
-    ...over.map(({ peers, title }) => findingChange(peers, 'good', `Solved: ${title}`)),
+    ...over.map((finding) => findingChange(finding, 'good', `Solved: ${finding.title}`)),
   ];
 }
 
-const findingChange = (peers: readonly HostAddress[], tone: StyledText['tone'], text: string): ViewChange =>
-  toViewChange(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text });
+/** For each kind of finding, what it says about the absence of its peers. */
+const ABSENCE_BY_FINDING: Readonly<Record<string, Absence['kind']>> = {
+  tcp: 'stopped',
+  'unit-failed': 'stopped',
+  'weaver-hangs': 'hung',
+  unseen: 'silent',
+  'owner-unreachable': 'down',
+};
+
+function findingChange(finding: Finding, tone: StyledText['tone'], text: string): ViewChange {
+  const { peers, severity } = finding;
+  const kind = peers.length > 0 ? ABSENCE_BY_FINDING[kindOf(finding)] : undefined;
+  const isMinor = severity !== 'critical' && kind === undefined;
+  return {
+    ...toViewChange(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text }),
+    peers,
+    ...(kind && { absence: { kind: tone === 'good' ? 'back' : kind, groups: peers.map((id) => [id]) } }),
+    weight: isDanger(finding) ? 'urgent' : isMinor ? 'minor' : undefined,
+  };
+}
 
 /** Returns the event for a finding that the previous view didn't have; none if it only repeats what was reported. */
 function newFinding(
@@ -233,12 +267,12 @@ function newFinding(
   const wider = ended.find(
     (other) => isSame(other) && other.peers.length > peers.length && isWithin(peers, other.peers),
   );
-  if (wider === undefined) return [findingChange(peers, severity, title)];
+  if (wider === undefined) return [findingChange(finding, severity, title)];
   const freed = wider.peers.filter((id) => !peers.includes(id));
   if (!isSolved({ ...wider, peers: freed }, next)) return [];
   const who = listNames(freed.map((id) => hostDisplayName(next, id)));
   const text = subject ? `${subject} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
-  return [findingChange(freed, subject ? 'good' : 'info', text)];
+  return [findingChange({ ...finding, peers: freed }, subject ? 'good' : 'info', text)];
 }
 
 /** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */

@@ -113,15 +113,16 @@ export const isBeingFixed = (
 /** The findings that are shown during a change, too: two hosts that use the same addresses do more harm the longer they run. */
 const DANGERS: readonly string[] = ['not-in-peers', 'removed-came-back', 'ring-divergence', 'seeded-apart'];
 
+/** Whether a finding means that addresses may be used twice. */
+export const isDanger = ({ id, severity }: Finding): boolean =>
+  severity === 'critical' && DANGERS.includes(id);
+
 /**
  * Returns the first critical finding that means that addresses may be used twice, and that the running change doesn't fix;
  * undefined if there is none. Such a finding is shown even during a change.
  */
 export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
-  collectFindings(view).find(
-    (finding) =>
-      finding.severity === 'critical' && DANGERS.includes(finding.id) && !isBeingFixed(view, finding),
-  );
+  collectFindings(view).find((finding) => isDanger(finding) && !isBeingFixed(view, finding));
 
 /** The findings that are left out as effects if a critical finding is about the same peers. */
 const EFFECTS: readonly string[] = [

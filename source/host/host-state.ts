@@ -1,6 +1,7 @@
 import type { Millis } from '../base/time.ts';
 import type { PeerReport } from '../weave/peer-report.ts';
 import type { ConnectionProblem } from './connection-problem.ts';
+import { type HostHistory, runKey } from './history.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from './host-facts.ts';
 import type { HostAddress, HostConfig } from './inventory.ts';
 
@@ -51,6 +52,8 @@ export type HostState = {
   readonly reading: HostReading | null;
   /** The last reading that gave facts. */
   readonly lastReading: Extract<HostReading, { kind: 'facts' }> | null;
+  /** What the host tells of its past. Only the console and a snapshot read that. */
+  readonly history?: HostHistory;
 };
 
 /** The current report and facts of a host, as rules and checks read them. Null means not known. */
@@ -101,6 +104,12 @@ export const currentReading = ({ poll, reading, since }: HostState): HostReading
     return { kind: 'none', at: poll.at, why: poll.why };
   return reading !== null && reading.at >= (since ?? 0) - sameMoment ? reading : null;
 };
+
+/** Returns the history of a host's unit, unless the host or its weave has started anew since it was read. */
+export function currentUnitHistory(host: HostState): HostHistory['unit'] {
+  const [reading, unit] = [currentReading(host), host.history?.unit];
+  return reading?.kind === 'facts' && unit?.runKey === runKey(reading.facts) ? unit : undefined;
+}
 
 /** An event of polling: a poll began, a poll ended, or the host was read. */
 export type HostEvent =

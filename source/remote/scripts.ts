@@ -2,6 +2,7 @@ import { assembleScript } from './assemble-script.ts';
 import bridgeMtu from './scripts/bridge-mtu.sh' with { type: 'text' };
 import fileRetire from './scripts/file-retire.sh' with { type: 'text' };
 import fileWrite from './scripts/file-write.sh' with { type: 'text' };
+import history from './scripts/history.sh' with { type: 'text' };
 import imagesLoad from './scripts/images-load.sh' with { type: 'text' };
 import imagesPull from './scripts/images-pull.sh' with { type: 'text' };
 import imagesSend from './scripts/images-send.sh' with { type: 'text' };
@@ -106,6 +107,7 @@ export const scripts = {
   bridgeMtu: assemble(bridgeMtu),
   fileRetire: assemble(fileRetire),
   fileWrite: assemble(fileWrite),
+  history: assemble(history),
   imagesLoad: assemble(imagesLoad),
   imagesPull: assemble(imagesPull),
   imagesSend: assemble(imagesSend),

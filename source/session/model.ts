@@ -2,7 +2,7 @@ import type { Millis } from '../base/time.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { PrimeWaits } from '../cluster/ipam/election.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
-import type { ViewChange } from '../findings/events.ts';
+import type { ViewChange } from '../findings/view-change.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 
 /** Something that changed in the cluster: a state, a link or a finding. */
@@ -58,6 +58,8 @@ export interface Session {
   setInventory(inventory: Inventory): void;
   /** Sets the change that runs now, here or on another console, so that its effects on its target are no findings. */
   setChange(change: RunningChange | null): void;
+  /** Tells the state of the lock, as any text. When that changes, the audit log of the peers is read again. */
+  setLockState(state: string): void;
   /** Whether the PEERS files of all reachable hosts were read since the last change. They say who is a member. */
   filesRead(): boolean;
   /** Stops polling and closes all connections. */

@@ -12,6 +12,7 @@ import { wasRead, wasReadSince } from '../host/peer-state.ts';
 import { differsOnlyInUsage } from '../weave/report-summary.ts';
 import { waitUntil } from './emitter.ts';
 import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
+import { type HistoryReader, watchHistories } from './polling/history.ts';
 import type { RawAnswers } from './polling/host-poller.ts';
 import { type HostPoller, startPolling } from './polling/polling.ts';
 
@@ -28,6 +29,8 @@ export type SessionParts = {
   readonly readInterval?: Millis;
   /** The last traffic test from before this session. It is shown with its age, and makes no findings. */
   readonly lastTraffic?: TrafficTest | null;
+  /** Reads what the hosts tell of their past, for the timeline. No host is asked until `isWanted`. */
+  readonly history?: { readonly read: HistoryReader; readonly isWanted: () => boolean };
 };
 
 /** The time within which answers are collected into one new view. */
@@ -109,6 +112,16 @@ export const openSession = (parts: SessionParts): Session => {
   let restsUntil: Millis = 0;
   let traffic: TrafficTest | undefined;
 
+  /** The state of the lock as it was last read, and how often it has changed since the first time. */
+  const lock = { state: null as string | null, changes: 0 };
+  // A history needs no view of its own: the next tick shows it.
+  const histories =
+    parts.history &&
+    watchHistories(parts.history.read, clock, (id, history) => {
+      const host = hosts.get(id);
+      if (host) hosts.set(id, { ...host, history: { ...host.history, problem: undefined, ...history } });
+    });
+
   const publish = (next: Partial<Model>) => {
     model = { ...model, ...next, now: clock.now() };
     for (const listener of listeners) listener();
@@ -147,6 +160,9 @@ export const openSession = (parts: SessionParts): Session => {
     // Spares that became members were polled slowly until now.
     const spares = before.outside.map(({ peer }) => peer.address);
     polling.pollNow(spares.filter((id) => view.peers.some((peer) => peer.id === id)));
+    // The first grid and the first readings come first.
+    const isSettled = view.peers.every(wasRead) || started - openedAt > openingTime;
+    if (isSettled && parts.history?.isWanted()) histories?.update(view, lock.changes);
     const ended = clock.now();
     restsUntil = ended + Math.min(restFactor * (ended - started), tick);
   };
@@ -270,6 +286,10 @@ export const openSession = (parts: SessionParts): Session => {
       // The screen that says "done" counts the peers, too.
       rebuild();
     },
+    setLockState: (state) => {
+      if (lock.state !== null && state !== lock.state) lock.changes += 1;
+      lock.state = state;
+    },
     filesRead: () => {
       const since = change === null && lastChange !== null ? lastChange.endedAt : Number.NEGATIVE_INFINITY;
       const { peers, outside } = model.view;
@@ -281,6 +301,7 @@ export const openSession = (parts: SessionParts): Session => {
       cancelTick();
       cancelRebuild?.();
       polling.stop();
+      histories?.stop();
       listeners.clear();
       await parts.close();
     },

@@ -25,7 +25,9 @@ const EVENT_WORDS = new Set(
   done down failed final finished forget from is its link linked links lock lost more needed no not of ok on passed paused
   peer peers pre-check prime quorum ready reclaim remove reset responding restart result resumed skipped solved split ssh
   start started stop stopped sync the to unknown update upgrade was weave with
-  address containers dns name names their traffic`.split(/\s+/),
+  address containers dns name names their traffic
+  after booted code could crash cut ended exit failures force-unlocked in killed known power reachable recorded restarted
+  running signal unreachable`.split(/\s+/),
 );
 const PEER_NAME = /(?:[0-9a-f]{2}:){5}[0-9a-f]{2}/;
 const IS_PEER_NAME = new RegExp(`^${PEER_NAME.source}$`);

@@ -301,8 +301,8 @@ describe('a running change', () => {
     expect(eventsOf([stopped, null], [stopped, change], [hosts(3), change], [hosts(3), null])).toEqual([
       [],
       [],
-      ['a: ready'],
-      ['Solved: Weave is stopped on a'],
+      [],
+      ['a: ready', 'Solved: Weave is stopped on a'],
     ]);
   });
 

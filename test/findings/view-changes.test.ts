@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { viewChanges } from '../../source/findings/events.ts';
 import { collectFindings } from '../../source/findings/index.ts';
@@ -139,6 +139,42 @@ it('raises no alarm for what a change does to its own peer', () => {
     { now: 1, change },
   );
   expect(viewChanges(view(mesh(4)), after).filter(({ severity }) => severity !== 'info')).toEqual([]);
+});
+
+describe('while all peers are restarted in turn', () => {
+  const change = { kind: 'restart-all', effect: 'restarts-all' as const, target: null };
+  /** The events of a change that goes through these states. The last is the one after it. */
+  const eventsOf = (...states: readonly Hosts[]): readonly string[] => {
+    let previous = view(mesh(3));
+    return states.flatMap((hosts, at) => {
+      const before = previous;
+      previous = buildView('c', hosts, {
+        now: 1000,
+        previous,
+        change: at < states.length - 1 ? change : null,
+      });
+      return viewChanges(before, previous).map(({ text }) => text);
+    });
+  };
+  const stopped = withPoll(mesh(3), down, 1);
+  const dead = withPoll(
+    mesh(
+      3,
+      every(2, (id) => ({ sees: [0, 1], connections: [live(1 - id)] })),
+    ),
+    silent(),
+    2,
+  );
+
+  it.each<readonly [string, readonly Hosts[], readonly unknown[]]>([
+    ['what passes makes no event', [stopped, disabled(0), mesh(3), mesh(3)], []],
+    ['what lasts makes one at the end', [stopped, stopped], [expect.stringMatching(/^b: stopped/)]],
+    [
+      'a host that goes down makes one at once',
+      [dead, dead, mesh(3), mesh(3)],
+      [expect.stringMatching(/^c: down/)],
+    ],
+  ])('%s', (_, states, events) => expect(eventsOf(...states)).toEqual(events));
 });
 
 it('does not take silence for the end of a problem, nor for a lost quorum', () => {

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { HISTORY_BEGIN, HISTORY_END } from '../../source/host/history.ts';
 import { HOST_BEGIN, HOST_END } from '../../source/host/probe-fields.ts';
 import { assembleScript } from '../../source/remote/assemble-script.ts';
 import { BYTES_FOLLOW } from '../../source/remote/command.ts';
@@ -60,6 +61,8 @@ describe('TypeScript and the scripts agree', () => {
   it.each<[keyof typeof scripts, string]>([
     ['probe', `'${HOST_BEGIN}' "$output" '${HOST_END}'`],
     ['probe', `"${NAME_ALIAS}%d"`],
+    ['history', `'${HISTORY_BEGIN}'`],
+    ['history', `'${HISTORY_END}'`],
     ['lockFence', `echo "${FENCE_WORD} $1"; exit ${EXIT_FENCED};`],
     ['lockLeaseLaunch', `printf "${LEASE_WORD} %s`],
     ['lockLeaseLaunch', `echo ${LEASE_WORD} no-bash`],

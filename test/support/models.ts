@@ -107,6 +107,7 @@ export function sampleSession(first: Model): Session & {
     pollForChange: () => () => {},
     readLog: (id) => void asked.push(`log ${id}`),
     setChange: () => {},
+    setLockState: () => {},
     readAgain: async () => {},
     trackTrafficTest: () => {},
     stop: async () => void asked.push('stop'),

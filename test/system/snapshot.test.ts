@@ -77,7 +77,7 @@ it('says what it will write, and waits for a yes', async ({ onTestFinished }) =>
   );
 });
 
-it('keeps the last change and what it saw, for the events page', async ({ onTestFinished }) => {
+it('keeps the timeline: the last change, what it saw and what the hosts tell', async ({ onTestFinished }) => {
   const two = await startDemo({ scenario: 'healthy', peers: 2, seed: 7, interval: 250 });
   onTestFinished(two.stop);
   const log = 'journal/fa06b6-20261224-204013-e6dc.jsonl';
@@ -92,8 +92,9 @@ it('keeps the last change and what it saw, for the events page', async ({ onTest
   onTestFinished(async () => void (await screen.kill()));
   await screen.until(/SNAPSHOT/);
   screen.type('e');
-  expect(await screen.until(/newest first/)).toMatch(/h2: weave is 2\.8\.\d+, was/);
-  expect(screen.text()).toContain('Pre-check: done');
+  expect(await screen.until(/Last hour/)).toMatch(/h2: weave is 2\.8\.\d+, was/);
+  expect(screen.text()).toContain('Add h6: done, root@vm, CHG-41');
+  expect(screen.text()).toContain('Restart all peers: done, anna@laptop, OPS-398');
 });
 
 it('replaces no file', async () => {

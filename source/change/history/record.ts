@@ -30,6 +30,11 @@ const problemTexts = {
   untested: 'finished, but traffic is not proved',
 } as const;
 
+/** The text for each outcome that the audit log of the peers may name. Its keys are stored there. */
+export const outcomeTexts: ReadonlyMap<string, string> = new Map(
+  Object.entries({ ...resultTexts, ...problemTexts, 'rolled-back': 'rolled back', 'given-up': 'given up' }),
+);
+
 /** The history of one change, built from its log alone. What the log doesn't say is empty here. */
 export type ChangeRecord = {
   readonly title: string;

@@ -28,6 +28,7 @@ export const hostPaths = {
   wants: wantsLink('weave.service'),
   machineId: 'etc/machine-id',
   bootId: 'proc/sys/kernel/random/boot_id',
+  uptime: 'proc/uptime',
   stateDir: 'var/lib/weave-console',
   runtimeDir: 'run/weave-console',
 } as const;

@@ -143,6 +143,7 @@ export class Machine {
     if (failure !== null) {
       this.#log(failure, 'weave');
       this.#fail('Control', 1);
+      this.#log('Failed to start weave.service - Weave Network.');
       return false;
     }
     const isAttached = /\b(?:attach|logs|wait)\b/.test(unitValue(this.readUnit(), 'ExecStart') ?? '');
@@ -163,6 +164,7 @@ export class Machine {
     if (unitValue(this.readUnit(), 'ExecStop') !== null) this.world.exit(this.host.id, 0);
     await this.sleep(600);
     this.#succeed();
+    this.#log('Stopped weave.service - Weave Network.');
   }
 
   resetFailed(): void {
@@ -177,6 +179,7 @@ export class Machine {
   /** Powers the host off, and boots it again after 20 s. */
   reboot(): void {
     this.world.after(500, () => {
+      if (this.unit.active === 'active') this.#log('Stopped weave.service - Weave Network.');
       this.world.powerOff(this.host.id);
       this.world.after(20_000, () => this.world.boot(this.host.id));
     });

@@ -2,6 +2,7 @@ import { CONTAINER_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
 import { dockerStoppedError, releaseImages, releases } from '../releases.ts';
 import { restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
+import type { World } from '../world/world.ts';
 import { failure, lines, optionValue, result, type StandIn, unknownCall } from './command.ts';
 import { curl } from './curl.ts';
 import {
@@ -14,16 +15,16 @@ import {
 import { containerArguments, containerVariables } from './weave-container.ts';
 
 /** The output of `docker inspect -f FORMAT weave`, for each format that the console uses. */
-const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
+const formats: Readonly<Record<string, (weaver: Weaver, running: boolean, world: World) => string>> = {
   '{{.State.Running}}': (_, running) => `${running}`,
-  [CONTAINER_FORMAT]: (weaver, running) => {
+  [CONTAINER_FORMAT]: (weaver, running, world) => {
     const { exitCode, pid } = weaver;
     const state = {
       Status: running ? 'running' : 'exited',
       Running: running,
       Pid: running ? pid : 0,
       ExitCode: exitCode,
-      StartedAt: new Date(weaver.startedAt).toISOString(),
+      StartedAt: new Date(world.wallAt(weaver.startedAt)).toISOString(),
     };
     const policy = { Name: restartsAtBoot(weaver) ? 'always' : 'no', MaximumRetryCount: 0 };
     const args = containerArguments(weaver).map((word) => `- ${word}`);
@@ -67,7 +68,7 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
 
 /** The simulated docker, which knows containers and weave's images. */
 export const docker: StandIn = (machine, [verb, ...args]) => {
-  const { host, files, system } = machine;
+  const { host, files, system, world } = machine;
   if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);
   if (!machine.dockerRuns) return failure(1, dockerStoppedError);
   const running = runningWeaver(host) !== null;
@@ -77,7 +78,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       if (print === undefined) return inspectContainers(machine, args);
       return host.weaver === null
         ? result(1, '\n', 'Error: No such object: weave\n')
-        : result(0, `${print(host.weaver, running)}\n`);
+        : result(0, `${print(host.weaver, running, world)}\n`);
     }
     case 'ps':
       return dockerPs(machine, args);
@@ -104,7 +105,9 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       const lines = host.log
         .filter(({ at, from }) => from === 'docker' && at >= startedAt)
         .slice(-Number(optionValue(args, '--tail')));
-      return result(0, '', lines.map(({ text }) => `${text}\n`).join(''));
+      const time = (at: number) =>
+        args.includes('-t') ? `${new Date(world.wallAt(at)).toISOString()} ` : '';
+      return result(0, '', lines.map(({ at, text }) => `${time(at)}${text}\n`).join(''));
     }
     case 'version':
       if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');

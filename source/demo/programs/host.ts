@@ -1,18 +1,37 @@
-import { optionValue, result, type StandIn } from './command.ts';
+import { lines, optionValue, result, type StandIn } from './command.ts';
 
 /** The simulated hostname. */
 export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
 
-/** The simulated journalctl, which prints the last lines of weave's unit. */
-export const journalctl: StandIn = ({ host, world, system }, args) => {
+/** Lists the boots as `journalctl --list-boots --utc` does, without their ids and ends. */
+const listBoots: StandIn = ({ host: { boots }, world }) =>
+  result(
+    0,
+    lines(
+      boots.map((at, index) => {
+        const date = new Date(world.wallAt(at));
+        const time = date.toISOString().slice(0, 19).replace('T', ' ');
+        return `${index + 1 - boots.length} ID ${date.toUTCString().slice(0, 3)} ${time} UTC`;
+      }),
+    ),
+  );
+
+/** The simulated journalctl, which prints the last lines of weave's unit. With `_PID=1` these are only systemd's. */
+export const journalctl: StandIn = (machine, args) => {
+  if (args.includes('--list-boots')) return listBoots(machine, args);
+  const { host, world, system } = machine;
+  const isOfSystemd = args.includes('_PID=1');
+  if (isOfSystemd && !args.some((word) => word.startsWith('UNIT='))) return result(0, 'Startup finished.\n');
   // A weaver that dies at launch is never attached, so only `docker logs` has its reason.
-  const journal = host.log.filter(({ text }) => !text.startsWith('FATA:'));
-  const lines = journal.slice(-Number(optionValue(args, '-n'))).map(({ at, from, text }) => {
+  const journal = host.log.filter(({ from, text }) =>
+    isOfSystemd ? from === 'systemd' : !text.startsWith('FATA:'),
+  );
+  const shown = journal.slice(-Number(optionValue(args, '-n'))).map(({ at, from, text }) => {
     if (optionValue(args, '-o') === 'cat') return text;
-    const time = new Date(world.epoch + at).toISOString().slice(0, 19);
+    const time = new Date(world.wallAt(at)).toISOString().slice(0, 19);
     return `${time}${system.utcOffset} ${host.name} ${from}[${from === 'docker' ? (host.weaver?.pid ?? 1) : 1}]: ${text}`;
   });
-  return result(0, `${lines.length === 0 ? '-- No entries --' : lines.join('\n')}\n`);
+  return result(0, lines(shown.length === 0 && !args.includes('-q') ? ['-- No entries --'] : shown));
 };
 
 /** The simulated `getent [-s SOURCE] ahosts NAME`, which resolves the names of the demo's hosts. */

@@ -1,7 +1,7 @@
-import { wantsLink } from '../machine/files.ts';
+import { hostPaths, wantsLink } from '../machine/files.ts';
 import { readUnit, unitValue } from '../machine/launch.ts';
 import { INACTIVE, type Machine } from '../machine/machine.ts';
-import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
 const unitFileState = ({ files }: Machine, name: string, canBeEnabled: boolean): string => {
   if (files.has(wantsLink(name))) return 'enabled';
@@ -31,8 +31,31 @@ const properties = (machine: Machine, name: string): Readonly<Record<string, str
   };
 };
 
+/** How long the kernel of a simulated host takes to start systemd. */
+const KERNEL_TIME = 2000;
+
+/**
+ * Prints the times that the history of a host asks for, in microseconds since its kernel started. It reads the uptime next,
+ * so that file is written here.
+ */
+const showTimes = ({ host, world, files }: Machine, wanted: readonly string[]): Result => {
+  const bootedAt = host.boots.at(-1) ?? 0;
+  const sinceKernel = (at: number) => world.wallAt(at) - world.wallAt(bootedAt) + KERNEL_TIME;
+  const lastLogged = (pattern: RegExp) =>
+    host.log.findLast(({ at, text }) => at >= bootedAt && pattern.test(text))?.at;
+  const times: Readonly<Record<string, number | undefined>> = {
+    UserspaceTimestampMonotonic: bootedAt,
+    ActiveEnterTimestampMonotonic: lastLogged(/^Started /),
+    InactiveEnterTimestampMonotonic: lastLogged(/: (?:Deactivated|Failed with)/),
+  };
+  files.write(hostPaths.uptime, `${(sinceKernel(world.now) / 1000).toFixed(2)} 0.00\n`);
+  const micros = (at: number | undefined) => (at === undefined ? 0 : Math.round(sinceKernel(at) * 1000));
+  return result(0, lines(wanted.map((name) => `${name}=${micros(times[name])}`)));
+};
+
 const show = (machine: Machine, args: readonly string[]): Result => {
   const wanted = optionValue(args, '-p') ?? '';
+  if (wanted.endsWith('TimestampMonotonic')) return showTimes(machine, wanted.split(','));
   const name = args.slice(1).find((word) => !word.startsWith('-') && word !== wanted) ?? '';
   const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
   const lines = all.filter(([key]) => wanted.split(',').includes(key));

@@ -73,6 +73,8 @@ export type Host = {
   machineId: string;
   bootId: string;
   up: boolean;
+  /** When it booted, oldest first. */
+  boots: Millis[];
   /** Drops UDP on 6783 and 6784. */
   udpBlocked: boolean;
   /** The container `weave`, running or exited. */
@@ -102,6 +104,7 @@ export const newHost = (id: HostId, address: string, random: Random, name = id):
   machineId: random.hex(32),
   bootId: newBootId(random),
   up: true,
+  boots: [-20_000],
   udpBlocked: false,
   weaver: null,
   volume: null,
@@ -120,10 +123,12 @@ export const derivePeerName = ({ machineId }: Host): PeerName => {
   return [`${digest.slice(0, 1)}2`, ...(digest.slice(2, 12).match(/../g) ?? [])].join(':');
 };
 
-/** Adds a line to a host's journal, which keeps at most 400. `from` is the program that wrote it. */
+/** Adds a line to a host's journal, which keeps at most 400, and more of systemd's. `from` is the program that wrote it. */
 export const appendToJournal = (host: Host, at: Millis, text: string, from = 'docker'): void => {
   host.log.push({ at, from, text });
-  if (host.log.length > 400) host.log.splice(0, 100);
+  if (host.log.length <= 400) return;
+  const old = host.log.splice(0, 150);
+  host.log.unshift(...old.filter((line) => line.from === 'systemd').slice(-50));
 };
 
 /** Options of `weave launch`. */
@@ -198,7 +203,7 @@ export type Weaver = {
   readonly version: string;
   readonly pid: number;
   readonly options: LaunchOptions;
-  readonly startedAt: Millis;
+  startedAt: Millis;
   running: boolean;
   /** Set by `docker update --restart=no`. */
   staysDown?: boolean;

@@ -17,6 +17,8 @@ export abstract class Network {
   readonly hosts = new Map<HostId, Host>();
   /** Wall-clock time at the start. */
   readonly epoch: number;
+  /** Set once simulated time follows real time: from which moment, at which wall-clock time, and how much faster. */
+  realTime?: { readonly since: Millis; readonly wall: number; readonly speed: number };
   /** Extra round-trip time between two hosts, in ms. */
   latency: Millis = 0;
   readonly #byAddress = new Map<string, Host>();
@@ -31,6 +33,12 @@ export abstract class Network {
 
   get now(): Millis {
     return this.timeline.now;
+  }
+
+  /** Returns the wall-clock time of a simulated moment. */
+  wallAt(at: Millis): number {
+    const { wall, since, speed } = this.realTime ?? { wall: this.epoch, since: 0, speed: 1 };
+    return wall + (at - since) / (at > since ? speed : 1);
   }
 
   /** Lets simulated time pass until `to`. */

@@ -165,6 +165,7 @@ export class World extends Network {
     const host = this.host(id);
     if (host.up) return;
     host.up = true;
+    host.boots.push(this.now);
     host.bootId = newBootId(this.random);
     host.bridge = null;
     host.path = newPath();

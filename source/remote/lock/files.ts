@@ -7,7 +7,7 @@ import { Secret } from '../../base/text/secret.ts';
  * - `STATEDIR/lock.guard`: flocked during compare-and-swap of the record.
  * - `STATEDIR/lock.running`: flocked while a fenced command runs.
  * - `STATEDIR/lock.before`: the record that the last takeover replaced.
- * - `STATEDIR/lock.log`: who held the lock.
+ * - `STATEDIR/lock.log`: who held the lock, and how each change ended.
  */
 export type LockFolders = { readonly runtimeDir: string; readonly stateDir: string };
 

@@ -15,6 +15,7 @@ import { buildStages, stagePosition } from '../../change/engine/stages.ts';
 import { transition } from '../../change/engine/transition.ts';
 import { buildLogEntry, loggedOutcome, redactedOutput } from '../../change/history/entries.ts';
 import { buildHandover } from '../../change/history/handover.ts';
+import { changeEnding } from '../../change/history/outcome.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
 import { allHosts, type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
 import { isRefusedLogin } from '../../host/connection-problem.ts';
@@ -313,7 +314,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     if (isDone || how === 'lost-lock') cancelDelayed?.();
     // Whoever resumes reads the hand-over as it is now.
     else if (cancelDelayed !== null || run.lock.kind === 'held') await announceAgain?.();
-    await changing?.lock.leave(isDone ? 'release' : 'keep');
+    await changing?.lock.leave(isDone ? 'release' : 'keep', isDone ? changeEnding(run, entries) : undefined);
     stopLock?.();
     parts.onEnded();
     publish();

@@ -87,7 +87,12 @@ export const buildLockView = (
  * Tells the session which change holds the lock, so that the effects of that change aren't reported as findings. A free
  * or abandoned lock clears the session's change; an unknown state leaves it. Returns `view` unchanged.
  */
-export const followLock = (session: Pick<Session, 'setChange'>, view: LockView): LockView => {
+export const followLock = (
+  session: Pick<Session, 'setChange' | 'setLockState'>,
+  view: LockView,
+): LockView => {
+  if (view.kind === 'free') session.setLockState('free');
+  else if (hasKnownOwner(view)) session.setLockState(`${view.record.id} ${view.record.epoch}`);
   const record = view.kind === 'held' ? view.record : null;
   if (record !== null && isChangeKind(record.procedure))
     session.setChange(runningChange(record.procedure, record.target, record.newHosts));

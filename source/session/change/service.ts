@@ -12,6 +12,7 @@ import { changedHosts } from '../../cluster/cluster-view.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
+import { FORCE_UNLOCK } from '../../lock/note.ts';
 import { mergeVoters } from '../../lock/votes.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import { waitUntil } from '../emitter.ts';
@@ -233,7 +234,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const { cluster } = session.snapshot().view;
       const wrong = validateTakeover(takeover, { typed, reason, cluster });
       if (wrong !== null) return refuse(wrong, view);
-      const request = buildLockRequest('break-lock', [], { target: null, reason });
+      const request = buildLockRequest(FORCE_UNLOCK, [], { target: null, reason });
       const taken = await take(
         { ...request, takeover: { consent: takeover, step: null } },
         { forbidden: null, consent },

@@ -2,6 +2,7 @@ import { createSerialHandler } from '../../base/queue.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { initialState, lockTransition } from '../../lock/lock.ts';
+import { type ChangeEnding, formatLockNote } from '../../lock/note.ts';
 import { type LockStep, leaseToken, recordPrefix } from '../../lock/record.ts';
 import {
   buildLockReport,
@@ -15,7 +16,7 @@ import type { LiveChannel } from '../../ports.ts';
 import type { Command } from '../../remote/command.ts';
 import { fence } from '../../remote/lock/fence.ts';
 import { createEmitter, waitUntil } from '../emitter.ts';
-import { type LockPorts, runLockEffect } from './lock-effects.ts';
+import { type LockPorts, type NoteFormatter, runLockEffect } from './lock-effects.ts';
 
 /** Permission to send one command to a peer now, or why not. */
 type Fence =
@@ -39,8 +40,11 @@ export interface HeldLock {
    * each command: the answer is valid only now.
    */
   fenceOf(peer: HostAddress): Fence;
-  /** Gives up the lock. `release`: the change is finished. `keep`: the record stays for whoever resumes. */
-  leave(how: 'release' | 'keep'): Promise<LockResult>;
+  /**
+   * Gives up the lock. `release`: the change is over, and the audit log gets its `ending`. `keep`: the record stays for
+   * whoever resumes.
+   */
+  leave(how: 'release' | 'keep', ending?: ChangeEnding): Promise<LockResult>;
 }
 
 interface NewLock extends HeldLock {
@@ -76,12 +80,14 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
   let state = initialState(options);
   let kind = buildLockReport(state, now()).kind;
   let cancelTick = () => {};
+  let ending: ChangeEnding | undefined;
+  const formatNote: NoteFormatter = (did, record) => formatLockNote(did, record, clock.wall(), ending);
 
   const dispatch = createSerialHandler((event: LockEvent) => {
     if (state.phase.kind === 'over') return;
     const [after, effects] = lockTransition(state, event, now());
     state = after;
-    for (const effect of effects) runLockEffect(effect, state, channels, ports, dispatch);
+    for (const effect of effects) runLockEffect(effect, state, channels, ports, dispatch, formatNote);
     if (after.phase.kind === 'over') cancelTick();
     const report = buildLockReport(state, now());
     const isNews = report.kind !== kind && ['held', 'suspended', 'over'].includes(report.kind);
@@ -132,7 +138,8 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
       const claim = { token: leaseToken(state.record), prefix: recordPrefix(state.record) };
       return { ok: true, wrap: (command) => fence(command, folders, claim) };
     },
-    leave: (how) => {
+    leave: (how, given) => {
+      ending = given;
       dispatch({ kind: 'leave', how });
       return waitUntil(events, result);
     },

@@ -8,6 +8,7 @@ import {
   type SwapResult,
   whyNoAnswer,
 } from '../../lock/answers.ts';
+import type { LockNote } from '../../lock/note.ts';
 import { type LockRecord, leaseToken, recordPrefix, serializeRecord } from '../../lock/record.ts';
 import type { LockEffect, LockEvent, LockState } from '../../lock/state.ts';
 import type { ChangingShell, LiveChannel, RemoteShell } from '../../ports.ts';
@@ -41,11 +42,7 @@ export const readPeerLock = async (
   parsePeerLock(await read.read(readLockCommand(folders, token), { maxBytes: MAX_LOCK_BYTES }));
 
 /** Formats a line for `lock.log` on the peer. */
-const formatLogNote = (did: string, record: LockRecord): string => {
-  const { id, epoch, who, procedure, target, reason, startedAt, survivors } = record;
-  const note = { did, id, epoch, who, procedure, target, reason, startedAt };
-  return JSON.stringify(survivors === null ? note : { ...note, survivors });
-};
+export type NoteFormatter = (did: LockNote['did'], record: LockRecord) => string;
 
 /**
  * Runs one effect of the lock's state machine on a peer, and passes the results to `dispatch` as events. `channels`
@@ -58,6 +55,7 @@ export const runLockEffect = (
   channels: Map<number, LiveChannel>,
   ports: LockPorts,
   dispatch: (event: LockEvent) => void,
+  formatLogNote: NoteFormatter,
 ): void => {
   const { peer } = effect;
   const at = ports.get(peer);

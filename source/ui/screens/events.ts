@@ -1,43 +1,74 @@
+import { memoize } from '../../base/memoize.ts';
 import { plural } from '../../base/text/formatting.ts';
-import { changeEvents } from '../../change/describe/events.ts';
 import { changeMarkdown, changePage } from '../../change/describe/record.ts';
+import { withPeersOutcome } from '../../findings/timeline/changes.ts';
+import { timelineGaps } from '../../findings/timeline/gaps.ts';
 import type { EventLine } from '../../host/inventory.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
-import { type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
+import { blank, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import { changeRecords, type ScreenContext } from '../screen-context.ts';
+import { timeline, timeOfDay } from '../timeline.ts';
 import { drawPage } from './page.ts';
 
-/** Formats a wall-clock time as HH:MM, in local time. */
-const timeOfDay = (wall: number): string => new Date(wall).toTimeString().slice(0, 5);
+const [minute, hour] = [60_000, 3_600_000];
 
-/** Draws one event: its time, its severity and its text. */
-export const eventLine = ({ wall, severity, text }: EventLine): Line => [
-  span(`   ${timeOfDay(wall)}   `),
-  span(`${severityGlyph[severity]} `, severity),
-  span(text),
-];
+/** Draws one event with its whole text, on as many lines as that takes. */
+const wrappedEvent = ({ wall, severity, text }: EventLine, columns: number): readonly Line[] =>
+  wrapWithLabel('', text, Math.max(10, columns - 13)).map((parts, at) =>
+    at === 0
+      ? [span(`   ${timeOfDay(wall)}  `, 'dim'), span(`${severityGlyph[severity]} `, severity), ...parts]
+      : [span(' '.repeat(12)), ...parts],
+  );
 
-/** Draws the screen of recent events and of the steps of known changes, newest first and grouped by day. */
+/** Draws the events of the hour before `wall`, and the earlier ones by day. */
+const eventSections = memoize((events: readonly EventLine[], columns: number, wall: number) => {
+  const draw = (some: readonly EventLine[]) => some.flatMap((event) => wrappedEvent(event, columns));
+  const recent = events.filter((event) => event.wall >= wall - hour);
+  const days = Map.groupBy(events.slice(recent.length), (event) => new Date(event.wall).toDateString());
+  const today = new Date(wall).toDateString();
+  return {
+    lastHour: [
+      line(' Last hour', 'strong'),
+      ...(recent.length > 0 ? draw(recent) : [line('   Nothing is on record.')]),
+    ],
+    earlier: [...days].flatMap(([day, some]) => [
+      blank,
+      line(` ${day === today ? 'Earlier today' : day}`, 'strong'),
+      ...draw(some),
+    ]),
+  };
+});
+
+const unrecorded =
+  'Hosts keep no record of firewalls, files and containers. Their faults are dated only while a console watches.';
+
+/** Draws the timeline, newest first. What is not known follows the last hour, so that both are on the first screen. */
 export function eventsScreen(context: ScreenContext): Drawing {
-  const { copy } = context.model.inventory;
-  const stored = copy?.kind === 'snapshot' ? copy.events : null;
-  const earlier = stored ?? changeRecords(context).flatMap(changeEvents);
-  const events = [...context.model.events, ...earlier].sort((a, b) => b.wall - a.wall);
-  const days = Map.groupBy(events, ({ wall }) => new Date(wall).toDateString());
+  const { model, columns, wall } = context;
+  const events = timeline(context);
+  const { lastHour, earlier } = eventSections(events, columns, wall - (wall % minute));
+  const isSnapshot = model.inventory.copy?.kind === 'snapshot';
+  const gaps = isSnapshot ? [] : timelineGaps(model.view);
+  const gapLines = gaps.flatMap((text) => wrapWithLabel(span('   ? ', 'info'), text, columns - 1));
+  const lines = [
+    ...lastHour,
+    ...(gaps.length === 0 ? [] : [blank, line(' Not known', 'strong'), ...gapLines]),
+    ...earlier,
+    blank,
+    ...wrapWithLabel(' ', unrecorded, columns - 1, 'dim'),
+  ];
   return drawPage(context, 'events', {
-    title: 'RECENT, newest first',
-    lines:
-      events.length === 0
-        ? [line(stored ? ' This snapshot has no events.' : ' Nothing changed since this console was opened.')]
-        : [...days].flatMap(([day, some]) => [line(` ${day}`), ...some.map(eventLine)]),
+    title: 'Timeline',
+    lines: isSnapshot && events.length === 0 ? [line(' This snapshot has no events.')] : lines,
     name: plural(events.length, 'event'),
   });
 }
 
 /** Draws the screen with the record of the last change, as `history show` prints it. */
 export function recordScreen(context: ScreenContext): Drawing {
-  const record = changeRecords(context).at(-1);
+  const last = changeRecords(context).at(-1);
+  const record = last && withPeersOutcome(last, context.model.view);
   const lines = (record === undefined ? [] : changePage(record)).flatMap((text) => {
     const indent = ' '.repeat(1 + text.length - text.trimStart().length);
     return wrapWithLabel(indent, text, context.columns);

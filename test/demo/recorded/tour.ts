@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { Secret } from '../../../source/base/text/secret.ts';
+import { historyParts } from '../../../source/host/history.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { setBridgeMtu } from '../../../source/remote/bridge.ts';
 import type { Command } from '../../../source/remote/command.ts';
@@ -9,6 +10,7 @@ import {
   writeSystemdFile,
   writeUnit,
 } from '../../../source/remote/edit-file.ts';
+import { readHistoryCommand } from '../../../source/remote/history.ts';
 import { fence } from '../../../source/remote/lock/fence.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../../source/remote/lock/read.ts';
@@ -198,6 +200,8 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     weave.weaveWipe(b),
   );
   await ask('peer is gone', a, weaveRmpeer(a, mark), removeTombstones(a, [name]));
+  await ask('peer is gone', a, readHistoryCommand(a, historyParts, false));
+  await ask('unit failed', b, readHistoryCommand(b, historyParts, false));
 
   await hosts.stopDocker(b);
   await ask(

@@ -1,0 +1,118 @@
+import type { Millis } from '../base/time.ts';
+import { addPeer } from '../change/procedures/add.ts';
+import { restartAllPeers } from '../change/procedures/restart-all.ts';
+import { syncConfig } from '../change/procedures/sync.ts';
+import type { LockNote } from '../lock/note.ts';
+import { hostPaths } from './machine/files.ts';
+import type { Machine } from './machine/machine.ts';
+import { startTime } from './scenarios.ts';
+import type { Stage } from './stage.ts';
+
+const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000];
+
+/** Until this simulated time a scenario builds its cluster. Its fault comes later. */
+const BUILT: Millis = 4 * MINUTE;
+
+// How long before the start of the demo each thing happened.
+const FIRST_BOOT = 41 * DAY + 3 * HOUR;
+const ROLLING_RESTART = 12 * DAY + 2 * HOUR;
+const ADDITION = 6 * DAY + 5 * HOUR;
+const SYNC = 2 * DAY + 4 * HOUR;
+const REBOOT = 3 * HOUR + 6 * MINUTE;
+
+/** How long the rolling restart took for each peer. */
+const RESTART_PACE = 40 * SECOND;
+
+const STARTED = 'Started weave.service - Weave Network.';
+const STOPPED = 'Stopped weave.service - Weave Network.';
+
+type Past = {
+  /** The ages of the boots, of systemd's earlier messages, and of the start of the weave that the scenario has launched. */
+  readonly boots: readonly Millis[];
+  readonly messages: readonly (readonly [age: Millis, text: string])[];
+  readonly lastStart: Millis;
+};
+
+/** Returns the past of a peer. All were restarted in turn, except the last, which was added later. The second was rebooted. */
+function pastOf(index: number, count: number): Past {
+  if (index === count - 1 && count > 2)
+    return { boots: [ADDITION + 25 * MINUTE], messages: [], lastStart: ADDITION + 20 * SECOND };
+  const restart = ROLLING_RESTART + (count - index) * RESTART_PACE;
+  const messages = [
+    [FIRST_BOOT - 25 * MINUTE, STARTED],
+    [restart + 5 * SECOND, STOPPED],
+  ] as const;
+  if (index !== 1) return { boots: [FIRST_BOOT], messages, lastStart: restart };
+  return {
+    boots: [FIRST_BOOT, REBOOT],
+    messages: [...messages, [restart, STARTED], [REBOOT + MINUTE, STOPPED]],
+    lastStart: REBOOT - 15 * SECOND,
+  };
+}
+
+/** Moves what a host logged while its cluster was built into the past, and puts its earlier life in front. */
+function backdate({ host }: Machine, { boots, messages, lastStart }: Past): void {
+  const shift = (at: Millis) => (at < BUILT ? at + startTime - lastStart : at);
+  const earlier = messages.map(([age, text]) => ({ at: startTime - age, from: 'systemd', text }));
+  const own = host.log.splice(0).map((line) => ({ ...line, at: shift(line.at) }));
+  host.log.push(...earlier, ...own);
+  host.boots = boots.map((age) => startTime - age);
+  if (host.weaver !== null) host.weaver.startedAt = shift(host.weaver.startedAt);
+}
+
+/** Returns the notes that the past changes have left in the audit log of a peer. */
+function pastNotes({ world, peers }: Stage): readonly LockNote[] {
+  const timeOf = (age: Millis) => new Date(world.epoch + startTime - age).toISOString();
+  const change = (
+    age: Millis,
+    took: Millis,
+    about: Pick<LockNote, 'id' | 'who' | 'procedure' | 'target' | 'reason'>,
+  ): LockNote[] => {
+    const note = { ...about, epoch: 1, startedAt: timeOf(age + took) };
+    return [
+      { did: 'taken', ...note, at: note.startedAt },
+      { did: 'released', ...note, at: timeOf(age), outcome: 'finished' },
+    ];
+  };
+  const [first, last] = [peers[0]?.host.address ?? null, peers.at(-1)?.host.address ?? null];
+  return [
+    ...change(ROLLING_RESTART, (peers.length + 1) * RESTART_PACE, {
+      id: 'demo-restart',
+      who: 'anna@laptop',
+      procedure: restartAllPeers.kind,
+      target: null,
+      reason: 'OPS-398',
+    }),
+    ...(peers.length > 2
+      ? change(ADDITION, MINUTE, {
+          id: 'demo-add',
+          who: 'ops@bastion',
+          procedure: addPeer.kind,
+          target: last,
+          reason: 'OPS-412',
+        })
+      : []),
+    ...change(SYNC, MINUTE, {
+      id: 'demo-sync',
+      who: 'anna@laptop',
+      procedure: syncConfig.kind,
+      target: first,
+      reason: 'OPS-431',
+    }),
+  ];
+}
+
+/**
+ * Gives a primed demo cluster some weeks of boots, restarts and changes, so that the timeline and the uptimes show something.
+ * The past is the same in every run. A cluster that was never primed is new, and has none.
+ */
+export function addPast(stage: Stage): void {
+  const { peers } = stage;
+  if (!peers.some(({ host }) => host.weaver?.ring.tokens.length)) return;
+  const log = pastNotes(stage).map((note) => `${JSON.stringify(note)}\n`);
+  for (const [index, machine] of peers.entries()) {
+    backdate(machine, pastOf(index, peers.length));
+    machine.files.folder(hostPaths.stateDir, 0o700);
+    machine.files.write(`${hostPaths.stateDir}/lock.log`, log.join(''), 0o600);
+  }
+}

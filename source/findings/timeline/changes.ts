@@ -1,0 +1,150 @@
+import { mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { upperFirst } from '../../base/text/formatting.ts';
+import { recordedOutcome } from '../../change/history/outcome.ts';
+import { type ChangeRecord, type ObservedLock, outcomeTexts } from '../../change/history/record.ts';
+import { describeChangeKind, isChangeKind } from '../../change/procedures/index.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseLockNote } from '../../lock/note.ts';
+import { formatStepPosition, stepPosition } from '../../lock/record.ts';
+import type { Entry } from './entry.ts';
+
+/** All that tells of changes. The audit logs of the peers are in the view. */
+export type ChangeSources = {
+  readonly view: ClusterView;
+  /** The changes that the logs on this machine know. */
+  readonly records: readonly ChangeRecord[];
+  readonly lock: ObservedLock;
+  /** The id of the change that this console runs now. The lock is not read meanwhile. */
+  readonly runningHere?: string;
+};
+
+/** Returns the notes in the audit logs of all members. Most are the same on all. */
+const peersNotes = memoize(({ peers }: ClusterView): readonly LockNote[] => {
+  const lines = peers.flatMap(({ host: { history } }) =>
+    history?.changes?.known ? history.changes.value : [],
+  );
+  return [...new Set(lines)].flatMap((line) => parseLockNote(line) ?? []);
+});
+
+/** Returns the notes that a log on this machine implies. They stand in where the peers can't be read, or say less. */
+function localNotes(record: ChangeRecord): readonly LockNote[] {
+  const { opened, title, people, end, endedAt, epoch = 1 } = record;
+  const { lock: id, procedure, target, newHosts, reason, at } = opened;
+  const about = { id, procedure, target, newHosts, reason, title, startedAt: at };
+  const who = `${opened.who}@${opened.host}`;
+  const taken: LockNote = {
+    ...about,
+    did: opened.how === 'new' ? 'taken' : 'taken over',
+    epoch: opened.epoch ?? 1,
+    who,
+    at,
+  };
+  if (!['finished', 'untouched', 'resting', 'unwatched'].includes(end)) return [taken];
+  const last = epoch === taken.epoch ? who : (people.at(-1) ?? who);
+  return [
+    taken,
+    { ...about, did: 'released', epoch, who: last, at: endedAt, outcome: recordedOutcome(record) },
+  ];
+}
+
+/** Returns how far the clock is off by which the lock is dated: that of the first peer, or else the usual one. */
+function lockClockSkew({ peers }: ClusterView): number {
+  const sorted = peers.toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  const seconds = sorted.map(
+    ({ host: { lastReading } }) => lastReading && Math.round((lastReading.skew ?? 0) / 1000),
+  );
+  return (seconds[0] ?? mostCommon(seconds) ?? 0) * 1000;
+}
+
+/** Returns the title of a change, with the names of its hosts in place of their addresses. */
+function titleOf(
+  view: ClusterView,
+  notes: readonly LockNote[],
+  { procedure, target, newHosts }: LockNote,
+): string {
+  const recorded = notes.findLast(({ title }) => title)?.title;
+  if (recorded) return recorded.replace(/ \([\w-]*[.:][\w.:-]+\)/g, '');
+  const nameOf = (id: string) => hostDisplayName(view, id);
+  const host = target === null ? null : nameOf(target);
+  if (isChangeKind(procedure)) return upperFirst(describeChangeKind(procedure, host, newHosts?.map(nameOf)));
+  return procedure === FORCE_UNLOCK ? 'An earlier change' : upperFirst(`${procedure} ${host ?? ''}`.trim());
+}
+
+type Outcome = Pick<Entry, 'severity' | 'text'>;
+
+/** The outcomes that leave nothing for a person to look at. */
+const HARMLESS: readonly string[] = ['untouched', 'resting', 'unwatched'];
+
+/** Says how a change ended or where it stands, by the notes of its last holder. Nothing is called done without proof. */
+function outcomeOf(turn: readonly LockNote[], last: LockNote, { lock, runningHere }: ChangeSources): Outcome {
+  const releases = turn.filter(({ did }) => did === 'released');
+  if (last.procedure === FORCE_UNLOCK && releases.length > 0)
+    return { severity: 'warning', text: 'force-unlocked' };
+  const outcome = releases.find((note) => note.outcome)?.outcome ?? '';
+  const text = outcomeTexts.get(outcome);
+  if (text)
+    return {
+      severity: outcome === 'finished' ? 'good' : HARMLESS.includes(outcome) ? 'info' : 'warning',
+      text,
+    };
+  if (releases.length > 0) return { severity: 'info', text: 'ended, result not recorded' };
+  if (last.id === runningHere) return { severity: 'info', text: 'running' };
+  const record = lock?.record;
+  if (record?.id !== last.id) return { severity: 'info', text: 'result not known' };
+  if (lock?.kind === 'held') return { severity: 'info', text: 'running' };
+  const place = record.step === null ? '' : formatStepPosition(stepPosition(record.step));
+  return { severity: 'warning', text: place === '' ? 'paused' : `paused at ${place}` };
+}
+
+/** Returns the entry of one change, dated by the last thing that is known of it. `notes` are in the order of their epochs. */
+function changeEntry(sources: ChangeSources, notes: readonly LockNote[], skew: number): Entry | [] {
+  const [first, last] = [notes[0], notes.at(-1)];
+  if (first === undefined || last === undefined) return [];
+  const turn = notes.filter(({ epoch }) => epoch === last.epoch);
+  const exact = turn.flatMap(({ at }) => (at === undefined ? [] : Date.parse(at)));
+  const wall = exact.length > 0 ? Math.max(...exact) : Date.parse(last.startedAt) - skew;
+  if (!(wall > 0)) return [];
+  const { severity, text } = outcomeOf(turn, last, sources);
+  const starter = first.procedure === FORCE_UNLOCK ? [] : [`started by ${first.who}`];
+  const ticket = notes.find(({ procedure, reason }) => procedure !== FORCE_UNLOCK && reason)?.reason;
+  const parts =
+    last.procedure === FORCE_UNLOCK
+      ? [`${text} by ${last.who}${last.reason && ` (${last.reason})`}`, ...starter]
+      : first.who === last.who
+        ? [text, last.who]
+        : text === outcomeTexts.get('finished')
+          ? [`finished by ${last.who}`, ...starter]
+          : [text, `resumed by ${last.who}`, ...starter];
+  return {
+    wall,
+    severity,
+    text: `${titleOf(sources.view, notes, first)}: ${[...parts, ticket].filter(Boolean).join(', ')}`,
+  };
+}
+
+/** Returns one entry for each change that the audit logs of the peers, the logs on this machine, or the lock know of. */
+export function changeEntries(sources: ChangeSources): readonly Entry[] {
+  const { view, records, lock } = sources;
+  const current = lock?.record ? [noteOfRecord('taken', lock.record)] : [];
+  const notes = [...peersNotes(view), ...records.flatMap(localNotes), ...current].sort(
+    (a, b) => a.epoch - b.epoch,
+  );
+  const skew = lockClockSkew(view);
+  return [...Map.groupBy(notes, ({ id }) => id).values()].flatMap((own) => changeEntry(sources, own, skew));
+}
+
+/** Completes the record of a change that another console has ended, by the audit log of the peers. Its own log can't tell. */
+export function withPeersOutcome(record: ChangeRecord, view: ClusterView): ChangeRecord {
+  if (record.end !== 'moved-on') return record;
+  const last = peersNotes(view).findLast(({ id, did }) => id === record.opened.lock && did === 'released');
+  if (last === undefined) return record;
+  const { text } = outcomeOf([last], last, { view, records: [], lock: null });
+  return {
+    ...record,
+    result: `${text} (by another console)`,
+    endedAt: last.at ?? record.endedAt,
+    people: [...record.people.filter((who) => who !== last.who), last.who],
+  };
+}

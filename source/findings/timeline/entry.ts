@@ -1,0 +1,53 @@
+import { formatNameRange, listNames } from '../../base/text/formatting.ts';
+import type { Millis } from '../../base/time.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
+import type { EventLine, HostAddress } from '../../host/inventory.ts';
+
+/** An event for the timeline. With `peer` and `what`, it can share a line with the same event of other peers. */
+export type Entry = EventLine & { readonly peer?: HostAddress | null; readonly what?: string };
+
+/** Names peers in the order of the cluster, in few words even if they are many: `h1-h5`, or `h1 h3 and 9 more`. */
+export function namePeers(view: ClusterView, ids: readonly HostAddress[]): string {
+  const wanted = new Set(ids);
+  const known = view.peers.flatMap(({ id }) => (wanted.delete(id) ? displayName(view, id) : []));
+  const names = [...known, ...wanted];
+  const range = formatNameRange(names);
+  return range.includes(' ') ? listNames(names) : range;
+}
+
+/** Splits items into runs, in their order. `continues` says whether an item belongs to the run before it. */
+export function splitIntoRuns<T>(
+  items: readonly T[],
+  continues: (item: T, previous: T, run: readonly T[]) => boolean,
+): readonly (readonly [T, ...T[]])[] {
+  const runs: [T, ...T[]][] = [];
+  for (const item of items) {
+    const run = runs.at(-1);
+    if (run && continues(item, run.at(-1) as T, run)) run.push(item);
+    else runs.push([item]);
+  }
+  return runs;
+}
+
+/** What is said of a peer whose weave was stopped and started at once. */
+export const RESTARTED = 'weave restarted';
+
+/** The longest time between two events that share a line. Peers are restarted in turn, often with a question for each. */
+const maxGap = ({ what }: Entry): Millis => (what === RESTARTED ? 300_000 : 60_000);
+
+/** Sorts entries newest first, and puts the same event of several peers into one line if nothing happened in between. */
+export const toLines = (view: ClusterView, entries: readonly Entry[]): readonly EventLine[] =>
+  splitIntoRuns(
+    entries.toReversed().sort((a, b) => b.wall - a.wall),
+    (entry, previous, run) =>
+      entry.what !== undefined &&
+      entry.what === previous.what &&
+      entry.severity === previous.severity &&
+      previous.wall - entry.wall <= maxGap(entry) &&
+      run.every(({ peer }) => peer !== entry.peer),
+  ).map((run) => {
+    const [{ wall, severity, text, what }] = run;
+    const peers = run.flatMap(({ peer }) => peer ?? []);
+    return { wall, severity, text: run.length === 1 ? text : `${namePeers(view, peers)}: ${what}` };
+  });

@@ -1,0 +1,85 @@
+import { formatDuration } from '../../base/text/formatting.ts';
+import type { Millis } from '../../base/time.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
+import type { HostHistory } from '../../host/history.ts';
+import type { UnitEvent } from '../../host/unit-events.ts';
+import { isTouchedBy } from '../view-change.ts';
+import { type Entry, RESTARTED, splitIntoRuns } from './entry.ts';
+
+/** A stop and a start within this time are one restart. */
+const RESTART_TIME: Millis = 60_000;
+/** Failures that follow each other within this time are one loop, from the third on. */
+const LOOP_TIME: Millis = 300_000;
+
+type HostEvent = UnitEvent | { readonly wall: number; readonly kind: 'booted' };
+type Failure = Extract<UnitEvent, { cause: string }>;
+
+const isFailure = (event: HostEvent): event is Failure => 'cause' in event;
+
+/** Returns the boots of a host and the events of its weave, oldest first. */
+function hostEvents({ past, unit }: HostHistory = {}): readonly HostEvent[] {
+  const boots = [past?.earlierBoots ?? [], unit?.bootedAt ?? []].flat();
+  return [...boots.map((wall) => ({ wall, kind: 'booted' }) as const), ...(unit?.events ?? [])].sort(
+    (a, b) => a.wall - b.wall,
+  );
+}
+
+/** A time in which weave didn't run on a host. `to` is null if it has not started since. */
+export type Outage = { readonly from: number; readonly to: number | null };
+
+/** Returns the times in which weave didn't run on a host. After a crash, only the time since the boot is known. */
+export function findOutages(history: HostHistory | undefined): readonly Outage[] {
+  const runs = splitIntoRuns(hostEvents(history), (_, previous) => previous.kind !== 'started');
+  return runs.map((run) => {
+    const last = run.at(-1);
+    return { from: run[0].wall, to: last?.kind === 'started' ? last.wall : null };
+  });
+}
+
+/** Replaces each loop of failures and starts by its last failure, whose cause then says how often it happened. */
+function withoutLoops(events: readonly HostEvent[]): readonly HostEvent[] {
+  const loops = splitIntoRuns(
+    events.filter(isFailure),
+    (one, previous) => one.wall - previous.wall < LOOP_TIME,
+  );
+  return loops
+    .filter((loop) => loop.length > 2)
+    .reduce((rest, loop) => {
+      const [first, last] = [loop[0], loop.at(-1) as Failure];
+      const count = `${loop.length} failures in ${formatDuration(last.wall - first.wall)}`;
+      const [from, to] = [rest.indexOf(first), rest.indexOf(last)];
+      const boots = rest.slice(from, to).filter(({ kind }) => kind === 'booted');
+      const cause = [last.cause, count].filter(Boolean).join('; ');
+      return rest.toSpliced(from, to - from + 1, ...boots, { ...last, cause });
+    }, events);
+}
+
+const isRestart = (stop: HostEvent | undefined, start: HostEvent | undefined): boolean =>
+  stop?.kind === 'stopped' && start?.kind === 'started' && start.wall - stop.wall <= RESTART_TIME;
+
+/** Returns the entries for the boots of a peer's host, and for the starts, stops and failures of its weave. */
+export function hostEntries(view: ClusterView, { id, host: { history } }: PeerView): readonly Entry[] {
+  const isChanging = view.change ? isTouchedBy(view.change, id) : false;
+  return withoutLoops(hostEvents(history)).flatMap((event, index, all): Entry | [] => {
+    const [previous, next] = [all[index - 1], all[index + 1]];
+    const entry = (what: string, severity: Entry['severity'] = 'info'): Entry => {
+      return { wall: event.wall, severity, peer: id, what, text: `${displayName(view, id)}: ${what}` };
+    };
+    switch (event.kind) {
+      case 'booted':
+        return previous?.kind === 'started' && previous.isOfUnit
+          ? entry('booted after a crash or power cut', 'warning')
+          : entry('booted');
+      case 'started':
+        if (isRestart(previous, event)) return entry(RESTARTED);
+        return entry('weave started', previous && isFailure(previous) ? 'good' : 'info');
+      case 'stopped':
+        return isRestart(event, next) ? [] : entry('weave stopped', next || isChanging ? 'info' : 'warning');
+      default: {
+        const what = event.kind === 'failed' ? 'weave failed' : 'weave could not start';
+        return entry(event.cause === '' ? what : `${what} (${event.cause})`, 'critical');
+      }
+    }
+  });
+}

@@ -1,0 +1,94 @@
+import type { Millis } from '../../base/time.ts';
+import type { EventLine } from '../../host/inventory.ts';
+import { collectFindings } from '../index.ts';
+import type { Absence, ViewChange } from '../view-change.ts';
+import { type ChangeSources, changeEntries } from './changes.ts';
+import { contactEntries, findLosses, type Loss, NOTICE_TIME } from './contacts.ts';
+import { type Entry, toLines } from './entry.ts';
+import { findOutages, hostEntries, type Outage } from './host-entries.ts';
+import { provenOnset } from './onset.ts';
+
+/** What the timeline is made of. The histories of the hosts are in the view. All times are wall-clock times. */
+export type TimelineSources = ChangeSources & {
+  readonly wall: number;
+  /** What this console saw itself, newest first. */
+  readonly seen: readonly (ViewChange & { readonly wall: number })[];
+  /** When each current finding was first seen, by its title. */
+  readonly firstSeen: ReadonlyMap<string, number>;
+};
+
+const MAX_LINES = 500;
+/** How much earlier or later than its host the console may date the same event. */
+const SLACK: Millis = 15_000;
+
+/** Whether the stop of a peer's weave explains what was noticed at `wall`. It doesn't if the host went down much later. */
+function isPartOf({ from, to }: Outage, kind: Absence['kind'], wall: number): boolean {
+  if (wall < from - SLACK) return false;
+  if (to !== null) return wall <= to + (kind === 'back' || kind === 'link' ? NOTICE_TIME : SLACK);
+  return kind === 'stopped' || kind === 'link';
+}
+
+/** Whether the console noticed at `wall` what another peer has logged as this loss. */
+const isNoticeOf = ({ from, to, readAt }: Loss, kind: Absence['kind'], wall: number): boolean =>
+  kind === 'back'
+    ? to !== null && Math.abs(wall - to) <= NOTICE_TIME
+    : kind !== 'stopped' && kind !== 'hung' && wall >= from - NOTICE_TIME && wall <= (to ?? readAt) + SLACK;
+
+type Seen = TimelineSources['seen'][number];
+
+/** Whether an event only led up to the news that its peer is down: SSH fails before the other peers notice. */
+function leadsToDown(event: Seen, seen: readonly Seen[]): boolean {
+  const { peer, absence, wall } = event;
+  if (peer === null || (absence?.kind !== 'silent' && absence?.kind !== 'down')) return false;
+  const nextState = seen.findLast(
+    (other) => other !== event && other.peer === peer && other.what !== undefined && other.wall >= wall,
+  );
+  return nextState?.absence?.kind === 'down' && nextState.wall - wall <= NOTICE_TIME;
+}
+
+/** Returns the current findings that nothing else tells of: they were there before the console, and no host dates them. */
+const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly Entry[] =>
+  collectFindings(view.memory.beforeChange ?? view).flatMap((finding): Entry | [] => {
+    const { title, severity, peers } = finding;
+    const wall = firstSeen.get(title);
+    if (wall === undefined || severity === 'info' || provenOnset(view, finding, wall) !== null) return [];
+    const isTold = seen.some(
+      (event) =>
+        event.text === title ||
+        (event.wall >= wall - NOTICE_TIME &&
+          (event.peers ?? [event.peer]).some((id) => id !== null && peers.includes(id))),
+    );
+    return isTold ? [] : { wall, severity, text: `${title} (start not known)` };
+  });
+
+/**
+ * Returns what happened in a cluster, newest first. Each fact is there once, from the source that knows it best: a host
+ * itself, then the peers that lost it, then the console.
+ */
+export function buildTimeline(sources: TimelineSources): readonly EventLine[] {
+  const { view, wall: now, seen } = sources;
+  const outages = new Map(view.peers.map(({ id, host }) => [id, findOutages(host.history)]));
+  const losses = findLosses(view).filter(
+    ({ peer, from }) => !outages.get(peer)?.some((outage) => isPartOf(outage, 'stopped', from)),
+  );
+  const lossesOf = Map.groupBy(losses, ({ peer }) => peer);
+  const isToldByHosts = ({ kind, groups }: Absence, wall: number): boolean =>
+    groups.every((group) =>
+      group.some(
+        (id) =>
+          outages.get(id)?.some((outage) => isPartOf(outage, kind, wall)) ||
+          lossesOf.get(id)?.some((loss) => isNoticeOf(loss, kind, wall)),
+      ),
+    );
+  const untold = seen.filter(
+    (event) => !event.absence || !(isToldByHosts(event.absence, event.wall) || leadsToDown(event, seen)),
+  );
+  const entries = [
+    ...view.peers.flatMap((peer) => hostEntries(view, peer)),
+    ...contactEntries(view, losses),
+    ...changeEntries(sources).map((entry) => ({ ...entry, wall: Math.min(entry.wall, now) })),
+    ...undatedFindings({ ...sources, seen: untold }),
+    ...untold.toReversed(),
+  ];
+  return toLines(view, entries).slice(0, MAX_LINES);
+}

@@ -1,0 +1,38 @@
+import type { Millis } from '../../base/time.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { currentReport, currentUnitHistory, type HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Finding } from '../finding.ts';
+import { findLosses } from './contacts.ts';
+import { findOutages } from './host-entries.ts';
+
+/** How long after a witness was asked a finding may first be seen, and still be the loss that the witness told of. */
+const SAME_MOMENT: Millis = 5000;
+
+/** Returns since when weave has not run on a host; null if it runs, or if the host's history is out of date. */
+function stoppedSince(host: HostState | undefined): number | null {
+  if (!host || currentReport(host) !== null || !currentUnitHistory(host)?.events.length) return null;
+  const outage = findOutages(host.history).at(-1);
+  return outage?.to === null ? outage.from : null;
+}
+
+/**
+ * Returns since when a finding has been true for all its peers, if the hosts prove that; otherwise null. They can for a
+ * weave that doesn't run, and for peers that were lost before the console connected. `seenSince` is when the console first
+ * saw the finding. Both are wall-clock times.
+ */
+export function provenOnset(view: ClusterView, { id, peers }: Finding, seenSince: number): number | null {
+  const losses = id === 'owner-unreachable' || id === 'unseen' ? findLosses(view) : [];
+  const lostSince = (lost: HostAddress): number | null => {
+    const open = losses.filter(
+      ({ peer, witness, to, readAt }) =>
+        peer === lost && !peers.includes(witness) && to === null && seenSince <= readAt + SAME_MOMENT,
+    );
+    return open.length === 0 ? null : Math.max(...open.map(({ from }) => from));
+  };
+  const isStop = id === 'unit-failed' || id === 'tcp-refused';
+  const times = peers.map((peer) =>
+    isStop ? stoppedSince(view.peers.find((one) => one.id === peer)?.host) : lostSince(peer),
+  );
+  return times.length > 0 && times.every((time) => time !== null) ? Math.max(...times) : null;
+}

@@ -1,0 +1,176 @@
+import type { Millis } from '../base/time.ts';
+import type { PeerName } from '../weave/peer-report.ts';
+import type { HostFacts } from './host-facts.ts';
+import { type Known, knownFact, ProbeFields, parseInteger, unknownFact } from './probe-fields.ts';
+import { readUnitEvents, type UnitEvent, type UnitMessage } from './unit-events.ts';
+
+/** The first and the last line of the output of `scripts/history.sh`. */
+export const [HISTORY_BEGIN, HISTORY_END] = ['weave-console-history 1', 'weave-console-history 1 end'];
+
+/** The parts of a host's history. Each is read by itself, since they change at different times. */
+export const historyParts = ['past', 'unit', 'changes'] as const;
+/** The name of a part of a host's history. */
+export type HistoryPart = (typeof historyParts)[number];
+
+/** The moment at which weave could no longer reach another peer by any route, or was connected to it again. */
+export type Contact = { readonly wall: number; readonly peer: PeerName; readonly isLost: boolean };
+
+/** What a host tells of its own past. All lists are oldest first, and all times are by the console's clock. */
+export type HostHistory = {
+  /** Why the last attempt to read it failed. The parts are then those of an earlier attempt. */
+  readonly problem?: string;
+  /** What happened before the console connected. From then on it watches the links itself. */
+  readonly past?: {
+    readonly readAt: number;
+    readonly earlierBoots: readonly number[];
+    readonly contacts: readonly Contact[];
+  };
+  readonly unit?: {
+    /** `runKey` of the facts when this was read. While they give the same, nothing was missed. */
+    readonly runKey: string;
+    readonly bootedAt: number | null;
+    readonly events: readonly UnitEvent[];
+    /** Why the journal can't be read. `events` then has only the last start and the last end. */
+    readonly noJournal?: string;
+  };
+  /** The last lines of `lock.log`. They are raw text: `parseLockNote` makes them safe. */
+  readonly changes?: Known<readonly string[]>;
+};
+
+/** Returns a text that changes whenever a host boots, and whenever its weave starts, stops or fails. */
+export const runKey = ({ bootId, unit, container }: HostFacts): string =>
+  [
+    bootId.known && bootId.value,
+    unit.known && `${unit.value.active} ${unit.value.sub}`,
+    container.known && `${container.value.status} ${container.value.startedAt}`,
+  ].join(' ');
+
+/** The most lines of one field that are accepted. The script sends fewer. */
+const MAX_LINES = 400;
+
+/** Times before this come from a clock that was not set yet. Weave is younger. */
+const EARLIEST = Date.UTC(2014, 0);
+
+/** A smaller difference between two clocks is only the delay of the network. */
+const MIN_SKEW: Millis = 2000;
+
+/** The reasons that the script gives by a word, as clauses. */
+const REASONS: ReadonlyMap<string | undefined, string> = new Map([
+  ['cannot', 'this user may not read it'],
+  ['missing', 'there is no journalctl'],
+  ['slow', 'journalctl took more than 4 s'],
+  ['foreign-folder', 'other users can write to its folder'],
+  ['foreign-file', 'its folder has files of other users'],
+]);
+
+/** The moment at which a host's history was read, and its facts then. `skew`: the clock of the host minus ours. */
+export type HistoryMoment = {
+  readonly wall: number;
+  readonly skew: Millis | null;
+  readonly facts: HostFacts;
+};
+
+/**
+ * Converts a time by the host's clock to ours; null if it is none. A time in the future becomes now: the host's clock was
+ * set back since.
+ */
+function toOurClock(iso: string | undefined, { wall, skew }: HistoryMoment): number | null {
+  const time = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:?\d\d)$/.test(iso ?? '')
+    ? Date.parse(iso ?? '')
+    : 0;
+  const corrected = time - (skew !== null && Math.abs(skew) >= MIN_SKEW ? skew : 0);
+  return corrected >= EARLIEST && time > 0 ? Math.min(corrected, wall) : null;
+}
+
+function readPast(fields: ProbeFields, moment: HistoryMoment): HostHistory['past'] {
+  const lines = (name: string) => fields.all(name).slice(-MAX_LINES);
+  return {
+    readAt: moment.wall,
+    earlierBoots: lines('boot').flatMap((time) => toOurClock(time, moment) ?? []),
+    contacts: lines('contact').flatMap((line) => {
+      const [, time, how, peer] = /^(\S+) (lost|found) ((?:[0-9a-f]{2}:){5}[0-9a-f]{2})/.exec(line) ?? [];
+      const wall = toOurClock(time, moment);
+      return wall === null || peer === undefined ? [] : { wall, peer, isLost: how === 'lost' };
+    }),
+  };
+}
+
+/** Returns the last start and end of the unit, which systemd tells every user. `timeOf` looks up one of its timestamps. */
+function lastRun(timeOf: (name: string) => number | null, { unit }: HostFacts): readonly UnitEvent[] {
+  const [started, ended] = [timeOf('ActiveEnter'), timeOf('InactiveEnter')];
+  const state = unit.known ? unit.value.active : null;
+  const events: UnitEvent[] = started === null ? [] : [{ wall: started, kind: 'started' }];
+  if (ended !== null && state === 'failed') events.push({ wall: ended, kind: 'failed', cause: '' });
+  if (ended !== null && state === 'inactive') events.push({ wall: ended, kind: 'stopped' });
+  return events;
+}
+
+/** Two starts that are closer than this are the same one, as Docker and as systemd saw it. */
+const SAME_START: Millis = 60_000;
+
+/**
+ * Corrects the events of the unit by the running container. Weave may be launched by hand or by Docker, and some units
+ * leave it running when they stop.
+ */
+function withContainerStart(events: readonly UnitEvent[], moment: HistoryMoment): readonly UnitEvent[] {
+  const { container, unit } = moment.facts;
+  const isStarting = unit.known && unit.value.active === 'activating';
+  if (!container.known || container.value.status !== 'running' || isStarting) return events;
+  const wall = toOurClock(container.value.startedAt, moment);
+  if (wall === null) return events;
+  const kept = events.filter((one) => one.kind !== 'stopped' || one.wall < wall);
+  const isTold = kept.some((one) => one.kind === 'started' && Math.abs(one.wall - wall) < SAME_START);
+  return isTold ? kept : [...kept, { wall, kind: 'started' } as const].sort((a, b) => a.wall - b.wall);
+}
+
+function readUnit(fields: ProbeFields, moment: HistoryMoment): HostHistory['unit'] {
+  const uptime = /^\d{1,10}(?:\.\d+)?$/.test(fields.first('uptime') ?? '')
+    ? Number(fields.first('uptime'))
+    : null;
+  const kernelStart = uptime === null ? null : moment.wall - Math.round(uptime * 1000);
+  /** Systemd counts microseconds since the kernel started, so a wrong clock doesn't matter. */
+  const timeOf = (name: string): number | null => {
+    const line = fields.all('systemd').find((one) => one.startsWith(`${name}TimestampMonotonic=`));
+    const micros = parseInteger(line?.split('=')[1]) ?? 0;
+    return kernelStart === null || micros <= 0
+      ? null
+      : Math.min(moment.wall, kernelStart + Math.round(micros / 1000));
+  };
+  const messages = fields
+    .all('journal')
+    .slice(-MAX_LINES)
+    .flatMap((line): UnitMessage | [] => {
+      const [, time, text] = /^(\S+) \S+ \w+\[1\]: (.*)/.exec(line) ?? [];
+      const wall = toOurClock(time, moment);
+      return wall === null || text === undefined ? [] : { wall, text };
+    });
+  const why = fields.why('journal');
+  // The journal may have been rotated since the unit last started.
+  const events = messages.length === 0 ? lastRun(timeOf, moment.facts) : readUnitEvents(messages);
+  return {
+    runKey: runKey(moment.facts),
+    bootedAt: timeOf('Userspace') ?? kernelStart,
+    events: withContainerStart(events, moment),
+    ...(why !== undefined && { noJournal: REASONS.get(why) ?? 'the host did not say why' }),
+  };
+}
+
+/** Parses the output of `scripts/history.sh` into the parts that were asked for. Returns null if it is not whole. */
+export function readHistory(
+  stdout: string,
+  parts: readonly HistoryPart[],
+  moment: HistoryMoment,
+): HostHistory | null {
+  const lines = stdout.split('\n');
+  const [begin, end] = [lines.indexOf(HISTORY_BEGIN), lines.lastIndexOf(HISTORY_END)];
+  if (begin < 0 || end < begin) return null;
+  const fields = new ProbeFields(lines.slice(begin + 1, end));
+  const why = fields.why('change');
+  const changes =
+    why === undefined ? knownFact(fields.all('change').slice(-MAX_LINES)) : unknownFact(REASONS.get(why));
+  return {
+    ...(parts.includes('past') && { past: readPast(fields, moment) }),
+    ...(parts.includes('unit') && { unit: readUnit(fields, moment) }),
+    ...(parts.includes('changes') && { changes }),
+  };
+}

@@ -1,0 +1,63 @@
+/** A start, stop or failure of weave's unit. `wall` is its time by the console's clock. */
+export type UnitEvent = {
+  readonly wall: number;
+} /** `isOfUnit`: the unit stays active, so a clean shutdown logs its stop. */ & (
+  | { readonly kind: 'started'; readonly isOfUnit?: true }
+  | { readonly kind: 'stopped' }
+  /** `cause` is in our own words, such as `exit code 137`; empty if the journal names none. */
+  | { readonly kind: 'failed' | 'start-failed'; readonly cause: string }
+);
+
+/** A message of systemd about a unit, with its time. The text is raw. */
+export type UnitMessage = { readonly wall: number; readonly text: string };
+
+/** A unit that ends by itself so soon after its start has only launched weave, which goes on running. */
+const LAUNCH_TIME = 60_000;
+
+const RESULTS: ReadonlyMap<string | undefined, string> = new Map([
+  ['timeout', 'timed out'],
+  ['oom-kill', 'out of memory'],
+  ['start-limit-hit', 'started too often'],
+  ['resources', 'a file of the unit is missing'],
+]);
+
+/** Describes how the main process ended. Only a number and the name of a signal are taken from the message. */
+function describeExit(text: string): string | null {
+  const [, how, code, signal] =
+    /ain process exited, code=(\w+), status=(\d{1,3})(?:\/([A-Z]{3,6})\b)?/.exec(text) ?? [];
+  if (code === undefined) return null;
+  if (how !== 'exited') return `killed by signal ${signal ?? code}`;
+  return code === '137' ? 'killed, exit code 137' : `exit code ${code}`;
+}
+
+/**
+ * Turns the messages of systemd about weave's unit, oldest first, into events. Systemd writes several for each, in words
+ * that differ between its versions. A process that ends badly while it is being stopped has not failed.
+ */
+export function readUnitEvents(messages: readonly UnitMessage[]): readonly UnitEvent[] {
+  const events: UnitEvent[] = [];
+  let phase: 'unknown' | 'starting' | 'running' | 'stopping' | 'ended' = 'unknown';
+  let cause = '';
+  for (const { wall, text } of messages) {
+    cause = describeExit(text) ?? cause;
+    if (text.startsWith('Starting ')) [phase, cause] = ['starting', ''];
+    else if (text.startsWith('Stopping ')) phase = phase === 'ended' ? phase : 'stopping';
+    else if (/^(?:Started|Finished) /.test(text)) {
+      [phase, cause] = ['running', ''];
+      events.push({ wall, kind: 'started', isOfUnit: true });
+    } else if (phase === 'ended') continue;
+    else if (/^Failed to start |: Failed with result |entered failed state/.test(text)) {
+      const why = RESULTS.get(/result '([\w-]+)'/.exec(text)?.[1]) ?? cause;
+      if (phase === 'stopping') events.push({ wall, kind: 'stopped' });
+      else events.push({ wall, kind: phase === 'starting' ? 'start-failed' : 'failed', cause: why });
+      phase = 'ended';
+    } else if (/^Stopped |: (?:Deactivated successfully|Succeeded)/.test(text)) {
+      const sinceStart = wall - (events.at(-1)?.wall ?? 0);
+      const hasOnlyLaunched = phase === 'starting' || (phase === 'running' && sinceStart < LAUNCH_TIME);
+      if (!hasOnlyLaunched || text.startsWith('Stopped ')) events.push({ wall, kind: 'stopped' });
+      else if (phase === 'running') events.push({ wall: events.pop()?.wall ?? wall, kind: 'started' });
+      phase = 'ended';
+    }
+  }
+  return events;
+}

@@ -1,0 +1,62 @@
+import * as z from 'zod';
+import { clean } from '../base/text/clean.ts';
+import { tryParseJson } from '../base/text/json.ts';
+import { type LockRecord, mayHaveChanged } from './record.ts';
+
+const text = (max: number) => z.string().transform((raw) => clean(raw, max));
+
+const note = z.lazy(() =>
+  z.object({
+    /** `taken over`: by a resume, or by a force unlock, whose procedure is `FORCE_UNLOCK`. */
+    did: z.enum(['taken', 'taken over', 'released']),
+    id: text(64),
+    epoch: z.int().min(1),
+    who: text(100),
+    procedure: text(100),
+    target: text(255).nullable(),
+    reason: text(200),
+    /** When this holder took the lock, by the clock of the first peer. */
+    startedAt: text(60),
+
+    // Version 0.1.0 wrote none of the fields below.
+    newHosts: z.array(text(255)).max(100).readonly().optional().catch(undefined),
+    /** When the note was written, by the clock of the console. */
+    at: z.iso.datetime().optional().catch(undefined),
+    /** The title of the change and how it ended, in the note of its release. */
+    title: text(200).optional().catch(undefined),
+    outcome: text(40).optional().catch(undefined),
+  }),
+);
+
+/** A line of `lock.log`, the audit log that each peer keeps: who took or released the lock, and why. All text is cleaned. */
+export type LockNote = z.infer<typeof note>;
+
+/** How a change ended, for the note of its release. */
+export type ChangeEnding = Pick<LockNote, 'title' | 'outcome'>;
+
+/** The name that a force unlock has in place of a procedure. */
+export const FORCE_UNLOCK = 'break-lock';
+
+/** Returns what a lock record says for a note. */
+export const noteOfRecord = (did: LockNote['did'], record: LockRecord): LockNote => {
+  const { id, epoch, who, procedure, target, reason, startedAt, newHosts } = record;
+  return { did, id, epoch, who, procedure, target, reason, startedAt, newHosts };
+};
+
+/** Formats a line for `lock.log` at the time `wall`. A lock that is released before any command has changed nothing. */
+export const formatLockNote = (
+  did: LockNote['did'],
+  record: LockRecord,
+  wall: number,
+  ending: ChangeEnding = mayHaveChanged(record) ? {} : { outcome: 'untouched' },
+): string =>
+  JSON.stringify({
+    ...noteOfRecord(did, record),
+    survivors: record.survivors ?? undefined,
+    at: new Date(wall).toISOString(),
+    ...(did === 'released' && ending),
+  });
+
+/** Parses a line of `lock.log` that any version wrote; null if it is no note. */
+export const parseLockNote = (line: string): LockNote | null =>
+  note.safeParse(tryParseJson(line)).data ?? null;

@@ -1,0 +1,28 @@
+import type { HistoryPart } from '../host/history.ts';
+import type { HostConfig } from '../host/inventory.ts';
+import { type Command, reads } from './command.ts';
+import { scripts } from './scripts.ts';
+import { unitName } from './unit.ts';
+
+/** Returns the path of /proc/uptime. It lies beside the boot id, also on a host of the demo. */
+const uptimeFile = ({ bootIdFile }: HostConfig): string =>
+  `${/^(.*)\/sys\/kernel\/random\/boot_id$/.exec(bootIdFile)?.[1] ?? '/proc'}/uptime`;
+
+/**
+ * Builds the command that reads these parts of a host's history. It runs by sudo only if that is known to work, as
+ * `hasSudo` says, or if the password was given. So it neither fails nor asks for lack of root.
+ */
+export const readHistoryCommand = (
+  peer: HostConfig,
+  parts: readonly HistoryPart[],
+  hasSudo: boolean,
+): Command<'reads'> =>
+  reads(
+    'history',
+    scripts.history,
+    [unitName(peer.unit), peer.stateDir, uptimeFile(peer), parts.join()],
+    30_000,
+    {
+      privileged: peer.sudo === 'prompt' ? 'if-possible' : hasSudo,
+    },
+  );

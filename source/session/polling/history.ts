@@ -1,0 +1,109 @@
+import { MAX_COMMAND_BYTES } from '../../base/limits.ts';
+import { createQueue } from '../../base/queue.ts';
+import type { Clock, Millis } from '../../base/time.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { withDetectedSetup } from '../../cluster/host-layout.ts';
+import { type HistoryPart, type HostHistory, historyParts, readHistory, runKey } from '../../host/history.ts';
+import { currentReading, type HostReading, type HostState } from '../../host/host-state.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { RemoteShell } from '../../ports.ts';
+import { readHistoryCommand } from '../../remote/history.ts';
+
+type FactsReading = Extract<HostReading, { kind: 'facts' }>;
+
+/** Reads parts of the history of a host whose facts were just read. Never rejects: a failure is its `problem`. */
+export type HistoryReader = (
+  peer: HostConfig,
+  reading: FactsReading,
+  parts: readonly HistoryPart[],
+) => Promise<HostHistory>;
+
+/** Creates the reader of histories for hosts that `shellOf` reaches. */
+export const createHistoryReader =
+  (shellOf: (id: HostAddress) => RemoteShell, clock: Clock): HistoryReader =>
+  async (peer, { facts, skew }, parts) => {
+    const command = readHistoryCommand(withDetectedSetup(peer, facts), parts, facts.sudo === true);
+    const outcome = await shellOf(peer.address).read(command, { maxBytes: MAX_COMMAND_BYTES });
+    if ('why' in outcome) return { problem: 'the command did not get through' };
+    const history = readHistory(outcome.stdout, parts, { wall: clock.wall(), skew, facts });
+    return history ?? { problem: 'its answer was not complete' };
+  };
+
+/** How many hosts are read at once. */
+const hostsAtOnce = 3;
+/** The shortest time between two readings of a host, and the time after one that failed. */
+const minGap: Millis = 2000;
+const retryGap: Millis = 30_000;
+/** How many hosts are asked for their audit log when the lock changes. All that held the lock have the same notes. */
+const auditedHosts = 5;
+/** How often one host is asked for its audit log. A short change may begin and end between two looks at the lock. */
+const auditInterval: Millis = 60_000;
+
+/** For each part of a history, a text that changes when the part must be read again. */
+type PartKeys = Readonly<Record<HistoryPart, string>>;
+
+/** What a host was last asked for, null if all must be read again, and when it may be asked next. */
+type Asked = { keys: PartKeys | null; notBefore: Millis };
+
+const partKeys = ({ since }: HostState, { facts }: FactsReading, lock = ''): PartKeys => {
+  const access = `${facts.root} ${facts.sudo}`;
+  return {
+    past: `${access} ${facts.bootId.known && facts.bootId.value}`,
+    // Without access to Docker, only the polls show a quick restart.
+    unit: `${access} ${runKey(facts)} ${since}`,
+    changes: `${access} ${lock}`,
+  };
+};
+
+/**
+ * Keeps the histories of the members up to date: it reads each once, and later only the parts that have changed. Call
+ * `update` with each new view, and with how often the lock has changed hands. `emit` gets the parts that were read.
+ */
+export const watchHistories = (
+  read: HistoryReader,
+  clock: Clock,
+  emit: (id: HostAddress, history: HostHistory) => void,
+) => {
+  const queue = createQueue(hostsAtOnce);
+  const asked = new Map<HostAddress, Asked>();
+  /** For each host, the state of the lock when it was last one of the audited hosts. */
+  const auditedAt = new Map<HostAddress, string>();
+  const startedAt = clock.now();
+  let isStopped = false;
+
+  const refresh = (host: HostState, reading: FactsReading, keys: PartKeys): void => {
+    const id = host.peer.address;
+    const before = asked.get(id);
+    const parts = historyParts.filter((part) => keys[part] !== before?.keys?.[part]);
+    if (parts.length === 0 || clock.now() < (before?.notBefore ?? 0)) return;
+    const state: Asked = { keys, notBefore: Number.POSITIVE_INFINITY };
+    asked.set(id, state);
+    void queue(async () => {
+      if (isStopped) return;
+      const history = await read(host.peer, reading, parts);
+      if (history.problem !== undefined) state.keys = null;
+      state.notBefore = clock.now() + (history.problem === undefined ? minGap : retryGap);
+      if (!isStopped) emit(id, history);
+    });
+  };
+
+  return {
+    update: ({ peers }: ClusterView, lockChanges: number): void => {
+      let audited = 0;
+      for (const { id, host } of peers) {
+        const reading = currentReading(host);
+        const state = asked.get(id);
+        // Anything may happen while a host can't be reached.
+        if (reading?.kind === 'none' && state) state.keys = null;
+        if (reading?.kind !== 'facts') continue;
+        const rank = host.history?.changes?.known === false ? auditedHosts : audited++;
+        const round = rank === 0 ? Math.floor((clock.now() - startedAt) / auditInterval) : 0;
+        if (rank < auditedHosts || !auditedAt.has(id)) auditedAt.set(id, `${lockChanges} ${round}`);
+        refresh(host, reading, partKeys(host, reading, auditedAt.get(id)));
+      }
+    },
+    stop: (): void => {
+      isStopped = true;
+    },
+  };
+};
