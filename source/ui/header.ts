@@ -1,6 +1,7 @@
 import { formatDuration, formatTimeAgo } from '../base/text/formatting.ts';
 import { width } from '../base/text/width.ts';
 import { describeQuorum } from '../cluster/describe/peer-status.ts';
+import { shownSeverity } from '../cluster/describe/shown-severity.ts';
 import { describeLastTest, describeTraffic, testAge } from '../cluster/traffic/describe.ts';
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { describeHealth } from '../findings/index.ts';
@@ -9,7 +10,6 @@ import { severityGlyph } from './canvas/glyphs.ts';
 import { badgeTone, type Tone } from './canvas/palette.ts';
 import { fitText, type Line, lineWidth, span, withRight } from './canvas/spans.ts';
 import type { ScreenContext } from './screen-context.ts';
-import { shownSeverity } from './severity.ts';
 
 /** A part of the header. `texts` has its full text first, then ever shorter ones for narrow terminals. */
 type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };
@@ -86,14 +86,7 @@ export function header(context: ScreenContext): Line {
   const isSnapshot = inventory.copy?.kind === 'snapshot';
   const health = describeHealth(view);
   const quorum = describeQuorum(view);
-  const tone =
-    health.tone === 'warning'
-      ? shownSeverity(
-          view,
-          'warning',
-          view.peers.map(({ id }) => id),
-        )
-      : health.tone;
+  const tone = shownSeverity(view, health.tone);
   const sign = severityGlyph[tone];
   const healthPart: Part = {
     tone,

@@ -9,6 +9,7 @@ import {
   type PeerRow,
   type StyledText,
 } from '../../cluster/describe/peer-status.ts';
+import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { collectFindings, describeHealth } from '../../findings/index.ts';
 import { isKnownVerdict, judgeCluster, type Verdict, verdicts } from '../../findings/verdict.ts';
@@ -152,24 +153,21 @@ export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
   const peers = view.peers
     .toSorted((a, b) => Number(a.state === 'ready') - Number(b.state === 'ready'))
     .map((peer) => describeRow(view, peer));
-  /** A warning is red if it is about a peer that is red in its row, as in the console. */
-  const toneFor = (tone: SummaryText['tone'], ids?: readonly string[]) =>
-    tone === 'warning' &&
-    peers.some(({ address, state }) => state.tone === 'critical' && (ids?.includes(address) ?? true))
-      ? 'critical'
-      : tone;
   const worst = describeWorst(facts, verdict);
   return {
     name: view.cluster,
     verdict,
-    headline: { ...worst, tone: shownLock.tone === 'critical' ? 'critical' : toneFor(worst.tone) },
+    headline: {
+      ...worst,
+      tone: shownLock.tone === 'critical' ? 'critical' : shownSeverity(view, worst.tone),
+    },
     ready: `${view.peers.filter(({ state }) => state === 'ready').length} of ${view.peers.length}`,
     lock: shownLock,
     peers,
     details: [
       ...(facts.isAsking ? [openToAnswer] : []),
       ...collectFindings(view).flatMap(({ severity, title, because, peers: ids }) => [
-        { tone: toneFor(severity, ids), text: title },
+        { tone: shownSeverity(view, severity, ids), text: title },
         plain(because),
       ]),
       ...(lockText === null || lock?.kind === 'free' ? [] : [{ tone: shownLock.tone, text: lockText }]),

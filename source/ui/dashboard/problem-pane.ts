@@ -1,3 +1,4 @@
+import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
@@ -6,7 +7,6 @@ import { findFixKey } from '../keys/index.ts';
 import { firstLines, type PaneContent, textWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { findingLines } from '../screens/findings.ts';
-import { shownSeverity } from '../severity.ts';
 
 /** The worst finding in its pane, and the key that the pane offers for it. */
 export type Problem = { readonly pane: PaneContent; readonly key: string | null };

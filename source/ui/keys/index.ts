@@ -1,4 +1,5 @@
 import { targetsOldName } from '../../change/procedures/index.ts';
+import { primePeer } from '../../change/procedures/prime.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
@@ -77,9 +78,11 @@ export function findFixKey(
   const label = command && bindingLabel(command, { context, on: command.on[0] ?? 'grid', target });
   if (key === undefined || typeof label !== 'string') return null;
   const only = fix.kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
-  // The key first opens the page where the files are compared.
+  // These two keys first open a page.
   if (fix.kind === syncConfig.kind)
     return { key: keyLabel(key), does: 'compare the config, then sync it', target: null };
+  if (fix.kind === primePeer.kind)
+    return { key: keyLabel(key), does: 'see whether prime can finish, then run it', target: null };
   // A reset finds its host by itself, and an old name has none.
   return {
     key: keyLabel(key),

@@ -1,5 +1,7 @@
 import { plural } from '../../base/text/formatting.ts';
+import { addClusterOptions } from '../../base/text/printed-commands.ts';
 import { displayName, hostDisplayName, withHostNames } from '../../cluster/describe/peer-status.ts';
+import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { describeUnchecked } from '../../cluster/traffic/describe.ts';
 import { type Finding, remedyLines } from '../../findings/finding.ts';
 import { collectFindings } from '../../findings/index.ts';
@@ -22,7 +24,6 @@ import type { Drawing } from '../drawing.ts';
 import { findFixKey } from '../keys/index.ts';
 import { whyChangeCannotStart } from '../keys/refusals.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { shownSeverity } from '../severity.ts';
 import { findingAge } from '../timeline.ts';
 import { drawPage } from './page.ts';
 
@@ -52,7 +53,7 @@ export function findingLines(
     (id) => hostDisplayName(context.model.view, id),
     {
       see: 'l',
-      resume: context.can.change ? 'u' : 'weave-console resume',
+      resume: context.can.change ? 'u' : addClusterOptions('weave-console resume', context.model.view.naming),
     },
   );
   const elsewhere =

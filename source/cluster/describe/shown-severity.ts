@@ -1,0 +1,17 @@
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { describePeer } from './peer-status.ts';
+
+/**
+ * Returns the severity in which a problem of these peers is shown; without `ids`, of any peers. A warning is red if one of
+ * them is red in its row, so that one fault has one colour.
+ */
+export const shownSeverity = <Tone extends string>(
+  view: ClusterView,
+  tone: Tone,
+  ids?: readonly HostAddress[],
+): Tone | 'critical' =>
+  tone === 'warning' &&
+  view.peers.some((peer) => describePeer(peer, view).tone === 'critical' && (ids?.includes(peer.id) ?? true))
+    ? 'critical'
+    : tone;
