@@ -135,6 +135,11 @@ it.each([
     'anna sees finished',
   ],
   [
+    'a rollback keeps what a change wrote that was unlocked before',
+    'seed 14550 peers 3; 70s set-rolling anna; sent:change#1 pause sender; sent:change#1+1s unlock cleo; sent:change#1+1s set-rolling cleo; ran:unit-stop#1+0.5s restore sender',
+    'cleo comes to restart-back',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s',
     'the config here has 10.0.0.3 instead',
