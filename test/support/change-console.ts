@@ -14,6 +14,7 @@ import type { ChangeRequest, ChangeService } from '../../source/session/change/m
 import { openChangeService } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import type { Session } from '../../source/session/model.ts';
+import { createHistoryReader } from '../../source/session/polling/history.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { openSession } from '../../source/session/session.ts';
 import { createFleet } from '../../source/ssh/fleet.ts';
@@ -30,6 +31,7 @@ const fastClock = (speed: number): Clock => ({
 
 /** What one console of a test is told. */
 export type ConsoleParts = {
+  readonly readsHistory?: boolean;
   readonly config: string;
   /** Folder of the journals. */
   readonly journal: string;
@@ -84,6 +86,10 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     retryNow: (ids) => fleet.retryNow(ids),
     close: () => fleet.close(),
     readInterval: 15_000 * speed,
+    history: {
+      read: createHistoryReader((id) => fleet.peer(id).shell, clock),
+      isWanted: () => parts.readsHistory === true,
+    },
   });
   const service = openChangeService({
     session,

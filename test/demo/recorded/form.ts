@@ -10,6 +10,7 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/^= route .* dev docker_gwbridge .*\n/gm, ''],
   [/(?<=^= route .* dev docker0 .*?) *(?:linkdown *)?$/gm, ''],
   [/ \w+\[\d+\]: .*/g, ' PROGRAM[PID]: TEXT'],
+  [/(?<=Monotonic=)[1-9]\d*/g, 'TIME'],
   [/(lookup \S+ on) .*/g, '$1 SERVER'],
   // Of a container's state the demo has only what the console reads.
   [/,"(?:Paused|Restarting|OOMKilled|Dead|Error|StartedAt|FinishedAt)":[^,}]*/g, ''],
