@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { projectionPath } from '../../source/remote/report.ts';
 import { hostsOf } from './conditions.ts';
 import { churnAt } from './containers.ts';
-import { writeContainers, writeHosts } from './host-files.ts';
+import { createHosts } from './host-files.ts';
 import { createWeaveAnswers } from './weave-answers.ts';
 
 /** What the process says once it is ready: weave's port on each host, and the size of all reports together. */
@@ -30,15 +30,15 @@ for (const host of hosts) {
   ({ port } = server.address() as AddressInfo);
 }
 
+const writeFacts = createHosts(folder, hosts);
 const written = new Map<number, number>();
 const updateContainers = (): void => {
   for (const host of hosts) {
     const churn = churnAt(host, hosts.length, performance.now());
-    if (written.get(host.index) !== churn) writeContainers(folder, host, hosts.length, churn);
+    if (written.get(host.index) !== churn) writeFacts(host, churn);
     written.set(host.index, churn);
   }
 };
-writeHosts(folder, hosts);
 updateContainers();
 setInterval(updateContainers, 100);
 

@@ -3,9 +3,9 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cleanup } from '../cleanup.ts';
-import { asAnotherMachine, end, forkModule, messagesOf, requireProgram } from '../processes.ts';
+import { end, forkModule, messagesOf, requireProgram } from '../processes.ts';
 import { type BenchHost, conditions, hostsOf } from './conditions.ts';
-import { identityPaths, sharedPaths } from './host-files.ts';
+import { hostPaths } from './host-files.ts';
 import type { PeersReady } from './peers-worker.ts';
 import { makeKeys, type Sshd, startSshd } from './sshd.ts';
 
@@ -61,13 +61,12 @@ const writeSshConfig = (folder: string, { hosts, sshd, jumpPort, identity, hostK
 const writeConsoleConfig = (folder: string, hosts: readonly BenchHost[], port: number): string => {
   const file = join(folder, 'config.json');
   const bench = {
-    ...sharedPaths(folder),
+    ...hostPaths(folder),
     intervalMs: conditions.pollInterval,
     sudo: 'never',
     hosts: hosts.map((host) => ({
       address: host.address,
       host: host.name,
-      ...identityPaths(folder, host),
       statusAddress: `${host.address}:${port}`,
       controlAddress: `${host.address}:${port}`,
     })),
@@ -93,17 +92,15 @@ const startSite = async (size: number, cleanup: Cleanup): Promise<Site> => {
   const startWorker = <Ready>(name: string, args: readonly string[]) => {
     const child = forkModule(`site/${name}-worker.ts`, args);
     cleanup.add(() => end(child));
-    return { child, ready: messagesOf<Ready>(child, `the ${name} worker`).next(60_000) };
+    return messagesOf<Ready>(child, `the ${name} worker`).next(60_000);
   };
 
   const { identity, hostKey } = await makeKeys(folder);
   const sshd = await startSshd(folder, 'peers', cleanup);
   const jump = await startSshd(folder, 'jump', cleanup);
-  // The relay keeps the usual priority, or a busy client would lengthen its own round trip.
-  const jumpPort = await startWorker<number>('delay', [String(jump.port)]).ready;
-  const peers = startWorker<PeersReady>('peers', [folder, String(size)]);
-  const weave = await peers.ready;
-  asAnotherMachine(peers.child);
+  // Both keep the usual priority. They do little, and a busy client would starve them, and so lengthen its own round trip.
+  const jumpPort = await startWorker<number>('delay', [String(jump.port)]);
+  const weave = await startWorker<PeersReady>('peers', [folder, String(size)]);
 
   const sshConfig = writeSshConfig(folder, { hosts, sshd, jumpPort, identity, hostKey });
   const PATH = `${writeSshWrapper(folder, sshConfig)}:${process.env.PATH}`;

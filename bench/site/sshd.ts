@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cleanup } from '../cleanup.ts';
 import { asAnotherMachine, CannotMeasure, end, run } from '../processes.ts';
+import { dispatcherPath, hostPath } from './host-files.ts';
 
 /** A real sshd that runs. */
 export type Sshd = { readonly pid: number; readonly port: number };
@@ -78,7 +79,8 @@ export const startSshd = async (folder: string, role: 'jump' | 'peers', cleanup:
       'PermitRootLogin prohibit-password',
       'AllowTcpForwarding local',
       // bash and others read start-up files of HOME under sshd; what this machine's user has there is nobody's cost.
-      `SetEnv HOME=${file('home')} PATH=${file('home')}:/usr/bin:/bin`,
+      `SetEnv HOME=${file('home')} PATH=${hostPath(folder)}`,
+      ...(role === 'peers' ? [`ForceCommand . ${dispatcherPath(folder)}`] : []),
       'UseDNS no',
       'PrintMotd no',
       'PrintLastLog no',
