@@ -122,6 +122,7 @@ export const worldOf = (given: {
     memory: {
       members: null,
       directory: buildPeerDirectory(peers.map((peer) => peer.host)),
+      links: new Map(),
       pending: new Map(),
       differences: new Map(),
     },
