@@ -14,12 +14,13 @@ import { buildTimeline } from '../findings/timeline/index.ts';
 import { historyParts } from '../host/history.ts';
 import { newHostState, updateHost } from '../host/host-state.ts';
 import type { HostConfig } from '../host/inventory.ts';
+import type { Outcome } from '../remote/command.ts';
 import { readLockCommand } from '../remote/lock/read.ts';
 import { quote } from '../remote/quote.ts';
 import { createHistoryReader } from '../session/polling/history.ts';
 import { openSession } from '../session/session.ts';
 import { anonymizeSnapshot } from '../snapshot/anonymize.ts';
-import { storedFacts, storedLock, storedReport } from '../snapshot/answers.ts';
+import { restoreLockOutcome, storedFacts, storedLock, storedReport } from '../snapshot/answers.ts';
 import {
   MOST_SNAPSHOT_PAIRS,
   SNAPSHOT_FORMAT,
@@ -32,6 +33,7 @@ import { loadCluster } from './choose-cluster.ts';
 import { withNamedTarget } from './cluster-argument.ts';
 import { type Connections, connect, printWaitNotice, withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
+import { readLock } from './lock.ts';
 import {
   addClusterArgument,
   addCommonOptions,
@@ -107,6 +109,8 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
     { now: clock.now() },
   );
   const wall = clock.wall();
+  const answers = new Map(recorded.map(({ stored }) => [stored.address, restoreLockOutcome(stored)]));
+  const lock = await readLock(inventory, view, (id) => ({ read: async () => answers.get(id) as Outcome }));
   const traffic = loadLastTraffic(inventory);
   return removeSecrets({
     format: SNAPSHOT_FORMAT,
@@ -121,7 +125,7 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
         seen,
         firstSeen: new Map(),
         records: change ? [change] : [],
-        lock: null,
+        lock,
       }),
     ],
     ...(traffic && traffic.pairs.length <= MOST_SNAPSHOT_PAIRS && { traffic }),
