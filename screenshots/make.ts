@@ -58,8 +58,8 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
       'y',
     );
   };
-  const grid = await seen(screen, /quorum ok: 5 of 5.*lock free[\s\S]*h6[\s\S]*h7/);
-  frame(grid, 3, 'Five healthy peers. Add a sixth.', 'a');
+  const dashboard = await seen(screen, /quorum ok: 5 of 5.*lock free[\s\S]*h6[\s\S]*h7[\s\S]*OPS-431/);
+  frame(dashboard, 3, 'Five healthy peers. Add a sixth.', 'a');
   screen.type('a');
   frame(await seen(screen, /ADD WHICH HOST[\s\S]*▸ h6/), 2, 'Choose the host.', 'Enter');
   screen.type('\r');
@@ -75,7 +75,8 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
   await walk(screen);
   const done = await seen(screen, /healthy +quorum ok: 6 of 6.*lock free/, 'add-4-done');
   frame(done, 6, 'The final check has passed: 6 of 6 peers are linked.');
-  keep('add.svg', movieOf(frames, still));
+  // Its first frame is the dashboard, whose timeline has today's dates.
+  if (!check) keep('add.svg', movieOf(frames, still));
 };
 
 const dashboardSizes = [
@@ -91,7 +92,7 @@ const dashboards = (name: string, text: RegExp, ...demo: readonly string[]): Ses
   isUnchecked: true,
   go: async (screen) => {
     await seen(screen, text);
-    await screen.until((now) => !/checking/.test(now));
+    await screen.until((now) => !/checking/.test(now) && /OPS-431/.test(now));
     screen.type('t');
     await screen.until(/The test took/);
     screen.type('\u001B');
@@ -150,6 +151,7 @@ const sessions: readonly Session[] = [
     size: [80, 24],
     demo: ['partition'],
     env: { NO_COLOR: '1' },
+    isUnchecked: true,
     go: shows('no-color', /quorum ok: 3 of 5[\s\S]*h6[\s\S]*h7/),
   },
 ];

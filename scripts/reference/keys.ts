@@ -26,11 +26,11 @@ const sortKey = ({ keys: [key = ''] }: KeyBinding): string => (key.length === 1 
 /** The bindings that have a key, each under the first of these screens on which it works. */
 const byScreen = Object.groupBy(
   keyBindings.filter(({ keys }) => keys.length > 0),
-  ({ on }) => (['grid', 'change'] as const).find((screen) => on.includes(screen)) ?? 'other',
+  ({ on }) => (['dashboard', 'change'] as const).find((screen) => on.includes(screen)) ?? 'other',
 );
 
 /** The table of the keys of the dashboard, or of those that only a change has. */
-export const keyTable = (screen: 'grid' | 'change'): string =>
+export const keyTable = (screen: 'dashboard' | 'change'): string =>
   table(
     ['Key', 'What it does'],
     (byScreen[screen] ?? []).toSorted((a, b) => sortKey(a).localeCompare(sortKey(b), 'en')).map(cells),

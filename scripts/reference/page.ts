@@ -14,7 +14,7 @@ const tables: Readonly<Record<string, () => string>> = {
   commands: () => commandTable(program),
   'common options': () => commonOptionTable(program),
   'command options': () => commandOptionTable(program),
-  'dashboard keys': () => keyTable('grid'),
+  'dashboard keys': () => keyTable('dashboard'),
   'change keys': () => keyTable('change'),
   'other keys': otherKeyTable,
   ...settingTables,

@@ -61,7 +61,7 @@ export const runUntilQuit = async ({ show, report, stop }: FullScreen): Promise<
 type ConsoleOptions = WatchOptions & {
   /** Runs at the end, also after a signal, instead of printing what is unfinished. */
   readonly onLeave?: () => Promise<void>;
-  /** The first screen. The default is the grid. */
+  /** The first screen. The default is the dashboard. */
   readonly opening?: Opening;
 };
 

@@ -129,7 +129,7 @@ export const watchCluster = async (
   const work = inventory.readOnly
     ? null
     : trackLastChange(
-        createChangeService(connections, session, cluster, resume ?? 'u on the grid', keepTraffic),
+        createChangeService(connections, session, cluster, resume ?? 'u on the dashboard', keepTraffic),
       );
   const watchLock = async () => {
     const now = session.snapshot();

@@ -160,7 +160,7 @@ export const openSession = (parts: SessionParts): Session => {
     // Spares that became members were polled slowly until now.
     const spares = before.outside.map(({ peer }) => peer.address);
     polling.pollNow(spares.filter((id) => view.peers.some((peer) => peer.id === id)));
-    // The first grid and the first readings come first.
+    // The first dashboard and the first readings come first.
     const isSettled = view.peers.every(wasRead) || started - openedAt > openingTime;
     if (isSettled && parts.history?.isWanted()) histories?.update(view, lock.changes);
     const ended = clock.now();

@@ -46,7 +46,7 @@ export type AppProps = ChangeSources & {
   readonly faults: Faults | null;
   /** Called when the console starts or stops needing a person's attention. */
   readonly onNeed: (need: Attention) => void;
-  /** The first screen. The default is the grid. */
+  /** The first screen. The default is the dashboard. */
   readonly opening?: Opening;
   /** Tracks which of the rendered frames is really on the terminal. */
   readonly shownFrame: ShownFrame;

@@ -1,5 +1,5 @@
-import type { Line } from './canvas/spans.ts';
 import type { PaneContent } from './pane-content.ts';
+import type { Line } from './text/spans.ts';
 
 /** The table of peers: its pane has the title and the notes under the rows. */
 export type PeerTableContent = {

@@ -1,5 +1,4 @@
 import { width } from '../base/text/width.ts';
-import type { Line } from './canvas/spans.ts';
 import { dashboardScreen } from './dashboard/dashboard.ts';
 import { bodyHeight, createDrawing, currentNotice, type Drawing } from './drawing.ts';
 import { header } from './header.ts';
@@ -22,6 +21,7 @@ import { insidePage } from './screens/page.ts';
 import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
 import { trafficScreen } from './screens/traffic.ts';
+import type { Line } from './text/spans.ts';
 import type { ScreenOf } from './ui-state.ts';
 
 /** All that is on the terminal, as data. The `Screen` component lays it out. */
@@ -39,7 +39,7 @@ export function draw(context: ScreenContext): Drawing {
   const { at } = context.state;
   const page = insidePage(context);
   switch (at.screen) {
-    case 'grid':
+    case 'dashboard':
     case 'filter':
       return dashboardScreen(context);
     case 'peer':

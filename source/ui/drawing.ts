@@ -1,7 +1,7 @@
 import type { ChangeState } from '../session/change/model.ts';
 import type { Body, KeyHint } from './body.ts';
-import { type Line, plainText } from './canvas/spans.ts';
 import type { ScreenContext } from './screen-context.ts';
+import { type Line, plainText } from './text/spans.ts';
 import type { Viewport } from './ui-state.ts';
 
 /** What a screen says, and what keys need to know about it. */

@@ -6,10 +6,10 @@ import { describeLastTest, describeTraffic, testAge } from '../cluster/traffic/d
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { describeHealth } from '../findings/index.ts';
 import { formatLockOwner, hasKnownOwner, type LockView } from '../session/change/lock-view.ts';
-import { severityGlyph } from './canvas/glyphs.ts';
-import { badgeTone, type Tone } from './canvas/palette.ts';
-import { fitText, type Line, lineWidth, span, withRight } from './canvas/spans.ts';
 import type { ScreenContext } from './screen-context.ts';
+import { severityGlyph } from './text/glyphs.ts';
+import { badgeTone, type Tone } from './text/palette.ts';
+import { fitText, type Line, lineWidth, span, withRight } from './text/spans.ts';
 
 /** A part of the header. `texts` has its full text first, then ever shorter ones for narrow terminals. */
 type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };

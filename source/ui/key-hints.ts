@@ -1,10 +1,10 @@
 import { width } from '../base/text/width.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { KeyHint } from './body.ts';
-import { type Line, span } from './canvas/spans.ts';
 import { bindingLabel, keyBindings } from './keys/index.ts';
 import { type KeyName, keyLabel } from './keys/key-names.ts';
 import type { ScreenContext } from './screen-context.ts';
+import { type Line, span } from './text/spans.ts';
 import type { ScreenName } from './ui-state.ts';
 
 const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
@@ -19,7 +19,7 @@ export function keyHints(
   const lacksLinks = context.model.view.missingLinks.length > 0;
   const isEssential = (key: KeyName) =>
     essentialKeys.includes(key) ||
-    (on === 'grid' && (essentialOnDashboard.includes(key) || (key === 'm' && lacksLinks)));
+    (on === 'dashboard' && (essentialOnDashboard.includes(key) || (key === 'm' && lacksLinks)));
   const hints = new Map<string, KeyHint>();
   for (const binding of keyBindings) {
     const label = binding.on.includes(on) ? bindingLabel(binding, { context, on, target }) : null;

@@ -1,5 +1,5 @@
-import type { FrameTone } from './canvas/palette.ts';
-import { blank, type Line, line } from './canvas/spans.ts';
+import type { FrameTone } from './text/palette.ts';
+import { blank, type Line, line } from './text/spans.ts';
 
 /**
  * What a pane shows. Its lines are wrapped already: scrolling and confirming need their number before Ink lays out the

@@ -108,7 +108,7 @@ export async function runInTerminal(
     exitOnCtrlC: false,
     patchConsole: false,
     interactive: true,
-    // A screen reader needs the scrollback, but the grid must not leave its frames there.
+    // A screen reader needs the scrollback, but the dashboard must not leave its frames there.
     alternateScreen: !hasScreenReader,
     incrementalRendering: true,
     isScreenReaderEnabled: hasScreenReader,

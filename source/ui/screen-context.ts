@@ -1,6 +1,7 @@
 import type { Panel } from '../change/describe/panel.ts';
 import type { ChangeRecord } from '../change/history/record.ts';
 import { reconcileWithLock, withRecord } from '../change/history/record.ts';
+import { withPeersOutcome } from '../findings/timeline/changes.ts';
 import type { ChangeState } from '../session/change/model.ts';
 import type { Model } from '../session/model.ts';
 import type { Dialog } from './dialogs.ts';
@@ -39,5 +40,7 @@ export const currentDialog = ({ state: { at } }: ScreenContext): Dialog | null =
   at.screen === 'dialog' ? at.dialog : null;
 
 /** Returns the records of all changes that this console knows, oldest first. */
-export const changeRecords = ({ earlier, change, lock }: ScreenContext): readonly ChangeRecord[] =>
-  withRecord(earlier, change?.log ?? []).map((record) => reconcileWithLock(record, lock.view));
+export const changeRecords = ({ earlier, change, lock, model }: ScreenContext): readonly ChangeRecord[] =>
+  withRecord(earlier, change?.log ?? []).map((record) =>
+    withPeersOutcome(reconcileWithLock(record, lock.view), model.view),
+  );

@@ -4,9 +4,9 @@ import type { Finding } from '../findings/finding.ts';
 import { buildTimeline } from '../findings/timeline/index.ts';
 import { provenOnset } from '../findings/timeline/onset.ts';
 import type { EventLine, Inventory } from '../host/inventory.ts';
-import { severityGlyph } from './canvas/glyphs.ts';
-import { type Line, span } from './canvas/spans.ts';
 import type { ScreenContext } from './screen-context.ts';
+import { severityGlyph } from './text/glyphs.ts';
+import { type Line, span } from './text/spans.ts';
 
 /** Lists all that the timeline depends on. The view and the lock are new objects all the time, so only their parts count. */
 function timelineInputs({

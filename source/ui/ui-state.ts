@@ -8,11 +8,21 @@ export type MenuName = 'actions' | 'faults' | 'add' | 'sync';
 
 /** A screen of the console, with its own state such as the scroll position. */
 export type Screen = { readonly scroll?: number } & (
-  | { readonly screen: 'grid' | 'addresses' | 'findings' | 'config' | 'events' | 'help' | 'lock' | 'record' }
+  | {
+      readonly screen:
+        | 'dashboard'
+        | 'addresses'
+        | 'findings'
+        | 'config'
+        | 'events'
+        | 'help'
+        | 'lock'
+        | 'record';
+    }
   | { readonly screen: 'traffic' }
   /** `filter`: what was typed to narrow the items down. */
   | { readonly screen: MenuName; readonly filter?: string }
-  /** The grid while its filter is typed; Esc brings `former` back. */
+  /** The dashboard while its filter is typed; Esc brings `former` back. */
   | { readonly screen: 'filter'; readonly former: string }
   | { readonly screen: 'peer'; readonly id: HostAddress }
   /** `left`: the first column that is shown. */
@@ -27,7 +37,7 @@ export type Screen = { readonly scroll?: number } & (
   | { readonly screen: 'dialog'; readonly dialog: Dialog; readonly text: string; readonly wrong?: string }
 );
 
-/** The name of a screen of the console, such as `grid` or `lock`. */
+/** The name of a screen of the console, such as `dashboard` or `lock`. */
 export type ScreenName = Screen['screen'];
 /** The member of `Screen` with this name. */
 export type ScreenOf<Name extends ScreenName> = Extract<Screen, { screen: Name }>;
@@ -47,18 +57,18 @@ export type UiState = {
   readonly at: Screen;
   /** The screens that Esc returns to, newest last. */
   readonly back: readonly Screen[];
-  /** The grid's cursor: a peer, so that it stays there when rows come and go. Null until the first key. */
+  /** The dashboard's cursor: a peer, so that it stays there when rows come and go. Null until the first key. */
   readonly cursor: HostAddress | null;
-  /** The first grid row that is drawn. */
+  /** The first dashboard row that is drawn. */
   readonly top: number;
-  /** The text by which the grid filters its peers, and finds containers. */
+  /** The text by which the dashboard filters its peers, and finds containers. */
   readonly filter: string;
   readonly notice: Notice | null;
 };
 
-/** The state in which the console starts: the grid, without a filter. */
+/** The state in which the console starts: the dashboard, without a filter. */
 export const initialUiState: UiState = {
-  at: { screen: 'grid' },
+  at: { screen: 'dashboard' },
   back: [],
   cursor: null,
   top: 0,
@@ -68,7 +78,7 @@ export const initialUiState: UiState = {
 
 /** The extent of the drawn screen, which limits the cursor and scrolling. */
 export type Viewport = {
-  /** The peers in the grid, in order. */
+  /** The peers in the dashboard, in order. */
   readonly ids: readonly HostAddress[];
   /** How many peers or lines fit on one page. */
   readonly page: number;
@@ -102,12 +112,12 @@ export function windowTop(top: number, cursor: number, page: number, total: numb
   return clamp(visible, 0, Math.max(0, total - page));
 }
 
-/** Moves the cursor of the grid, or scrolls. */
+/** Moves the cursor of the dashboard, or scrolls. */
 const move =
   (to: (position: number, reach: Viewport) => number): Update =>
   (state, reach) => {
     const { at } = state;
-    if (at.screen === 'grid') {
+    if (at.screen === 'dashboard') {
       const position = to(cursorIndex(state.cursor ?? reach.cursor, reach.ids), reach);
       const index = clamp(position, 0, Math.max(0, reach.ids.length - 1));
       const top = windowTop(state.top, index, reach.page, reach.ids.length);
@@ -121,9 +131,9 @@ const move =
     };
   };
 
-/** Moves the cursor of the grid, or scrolls, by this many lines. */
+/** Moves the cursor of the dashboard, or scrolls, by this many lines. */
 export const moveBy = (by: number): Update => move((position) => position + by);
-/** Moves the cursor of the grid, or scrolls, by this many pages. */
+/** Moves the cursor of the dashboard, or scrolls, by this many pages. */
 export const pageBy = (by: number): Update =>
   move((position, { page }) => position + by * Math.max(1, page - 1));
 /** Moves to the first peer or line. */
@@ -144,7 +154,7 @@ export const showScreen =
   (state) =>
     state.at.screen === at.screen ? state : { ...state, at, back: [...state.back, state.at] };
 
-/** Goes back by one screen; on the grid it clears the filter. On the change screen it first closes the list of checks. */
+/** Goes back by one screen; on the dashboard it clears the filter. On the change screen it first closes the list of checks. */
 export const goBack: Update = (before) => {
   if (before.at.screen === 'change' && before.at.open !== undefined)
     return { ...before, at: { screen: 'change' } };
@@ -154,17 +164,17 @@ export const goBack: Update = (before) => {
   return { ...state, at, back: state.back.slice(0, -1), ...(before.at.screen === 'change' && resetCursor) };
 };
 
-/** Forgets the cursor after a change, so that the grid puts it on the peer with the worst problem. */
+/** Forgets the cursor after a change, so that the dashboard puts it on the peer with the worst problem. */
 const resetCursor = { cursor: null };
 
-/** Goes to the grid, and forgets the way back. */
+/** Goes to the dashboard, and forgets the way back. */
 export const goHome: Update = (state) => ({ ...state, at: initialUiState.at, back: [] });
 
-/** Goes to the grid, with the cursor on the peer that has the worst problem now. */
+/** Goes to the dashboard, with the cursor on the peer that has the worst problem now. */
 export const goHomeAfterChange: Update = (state, reach) => ({ ...goHome(state, reach), ...resetCursor });
 
 /**
- * Opens the screen of the current change or plan, with the grid as the only way back. Does nothing while help that was
+ * Opens the screen of the current change or plan, with the dashboard as the only way back. Does nothing while help that was
  * opened from the change screen is shown.
  */
 export const showChange: Update = (state, reach) =>
@@ -207,6 +217,6 @@ export const editField =
 /** The screen on which the console opens. With `request`, it opens on the plan of that change. */
 export type Opening = Screen & { readonly request?: ChangeRequest };
 
-/** Returns the initial state with this screen open on top of the grid; without one, the grid itself. */
+/** Returns the initial state with this screen open on top of the dashboard; without one, the dashboard itself. */
 export const initialStateAt = (at?: Screen): UiState =>
   at ? { ...initialUiState, at, back: [initialUiState.at] } : initialUiState;

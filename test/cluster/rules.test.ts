@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { configRows } from '../../source/cluster/describe/config-rows.ts';
-import { syncSources } from '../../source/cluster/describe/config-table.ts';
+import { syncSources } from '../../source/cluster/describe/sync-sources.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { PeerReport } from '../../source/weave/peer-report.ts';
 import { file, known } from '../support/host-mesh.ts';

@@ -37,7 +37,7 @@ const stopForMaintenance = async (screen: ReturnType<typeof openScreen>) => {
   screen.type('R');
   await walk(screen, { upTo: /Restart h1/ });
   screen.type('m');
-  await screen.until(/m {2}restart/);
+  await screen.until(/m {2}only restart/);
   await walk(screen, { upTo: /Patch or reboot/ });
 };
 

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { bundle, bundleProgram } from '../../scripts/bundle.ts';
 import { patches } from '../../scripts/package-patches.ts';
 import { isNarrow } from '../../source/base/text/narrow.ts';
-import { asciiFor } from '../../source/ui/canvas/glyphs.ts';
+import { asciiFor } from '../../source/ui/text/glyphs.ts';
 import { temporaryFolder } from '../support/keys.ts';
 
 const { path, remove } = temporaryFolder();

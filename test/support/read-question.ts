@@ -8,7 +8,7 @@ import { plain, render, type Shown, screenContextFor } from './scenes.ts';
 export const questions = ['plan', 'group', 'typed', 'warning', 'typed-field', 'host-key'] as const;
 
 const hostKey = (): Shown => ({
-  ...(screens.grid?.() as Shown),
+  ...(screens.dashboard?.() as Shown),
   at: {
     screen: 'dialog',
     text: '',

@@ -249,25 +249,29 @@ const onLock = (view: LockView) => (): Shown => ({
 
 /** Every screen, by the name of its golden file. */
 export const screens: Readonly<Record<string, () => Shown>> = {
-  grid: () => ({ model: models.healthy() }),
-  'grid-dead-peer': () => ({ model: models.dead() }),
-  'grid-dead-before': () => ({ model: models['dead-before']() }),
-  'grid-stopped': () => ({ model: models.stopped() }),
-  'grid-partition': () => ({ model: models.partition() }),
-  'grid-one-peer': () => ({ model: models.one() }),
-  'grid-100-peers': () => ({ model: models.hundred() }),
-  'grid-checking': () => ({ model: models.unseen() }),
-  'grid-no-cluster': () => ({ model: models.fresh() }),
-  'grid-locked': () => ({ model: models.healthy(), lock: { view: locks.held } }),
-  'grid-unfinished': () => ({
+  dashboard: () => ({ model: models.healthy() }),
+  'dashboard-dead-peer': () => ({ model: models.dead() }),
+  'dashboard-dead-before': () => ({ model: models['dead-before']() }),
+  'dashboard-stopped': () => ({ model: models.stopped() }),
+  'dashboard-partition': () => ({ model: models.partition() }),
+  'dashboard-one-peer': () => ({ model: models.one() }),
+  'dashboard-100-peers': () => ({ model: models.hundred() }),
+  'dashboard-checking': () => ({ model: models.unseen() }),
+  'dashboard-no-cluster': () => ({ model: models.fresh() }),
+  'dashboard-locked': () => ({ model: models.healthy(), lock: { view: locks.held } }),
+  'dashboard-unfinished': () => ({
     model: models.stopped(),
     lock: {
       view: { ...locks.left, record: { ...lockRecord, procedure: 'remove-peer', target: '10.0.0.3' } },
     },
   }),
-  'grid-read-only': () => ({ model: models.healthy(), readOnly: true }),
-  'grid-read-only-locked': () => ({ model: models.healthy(), readOnly: true, lock: { view: locks.held } }),
-  'grid-last-change': afterAdd({ screen: 'grid' }),
+  'dashboard-read-only': () => ({ model: models.healthy(), readOnly: true }),
+  'dashboard-read-only-locked': () => ({
+    model: models.healthy(),
+    readOnly: true,
+    lock: { view: locks.held },
+  }),
+  'dashboard-last-change': afterAdd({ screen: 'dashboard' }),
   'events-change': afterAdd({ screen: 'events' }),
   record: afterAdd({ screen: 'record' }),
   plan: during('plan'),
@@ -317,9 +321,9 @@ export const screens: Readonly<Record<string, () => Shown>> = {
   findings: () => ({ model: models.partition(), at: { screen: 'findings' } }),
   peer: () => ({ model: models.dead(), at: { screen: 'peer', id: host('h1') } }),
   'peer-down': () => ({ model: models.dead(), at: { screen: 'peer', id: host('h4') } }),
-  'grid-containers': () => ({ model: withContainers(lastTest()) }),
-  'grid-find': () => ({ model: withContainers(), at: { screen: 'filter', former: '' }, filter: 'api' }),
-  'grid-find-unused': () => ({ model: withContainers(), filter: '10.40.0.99' }),
+  'dashboard-containers': () => ({ model: withContainers(lastTest()) }),
+  'dashboard-find': () => ({ model: withContainers(), at: { screen: 'filter', former: '' }, filter: 'api' }),
+  'dashboard-find-unused': () => ({ model: withContainers(), filter: '10.40.0.99' }),
   'peer-containers': () => ({ model: withContainers(), at: { screen: 'peer', id: host('h1'), scroll: 99 } }),
   traffic: () => ({ model: withContainers(lastTest()), at: { screen: 'traffic' } }),
   'traffic-failed': () => ({ model: cutOff(), at: { screen: 'traffic' } }),
@@ -328,4 +332,4 @@ export const screens: Readonly<Record<string, () => Shown>> = {
   help: () => ({ model: models.healthy(), at: { screen: 'help' } }),
 };
 
-const start: Screen = { screen: 'grid' };
+const start: Screen = { screen: 'dashboard' };

@@ -32,7 +32,7 @@ export type Shown = {
 const stateOf = ({ at = initialUiState.at, back, filter = '', model, change, notice }: Shown): UiState => ({
   ...initialUiState,
   at,
-  back: back ?? (at.screen === 'grid' ? [] : [initialUiState.at]),
+  back: back ?? (at.screen === 'dashboard' ? [] : [initialUiState.at]),
   filter,
   notice:
     notice === undefined

@@ -10,7 +10,7 @@ import { type Step, stepHosts } from '../../source/change/steps/step.ts';
 import { loadCluster } from '../../source/cli/choose-cluster.ts';
 import { connect } from '../../source/cli/connect.ts';
 import { preparePlan } from '../../source/cli/plan.ts';
-import { syncSources } from '../../source/cluster/describe/config-table.ts';
+import { syncSources } from '../../source/cluster/describe/sync-sources.ts';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
 import { collectFindings } from '../../source/findings/index.ts';

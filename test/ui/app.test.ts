@@ -38,7 +38,7 @@ describe('the terminal', () => {
   it('is restored when a screen fails', async () => {
     const screen = openScreen({ model: healthy, columns: 80, rows: 24 });
     const failed = expect(screen.ended).rejects.toThrow('the model is broken');
-    await screen.until((text) => text.includes('10.77.0.15'), 'the grid');
+    await screen.until((text) => text.includes('10.77.0.15'), 'the dashboard');
     screen.session.set({
       ...healthy,
       get inventory(): never {
@@ -60,7 +60,7 @@ describe('the terminal', () => {
       screen.input.raw = false;
       await screen.until((text) => text !== before, 'the damage');
       await screen.press(key);
-      await screen.until((text) => text === before, 'the grid');
+      await screen.until((text) => text === before, 'the dashboard');
       expect([screen.alternate(), screen.input.raw]).toEqual([true, true]);
     }),
   );
@@ -71,7 +71,7 @@ describe('the terminal', () => {
       screen.input.raw = false;
       await screen.sees('Stopped');
       process.emit('SIGCONT');
-      await screen.until((text) => text.startsWith(' prod ') && !text.includes('Stopped'), 'the grid');
+      await screen.until((text) => text.startsWith(' prod ') && !text.includes('Stopped'), 'the dashboard');
       expect(screen.input.raw).toBe(true);
     }));
 
@@ -99,7 +99,7 @@ describe('the terminal', () => {
         screen.forget();
         await screen.press(key);
         await screen.until(() => screen.written().includes('\u001B[?1049h'), 'the alternate screen again');
-        await screen.until((text) => text.startsWith(' prod ') && text.includes('q quit'), 'the grid');
+        await screen.until((text) => text.startsWith(' prod ') && text.includes('q quit'), 'the dashboard');
       }
       expect(screen.suspended).toHaveLength(1);
     }));

@@ -1,7 +1,6 @@
 import { Box, Text, useInput } from 'ink';
 import { cleanup, render } from 'ink-testing-library';
 import { afterEach, describe, expect, it } from 'vitest';
-import { line, span, withRight } from '../../source/ui/canvas/spans.ts';
 import { Checklist } from '../../source/ui/components/checklist.tsx';
 import { Dashboard } from '../../source/ui/components/dashboard.tsx';
 import { KeyBar } from '../../source/ui/components/key-bar.tsx';
@@ -11,6 +10,7 @@ import { PeerTable } from '../../source/ui/components/peer-table.tsx';
 import { ThemeProvider } from '../../source/ui/components/theme.tsx';
 import { SingleKey } from '../../source/ui/keys/key-names.ts';
 import { thinPane } from '../../source/ui/pane-content.ts';
+import { line, span, withRight } from '../../source/ui/text/spans.ts';
 import { plain } from '../support/scenes.ts';
 
 afterEach(cleanup);

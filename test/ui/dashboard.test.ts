@@ -35,7 +35,7 @@ it.each([
   expect(titles(model(), columns, rows).toSorted()).toEqual(wanted.toSorted());
 });
 
-it.each(['grid', 'grid-partition', 'grid-100-peers', 'grid-locked', 'grid-find'])(
+it.each(['dashboard', 'dashboard-partition', 'dashboard-100-peers', 'dashboard-locked', 'dashboard-find'])(
   'the panes of %s fill the terminal, and no frame is cut off',
   (name) => {
     const shown = screens[name]?.() as Shown;
@@ -114,25 +114,25 @@ describe('menus', () => {
 });
 
 it.each([
-  ['grid', 'enter', 'details of the peer'],
-  ['grid', 'a', 'add a peer'],
-  ['grid', 'd', 'remove a peer'],
-  ['grid', 'D', 'remove a dead peer'],
-  ['grid', 'R', 'restart a peer'],
-  ['grid', 'A', 'config'],
-  ['grid', 'P', 'prime'],
-  ['grid', 'm', 'links'],
-  ['grid', 'i', 'addresses'],
-  ['grid', 'f', 'findings'],
-  ['grid', 'e', 'happened'],
-  ['grid', 'l', 'the lock'],
-  ['grid', 'w', 'the change in progress'],
-  ['grid', 'u', 'unfinished change'],
-  ['grid', '/', 'filter'],
-  ['grid', 'r', 'check all peers'],
-  ['grid', 'c', 'copy'],
-  ['grid', 's', 'shell'],
-  ['grid', ':', 'actions'],
+  ['dashboard', 'enter', 'details of the peer'],
+  ['dashboard', 'a', 'add a peer'],
+  ['dashboard', 'd', 'remove a peer'],
+  ['dashboard', 'D', 'remove a dead peer'],
+  ['dashboard', 'R', 'restart a peer'],
+  ['dashboard', 'A', 'config'],
+  ['dashboard', 'P', 'prime'],
+  ['dashboard', 'm', 'links'],
+  ['dashboard', 'i', 'addresses'],
+  ['dashboard', 'f', 'findings'],
+  ['dashboard', 'e', 'happened'],
+  ['dashboard', 'l', 'the lock'],
+  ['dashboard', 'w', 'the change in progress'],
+  ['dashboard', 'u', 'unfinished change'],
+  ['dashboard', '/', 'filter'],
+  ['dashboard', 'r', 'check all peers'],
+  ['dashboard', 'c', 'copy'],
+  ['dashboard', 's', 'shell'],
+  ['dashboard', ':', 'actions'],
   ['peer', 'o', 'log'],
 ])('on the %s screen, %s does what it did in 0.1.0: %s', (on, key, does) => {
   const context = screenContextFor({ model: models.healthy() }, 80, 24);

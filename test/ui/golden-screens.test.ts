@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { width } from '../../source/base/text/width.ts';
-import { toAscii } from '../../source/ui/canvas/glyphs.ts';
+import { toAscii } from '../../source/ui/text/glyphs.ts';
 import { modelOf, recorded } from '../support/models.ts';
 import { five } from '../support/recorded-changes.ts';
 import { screens } from '../support/samples.ts';
@@ -44,12 +44,15 @@ describe.each(names)('the screen %s', (name) => {
   });
 });
 
-it.each(['grid', 'grid-dead-peer', 'group', 'unknown'])('%s has the recorded colours', async (name) => {
-  const color = frame(shown(name), 80, 24, { color: true });
-  await expect(text(color).replaceAll('\u001B', '^')).toMatchFileSnapshot(
-    `../golden/screens/${name}-80x24-color.txt`,
-  );
-});
+it.each(['dashboard', 'dashboard-dead-peer', 'group', 'unknown'])(
+  '%s has the recorded colours',
+  async (name) => {
+    const color = frame(shown(name), 80, 24, { color: true });
+    await expect(text(color).replaceAll('\u001B', '^')).toMatchFileSnapshot(
+      `../golden/screens/${name}-80x24-color.txt`,
+    );
+  },
+);
 
 it('warns of an unfinished change that one peer alone has: it may have made that up', () => {
   const { view } = shown('lock-unfinished').lock ?? {};
@@ -73,7 +76,7 @@ it.each([
   });
   const model = modelOf(hosts);
   for (const [columns, rows] of sizes) {
-    for (const name of ['grid', 'links', 'addresses', 'peer', 'config'])
+    for (const name of ['dashboard', 'links', 'addresses', 'peer', 'config'])
       for (const line of frame({ ...shown(name), model }, columns, rows).map(plain))
         expect(width(line)).toBeLessThanOrEqual(columns);
     const peers = frame({ model }, columns, rows)

@@ -29,7 +29,7 @@ it.each([
   expect(reconcileWithLock(await recordUntil(false), lock).result).toBe(result);
 });
 
-it('the grid shows a change that another console on this machine has finished', async () => {
+it('the dashboard shows a change that another console on this machine has finished', async () => {
   const record = await recordUntil(true);
   let lock: LockView = { kind: 'held', whose: 'you', record: lockRecord, evidence: [] };
   const screen = openScreen({

@@ -97,12 +97,12 @@ it.each(Object.entries(screens))('every key that %s offers works, and is in its 
 });
 
 it.each([
-  ['w', 'grid', 'refused: No change of this cluster was made from this machine yet.'],
-  ['w', 'grid-last-change', 'show record'],
-  ['w', 'grid-locked', 'show lock'],
+  ['w', 'dashboard', 'refused: No change of this cluster was made from this machine yet.'],
+  ['w', 'dashboard-last-change', 'show record'],
+  ['w', 'dashboard-locked', 'show lock'],
   ['w', 'group-command', 'show change'],
-  ['u', 'grid', 'refused: There is no change to resume.'],
-  ['u', 'grid-unfinished', 'show lock'],
+  ['u', 'dashboard', 'refused: There is no change to resume.'],
+  ['u', 'dashboard-unfinished', 'show lock'],
   ['u', 'lock-unfinished', 'lock'],
 ])('%s on %s: %s', (key, name, did) => {
   const shown = screens[name]?.();
@@ -110,10 +110,10 @@ it.each([
 });
 
 it.each(changeKinds.filter((kind) => procedures[kind].key))(
-  'the key of %s is not taken on the grid',
+  'the key of %s is not taken on the dashboard',
   (kind) => {
     const name = procedures[kind].key?.name ?? '';
-    const uses = keyBindings.filter(({ keys, on }) => keys.includes(name) && on.includes('grid'));
+    const uses = keyBindings.filter(({ keys, on }) => keys.includes(name) && on.includes('dashboard'));
     // P and A first open a screen, on which the same key starts the change.
     const opensScreen = [primePeer.kind, syncConfig.kind].some((one) => one === kind);
     expect(uses.length).toBe(1);

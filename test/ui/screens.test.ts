@@ -68,7 +68,7 @@ it('goes back screen by screen, and a held key opens a screen once', () => {
   const deep = after(initialUiState, showScreen({ screen: 'peer', id: 'b' }), links, links);
   expect(deep.back).toHaveLength(2);
   expect(after(deep, goBack).at).toEqual({ screen: 'peer', id: 'b' });
-  expect(after(deep, goBack, goBack)).toMatchObject({ at: { screen: 'grid' }, back: [] });
+  expect(after(deep, goBack, goBack)).toMatchObject({ at: { screen: 'dashboard' }, back: [] });
 });
 
 it.each<[string, number, Update, number]>([

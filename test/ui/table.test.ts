@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { plainText, span } from '../../source/ui/canvas/spans.ts';
-import { type Column, drawRows, drawTable, layOutTable } from '../../source/ui/canvas/table.ts';
+import { plainText, span } from '../../source/ui/text/spans.ts';
+import { type Column, drawRows, drawTable, layOutTable } from '../../source/ui/text/table.ts';
 
 const text: Column<string> = { cell: (row) => row };
 const end: Column<string> = { cell: () => '|' };

@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatDuration, formatPercent, formatTimeout } from '../../source/base/text/formatting.ts';
 import { width } from '../../source/base/text/width.ts';
-import { asciiFor, shareBar, toAscii } from '../../source/ui/canvas/glyphs.ts';
-import { createPainter, cutLine, fitText, lineWidth, plainText, span } from '../../source/ui/canvas/spans.ts';
 import { linkSign } from '../../source/ui/screens/links.ts';
+import { asciiFor, shareBar, toAscii } from '../../source/ui/text/glyphs.ts';
+import { createPainter, cutLine, fitText, lineWidth, plainText, span } from '../../source/ui/text/spans.ts';
 
 it.each([
   [formatDuration(59_999), '59s'],

@@ -1,4 +1,4 @@
-import { syncSources } from '../../cluster/describe/config-table.ts';
+import { syncSources } from '../../cluster/describe/sync-sources.ts';
 import { withLayoutOf } from '../../cluster/host-layout.ts';
 import { consistencyRules, passwordInUseRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostConfig } from '../../host/inventory.ts';

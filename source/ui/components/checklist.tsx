@@ -1,5 +1,5 @@
 import type { ChecklistContent } from '../body.ts';
-import { line, span, withRight } from '../canvas/spans.ts';
+import { line, span, withRight } from '../text/spans.ts';
 import { Pane } from './pane.tsx';
 
 /** The stages of a change, each with its sign and its note. The current one is bold. */

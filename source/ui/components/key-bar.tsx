@@ -1,8 +1,8 @@
 import { Box } from 'ink';
 import type { ReactNode } from 'react';
 import type { KeyHint } from '../body.ts';
-import { span } from '../canvas/spans.ts';
 import { hintGap } from '../key-hints.ts';
+import { span } from '../text/spans.ts';
 import { TextLine } from './lines.tsx';
 
 /** The props of the key bar. */

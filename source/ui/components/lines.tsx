@@ -1,6 +1,6 @@
 import { Box, Text, useIsScreenReaderEnabled } from 'ink';
 import { memo } from 'react';
-import { cutLine, type Line, lineWidth } from '../canvas/spans.ts';
+import { cutLine, type Line, lineWidth } from '../text/spans.ts';
 import { useTheme } from './theme.tsx';
 
 /** A painted text. It is not rendered again while it stays the same. */

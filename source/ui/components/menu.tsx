@@ -1,8 +1,8 @@
 import { useInput } from 'ink';
 import SelectInput, { type ItemProps } from 'ink-select-input';
 import { createContext, use, useRef, useState } from 'react';
-import { fitText, line } from '../canvas/spans.ts';
 import { type KeyName, parseKeys, type SingleKey } from '../keys/key-names.ts';
+import { fitText, line } from '../text/spans.ts';
 import { clamp } from '../ui-state.ts';
 import { TextLine } from './lines.tsx';
 

@@ -1,8 +1,8 @@
 import { Box, type BoxProps, useIsScreenReaderEnabled } from 'ink';
 import type { ReactNode } from 'react';
-import { frameStyles } from '../canvas/palette.ts';
-import { line, type Span } from '../canvas/spans.ts';
 import { type PaneContent, textWidth } from '../pane-content.ts';
+import { frameStyles } from '../text/palette.ts';
+import { line, type Span } from '../text/spans.ts';
 import { Lines, TextLine } from './lines.tsx';
 import { useTheme } from './theme.tsx';
 

@@ -1,8 +1,8 @@
 import { Box, useIsScreenReaderEnabled } from 'ink';
 import type { ReactNode } from 'react';
-import { line, span } from '../canvas/spans.ts';
 import type { ScreenContent } from '../draw.ts';
 import { usableWidth } from '../pane-content.ts';
+import { line, span } from '../text/spans.ts';
 import { Dashboard } from './dashboard.tsx';
 import { Focus } from './focus.tsx';
 import { KeyBar } from './key-bar.tsx';

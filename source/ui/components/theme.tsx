@@ -1,7 +1,7 @@
 import chalk from 'chalk';
 import { useIsScreenReaderEnabled } from 'ink';
 import { createContext, type ReactNode, use, useMemo } from 'react';
-import { createPainter, type Line } from '../canvas/spans.ts';
+import { createPainter, type Line } from '../text/spans.ts';
 
 /** How to paint. Without `color`, bold and inverse stay. With `ascii`, only 7-bit characters are written. */
 export type PaintOptions = { readonly color: boolean; readonly ascii: boolean };

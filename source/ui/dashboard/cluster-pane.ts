@@ -7,12 +7,12 @@ import { describeDatapath } from '../../cluster/describe/datapath.ts';
 import { describePeer } from '../../cluster/describe/peer-status.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest } from '../../cluster/traffic/describe.ts';
-import { severityGlyph } from '../canvas/glyphs.ts';
-import { type Line, span } from '../canvas/spans.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';
 import { type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
 import { changeRecords, type ScreenContext } from '../screen-context.ts';
 import { type Field, fieldLines } from '../screens/peer.ts';
+import { severityGlyph } from '../text/glyphs.ts';
+import { type Line, span } from '../text/spans.ts';
 import { smallClusterSize } from './peer-list.ts';
 
 const distinct = (texts: readonly string[]): readonly string[] =>

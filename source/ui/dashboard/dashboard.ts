@@ -1,12 +1,12 @@
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { hasKnownOwner, lockLine } from '../../session/change/lock-view.ts';
 import type { DashboardBody } from '../body.ts';
-import { type Line, span } from '../canvas/spans.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
 import { frameHeight, type PaneContent, paneHeight, usableWidth, wideColumns } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { searchPane } from '../screens/containers.ts';
+import { type Line, span } from '../text/spans.ts';
 import { clusterPane } from './cluster-pane.ts';
 import { containersPane, factsPane, peerPane, timelinePane } from './detail-panes.ts';
 import { linksOrTraffic, linksPane, trafficPane } from './network-panes.ts';
@@ -150,7 +150,7 @@ export function dashboardScreen(context: ScreenContext, question: PaneContent | 
   const keys =
     state.at.screen === 'filter'
       ? keyHints(context, 'filter')
-      : keyHints(context, 'grid', target).filter(({ key }) => key !== problem?.key);
+      : keyHints(context, 'dashboard', target).filter(({ key }) => key !== problem?.key);
   const row = peers.rows.find(({ id }) => id === target)?.line ?? [];
   return createDrawing(body, keys, {
     page: Math.max(1, peers.rows.length),

@@ -4,11 +4,11 @@ import { currentContainers } from '../../cluster/containers.ts';
 import { displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
 import { hostUptime } from '../../cluster/describe/uptime.ts';
 import { countContainers } from '../../host/containers.ts';
-import { type Line, line, paragraph } from '../canvas/spans.ts';
 import { firstLines, type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { containerRows } from '../screens/containers.ts';
 import { type Field, fieldLines, hostFields, weaveFields } from '../screens/peer.ts';
+import { type Line, line, paragraph } from '../text/spans.ts';
 import { eventLine, timeline } from '../timeline.ts';
 
 function containerLines({ host }: PeerView, columns: number): readonly Line[] {

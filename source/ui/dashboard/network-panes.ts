@@ -5,7 +5,6 @@ import { describeLastTest, summarizeTraffic } from '../../cluster/traffic/descri
 import { isFailure, type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
-import { type Line, line, paragraph, type Span, span, wrapWithLabel } from '../canvas/spans.ts';
 import { firstLines, type PaneContent, textWidth, thinPane } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import {
@@ -16,6 +15,7 @@ import {
   peerMatrix,
   signOfLink,
 } from '../screens/links.ts';
+import { type Line, line, paragraph, type Span, span, wrapWithLabel } from '../text/spans.ts';
 import { smallClusterSize } from './peer-list.ts';
 
 /** Whether the matrix of all pairs fits into a pane. */

@@ -6,10 +6,10 @@ import { describeDatapath } from '../../cluster/describe/datapath.ts';
 import { describeRow, type PeerRow } from '../../cluster/describe/peer-status.ts';
 import { weaveUptime } from '../../cluster/describe/uptime.ts';
 import { currentReport } from '../../host/host-state.ts';
-import { severityGlyph, shareBar } from '../canvas/glyphs.ts';
-import type { Tone } from '../canvas/palette.ts';
-import { fitText, type Line, lineWidth, type Span, span } from '../canvas/spans.ts';
-import { type Column, columnWidth, layOutTable } from '../canvas/table.ts';
+import { severityGlyph, shareBar } from '../text/glyphs.ts';
+import type { Tone } from '../text/palette.ts';
+import { fitText, type Line, lineWidth, type Span, span } from '../text/spans.ts';
+import { type Column, columnWidth, layOutTable } from '../text/table.ts';
 
 /** The texts of a peer's row. `bar` is its share of the addresses, relative to the largest share. */
 type Row = PeerRow & {

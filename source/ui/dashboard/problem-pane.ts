@@ -1,12 +1,12 @@
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { severityGlyph } from '../canvas/glyphs.ts';
-import { line, span } from '../canvas/spans.ts';
 import { findFixKey } from '../keys/index.ts';
 import { firstLines, type PaneContent, textWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { findingLines } from '../screens/findings.ts';
+import { severityGlyph } from '../text/glyphs.ts';
+import { line, span } from '../text/spans.ts';
 
 /** The worst finding in its pane, and the key that the pane offers for it. */
 export type Problem = { readonly pane: PaneContent; readonly key: string | null };

@@ -52,7 +52,8 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext) {
     shownFrame.keyed();
     const { at: now, cursor } = current();
     // From the first key on, only keys move the cursor.
-    if (now.screen === 'grid' && cursor === null) update(() => ({ ...current(), cursor: drawing().cursor }));
+    if (now.screen === 'dashboard' && cursor === null)
+      update(() => ({ ...current(), cursor: drawing().cursor }));
     const names = parseKeys(input, key);
     const isTyping = inputScreens.includes(now.screen);
     const wantsYes = now.screen === 'dialog' && now.dialog.yes === true;

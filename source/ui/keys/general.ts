@@ -158,7 +158,7 @@ export const generalKeys: readonly KeyBinding[] = [
     label: (where) => {
       const { on, context } = where;
       if (inputScreens.includes(on)) return on === 'filter' ? 'undo' : 'cancel';
-      return on === 'grid' || isShownChangeOver(where)
+      return on === 'dashboard' || isShownChangeOver(where)
         ? ''
         : context.state.back.length > 1
           ? 'back'
@@ -179,7 +179,7 @@ export const generalKeys: readonly KeyBinding[] = [
       if (!can.clusters) return null;
       if (change?.run.ended === null)
         return { no: 'A change is open here. Finish, pause or cancel it first: w.' };
-      return on === 'grid' ? 'clusters' : '';
+      return on === 'dashboard' ? 'clusters' : '';
     },
     run: ({ showClusters }) => showClusters?.(),
   },
@@ -187,7 +187,7 @@ export const generalKeys: readonly KeyBinding[] = [
     keys: [':'],
     on: watchScreens,
     help: 'all actions, in a list that filters as you type',
-    label: ({ on }) => (on === 'grid' ? 'actions' : ''),
+    label: ({ on }) => (on === 'dashboard' ? 'actions' : ''),
     run: goTo({ screen: 'actions' }),
   },
   {
@@ -203,7 +203,7 @@ export const generalKeys: readonly KeyBinding[] = [
     on: browseScreens,
     help: 'quit',
     label: (where) =>
-      where.on === 'grid' || (where.on === 'change' && !isShownChangeOver(where)) ? 'quit' : '',
+      where.on === 'dashboard' || (where.on === 'change' && !isShownChangeOver(where)) ? 'quit' : '',
     run: askToQuit,
   },
   { keys: ['ctrl-c'], on: [...browseScreens, ...inputScreens, ...menuScreens], help: 'quit', run: askToQuit },

@@ -11,7 +11,7 @@ import { generalKeys, typingKeys } from './general.ts';
 import type { KeyBinding, KeyContext, Label } from './key-binding.ts';
 import { type KeyName, keyLabel } from './key-names.ts';
 import { lockKeys } from './lock.ts';
-import { gridKeys, pageKeys } from './pages.ts';
+import { dashboardKeys, pageKeys } from './pages.ts';
 import { whyChangeCannotStart } from './refusals.ts';
 import { searchKeys } from './search.ts';
 import { startKeys } from './start.ts';
@@ -20,7 +20,7 @@ import { startKeys } from './start.ts';
 export const keyBindings: readonly KeyBinding[] = [
   ...changeKeys,
   ...searchKeys,
-  ...gridKeys,
+  ...dashboardKeys,
   ...startKeys,
   ...lockKeys,
   ...pageKeys,
@@ -52,11 +52,11 @@ export function findBindings(keys: readonly KeyName[], where: KeyContext): reado
 export const actionMenuBindings = (context: ScreenContext): readonly KeyBinding[] => {
   const target = context.state.cursor ?? context.model.view.peers[0]?.id ?? null;
   return (
-    [...gridKeys, ...startKeys, ...pageKeys]
+    [...dashboardKeys, ...startKeys, ...pageKeys]
       .filter(
         (command) =>
-          command.on.includes('grid') &&
-          typeof bindingLabel(command, { context, on: 'grid', target }) === 'string',
+          command.on.includes('dashboard') &&
+          typeof bindingLabel(command, { context, on: 'dashboard', target }) === 'string',
       )
       // Restarting all peers has no key, and is the last.
       .toSorted((a, b) => b.keys.length - a.keys.length)
@@ -75,7 +75,7 @@ export function findFixKey(
   const target = fix.target ?? peers[0] ?? null;
   const command = keyBindings.find(({ starts }) => starts === fix.kind);
   const [key] = command?.keys ?? [];
-  const label = command && bindingLabel(command, { context, on: command.on[0] ?? 'grid', target });
+  const label = command && bindingLabel(command, { context, on: command.on[0] ?? 'dashboard', target });
   if (key === undefined || typeof label !== 'string') return null;
   const only = fix.kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
   // These two keys first open a page.

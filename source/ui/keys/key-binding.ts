@@ -81,9 +81,9 @@ export type KeyBinding = {
   readonly action?: ChangeAction;
 };
 
-/** The screens that only display information, such as the grid or the help: no dialog, menu, change or lock screen. */
+/** The screens that only display information, such as the dashboard or the help: no dialog, menu, change or lock screen. */
 export const watchScreens: readonly ScreenName[] = [
-  'grid',
+  'dashboard',
   'peer',
   'links',
   'addresses',

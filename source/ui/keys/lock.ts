@@ -8,7 +8,7 @@ import { whyReadOnly } from './refusals.ts';
 
 /**
  * Starts an operation that takes the lock, with `doing` as its progress text. Then shows the change that it started,
- * the lock screen if it was refused, or the grid after an unlock. While another lock operation runs, only shows a
+ * the lock screen if it was refused, or the dashboard after an unlock. While another lock operation runs, only shows a
  * notice.
  */
 export const runLockOperation = (ui: Ui, doing: string, work: LockOperation) => {

@@ -47,7 +47,7 @@ const showLastChange = ({ maintenance, update }: Ui) => {
 export const pageKeys: readonly KeyBinding[] = [
   {
     keys: ['P'],
-    on: ['grid', 'peer', 'findings'],
+    on: ['dashboard', 'peer', 'findings'],
     help: 'what weave prime waits for',
     label: ({ context }) => {
       const { space, quorum } = context.model.view;
@@ -88,7 +88,7 @@ export const pageKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['A'],
-    on: ['grid', 'peer', 'findings'],
+    on: ['dashboard', 'peer', 'findings'],
     help: 'config differences',
     label: fixedLabel('config'),
     run: goTo({ screen: 'config' }),
@@ -124,7 +124,7 @@ export const pageKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['s'],
-    on: ['grid', 'peer'],
+    on: ['dashboard', 'peer'],
     help: 'open an ssh shell on the peer',
     label: ({ on, target }) => (target === null ? null : on === 'peer' ? 'shell' : ''),
     run: withPeer(({ shell }, id) => shell(id)),
@@ -142,7 +142,7 @@ export const pageKeys: readonly KeyBinding[] = [
   { keys: ['c'], on: browseScreens, help: 'copy what is shown', run: copyShown },
   {
     keys: ['/'],
-    on: ['grid'],
+    on: ['dashboard'],
     help: 'find a container, or filter the peers',
     label: fixedLabel('find'),
     run: startFilter,
@@ -152,16 +152,16 @@ export const pageKeys: readonly KeyBinding[] = [
     on: [...watchScreens, 'change'],
     help: 'demo: break or repair something',
     requires: 'faults',
-    label: ({ context, on }) => (!context.can.faults ? null : on === 'grid' ? 'break something' : ''),
+    label: ({ context, on }) => (!context.can.faults ? null : on === 'dashboard' ? 'break something' : ''),
     run: goTo({ screen: 'faults' }),
   },
 ];
 
-/** The key bindings of the grid that open the selected peer, and save the hosts as a cluster. */
-export const gridKeys: readonly KeyBinding[] = [
+/** The key bindings of the dashboard that open the selected peer, and save the hosts as a cluster. */
+export const dashboardKeys: readonly KeyBinding[] = [
   {
     keys: ['enter'],
-    on: ['grid'],
+    on: ['dashboard'],
     help: 'details of the peer',
     label: ({ context, target }) =>
       target === null ? null : `${displayName(context.model.view, target)} details`,
@@ -171,7 +171,7 @@ export const gridKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['S'],
-    on: ['grid'],
+    on: ['dashboard'],
     help: 'save these hosts as a cluster',
     requires: 'save',
     label: ({ context }) => (context.can.save ? 'save cluster' : null),

@@ -11,8 +11,8 @@ import { resetPeer } from '../../change/procedures/reset.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { needsSync } from '../../cluster/describe/config-table.ts';
 import { hostDisplayName, peerStatus } from '../../cluster/describe/peer-status.ts';
+import { needsSync } from '../../cluster/describe/sync-sources.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { isPartition } from '../../findings/unreachable-owners.ts';
@@ -60,7 +60,7 @@ const removableOldName = (view: ClusterView): string | null =>
 /** The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before removing it. */
 const specialKeys: readonly KeyBinding[] = [
   {
-    on: ['grid', 'peer', 'findings', 'traffic'],
+    on: ['dashboard', 'peer', 'findings', 'traffic'],
     help: 'reset a host that came back with old data',
     label: (where) => {
       const { view } = where.context.model;
@@ -76,20 +76,20 @@ const specialKeys: readonly KeyBinding[] = [
   {
     keys: procedureKeys(addPeer.kind),
     starts: addPeer.kind,
-    on: ['grid'],
+    on: ['dashboard'],
     help: 'add a peer',
     label: (where) => (hasNoClusterYet(where) ? null : clusterChangeLabel('add')(where)),
     run: goTo({ screen: 'add' }),
   },
   {
-    on: ['grid', 'peer', 'findings', 'traffic', 'prime'],
+    on: ['dashboard', 'peer', 'findings', 'traffic', 'prime'],
     help: 'restart a peer, or start a stopped one',
     label: (where) =>
       peerChangeLabel(selectedPeer(where)?.state === 'stopped' ? 'start' : 'restart', restartRefusals)(where),
     ...planKeyFields(restartPeer.kind),
   },
   {
-    on: ['grid', 'peer', 'findings', 'traffic'],
+    on: ['dashboard', 'peer', 'findings', 'traffic'],
     help: 'remove a dead peer',
     label: (where) => {
       if (removableOldName(where.context.model.view) !== null)
@@ -111,7 +111,7 @@ const specialKeys: readonly KeyBinding[] = [
       ),
   },
   {
-    on: ['grid', 'peer'],
+    on: ['dashboard', 'peer'],
     help: 'remove a peer',
     label: (where) => {
       const label = peerChangeLabel('remove', removalRefusals)(where);
@@ -125,7 +125,7 @@ const specialKeys: readonly KeyBinding[] = [
   {
     keys: procedureKeys(replacePeer.kind),
     starts: replacePeer.kind,
-    on: ['grid', 'peer', 'findings'],
+    on: ['dashboard', 'peer', 'findings'],
     help: 'replace a peer with another host',
     label: (where) => {
       if (hasNoClusterYet(where) || !selectedPeer(where)) return null;
@@ -137,7 +137,7 @@ const specialKeys: readonly KeyBinding[] = [
     run: askReplacement,
   },
   {
-    on: ['grid', 'findings', 'traffic'],
+    on: ['dashboard', 'findings', 'traffic'],
     help: 'create a cluster of new hosts',
     label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : null),
     ...planKeyFields(createCluster.kind),
@@ -153,7 +153,7 @@ const specialKeys: readonly KeyBinding[] = [
     run: goTo({ screen: 'sync' }),
   },
   {
-    on: ['grid', 'findings', 'traffic'],
+    on: ['dashboard', 'findings', 'traffic'],
     help: 'adopt a cluster whose list of peers is in no file',
     label: (where) =>
       collectFindings(where.context.model.view).some(
@@ -192,7 +192,7 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
   };
   return {
     ...planKeyFields(kind),
-    on: key ? ['grid', 'findings', 'traffic'] : ['grid'],
+    on: key ? ['dashboard', 'findings', 'traffic'] : ['dashboard'],
     help: description,
     label: (where) => {
       if (scope !== 'cluster') return peerChangeLabel(command, unreachable)(where);

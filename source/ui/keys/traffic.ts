@@ -24,7 +24,9 @@ export const trafficKey: KeyBinding = {
     const canTest = whyNoTrafficTest(context) === null;
     const hasResult = context.model.traffic.last !== null;
     if (on === 'traffic') return !canTest ? '' : hasResult ? 'test again' : 'test';
-    return (on === 'grid' || on === 'findings') && (context.can.testTraffic || hasResult) ? 'traffic' : '';
+    return (on === 'dashboard' || on === 'findings') && (context.can.testTraffic || hasResult)
+      ? 'traffic'
+      : '';
   },
   run: ({ context, update, say, testTraffic }) => {
     const why = whyNoTrafficTest(context());

@@ -1,9 +1,9 @@
 import { Box, Text, useIsScreenReaderEnabled, useWindowSize } from 'ink';
-import { line } from '../canvas/spans.ts';
 import { KeyBar } from '../components/key-bar.tsx';
 import { TextLine } from '../components/lines.tsx';
 import { Pane, PaneRow } from '../components/pane.tsx';
 import { useTheme } from '../components/theme.tsx';
+import { line } from '../text/spans.ts';
 import { overviewContent, pageSize, spokenOverview } from './content.ts';
 import { type OverviewControls, useOverview } from './use-overview.ts';
 

@@ -5,10 +5,6 @@ import type { PeerRow } from '../../cluster/describe/peer-status.ts';
 import type { OverviewRow } from '../../session/overview/overview.ts';
 import type { SummaryText } from '../../session/overview/summary.ts';
 import type { KeyHint } from '../body.ts';
-import { severityGlyph } from '../canvas/glyphs.ts';
-import { badgeTone } from '../canvas/palette.ts';
-import { fitText, type Line, line, plainText, type Span, span, wrap } from '../canvas/spans.ts';
-import { type Column, columnWidth, drawTable, layOutTable } from '../canvas/table.ts';
 import { fittingHints } from '../key-hints.ts';
 import {
   firstLines,
@@ -20,6 +16,10 @@ import {
   usableWidth,
   wideColumns,
 } from '../pane-content.ts';
+import { severityGlyph } from '../text/glyphs.ts';
+import { badgeTone } from '../text/palette.ts';
+import { fitText, type Line, line, plainText, type Span, span, wrap } from '../text/spans.ts';
+import { type Column, columnWidth, drawTable, layOutTable } from '../text/table.ts';
 
 /** What the overview shows: its first line, the table of clusters, the panes of the selected one, and the keys. */
 export type OverviewContent = {

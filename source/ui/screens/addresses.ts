@@ -5,11 +5,11 @@ import { displayName } from '../../cluster/describe/peer-status.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import type { OwnerShare, RingVersion } from '../../cluster/ipam/ring.ts';
 import { compareNumerically } from '../../host/release.ts';
-import { shareBar } from '../canvas/glyphs.ts';
-import { blank, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
-import { type Column, columnWidth, drawRows } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { shareBar } from '../text/glyphs.ts';
+import { blank, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
+import { type Column, columnWidth, drawRows } from '../text/table.ts';
 import { drawPage } from './page.ts';
 
 const ownerName = ({ nickname, name }: OwnerShare): string => nickname || name;

@@ -14,8 +14,6 @@ import { dangerDuringChange } from '../../findings/index.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import type { ChecklistContent, FocusBody, KeyHint } from '../body.ts';
-import type { Tone } from '../canvas/palette.ts';
-import { blank, exactWrap, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import { bodyHeight, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
 import { keyLabelForAction } from '../keys/change.ts';
@@ -29,6 +27,8 @@ import {
   wideColumns,
 } from '../pane-content.ts';
 import { currentDialog, type ScreenContext } from '../screen-context.ts';
+import type { Tone } from '../text/palette.ts';
+import { blank, exactWrap, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
 import { type ScreenOf, windowTop } from '../ui-state.ts';
 import { scrollPane, showQuestion } from './focus.ts';
 import { panelPane } from './panel-pane.ts';

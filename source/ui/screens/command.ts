@@ -1,8 +1,8 @@
 import { commandSections } from '../../change/describe/commands.ts';
-import type { Tone } from '../canvas/palette.ts';
-import { blank, exactWrap, type Line, plainText, span, wrap } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import type { Tone } from '../text/palette.ts';
+import { blank, exactWrap, type Line, plainText, span, wrap } from '../text/spans.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { drawPage } from './page.ts';
 

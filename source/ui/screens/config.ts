@@ -4,9 +4,9 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { type ConfigRow, configRows } from '../../cluster/describe/config-rows.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { blank, fitText, type Line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { blank, fitText, type Line, span, wrapWithLabel } from '../text/spans.ts';
 import { drawPage } from './page.ts';
 
 /** The width of the names of the settings, with the gap behind them. */

@@ -12,9 +12,9 @@ import {
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { countContainers, type HostContainers } from '../../host/containers.ts';
 import type { HostState } from '../../host/host-state.ts';
-import { type Line, line, lineWidth, paragraph, span, wrapWithLabel } from '../canvas/spans.ts';
-import { type Column, drawTable, layOutTable } from '../canvas/table.ts';
 import { type PaneContent, textWidth, thinPane } from '../pane-content.ts';
+import { type Line, line, lineWidth, paragraph, span, wrapWithLabel } from '../text/spans.ts';
+import { type Column, drawTable, layOutTable } from '../text/table.ts';
 
 type Row = ReturnType<typeof describeContainerRow> & { readonly isCutOff: boolean; readonly host?: string };
 

@@ -1,6 +1,6 @@
 import { width } from '../../base/text/width.ts';
-import { blank, type Line, line, paragraph, span, wrap, wrapWithLabel } from '../canvas/spans.ts';
 import type { Dialog } from '../dialogs.ts';
+import { blank, type Line, line, paragraph, span, wrap, wrapWithLabel } from '../text/spans.ts';
 
 /** Draws the inside of a dialog: the question, an error if there is one, and the input field or the `y` and Esc keys. */
 export function questionLines(

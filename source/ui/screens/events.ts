@@ -1,13 +1,12 @@
 import { memoize } from '../../base/memoize.ts';
 import { plural } from '../../base/text/formatting.ts';
 import { changeMarkdown, changePage } from '../../change/describe/record.ts';
-import { withPeersOutcome } from '../../findings/timeline/changes.ts';
 import { timelineGaps } from '../../findings/timeline/gaps.ts';
 import type { EventLine } from '../../host/inventory.ts';
-import { severityGlyph } from '../canvas/glyphs.ts';
-import { blank, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import { changeRecords, type ScreenContext } from '../screen-context.ts';
+import { severityGlyph } from '../text/glyphs.ts';
+import { blank, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
 import { timeline, timeOfDay } from '../timeline.ts';
 import { drawPage } from './page.ts';
 
@@ -67,8 +66,7 @@ export function eventsScreen(context: ScreenContext): Drawing {
 
 /** Draws the screen with the record of the last change, as `history show` prints it. */
 export function recordScreen(context: ScreenContext): Drawing {
-  const last = changeRecords(context).at(-1);
-  const record = last && withPeersOutcome(last, context.model.view);
+  const record = changeRecords(context).at(-1);
   const lines = (record === undefined ? [] : changePage(record)).flatMap((text) => {
     const indent = ' '.repeat(1 + text.length - text.trimStart().length);
     return wrapWithLabel(indent, text, context.columns);

@@ -8,7 +8,11 @@ import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
 import { adviceGivenLock } from '../../session/change/lock-view.ts';
-import { severityGlyph } from '../canvas/glyphs.ts';
+import type { Drawing } from '../drawing.ts';
+import { findFixKey } from '../keys/index.ts';
+import { whyChangeCannotStart } from '../keys/refusals.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { severityGlyph } from '../text/glyphs.ts';
 import {
   blank,
   indented,
@@ -19,11 +23,7 @@ import {
   withRight,
   wrap,
   wrapWithLabel,
-} from '../canvas/spans.ts';
-import type { Drawing } from '../drawing.ts';
-import { findFixKey } from '../keys/index.ts';
-import { whyChangeCannotStart } from '../keys/refusals.ts';
-import type { ScreenContext } from '../screen-context.ts';
+} from '../text/spans.ts';
 import { findingAge } from '../timeline.ts';
 import { drawPage } from './page.ts';
 

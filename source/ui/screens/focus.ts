@@ -1,6 +1,5 @@
 import { plural } from '../../base/text/formatting.ts';
 import type { FocusBody } from '../body.ts';
-import { blank, indented, type Line, line } from '../canvas/spans.ts';
 import {
   framedIfRoom,
   frameHeight,
@@ -12,6 +11,7 @@ import {
   thinPane,
   wideColumns,
 } from '../pane-content.ts';
+import { blank, indented, type Line, line } from '../text/spans.ts';
 
 /** A pane and the lines below it, as far as they are scrolled onto the screen. */
 export type ScrolledPane = {

@@ -1,12 +1,12 @@
 import { width } from '../../base/text/width.ts';
-import type { Tone } from '../canvas/palette.ts';
-import { fitText, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import { keyBindings } from '../keys/index.ts';
 import type { KeyBinding } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
 import { separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import type { Tone } from '../text/palette.ts';
+import { fitText, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
 import type { ScreenName } from '../ui-state.ts';
 import { drawPage } from './page.ts';
 
@@ -23,7 +23,7 @@ const peerStateLegend: readonly (readonly [string, string])[] = [
 ];
 
 const titles: Partial<Readonly<Record<ScreenName, string>>> = {
-  grid: 'the dashboard',
+  dashboard: 'the dashboard',
   events: 'the timeline',
 };
 
@@ -54,7 +54,7 @@ function definitionLines(
 /** Draws the help: the keys of the screen that it was opened from, in groups, and the states of a peer. */
 export function helpScreen(context: ScreenContext): Drawing {
   const { can, columns, state } = context;
-  const from = state.back.at(-1)?.screen ?? 'grid';
+  const from = state.back.at(-1)?.screen ?? 'dashboard';
   const usable = keyBindings.filter(
     (binding) =>
       binding.on.includes(from) &&

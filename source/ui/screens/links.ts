@@ -6,11 +6,11 @@ import { type LinkState, linkState } from '../../cluster/link-states.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
-import { blank, indented, type Line, line, type Span, span, wrapWithLabel } from '../canvas/spans.ts';
-import { type Column, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import { separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { blank, indented, type Line, line, type Span, span, wrapWithLabel } from '../text/spans.ts';
+import { type Column, drawTable } from '../text/table.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { drawPage } from './page.ts';
 

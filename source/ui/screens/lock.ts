@@ -17,12 +17,12 @@ import {
   hasKnownOwner,
   type LockView,
 } from '../../session/change/lock-view.ts';
-import type { FrameTone } from '../canvas/palette.ts';
-import { blank, type Line, paragraph, wrapWithLabel } from '../canvas/spans.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints, offeredKeys } from '../key-hints.ts';
 import { mainPane, mainTextWidth, separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import type { FrameTone } from '../text/palette.ts';
+import { blank, type Line, paragraph, wrapWithLabel } from '../text/spans.ts';
 import { detailsOf, scrollPane, showQuestion } from './focus.ts';
 
 /** Formats how long ago the holder was last active, by the clocks of the peers. */

@@ -1,7 +1,7 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseLogLine } from '../../host/log-line.ts';
-import { type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { type Line, line, span, wrapWithLabel } from '../text/spans.ts';
 
 const dayOf = (wall: number): string => new Date(wall).toDateString();
 

@@ -1,13 +1,12 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { syncSources } from '../../cluster/describe/config-table.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { syncSources } from '../../cluster/describe/sync-sources.ts';
 import { currentReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
 import type { Faults } from '../../ports.ts';
-import { span } from '../canvas/spans.ts';
 import { bodyHeight, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
 import { actionMenuBindings } from '../keys/index.ts';
@@ -16,6 +15,7 @@ import { type KeyName, keyLabel } from '../keys/key-names.ts';
 import { askAddressToAdd, openChangePlan, openPlanToAdd } from '../keys/open-plan.ts';
 import { frameHeight, minFramedHeight, usableWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { span } from '../text/spans.ts';
 import { goBack, type MenuName, type ScreenName, type ScreenOf } from '../ui-state.ts';
 
 /** One entry of a menu, and what choosing it does. */

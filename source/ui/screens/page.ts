@@ -1,10 +1,10 @@
 import { memoize } from '../../base/memoize.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type Line, line, withRight } from '../canvas/spans.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
 import { framedIfRoom, frameHeight, thinPane, usableWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { type Line, line, withRight } from '../text/spans.ts';
 import type { ScreenName } from '../ui-state.ts';
 
 type PageContent = {

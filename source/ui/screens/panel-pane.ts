@@ -1,5 +1,7 @@
 import type { Panel, PanelLine } from '../../change/describe/panel.ts';
-import type { FrameTone, Tone } from '../canvas/palette.ts';
+import { keyLabelForAction } from '../keys/change.ts';
+import { mainPane, mainTextWidth, type PaneContent, separated } from '../pane-content.ts';
+import type { FrameTone, Tone } from '../text/palette.ts';
 import {
   blank,
   exactWrap,
@@ -9,9 +11,7 @@ import {
   span,
   withRight,
   wrapWithLabel,
-} from '../canvas/spans.ts';
-import { keyLabelForAction } from '../keys/change.ts';
-import { mainPane, mainTextWidth, type PaneContent, separated } from '../pane-content.ts';
+} from '../text/spans.ts';
 
 const frameTones: Readonly<Record<Panel['kind'], FrameTone>> = {
   plan: 'plain',

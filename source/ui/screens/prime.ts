@@ -3,14 +3,14 @@ import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { describeElection } from '../../cluster/describe/prime-progress.ts';
 import { isPrimeWaiting, primeScreenPeer, readElection } from '../../cluster/ipam/election.ts';
-import { severityGlyph } from '../canvas/glyphs.ts';
-import { blank, type Line, line, paragraph, span, withRight, wrap, wrapWithLabel } from '../canvas/spans.ts';
-import { drawRows } from '../canvas/table.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
 import { whyChangeCannotStart } from '../keys/refusals.ts';
 import { mainPane, mainTextWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { severityGlyph } from '../text/glyphs.ts';
+import { blank, type Line, line, paragraph, span, withRight, wrap, wrapWithLabel } from '../text/spans.ts';
+import { drawRows } from '../text/table.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { detailsOf, scrollPane } from './focus.ts';
 

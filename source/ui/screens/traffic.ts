@@ -13,13 +13,13 @@ import {
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { trafficFindings } from '../../findings/traffic-document.ts';
-import { severityGlyph } from '../canvas/glyphs.ts';
-import { blank, indented, type Line, line, span, wrapWithLabel } from '../canvas/spans.ts';
-import { type Column, drawRows } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import { findFixKey } from '../keys/index.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { severityGlyph } from '../text/glyphs.ts';
+import { blank, indented, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
+import { type Column, drawRows } from '../text/table.ts';
 import { findingLines } from './findings.ts';
 import { drawPage } from './page.ts';
 

@@ -85,10 +85,6 @@ export const wrap = (text: string, columns: number): readonly string[] =>
 export const exactWrap = (text: string, columns: number): readonly string[] =>
   wrapAnsi(text, Math.max(1, columns), { hard: true, trim: false }).split('\n');
 
-/** Breaks a text after every `columns` characters and keeps all its spaces, for log lines. */
-export const hardWrap = (text: string, columns: number): readonly string[] =>
-  wrapAnsi(text, Math.max(1, columns), { hard: true, wordWrap: false, trim: false }).split('\n');
-
 /** Wraps a text into lines of one tone. */
 export const paragraph = (text: string, columns: number, tone?: Tone): readonly Line[] =>
   wrap(text, columns).map((part) => line(part, tone));
