@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Model } from '../../source/session/model.ts';
+import { header } from '../../source/ui/header.ts';
 import { whyNoTrafficTest } from '../../source/ui/keys/traffic.ts';
+import { cutLine, plainText } from '../../source/ui/text/spans.ts';
 import { container, containersOf, failing } from '../support/containers.ts';
 import { modelOf } from '../support/models.ts';
 import { changes, locks, models } from '../support/samples.ts';
@@ -10,6 +12,8 @@ import { hostsWith, lastTest, withContainers } from '../support/traffic-samples.
 
 const running: Model = { ...withContainers(), traffic: { last: lastTest(), isRunning: true } };
 const linesOf = (shown: Shown, columns = 80) => frame(shown, columns, 24).map(plain);
+const headerOf = (shown: Shown, columns: number) =>
+  plainText(cutLine(header(screenContextFor(shown, columns, 24)), columns));
 
 describe('the header', () => {
   it.each([
@@ -33,8 +37,8 @@ describe('the header', () => {
       for (const model of [models.healthy(), models.dead(), models.partition()])
         for (const view of [locks.held, { kind: 'free' } as const]) {
           const parts = (last: Model['traffic']['last']) =>
-            linesOf({ model: { ...model, traffic: { last, isRunning: false } }, lock: { view } }, columns)[0]
-              ?.split(/ {2,}/)
+            headerOf({ model: { ...model, traffic: { last, isRunning: false } }, lock: { view } }, columns)
+              .split(/ {2,}/)
               .filter((part) => !/^(?:quorum|traffic)/.test(part));
           expect(parts(lastTest())).toEqual(parts(null));
         }
