@@ -1,14 +1,27 @@
 import { configDefaults, defineConfig } from 'vitest/config';
 import { skipReporter } from './test/support/skip-reporter.ts';
 
-/** These folders start real programs, built once before, and mostly wait. */
+/** Tests that lie beside quick ones, but run a real sshd, many shells or whole simulations. */
+const slow = [
+  'test/cli/main.test.ts',
+  'test/contracts',
+  'test/demo/recorded/answers.test.ts',
+  'test/lock/schedules.test.ts',
+  'test/remote/{probe-bridge,probe-start,read-host,secrets-property}.test.ts',
+  'test/simulation/found.test.ts',
+  'test/ssh/{as-ssh,exec}.test.ts',
+  'test/ssh/login',
+  'test/ssh/openssh/system-ssh.test.ts',
+];
+
+/** These folders and files start real programs, built once before, and mostly wait. */
 const started = {
   smoke: ['test/smoke'],
-  system: ['test/system', 'test/journeys', 'test/advice'],
+  system: ['test/system', 'test/journeys', 'test/advice', ...slow],
   crash: ['test/crash'],
 };
-const below = (folders: readonly string[]): string[] =>
-  folders.map((folder) => `${folder}/**/*.test.{ts,tsx}`);
+const below = (paths: readonly string[]): string[] =>
+  paths.map((path) => (path.endsWith('.ts') ? path : `${path}/**/*.test.{ts,tsx}`));
 
 /** `npm test` runs `fast` and `smoke`. The scripts ask for more workers than cores: most of them wait. */
 // Golden screens show the times of a log in local time.
