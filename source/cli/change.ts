@@ -37,7 +37,7 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
     const { command: name, alias, description, scope, members } = procedures[verb];
     const command = addCommonOptions(program.command(name))
       .description(description)
-      .option('--reason <TEXT>', 'a ticket or a reason: for the log, and for whoever meets the lock', '');
+      .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', '');
     if (alias !== undefined) command.alias(alias);
     if (members === 'new') command.argument('[HOSTS...]', 'only these hosts of the config');
     else if (scope === 'spare') command.argument('[ADDRESS...]', 'addresses or names');
@@ -55,7 +55,7 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
     if (verb === primePeer.kind)
       command.option(
         '--absent <LIST>',
-        'without a terminal: peers that you know to be away, with commas',
+        'without a terminal: accept that these peers are down; comma-separated',
         parseList,
       );
     allowClusterWord(command).action(() =>

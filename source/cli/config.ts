@@ -49,13 +49,14 @@ const legacyListOption = (flags: string): Option =>
 
 /** Registers `config` with its subcommands `list`, `path`, `edit`, `add` and `remove`. */
 export const configCommand = ({ program, start }: CommandLine): void => {
-  const group = program.command('config').description('the clusters that this console knows');
-  const add = (name: string): Command => group.command(name).option('--config <FILE>', 'another config file');
+  const group = program.command('config').description('manage the clusters in the config file');
+  const add = (name: string): Command =>
+    group.command(name).option('--config <FILE>', 'use this config file');
   add('list')
-    .description('each cluster and its hosts')
+    .description('list the clusters and their hosts')
     .action((file: FileOption) => start((input) => printAndSucceed(...listClusters(input)), file));
   add('path')
-    .description('where the config file is')
+    .description('print the path of the config file')
     .action((file: FileOption) =>
       start(({ config }) => printAndSucceed(loadConfigEntries(config)?.path ?? configPath()), file),
     );
@@ -70,11 +71,11 @@ export const configCommand = ({ program, start }: CommandLine): void => {
   addSshOptions(add('add'))
     .description('save a cluster in the config file; connects to no host')
     .argument('<NAME>', 'a name for the cluster')
-    .option('--hosts <LIST>', 'addresses as in PEERS, with commas; also of hosts to add later', parseList)
+    .option('--hosts <LIST>', 'its peers and spares, written as in PEERS; comma-separated', parseList)
     .addOption(legacyListOption('--peers <LIST>'))
     .addOption(legacyListOption('--spares <LIST>'))
     .addOption(new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors))
-    .option('--read-only', 'this console can only look at it')
+    .option('--read-only', 'refuse all changes to this cluster')
     .action((name: string, options: FileOption & HostListOptions, command: Command) => {
       const { config, peers, spares = [], hosts = peers, ...settings } = options;
       if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");

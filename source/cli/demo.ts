@@ -35,22 +35,33 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
   addDisplayOptions(program.command('demo'))
     .description('try the console on a simulated cluster')
     .addOption(
-      new Option('--scenario <NAME>', 'what is wrong with it; by default nothing').choices(scenarioNames),
+      new Option('--scenario <NAME>', 'the state to start in; by default a healthy cluster').choices(
+        scenarioNames,
+      ),
     )
     .addOption(
       new Option('--weave <RELEASE>', 'which weave the hosts have').choices(releases).default('2.8.1'),
     )
     .option('--peers <N>', 'how many peers', numberParser('N', 1, 500, true))
     .option('--containers <N>', 'how many containers on each peer', numberParser('N', 0, 500, true))
-    .option('--speed <FACTOR>', 'how much faster than real weave', numberParser('FACTOR', 0.1, 100, false), 1)
-    .option('--seed <N>', 'the same names and addresses each time', numberParser('N', 0, 2 ** 31 - 1, true))
+    .option(
+      '--speed <FACTOR>',
+      'run this many times faster than real weave',
+      numberParser('FACTOR', 0.1, 100, false),
+      1,
+    )
+    .option(
+      '--seed <N>',
+      'a number that makes the random names and addresses repeatable',
+      numberParser('N', 0, 2 ** 31 - 1, true),
+    )
     .addOption(
       new Option('--clusters', 'four clusters, one of them broken, in the overview').conflicts([
         'scenario',
         'peers',
       ]),
     )
-    .option('--headless', 'only the cluster: prints the path of its config file as JSON')
+    .option('--headless', 'run without the console, and print the path of a config file as JSON')
     .action((options: Options) => start<Options>(runDemo, options));
 };
 

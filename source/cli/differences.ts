@@ -81,7 +81,7 @@ export const compareUntilSettled = async (
 /** Describes how the cluster has changed since a snapshot was taken, as lines to print. */
 export const differencesSince = async (snapshot: Snapshot, view: ClusterView): Promise<readonly string[]> => {
   if (!snapshot.hosts.some(({ address }) => view.peers.some(({ id }) => id === address)))
-    return ['The snapshot has none of these peers: it is anonymous, or of another cluster.'];
+    return ['The snapshot has none of these peers: it is anonymous, or from another cluster.'];
   const lines = await withPoll(replaySnapshot(snapshot), (before) => describeDifferences(before, view));
   return [
     `Since the snapshot of ${formatSnapshotTime(snapshot)}:`,

@@ -2,7 +2,7 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { StatusDocument } from '../findings/status-schema.ts';
 import { judgeCluster, type Verdict } from '../findings/verdict.ts';
 
-/** The exit codes of the program. docs/reference.md lists them, too. */
+/** The exit codes of the program. scripts/reference/exit-codes.ts explains them for the manual. */
 export const exitCode = {
   done: 0,
   failed: 1,
@@ -19,12 +19,16 @@ export const exitCode = {
 /** The table of exit codes for `--help`. */
 export const exitCodeHelp = `
 Exit codes:
-  0  healthy, or done                 5  no peer answers
-  1  failed, or not found             6  locked, or a change is unfinished
-  2  wrong options, config or login   7  stopped before the end
-  3  there are findings,              8  result unknown
-     or a check blocks the plan
-  4  no quorum, or prime is waiting`;
+  0  the cluster is healthy, or the command succeeded
+  1  the command failed, or nothing was found
+  2  wrong options, config or login
+  3  there are findings, or a change is unfinished (status); a check blocks
+     the change (plan); traffic fails
+  4  no quorum, or prime is waiting
+  5  no peer answers
+  6  locked, or a change is unfinished (lock, unlock, plan, prime)
+  7  stopped before the end
+  8  result unknown`;
 
 /** The exit code of `status` for each verdict. */
 export const verdictExitCodes: Readonly<Record<Verdict, number>> = {

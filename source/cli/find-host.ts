@@ -55,7 +55,7 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
     );
   if (only === undefined && needsLogin(view))
     throw new UsageProblem(
-      `No host that let us log in has the name ${quoted}. Use its address: ${hostAddresses(hosts).join(', ')}.`,
+      `No host that could be read has the name ${quoted}. Use its address: ${hostAddresses(hosts).join(', ')}.`,
     );
   if (only === undefined)
     throw new UsageProblem(

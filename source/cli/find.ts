@@ -26,7 +26,7 @@ type Options = CommonOptions & { readonly json?: boolean; readonly snapshot?: st
 /** Registers `find`, which says on which host a container runs. */
 export const findCommand = ({ program, start }: CommandLine): void => {
   const command = addCommonOptions(program.command('find'))
-    .description('say on which host a container runs')
+    .description('find the host of a container')
     .argument('[QUERY]', 'its address, name, DNS name or id, or a part of one')
     .addOption(new Option('--json', 'as JSON (schema/find.schema.json)'))
     .addOption(snapshotOption());

@@ -22,7 +22,7 @@ type Options = Scope & { readonly markdown?: boolean; readonly json?: boolean; r
 export const LAST_CHANGE = 'last';
 
 const addScopeOptions = (command: Command): Command =>
-  addConfigOptions(command).option('--demo', 'the changes in the demo, which are left out otherwise');
+  addConfigOptions(command).option('--demo', 'use the changes made in the demo instead of the real ones');
 
 /** Registers `history` and `history show`, which print the logs of past changes. */
 export const historyCommand = ({ program, start }: CommandLine): void => {
@@ -33,9 +33,9 @@ export const historyCommand = ({ program, start }: CommandLine): void => {
     .action((target: string | undefined, options: Options) => start(listChanges, { ...options, target }));
   const show = addScopeOptions(history.command('show'))
     .argument('<ID>', `or its beginning, or "${LAST_CHANGE}" for the newest change`)
-    .description('one change: what was confirmed, by whom, and what it did')
-    .addOption(new Option('--markdown', 'for a ticket').conflicts('json'))
-    .option('--json', 'the whole log, one entry a line');
+    .description('print the record of one change')
+    .addOption(new Option('--markdown', 'as Markdown, for a ticket').conflicts('json'))
+    .option('--json', 'the whole log as JSON, one entry on each line');
   allowClusterWord(show).action((_: string, options: Options) => {
     if (show.args.length > 2) show.error("error: too many arguments for 'show'. It takes [CLUSTER] ID.");
     const [id = '', target] = show.args.toReversed();

@@ -50,8 +50,8 @@ export const lockCommands = ({ program, start }: CommandLine): void => {
   for (const command of [program.command('unlock'), lock.command('break', { hidden: true })])
     addClusterArgument(addCommonOptions(command))
       .description('force unlock: give up an unfinished change')
-      .requiredOption('--id <SIX>', 'the first six characters of the lock, as lock prints them')
-      .requiredOption('--reason <TEXT>', 'why: it is written to every peer')
+      .requiredOption('--id <SIX>', 'the first six characters of the id that lock prints')
+      .requiredOption('--reason <TEXT>', 'the reason, which is recorded on every peer')
       .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));
 };
 
@@ -136,7 +136,7 @@ export const lockPage = (
     lines.push('Too few peers can be locked, so no change can start. Fix that first.');
   if (view.kind === 'too-few' && problems.length < view.evidence.length)
     lines.push(
-      `If the missing peers are dead for good: ${formatCommandLine(['remove-dead', 'PEER'], options)}, then o on the lock screen.`,
+      `If the missing peers are dead for good: ${formatCommandLine(['remove-dead', 'PEER'], options)}, then press o on the lock screen.`,
     );
   return lines;
 };
@@ -170,7 +170,7 @@ const unlock = async (given: UnlockOptions): Promise<number> => {
     const nameOf: HostNameLookup = (peer) => hostNameOf(session.snapshot().view, peer);
     if (answer.lock !== null) print(...lockPage(answer.lock, nameOf, options));
     if (answer.shortage?.whyNot === null)
-      print(`If the missing peers are dead: open ${formatCommandLine([], options)}, then l, x and o.`);
+      print(`If the missing peers are dead: open ${formatCommandLine([], options)}, then press l, x and o.`);
     return answer.lock?.kind === 'free' ? exitCode.done : exitCode.locked;
   });
 };

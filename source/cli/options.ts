@@ -67,8 +67,8 @@ const parseJumpHosts = (text: string): string => {
 export const addDisplayOptions = (command: Command): Command =>
   command
     .option('--no-color', 'no colour (or set NO_COLOR)')
-    .option('--ascii', 'only 7-bit characters')
-    .option('--no-bell', 'no bell when a long step needs you again')
+    .option('--ascii', 'use only ASCII characters')
+    .option('--no-bell', 'do not ring the bell after a long step')
     .option(
       '--interval <SECONDS>',
       'how often to check each peer (default 2)',
@@ -80,7 +80,11 @@ export const addSshOptions = (command: Command): Command =>
   command
     .option('--user <NAME>', 'SSH user', parseUserName)
     .option('--port <PORT>', 'SSH port', numberParser('PORT', 1, 65535, true))
-    .option('--jump <HOST>', 'connect through [USER@]HOST[:PORT]; several with commas', parseJumpHosts)
+    .option(
+      '--jump <HOST>',
+      'connect through [USER@]HOST[:PORT]; separate several with commas',
+      parseJumpHosts,
+    )
     .option(
       '--identity <FILE>',
       'SSH private key; may be repeated',
@@ -91,7 +95,7 @@ export const addSshOptions = (command: Command): Command =>
 export const addConfigOptions = (command: Command): Command =>
   command
     .option('--cluster <NAME>', 'a cluster of the config file (or set WEAVE_CONSOLE_CLUSTER)')
-    .option('--config <FILE>', 'another config file');
+    .option('--config <FILE>', 'use this config file');
 
 /** Adds all options of a command that works on a cluster: which cluster, SSH and display. */
 export const addCommonOptions = (command: Command): Command =>
@@ -99,10 +103,10 @@ export const addCommonOptions = (command: Command): Command =>
     addSshOptions(
       addConfigOptions(command).option(
         '--peers <LIST>',
-        'addresses of the peers, with commas, instead of a config file',
+        'use these hosts instead of a config file; comma-separated',
         parseList,
       ),
-    ).option('--read-only', 'look only: nothing can be changed'),
+    ).option('--read-only', 'refuse all changes'),
   );
 
 /** Adds the argument that names the cluster to a command that has no arguments of its own. */

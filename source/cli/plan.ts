@@ -63,8 +63,10 @@ export const planCommand = ({ program, start }: CommandLine): void => {
     .usage('[options] <CHANGE> [CLUSTER] [HOST...]')
     .addArgument(change)
     .argument('[HOST...]', 'address or name, or the arguments of that change')
-    .option('--commands', 'the scripts exactly as they are sent')
-    .addOption(new Option('--since <FILE>', 'also what differs from this snapshot').conflicts('commands'))
+    .option('--commands', 'print the scripts exactly as they are sent')
+    .addOption(
+      new Option('--since <FILE>', 'also print what has changed since this snapshot').conflicts('commands'),
+    )
     .addHelpText('after', '\nExit code 3: a check blocks the change now. 6: the cluster is locked.')
     .action((word: string, hosts: string[], options: Options) =>
       start(runPlanCommand, { ...options, word, hosts }),
@@ -91,7 +93,9 @@ const readPlanWords = (given: PlanOptions) => {
   const [word = given.word, ...rest] = first.words;
   const verb = changeKindsByCommand.get(word);
   if (verb === undefined)
-    throw new UsageProblem(`There is no change "${word}". There is: ${changeCommandNames.join(', ')}.`);
+    throw new UsageProblem(
+      `There is no change "${word}". The changes are: ${changeCommandNames.join(', ')}.`,
+    );
   return { word, verb, ...splitClusterFromChange(verb, rest, first.options) };
 };
 
@@ -118,7 +122,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
     const { procedure, context } = await preparePlan(inventory, view, parts);
     const blocked = isPlanBlocked(procedure, context);
     const advice = blocked
-      ? "This can't start now: see above. Then:"
+      ? 'The change is blocked. Once that is fixed, run:'
       : 'You confirm each step when you run it:';
     const [next, line] = isLocked(lock)
       ? [

@@ -39,8 +39,13 @@ export const rehearseCommand = ({ program, start }: CommandLine): void => {
   addCommonOptions(program.command('rehearse'))
     .description('try changes on a simulated copy of your cluster')
     .argument('[FROM]', 'a snapshot file, any peer, or a cluster of the config file')
-    .option('--spare <LIST>', 'addresses of new hosts to add, with commas', parseList)
-    .option('--speed <FACTOR>', 'how much faster than real weave', numberParser('FACTOR', 0.1, 100, false), 1)
+    .option('--spare <LIST>', 'give the copy these extra hosts; comma-separated', parseList)
+    .option(
+      '--speed <FACTOR>',
+      'run this many times faster than real weave',
+      numberParser('FACTOR', 0.1, 100, false),
+      1,
+    )
     .action((from: string | undefined, options: Options) => start(runRehearseCommand, { ...options, from }));
 };
 

@@ -15,7 +15,11 @@ export const refuseChange = (): never => {
 
 /** Creates the option by which a command reads a snapshot in place of the hosts. */
 export const snapshotOption = (): Option =>
-  new Option('--snapshot <FILE>', 'of a snapshot; needs no host').conflicts(['watch', 'peers', 'cluster']);
+  new Option('--snapshot <FILE>', 'read this snapshot instead of the hosts').conflicts([
+    'watch',
+    'peers',
+    'cluster',
+  ]);
 
 /** Returns connections whose hosts answer from a snapshot, while time stands still. There is no SSH behind them. */
 export const replaySnapshot = (snapshot: Snapshot): Connections => {

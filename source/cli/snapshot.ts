@@ -55,12 +55,16 @@ type Options = CommonOptions & {
 export const snapshotCommands = ({ program, start }: CommandLine): void => {
   addClusterArgument(addCommonOptions(program.command('snapshot')))
     .description('save the state of the cluster, without secrets')
-    .requiredOption('-o, --output <FILE>', 'a new file')
-    .option('--watch <SECONDS>', 'first collect events for so long', numberParser('SECONDS', 1, 86_400, true))
-    .option('--anonymous', 'replace names and addresses')
+    .requiredOption('-o, --output <FILE>', 'the file to write; it must not exist')
+    .option(
+      '--watch <SECONDS>',
+      'first collect events for this long',
+      numberParser('SECONDS', 1, 86_400, true),
+    )
+    .option('--anonymous', 'replace names and addresses with pseudonyms')
     .action((host: string | undefined, options: Options) => start(runSnapshot, { ...options, host }));
   addDisplayOptions(program.command('open'))
-    .description('look at a snapshot; needs no host')
+    .description('open the console on a snapshot; connects to no host')
     .argument('<FILE>', 'a snapshot')
     .action((file: string, options: CommonOptions) => start(runOpen, { ...options, file }));
 };

@@ -44,11 +44,11 @@ type Options = CommonOptions & {
 export const statusCommand = ({ program, start }: CommandLine): void => {
   addClusterArgument(addCommonOptions(program.command('status')))
     .description('print the state of the cluster')
-    .option('--all', 'one line for each cluster of the config, worst first')
+    .option('--all', 'print one line for each cluster of the config, worst first')
     .addOption(new Option('--once', 'check once (default without a terminal)').conflicts('watch'))
-    .option('--watch', 'go on, and print what changes')
+    .option('--watch', 'keep running, and print what changes')
     .addOption(
-      new Option('--format <FORMAT>', 'how to print it').choices(formats).conflicts(['json', 'plain']),
+      new Option('--format <FORMAT>', 'the output format').choices(formats).conflicts(['json', 'plain']),
     )
     .addOption(new Option('--json', 'as JSON (schema/status.schema.json)').conflicts('plain'))
     .option('--plain', 'as text (default)')

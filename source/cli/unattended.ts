@@ -49,7 +49,7 @@ const nextMove = (
         return null;
       const advice = isAbsence
         ? ['If you know that they are away, name them:', `  ${naming([...absent, ...away])}`]
-        : ['A person has to decide that: run the same in a terminal.'];
+        : ['This needs your decision. Run the same command in a terminal.'];
       return {
         code: exitCode.failed,
         lines: [

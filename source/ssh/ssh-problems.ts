@@ -82,12 +82,14 @@ const advice: Readonly<Record<ErrorKind, (where: string, detail: string) => stri
     `${where} refused the connection (${detail}). Is sshd running there, and are host and port right?`,
   timeout: (where, detail) =>
     `${where} did not answer (${detail}). Is the host up, and does a firewall drop the packets?`,
-  unreachable: (where, detail) => `There is no way to ${where} from here (${detail}). Check routes and VPN.`,
+  unreachable: (where, detail) =>
+    `There is no route to ${where} from here (${detail}). Check routes and VPN.`,
   dns: (where, detail) =>
     `The name of ${where} could not be looked up (${detail}). Check the host in the config, and DNS.`,
   closed: (where, detail) => `${where} closed the connection (${detail}).`,
   auth: (where, detail) => `${where} did not let us log in (${detail}).`,
-  protocol: (where, detail) => `${where} and we found no common SSH protocol (${detail}).`,
+  protocol: (where, detail) =>
+    `${where} has no SSH version or algorithm in common with this console (${detail}).`,
 };
 
 const classifyError = ({ code, level }: SshError, phase: Phase): ErrorKind => {
@@ -162,7 +164,7 @@ const whyTurnedAway =
 export const closedProblem = (where: string, phase: Phase): ConnectionProblem => {
   const texts = {
     connect: `${where} closed the connection at once.`,
-    handshake: `${where} closed the connection before it said who it is. ${whyTurnedAway} If it lasts, read the log of sshd there.`,
+    handshake: `${where} closed the connection before its SSH greeting. ${whyTurnedAway} If it lasts, read the log of sshd there.`,
     login: `${where} closed the connection during the login. The log of its sshd says why.`,
     open: `The SSH connection to ${where} was closed.`,
   };

@@ -97,10 +97,10 @@ const triedToConnect =
 const refusedProblem = (jump: string, peer: HostPort, reason: number, message: string): ConnectionProblem => {
   const to = formatHostPort(peer);
   if (reason === administrativelyProhibited) {
-    const text = `${jump} does not let this account on to ${to} (AllowTcpForwarding, or permitopen of its key).`;
+    const text = `${jump} does not let this account connect to ${to} (AllowTcpForwarding, or permitopen of its key).`;
     return { ...createProblem('unreachable', text), unasked: true };
   }
-  const text = `${jump} finds no way on to ${to} (${clean(message, 120)}). Is the host up, and does sshd run there?`;
+  const text = `${jump} has no route to ${to} (${clean(message, 120)}). Is the host up, and does sshd run there?`;
   const wasAsked = isIP(peer.host) !== 0 || triedToConnect.test(message);
   return { ...createProblem('unreachable', text), ...(!wasAsked && { unasked: true }) };
 };

@@ -42,6 +42,6 @@ it('does not deny a name while a host wants a login', () => {
   const view = buildView('c', [{ ...newHostState(peer), poll }], { now: 1000 });
   expect(needsLogin(view)).toBe(true);
   expect(() => resolveHost('h2', inventoryOf(peer), view)).toThrow(
-    'No host that let us log in has the name "h2"',
+    'No host that could be read has the name "h2"',
   );
 });

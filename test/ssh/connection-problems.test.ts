@@ -53,7 +53,7 @@ it.each([
   ['an old sshd that is busy', '', /MaxStartups.*PerSourcePenalties/],
   ['sshd up to 9.7', 'Exceeded MaxStartups\r\n', /MaxStartups.*PerSourcePenalties/],
   ['sshd from 9.8 on', 'Not allowed at this time\r\n', /MaxStartups.*PerSourcePenalties/],
-  ['a web server', 'HTTP/1.1 400 Bad Request\r\n', /no common SSH protocol/],
+  ['a web server', 'HTTP/1.1 400 Bad Request\r\n', /no SSH version or algorithm in common/],
 ])('says why %s hangs up', async (_, line, text) => {
   const server = createServer((socket) =>
     socket

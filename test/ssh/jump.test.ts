@@ -86,7 +86,7 @@ describe('a peer is not taken for dead if its jump host', () => {
     [
       'lets nobody through',
       async () => behind([await server({ forward: 'prohibit' }), await server()]),
-      { kind: 'unreachable', text: expect.stringContaining('does not let this account on to') },
+      { kind: 'unreachable', text: expect.stringContaining('does not let this account connect to') },
     ],
     [
       'has an unknown key',
@@ -143,7 +143,7 @@ describe('a peer is not taken for dead if its jump host', () => {
 describe('a peer behind a jump host', () => {
   it('may be dead if its port is closed', async () => {
     const why = await problem(behind([await server(), await server()], { port: await closedPort() }));
-    expect(why).toMatchObject({ kind: 'unreachable', text: expect.stringContaining('finds no way on to') });
+    expect(why).toMatchObject({ kind: 'unreachable', text: expect.stringContaining('has no route to') });
     expect(reasonMayBeAlive(why)).toBeNull();
   });
 

@@ -7,7 +7,7 @@ import { maintenanceChoice, restartParams } from './restart-params.ts';
 export const restartAllPeers = defineProcedure({
   kind: 'restart-all',
   command: 'restart',
-  variant: { flag: 'all', description: 'every peer, one after the other' },
+  variant: { flag: 'all', description: 'restart every peer, one after the other' },
   description: 'restart all peers, one after the other',
   phrase: () => 'restart all peers',
   scope: 'cluster',

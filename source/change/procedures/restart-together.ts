@@ -11,7 +11,7 @@ import { finalCheck, hostAddresses, nothingToUndo, preCheck } from '../steps/ste
 export const restartAllTogether = defineProcedure({
   kind: 'restart-together',
   command: 'restart',
-  variant: { flag: 'together', description: 'all peers at the same time', conflicts: ['all'] },
+  variant: { flag: 'together', description: 'restart all peers at the same time', conflicts: ['all'] },
   description: 'restart all peers at the same time',
   phrase: () => 'restart all peers together',
   scope: 'cluster',
