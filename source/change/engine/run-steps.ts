@@ -155,7 +155,10 @@ export const completeStep = (
   entry: RunJournalEntry,
 ): RunUpdate => {
   const saved = step.saveState === undefined ? run.saved : { ...run.saved, ...step.saveState(context) };
-  const [later, effects] = enterStep({ ...withPhase(run, phase), saved, at: run.at + 1 }, context.now);
+  const known = withPhase(run, phase).phases;
+  // What the step has saved may add steps after it.
+  const phases = run.procedure.steps(saved).map((_, at): StepPhase => known[at] ?? { phase: 'waiting' });
+  const [later, effects] = enterStep({ ...run, phases, saved, at: run.at + 1 }, context.now);
   if (!run.pausing || later.ended !== null) return withEffects(later, journalEffect(entry), ...effects);
   const [paused, last] = endRun(later, context.now, 'paused');
   return withEffects(

@@ -11,7 +11,7 @@ import { hasValuesInUse, valuesInUse, valuesReachWeave, warnOfDoubtfulValues } f
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
-import { bridgesHaveMtu, currentMtu, setMtuStep } from '../steps/mtu.ts';
+import { bridgesHaveMtu, currentMtu, setMtuStep, withMtuRepair } from '../steps/mtu.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
 import {
@@ -88,26 +88,23 @@ const buildChecklist = ({
   };
   const together = restartTogether(members, 'It would keep the old value, and be cut off.');
   const apply = { id: 'apply', title: () => `Set the MTU and restart ${all.length} peers together` };
-  const togetherSteps = [
-    ...members.flatMap((peer) =>
-      write(peer, { group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers` } }),
-    ),
-    ...(mtu
+  const writeAll = members.flatMap((peer) =>
+    write(peer, { group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers` } }),
+  );
+  const restartAll = together.step({
+    group: mtu ? apply : undefined,
+    undo: undoByRollback,
+    autoSkipReason: unlessSettled(all),
+    postconditions: [valuesInUse(all, values)],
+  });
+  const togetherSteps = (saved: SavedState): readonly Step[] =>
+    mtu
       ? [
-          setMtuStep(members, mtu, {
-            id: 'mtu',
-            group: apply,
-            undo: undoByRollback,
-          }),
+          ...writeAll,
+          setMtuStep(members, mtu, { id: 'mtu', group: apply, undo: undoByRollback }),
+          ...withMtuRepair(restartAll, members, mtu, saved),
         ]
-      : []),
-    together.step({
-      group: mtu ? apply : undefined,
-      undo: undoByRollback,
-      autoSkipReason: unlessSettled(all),
-      postconditions: [valuesInUse(all, values)],
-    }),
-  ];
+      : [...writeAll, restartAll];
 
   const isRolling = rollout === 'restart' || rollout === 'reboot';
   const restart = isRolling ? rolling : together;
@@ -144,7 +141,7 @@ const buildChecklist = ({
     undo: `Set the old ${names.length > 1 ? 'values' : 'value'} again, which the log has. If there was none: weave-console set --unset ${names.join(' ')}`,
     steps: (saved) => [
       check,
-      ...(isRolling ? rolling.steps(saved, turn) : togetherSteps),
+      ...(isRolling ? rolling.steps(saved, turn) : togetherSteps(saved)),
       finalCheck({
         preconditions: [
           ...restart.finalChecks,

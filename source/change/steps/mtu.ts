@@ -1,4 +1,4 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listNames, plural } from '../../base/text/formatting.ts';
 import { bridgeMtu } from '../../cluster/traffic/path-faults.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { DEFAULT_MTUS, EXIT_MTU_UNCHANGED, type Mtu, setBridgeMtu } from '../../remote/bridge.ts';
@@ -13,6 +13,8 @@ import {
 import { checkHostFacts, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { lockHeldOnAll } from '../checks/service.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
+import { restartTogetherStep } from './restart-together.ts';
 import { hostAddresses, parallelAction, type Step, step } from './step.ts';
 
 /** Returns the MTU of weave's bridge on a host; null if it has none, or that is not known. */
@@ -20,6 +22,13 @@ export const currentMtu = (context: CheckContext, id: HostAddress): number | nul
   const path = lookUpHost(context, id).facts?.path;
   return path ? bridgeMtu(path) : null;
 };
+
+/** Returns the hosts whose bridge is known to have another MTU. */
+const withOtherMtu = (context: CheckContext, ids: readonly HostAddress[], mtu: Mtu): readonly HostAddress[] =>
+  ids.filter((id) => {
+    const current = currentMtu(context, id);
+    return current !== null && !(mtu === 'default' ? DEFAULT_MTUS : [mtu]).includes(current);
+  });
 
 /** Checks that every bridge has this MTU. A host without a bridge passes: weave's start makes one with the MTU of the files. */
 export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check =>
@@ -29,8 +38,7 @@ export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check =>
       'mtu',
       `Every bridge has ${mtu === 'default' ? 'the default MTU' : `the MTU ${mtu}`}`,
       (context) => {
-        const wanted = mtu === 'default' ? DEFAULT_MTUS : [mtu];
-        const others = ids.filter((id) => !wanted.includes(currentMtu(context, id) ?? wanted[0] ?? 0));
+        const others = withOtherMtu(context, ids, mtu);
         return mergeIssues([
           others.length === 0 ? null : `The bridge on ${listNames(others)} has another MTU.`,
           ...ids.map((id) =>
@@ -51,7 +59,7 @@ export const setMtuStep = (
 ): Step => {
   const ids = hostAddresses(hosts);
   return step({
-    title: `Set the MTU on ${ids.length} hosts`,
+    title: `Set the MTU on ${plural(ids.length, 'host')}`,
     why: 'A restart alone would not apply it. Containers keep running, with their addresses.',
     on: null,
     action: parallelAction(hosts, (host) => setBridgeMtu(host, mtu), [EXIT_MTU_UNCHANGED]),
@@ -59,4 +67,38 @@ export const setMtuStep = (
     ...given,
     preconditions: [...canRunAsRoot(...ids), lockHeldOnAll(ids), ...(given.preconditions ?? [])],
   });
+};
+
+/**
+ * Returns the `restart` that follows a `setMtuStep`, and both steps once more for the hosts whose bridge has another MTU after it.
+ * Until that restart, weave's container has the former MTU, and gives it to any bridge that it makes.
+ */
+export const withMtuRepair = (
+  restart: Step,
+  members: readonly HostConfig[],
+  mtu: Mtu,
+  saved: SavedState,
+): readonly Step[] => {
+  const state = defineState({ missed: listField(`other-mtu-after-${restart.id}`) });
+  const all = hostAddresses(members);
+  const noting: Step = {
+    ...restart,
+    saveState: (context) => ({
+      ...restart.saveState?.(context),
+      ...state.write({ missed: withOtherMtu(context, all, mtu) }),
+    }),
+  };
+  const missed = members.filter(({ address }) => state.read(saved).missed?.includes(address));
+  if (missed.length === 0) return [noting];
+  const names = listNames(hostAddresses(missed));
+  const shared = {
+    why: `The bridge on ${names} got another MTU while this change was under way.`,
+    group: { id: 'mtu-again', title: () => `Set the MTU again on ${names} and restart weave there` },
+    undo: restart.undo,
+  };
+  return [
+    noting,
+    setMtuStep(missed, mtu, { id: `${restart.id}-mtu`, ...shared }),
+    restartTogetherStep(missed, all, { id: `${restart.id}-again`, ...shared }),
+  ];
 };

@@ -10,7 +10,7 @@ import { allPeersAnswer, sameNetworkSettings } from '../checks/peers.ts';
 import { captureStarts, wasStartedSince } from '../checks/together.ts';
 import { changeState, defineState, flagField, type SavedState } from '../saved-state.ts';
 import { restoreSettingsSteps } from './edit-settings.ts';
-import { setMtuStep } from './mtu.ts';
+import { setMtuStep, withMtuRepair } from './mtu.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { finalCheck, hostAddresses, nothingToUndo, type Step } from './step.ts';
 
@@ -78,16 +78,21 @@ export const settingsRollbackSteps = (
     group: { id: 'rollback', title: () => title },
     undo: nothingToUndo('this is the rollback'),
   };
+  const restart = restartTogetherStep(restarted, all, {
+    id: 'restart-back',
+    ...(restarted.length === 0 && { title: 'Restart weave with the old files' }),
+    autoSkipReason: () => (restarted.length === 0 ? 'the change has restarted no peer' : null),
+    postconditions: [passwordInUse(hostAddresses(restarted))],
+    ...shared,
+  });
   return [
     ...restoreSettingsSteps(run, members, shared).map(notingRestart),
-    ...(oldMtu === undefined ? [] : [setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared })]),
-    restartTogetherStep(restarted, all, {
-      id: 'restart-back',
-      ...(restarted.length === 0 && { title: 'Restart weave with the old files' }),
-      autoSkipReason: () => (restarted.length === 0 ? 'the change has restarted no peer' : null),
-      postconditions: [passwordInUse(hostAddresses(restarted))],
-      ...shared,
-    }),
+    ...(oldMtu === undefined
+      ? [restart]
+      : [
+          setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared }),
+          ...withMtuRepair(restart, present, oldMtu, saved),
+        ]),
     finalCheck({
       preconditions: [
         allPeersAnswer(all),
