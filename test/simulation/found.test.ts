@@ -140,6 +140,21 @@ it.each([
     'cleo comes to restart-back',
   ],
   [
+    'the MTU is set again on a bridge that weave made with the old one before its restart',
+    'seed 17230 peers 3 encrypted; 70s set-mtu anna; sent:bridge-mtu#1 pause sender; 0s delete-bridge h2 200s',
+    'dora comes to restart-again',
+  ],
+  [
+    'a rollback sets the old MTU again on such a bridge',
+    'seed 1 peers 3; 70s set-mtu anna; ran:unit-restart#3+1s restore sender; ran:unit-restart#3+0.5s delete-bridge h2 200s; sent:bridge-mtu#4 pause sender',
+    'dora comes to restart-back-again',
+  ],
+  [
+    'an add stops at its final check when a peer comes back that was skipped in the rollback of a password',
+    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 25s; ran:lock-release#1+0.1s add ben h5; sent:write-environment#1+0.1s restore sender',
+    'give all the same WEAVE_PASSWORD',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s',
     'the config here has 10.0.0.3 instead',

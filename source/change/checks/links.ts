@@ -32,7 +32,9 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
     const otherwise = isByAddresses
       ? 'They disagree on who owns which addresses.'
       : 'Fix the network between them.';
-    const advice = isByPassword ? 'They run with different passwords.' : otherwise;
+    const advice = isByPassword
+      ? 'They run with different passwords. By hand, give all the same WEAVE_PASSWORD, and restart weave where it differs.'
+      : otherwise;
     return `The cluster is partitioned: ${parts.map(listNames).join(' | ')}. ${advice}`;
   });
 

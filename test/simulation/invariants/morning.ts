@@ -1,10 +1,29 @@
+import type { Wish } from '../changes.ts';
 import type { Person, Site } from '../person.ts';
 import type { Host } from '../world/host.ts';
 import { type Change, lockFileOn } from './history.ts';
 import { FIRST_LOOK, troublesOf } from './owners.ts';
 
+/** Whether weave runs on both hosts, with different passwords. */
+const refuseEachOther = ({ weaver: a }: Host, { weaver: b }: Host): boolean =>
+  a !== null && b !== null && a.options.password !== b.options.password;
+
+/**
+ * Whether a person skipped this host in a rollback, so that it still has the file of that change. After an earlier change
+ * than that of `wish`, this counts only while another peer refuses the host.
+ */
+const isLeftOut = (host: Host, wish: Wish, { history, hosts }: Site): boolean =>
+  history.skipped.has(host.address) &&
+  [...history.restored].some(
+    (one) =>
+      host.environmentFile !== history.before(one, host).file &&
+      (one === wish ||
+        hosts.some((other) => history.members.has(other.address) && refuseEachOther(host, other))),
+  );
+
 /** Why a check should stop this change until somebody has repaired the cluster. Null if nothing should. */
-const needsRepair = ({ kind, wish }: Change, { hosts, history, wasSplit }: Site): string | null => {
+const needsRepair = ({ kind, wish }: Change, site: Site): string | null => {
+  const { hosts, history, wasSplit } = site;
   const { target, joining = [], leaving = [] } = wish;
   const others = hosts.filter(({ address }) => ![target, ...joining, ...leaving].includes(address));
   const host = hosts.find(({ address }) => address === target);
@@ -13,13 +32,7 @@ const needsRepair = ({ kind, wish }: Change, { hosts, history, wasSplit }: Site)
     kind === 'bootstrap' || history.stopped.has(one) ? !one.machine.host.up : !one.weaver;
   if (others.some(({ address }) => history.halfway.has(address)))
     return 'another change was unlocked halfway';
-  if (
-    history.restored.has(wish) &&
-    hosts.some(
-      (one) => history.skipped.has(one.address) && one.environmentFile !== history.before(wish, one).file,
-    )
-  )
-    return 'a peer was left out of the rollback';
+  if (hosts.some((one) => isLeftOut(one, wish, site))) return 'a peer was left out of a rollback';
   const isHealed = [wish, ...history.granted].some((one) => one.kind === 'heal-split');
   if (wasSplit && !isHealed && troublesOf(hosts).some(({ isShared }) => isShared))
     return 'the cluster was split before';
