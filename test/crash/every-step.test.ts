@@ -1,7 +1,7 @@
 import { beforeAll, expect, it } from 'vitest';
 import { withPlayers } from '../simulation/players.ts';
 import { parseSchedule } from '../simulation/schedule.ts';
-import type { Night, Player } from '../simulation/search.ts';
+import type { Player, RunResult } from '../simulation/search.ts';
 
 let play: Player;
 beforeAll(async () => {
@@ -18,12 +18,12 @@ beforeAll(async () => {
   };
 });
 
-/** A strict night ends in a complete, healthy cluster with the result of its last change, or in a violation. */
-const strictNight = (head: string, ...events: readonly string[]): string =>
+/** A strict run ends in a complete, healthy cluster with the result of its last change, or in a violation. */
+const strictSchedule = (head: string, ...events: readonly string[]): string =>
   [`seed 1 ${head} strict`, ...events].filter(Boolean).join('; ');
 
 /** The moments to kill a console at: each command when it is on record, sent and over, and each step without a command. */
-const momentsIn = ({ lines }: Night): readonly string[] => {
+const momentsIn = ({ lines }: RunResult): readonly string[] => {
   let [steps, commands] = [0, 0];
   // The text from each arrival at a step to the next.
   return lines
@@ -71,8 +71,8 @@ it.each<Case>([
 ])(
   '%s ends complete if its console is killed in any step, and another resumes',
   async (_, head, before, change) => {
-    const night = (...events: string[]) => strictNight(head, before, `90s ${change}`, ...events);
-    const faultless = await play(parseSchedule(night()));
+    const scheduleWith = (...events: string[]) => strictSchedule(head, before, `90s ${change}`, ...events);
+    const faultless = await play(parseSchedule(scheduleWith()));
     expect(faultless.violation).toBeNull();
     expect(faultless.lines.some((line) => line.includes('comes to restore:'))).toBe(
       before.includes('restore'),
@@ -85,7 +85,7 @@ it.each<Case>([
     for (const moment of moments) {
       // Before the first command there is nothing to resume, and the lock counts as free.
       const sequel = moments.indexOf(moment) < firstCommand ? change.replace('anna', 'ben') : 'resume ben';
-      const schedule = night(`${moment} crash anna`, `${moment.split('+')[0]}+1s ${sequel}`);
+      const schedule = scheduleWith(`${moment} crash anna`, `${moment.split('+')[0]}+1s ${sequel}`);
       const { violation, lines } = await play(parseSchedule(schedule));
       const wasTakenOver = lines.some((line) => line.includes('ben sees finished'));
       if (violation || !wasTakenOver) failures.push(`${schedule}\n${violation?.text ?? 'Nobody took over.'}`);

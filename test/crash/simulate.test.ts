@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { generate } from '../simulation/generate.ts';
-import { playNight } from '../simulation/night.ts';
 import type { plants } from '../simulation/plants.ts';
+import { playSchedule } from '../simulation/play.ts';
 import { withPlayers } from '../simulation/players.ts';
 import { parseSchedule } from '../simulation/schedule.ts';
 
@@ -34,7 +34,7 @@ it.each(Object.entries(searches))('finds the planted fault %s', async (plant, [i
   const { code, stdout } = await simulate(`--plant=${plant}`, `--seed=${seed}`, '--runs=2000');
   expect(stdout).toContain(`VIOLATION of ${invariant}: `);
   expect(code).toBe(1);
-  const withoutPlant = await playNight(parseSchedule(printedIn(stdout)));
+  const withoutPlant = await playSchedule(parseSchedule(printedIn(stdout)));
   expect(withoutPlant.violation).toBeNull();
 });
 
@@ -44,7 +44,7 @@ it('notices the planted fault rest-after-fault', async () => {
   expect((await simulate('--plant=rest-after-fault', '--schedule', schedule)).stdout).toContain(
     'VIOLATION of confirmed: ',
   );
-  expect((await playNight(parseSchedule(schedule))).violation).toBeNull();
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });
 
 it('prints a shorter schedule, and the command that repeats the failure', async () => {
@@ -57,10 +57,10 @@ it('prints a shorter schedule, and the command that repeats the failure', async 
   expect([again.code, again.stdout.split('\n').at(-2)]).toEqual([1, stdout.split('\n')[0]]);
 });
 
-it('plays the same nights in its bundle, where pure functions remember their results', () =>
+it('plays the same runs in its bundle, where pure functions remember their results', () =>
   withPlayers(1, undefined, async ([play]) => {
     for (let seed = 1; seed <= 20; seed += 1)
-      expect((await play?.(generate(seed)))?.lines).toEqual((await playNight(generate(seed))).lines);
+      expect((await play?.(generate(seed)))?.lines).toEqual((await playSchedule(generate(seed))).lines);
   }));
 
 it('gets changes done, and into trouble', async () => {
@@ -71,7 +71,7 @@ it('gets changes done, and into trouble', async () => {
     commands: ['lost before their end', 'lost after their end', 'stopped by the fence', 'rmpeer'],
     people: ['refused', 'resumed', 'retried', 'skipped', 'unlocked by force'],
     'findings demanded': ['no owner', 'two owners'],
-    'resumed in the morning': ['finished'],
+    'resumed after the faults': ['finished'],
   }))
     for (const what of counted) expect(stdout).toMatch(new RegExp(`^${group}:.* [1-9]\\d* ${what}`, 'm'));
 });

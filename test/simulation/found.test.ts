@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { playNight } from './night.ts';
+import { playSchedule } from './play.ts';
 import { parseSchedule } from './schedule.ts';
 
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
@@ -165,7 +165,7 @@ it.each([
     'ben began align',
   ],
 ])('%s', async (_, schedule, happens) => {
-  const { violation, lines } = await playNight(parseSchedule(schedule));
+  const { violation, lines } = await playSchedule(parseSchedule(schedule));
   expect(violation).toBeNull();
   expect(lines.join('\n')).toContain(happens);
 });

@@ -1,10 +1,10 @@
 export type Violation = { readonly invariant: string; readonly text: string };
 
-/** What happened in one night. */
+/** What happened in one run. */
 export class Log {
   readonly lines: string[] = [];
   readonly counts: Record<string, number> = {};
-  /** The first one ends the night. */
+  /** The first one ends the run. */
   violation: Violation | null = null;
   readonly #now: () => number;
 

@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { plants } from './plants.ts';
 import { withPlayers } from './players.ts';
 import { parseSchedule, type Schedule, scheduleLines } from './schedule.ts';
-import { type Night, type Player, search } from './search.ts';
+import { type Player, type RunResult, search } from './search.ts';
 
 const whole = (least: number, most: number) => (text: string) => {
   if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
@@ -19,9 +19,7 @@ const scheduleIn = (text: string): Schedule => {
 };
 
 const { runs, seed, workers, plant, schedule } = new Command('npm run simulate --')
-  .description(
-    'Plays random nights of changes and faults in simulated time. See docs/development/simulation.md.',
-  )
+  .description('Runs randomised fault-injection tests in simulated time. See docs/development/simulation.md.')
   .option('--runs <count>', 'how many schedules', whole(1, 10_000_000), 1_000)
   .option('--seed <number>', 'the seed of the first schedule; the others follow it', whole(0, 2 ** 32 - 1), 1)
   .option('--workers <count>', 'how many threads', whole(1, 64), Math.min(8, availableParallelism()))
@@ -35,25 +33,25 @@ const { runs, seed, workers, plant, schedule } = new Command('npm run simulate -
   .parse()
   .opts<{ runs: number; seed: number; workers: number; plant?: keyof typeof plants; schedule?: Schedule }>();
 
-const verdict = ({ violation }: Night): string =>
+const verdict = ({ violation }: RunResult): string =>
   violation ? `VIOLATION of ${violation.invariant}: ${violation.text}` : 'No violation.';
 
-const countLines = (counts: Night['counts']): readonly string[] =>
+const countLines = (counts: RunResult['counts']): readonly string[] =>
   [...Map.groupBy(Object.keys(counts).sort(), (key) => key.split(': ')[0])].map(
     ([group, keys]) => `${group}: ${keys.map((key) => `${counts[key]} ${key.split(': ')[1]}`).join(', ')}`,
   );
 
 const simulate = async (players: readonly Player[]): Promise<readonly [code: number, ...lines: string[]]> => {
   if (schedule) {
-    const night = await (players[0] as Player)(schedule);
-    return [night.violation ? 1 : 0, ...night.lines, verdict(night)];
+    const result = await (players[0] as Player)(schedule);
+    return [result.violation ? 1 : 0, ...result.lines, verdict(result)];
   }
   const { counts, failure } = await search(seed, runs, players);
   if (!failure) return [0, ...countLines(counts), `No violation in ${runs} schedules from seed ${seed}.`];
   const lines = scheduleLines(failure.schedule);
   return [
     1,
-    verdict(failure.night),
+    verdict(failure.result),
     ...lines.map((line) => `  ${line}`),
     'To repeat it:',
     `  npm run simulate -- ${plant ? `--plant ${plant} ` : ''}--schedule '${lines.join('; ')}'`,

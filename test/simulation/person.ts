@@ -21,9 +21,9 @@ export type Site = Cluster & {
   readonly history: History;
   readonly log: Log;
   readonly tap: (person: Person, host: Host) => Tap;
-  /** In a strict night people are patient, skip nothing that is stuck, and have only the peers in their config. */
+  /** In a strict run people are patient, skip nothing that is stuck, and have only the peers in their config. */
   readonly isStrict: boolean;
-  /** Whether the night began with two clusters. */
+  /** Whether the run began with two clusters. */
   readonly wasSplit: boolean;
   /** Is told of each entry in the log of a change. */
   readonly onEntry: (person: Person, entry: JournalEntry) => void;

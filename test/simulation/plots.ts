@@ -3,7 +3,7 @@ import type { ChangeVerb } from './schedule.ts';
 /** When the first console opens, in seconds. Weave has noticed by then what broke at 0. */
 export const EVENING = 70;
 
-/** The change that a night is about, and what leads up to it. */
+/** The change that a run is about, and what leads up to it. */
 type Plot = {
   readonly verb: ChangeVerb;
   readonly hosts?: string;

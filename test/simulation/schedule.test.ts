@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { generate } from './generate.ts';
-import { playNight } from './night.ts';
 import { planting, plants } from './plants.ts';
+import { playSchedule } from './play.ts';
 import { parseSchedule, scheduleLines, verbs } from './schedule.ts';
 
-it('plays the same night from the same seed or its printed schedule, whatever was played before', async () => {
-  const first = await playNight(generate(3));
-  const other = await playNight({ ...generate(3), seed: 4 });
-  const again = await playNight(parseSchedule(scheduleLines(generate(3)).join('; ')));
+it('plays the same run from the same seed or its printed schedule, whatever was played before', async () => {
+  const first = await playSchedule(generate(3));
+  const other = await playSchedule({ ...generate(3), seed: 4 });
+  const again = await playSchedule(parseSchedule(scheduleLines(generate(3)).join('; ')));
   expect(again).toEqual(first);
   expect(other.lines).not.toEqual(first.lines);
 });

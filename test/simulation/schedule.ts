@@ -62,10 +62,10 @@ export type Event = {
   readonly lasts: number;
 };
 
-/** What is special about a night. docs/development/simulation.md says what these mean. */
+/** What is special about a run. docs/development/simulation.md says what these mean. */
 const traits = ['new', 'apart', 'moved', 'encrypted', 'strict'] as const;
 
-/** How a night begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
+/** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
 export type Setup = {
   readonly seed: number;
   readonly peers: number;
@@ -73,7 +73,7 @@ export type Setup = {
   readonly traits: readonly (typeof traits)[number][];
 };
 
-/** One night. */
+/** The setup and the events of one run. */
 export type Schedule = Setup & { readonly events: readonly Event[] };
 
 const HEAD = new RegExp(

@@ -2,18 +2,18 @@ import { generate } from './generate.ts';
 import type { Log } from './log.ts';
 import type { Schedule } from './schedule.ts';
 
-export type Night = Pick<Log, 'lines' | 'counts' | 'violation'>;
-export type Player = (schedule: Schedule) => Promise<Night>;
-type Failure = { readonly schedule: Schedule; readonly night: Night };
+export type RunResult = Pick<Log, 'lines' | 'counts' | 'violation'>;
+export type Player = (schedule: Schedule) => Promise<RunResult>;
+type Failure = { readonly schedule: Schedule; readonly result: RunResult };
 
 /** Leaves out events until each of the rest is needed to break the same invariant. */
 export const shrink = async (failure: Failure, play: Player): Promise<Failure> => {
   const { events } = failure.schedule;
   for (let at = events.length - 1; at >= 0; at -= 1) {
     const schedule = { ...failure.schedule, events: events.toSpliced(at, 1) };
-    const night = await play(schedule);
-    if (night.violation?.invariant === failure.night.violation?.invariant)
-      return shrink({ schedule, night }, play);
+    const result = await play(schedule);
+    if (result.violation?.invariant === failure.result.violation?.invariant)
+      return shrink({ schedule, result }, play);
   }
   return failure;
 };
@@ -27,9 +27,9 @@ export const search = async (seed: number, runs: number, players: readonly Playe
     players.map(async (play) => {
       while (next < seed + runs && failures.length === 0) {
         const schedule = generate(next++);
-        const night = await play(schedule);
-        for (const [what, count] of Object.entries(night.counts)) counts[what] = (counts[what] ?? 0) + count;
-        if (night.violation) failures.push({ schedule, night });
+        const result = await play(schedule);
+        for (const [what, count] of Object.entries(result.counts)) counts[what] = (counts[what] ?? 0) + count;
+        if (result.violation) failures.push({ schedule, result });
       }
     }),
   );

@@ -1,8 +1,8 @@
 import { parentPort } from 'node:worker_threads';
-import { playNight } from './night.ts';
-import { nightIsOver } from './speed/remember.ts';
+import { playSchedule } from './play.ts';
+import { runIsOver } from './speed/remember.ts';
 
 parentPort?.on('message', async (schedule) => {
-  parentPort?.postMessage(await playNight(schedule));
-  nightIsOver();
+  parentPort?.postMessage(await playSchedule(schedule));
+  runIsOver();
 });

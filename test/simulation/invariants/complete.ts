@@ -35,7 +35,7 @@ const flawsOf = ({ hosts, history }: Site): readonly string[] => {
   ];
 };
 
-/** After a strict night the cluster is complete and healthy, and a new console finds no problem. */
+/** After a strict run the cluster is complete and healthy, and a new console finds no problem. */
 export const demandComplete = async (dora: Person, site: Site, untilDone: () => Promise<void>) => {
   dora.watch(FIRST_LOOK);
   const session = dora.console?.session;

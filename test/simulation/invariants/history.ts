@@ -47,7 +47,7 @@ export class History {
     if (!this.#found.has(wish)) this.#found.set(wish, new Map(hosts.map((host) => [host, host.settings])));
   }
 
-  /** How the change for this wish found a host. An earlier change of the night may have altered it. */
+  /** How the change for this wish found a host. An earlier change of the run may have altered it. */
   before(wish: Wish, host: Host): Settings {
     return this.#found.get(wish)?.get(host) ?? host.settings;
   }

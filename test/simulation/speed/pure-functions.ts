@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
 
-/** Pure functions of the product that a night calls again and again with the same texts or facts, by their files. */
+/** Pure functions of the product that a run calls again and again with the same texts or facts, by their files. */
 const pureFunctions: Readonly<Record<string, readonly string[]>> = {
   'change/planning.ts': ['preCheckBlockReason'],
   'host/read-host-facts.ts': ['readHostFacts'],
@@ -50,7 +50,7 @@ const withMemory = (file: string, text: string, name: string): string => {
   return text.replace(declaration, `$1const ${name} = ${wrapped}; const ${name}Anew =`);
 };
 
-/** Makes these functions remember their results in the bundle. A night goes exactly as without it. */
+/** Makes these functions remember their results in the bundle. A run goes exactly as without it. */
 export const rememberingResults: Plugin = {
   name: 'remember',
   setup: (build) => {

@@ -1,7 +1,7 @@
 type Node = { next?: Map<unknown, Node>; isKnown?: true; result?: unknown };
 
 const roots: Node[] = [];
-let nights = 0;
+let runs = 0;
 
 const below = (node: Node, key: unknown): Node => {
   node.next ??= new Map();
@@ -36,7 +36,7 @@ export const remember = (
   };
 };
 
-/** Frees the memory after every few nights. */
-export const nightIsOver = (): void => {
-  if (++nights % 4 === 0) for (const root of roots) root.next = undefined;
+/** Frees the memory after every few runs. */
+export const runIsOver = (): void => {
+  if (++runs % 4 === 0) for (const root of roots) root.next = undefined;
 };

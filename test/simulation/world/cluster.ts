@@ -24,7 +24,7 @@ export const FIRST_PASSWORD = 'the-first-password-of-the-night';
 
 export type Cluster = { readonly world: World; readonly hosts: readonly Host[] };
 
-/** Healthy peers that all own addresses, and spare hosts. The traits of the night may say otherwise. */
+/** Healthy peers that all own addresses, and spare hosts. The traits of the run may say otherwise. */
 export const startCluster = async ({ seed, peers, spares, traits }: Setup): Promise<Cluster> => {
   const stage = new Stage(seededRandom(seed), Date.UTC(2026, 0, 1), '');
   const { world } = stage;

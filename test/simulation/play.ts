@@ -8,9 +8,9 @@ import { demandComplete } from './invariants/complete.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
 import { watchLinks } from './invariants/links.ts';
-import { morning } from './invariants/morning.ts';
 import { oneOwner } from './invariants/owners.ts';
 import { resultJudge } from './invariants/result.ts';
+import { demandResumable } from './invariants/resumable.ts';
 import { watchSecrets } from './invariants/secrets.ts';
 import { watchTraffic } from './invariants/traffic.ts';
 import { verdictAgrees } from './invariants/verdict.ts';
@@ -23,19 +23,19 @@ import type { Tap } from './world/ssh.ts';
 
 /** No console needs longer once the faults are over. */
 const LONGEST_WORK = 1_800_000;
-/** From the last fault to the morning: weave has linked again by then. */
+/** From the last fault to the recovery phase: weave has linked again by then. */
 const REST = 300_000;
 
 /** Called from a promise, `nextTick` waits until no other promise can go on. */
 const settled = () => new Promise((resolve) => process.nextTick(resolve));
 
 /** Plays one schedule, and judges the world after every timer and every packet. */
-export const playNight = async (schedule: Schedule): Promise<Log> => {
+export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const { seed, peers, traits, events } = schedule;
   const cluster = await startCluster(schedule);
   const { world, hosts } = cluster;
-  const dusk = world.now;
-  const log = new Log(() => world.now - dusk);
+  const startedAt = world.now;
+  const log = new Log(() => world.now - startedAt);
   const history = new History(hosts.slice(0, peers));
   const judgeCommand = commandJudge(hosts, history, log);
   const judgeResult = resultJudge(hosts, history, log);
@@ -51,10 +51,10 @@ export const playNight = async (schedule: Schedule): Promise<Log> => {
     oneOwner(cluster, log),
     verdictAgrees(log),
   ];
-  let [calmAt, blindUntil, isMorning] = [dusk, 0, false];
+  let [calmAt, blindUntil, isRecovery] = [startedAt, 0, false];
 
   const fire = (trigger: string, sender?: Person, receiver?: Host): void => {
-    for (const event of isMorning ? [] : events) {
+    for (const event of isRecovery ? [] : events) {
       if (event.trigger !== trigger) continue;
       calmAt = Math.max(calmAt, world.now + event.delay + event.lasts);
       world.after(event.delay, () => {
@@ -152,8 +152,8 @@ export const playNight = async (schedule: Schedule): Promise<Log> => {
   try {
     fire('start');
     await runUntilCalm(REST);
-    isMorning = true;
-    await (site.isStrict ? demandComplete : morning)(people.at(-1) as Person, site, runUntilCalm);
+    isRecovery = true;
+    await (site.isStrict ? demandComplete : demandResumable)(people.at(-1) as Person, site, runUntilCalm);
     secrets.judge();
   } catch (error) {
     onError(error);

@@ -61,7 +61,11 @@ const stopAsAdvised = (obstacle: string | null, { hosts }: Site): boolean => {
 };
 
 /** The faults are over. A new console must show what is wrong, resume what was left, and finish it on a sound cluster. */
-export const morning = async (dora: Person, site: Site, untilDone: () => Promise<void>): Promise<void> => {
+export const demandResumable = async (
+  dora: Person,
+  site: Site,
+  untilDone: () => Promise<void>,
+): Promise<void> => {
   const { hosts, history, log } = site;
   if (troublesOf(hosts).length > 0) dora.watch(FIRST_LOOK + 1_500);
   await untilDone();
@@ -84,7 +88,7 @@ export const morning = async (dora: Person, site: Site, untilDone: () => Promise
   else if (isRefused && dora.obstacle?.includes('If that host has moved, correct its address'))
     log.count('limits met', 'resume refused for a config with the old address of a host');
   else if (isRefused) log.violate('resumable', `${left.kind} can't be resumed. ${dora.obstacle}`);
-  else if (dora.obstacle === null) log.count('resumed in the morning', 'finished');
-  else if (repair !== null) log.count('resumed in the morning', `blocked as ${repair}`);
+  else if (dora.obstacle === null) log.count('resumed after the faults', 'finished');
+  else if (repair !== null) log.count('resumed after the faults', `blocked as ${repair}`);
   else log.violate('resumable', `${left.kind} can't be finished. ${dora.obstacle}`);
 };
