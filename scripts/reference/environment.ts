@@ -34,7 +34,10 @@ export const localFiles: readonly Definition[] = [
 /** The files that changes leave on the peers. */
 export const peerFiles: readonly Definition[] = [
   [`${hostDefaults.stateDir}/lock.json`, 'The lock record, which says who is making which change.'],
-  [`${hostDefaults.stateDir}/lock.log`, 'The audit log, with a line for each time that the lock was taken or released.'],
+  [
+    `${hostDefaults.stateDir}/lock.log`,
+    'The audit log, with a line for each time that the lock was taken or released.',
+  ],
   [`${hostDefaults.stateDir}/reclaimed`, 'The marks of peers that were removed as dead.'],
   [`${hostDefaults.runtimeDir}/lock`, 'The file that a console keeps locked while it makes a change.'],
   [
