@@ -21,7 +21,7 @@ type Session = {
 const seen = async (screen: Screen, text: RegExp, name?: string): Promise<Picture> => {
   let picture = pictureOf(screen.terminal, mask);
   const shown = await screen.until((now) => {
-    const holds = text.test(now) && /updated 1s ago/.test(now);
+    const holds = text.test(now) && / live$/m.test(now);
     // At once: on a busy machine the next frame is waiting already.
     if (holds) picture = pictureOf(screen.terminal, mask);
     return holds;
@@ -100,7 +100,7 @@ const dashboards = (name: string, text: RegExp, ...demo: readonly string[]): Ses
       screen.resize(columns, rows);
       const isResized = () => screen.lines()[rows - 3]?.trimEnd().length === columns - 1;
       await screen.until(
-        (now) => isResized() && /q quit/.test(screen.lines()[rows - 2] ?? '') && /updated \ds ago/.test(now),
+        (now) => isResized() && /q quit/.test(screen.lines()[rows - 2] ?? '') && / live$/m.test(now),
       );
       for (const [theme, palette] of Object.entries(palettes))
         keep(

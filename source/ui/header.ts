@@ -66,6 +66,9 @@ function trafficPart({ model: { traffic }, wall }: ScreenContext): Part {
   return { tone, texts: [text, `traffic ${sign} ${formatDuration(testAge(traffic.last, wall))}`] };
 }
 
+/** The age up to which data is called live. A count of seconds would make a new frame every second. */
+const liveAge = 3000;
+
 /** Returns the age of the oldest poll. It turns red when one interval was missed and the next answer is late, too. */
 function dataAge({ model: { view, now, inventory } }: ScreenContext) {
   if (inventory.copy?.kind === 'snapshot') return span(inventory.copy.takenAt, 'strong');
@@ -74,7 +77,10 @@ function dataAge({ model: { view, now, inventory } }: ScreenContext) {
     return span(`checked ${polls.length} of ${view.peers.length}`, 'info');
   const oldest = now - Math.min(now, ...polls);
   const late = oldest > inventory.interval * 2 + 1000;
-  return span(`updated ${formatTimeAgo(Math.max(1000, oldest))}`, late ? 'critical' : 'dim');
+  return span(
+    oldest < liveAge && !late ? 'live' : `updated ${formatTimeAgo(oldest)}`,
+    late ? 'critical' : 'dim',
+  );
 }
 
 /** The terminal width below which the age of fresh data makes way for the health. */

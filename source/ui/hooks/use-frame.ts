@@ -43,8 +43,15 @@ export function useFrame(
   }, [session, change, render]);
   const subscribe = useCallback(
     (listener: () => void) => {
-      const ends = [session.subscribe(listener), change?.subscribe(listener)];
+      let pending: NodeJS.Immediate | undefined;
+      // A key that came while the model was built is read first, and then one frame shows both.
+      const afterInput = () => {
+        clearImmediate(pending);
+        pending = setImmediate(listener);
+      };
+      const ends = [session.subscribe(afterInput), change?.subscribe(listener)];
       return () => {
+        clearImmediate(pending);
         for (const end of ends) end?.();
       };
     },

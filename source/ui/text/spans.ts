@@ -1,4 +1,5 @@
 import wrapAnsi from 'wrap-ansi';
+import { isNarrow } from '../../base/text/narrow.ts';
 import { truncate, width } from '../../base/text/width.ts';
 import { toAscii } from './glyphs.ts';
 import { colorize, type Tone } from './palette.ts';
@@ -79,7 +80,9 @@ export const createPainter =
 
 /** Wraps a text between words into lines of at most `columns`. A word that is longer than a line is broken. */
 export const wrap = (text: string, columns: number): readonly string[] =>
-  wrapAnsi(text.trim(), Math.max(1, columns), { hard: true }).split('\n');
+  isNarrow(text) && text.length <= columns
+    ? [text.trim()]
+    : wrapAnsi(text.trim(), Math.max(1, columns), { hard: true }).split('\n');
 
 /** Wraps a text between words and keeps all its spaces, for what must be read exactly: a command or a line of a file. */
 export const exactWrap = (text: string, columns: number): readonly string[] =>
