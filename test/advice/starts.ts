@@ -26,12 +26,13 @@ const press = (
 ): ChangeRequest => {
   let context = screenContextFor({ model: session.snapshot(), at: { screen } }, 120, 40);
   const asked: ChangeRequest[] = [];
+  const cursor = () => target ?? draw(context).cursor;
   const ui = {
     session,
     maintenance: { plan: async (request: ChangeRequest) => (asked.push(request) ? '' : null) },
     context: () => context,
     state: () => context.state,
-    drawing: () => ({ ...draw(context), cursor: target }),
+    drawing: () => ({ ...draw(context), cursor: cursor() }),
     update: (next: Update) => {
       context = { ...context, state: next(context.state, draw(context)) };
     },
@@ -41,7 +42,7 @@ const press = (
   // The key of a sync first opens the config screen, and there the menu of hosts.
   for (let times = 0; times < 3 && asked.length === 0; times += 1) {
     const { screen: on } = context.state.at;
-    (menuItems(on, context, null)?.[0] ?? findBindings([key], { context, on, target })[0])?.run(ui);
+    (menuItems(on, context, null)?.[0] ?? findBindings([key], { context, on, target: cursor() })[0])?.run(ui);
   }
   if (asked[0] === undefined) throw new Error(`The key ${key} opens no plan on the screen "${screen}".`);
   return asked[0];

@@ -126,7 +126,7 @@ describe('a plan', () => {
       await at.screen.press(esc);
       await at.sees('last change Add h6');
       await at.screen.press('e');
-      await at.sees('Update PEERS on 5 peers: done');
+      await at.sees('Last hour', 'Add h6: done, ops1@bastion');
     }));
 
   it('keeps a ticket', () =>

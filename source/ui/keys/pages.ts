@@ -97,7 +97,7 @@ export const pageKeys: readonly KeyBinding[] = [
   {
     keys: ['e'],
     on: watchScreens,
-    help: 'what happened lately, and the steps of your changes',
+    help: 'the timeline: what happened, also before you opened the console',
     run: goTo({ screen: 'events' }),
   },
   {
