@@ -164,9 +164,11 @@ export const generalKeys: readonly KeyBinding[] = [
           ? 'back'
           : 'dashboard';
     },
-    run: ({ state, update }) => {
-      const { at } = state();
+    run: ({ state, update, say, showClusters }) => {
+      const { at, filter } = state();
       update(goBack);
+      if (at.screen === 'dashboard' && filter === '' && showClusters)
+        say('C leads to the overview of all clusters.');
       if (at.screen === 'dialog') at.dialog.onCancel?.();
     },
   },

@@ -11,7 +11,7 @@ import { type OverviewControls, useOverview } from './use-overview.ts';
 export function ClusterOverview(controls: OverviewControls) {
   const { columns, rows: terminalRows } = useWindowSize();
   const height = Math.max(1, terminalRows - 1);
-  const { rows, selected } = useOverview(controls, pageSize(height));
+  const { rows, selected, showsHelp } = useOverview(controls, pageSize(height));
   const { paint } = useTheme();
   if (useIsScreenReaderEnabled())
     return (
@@ -21,7 +21,7 @@ export function ClusterOverview(controls: OverviewControls) {
           .join('\n')}
       </Text>
     );
-  const { header, table, panes, keys } = overviewContent(rows, selected, columns, height);
+  const { header, table, panes, keys } = overviewContent(rows, selected, columns, height, showsHelp);
   return (
     <Box flexDirection="column" width={columns} height={height}>
       <TextLine line={header} width={columns - 1} />

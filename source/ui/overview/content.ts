@@ -18,7 +18,7 @@ import {
 } from '../pane-content.ts';
 import { severityGlyph } from '../text/glyphs.ts';
 import { badgeTone } from '../text/palette.ts';
-import { fitText, type Line, line, plainText, type Span, span, wrap } from '../text/spans.ts';
+import { fitText, type Line, line, plainText, type Span, span, wrap, wrapWithLabel } from '../text/spans.ts';
 import { type Column, columnWidth, drawTable, layOutTable } from '../text/table.ts';
 
 /** What the overview shows: its first line, the table of clusters, the panes of the selected one, and the keys. */
@@ -145,6 +145,22 @@ const detailPanes = (row: OverviewRow, columns: number, room: number): readonly 
   return sideWidth > 0 ? [main, thinPane(`peers: ${row.ready} ready`, sideWidth, fitted(peers))] : [main];
 };
 
+const help = [
+  ['Enter', 'open the dashboard of the cluster; there, C leads back here'],
+  ['Up Down', 'select a cluster; so do j, k, PgUp, PgDn, Home and End'],
+  ['r', 'check the selected cluster now'],
+  ['q Esc', 'quit'],
+] as const;
+
+/** Returns the pane that explains the keys, in `room` lines. */
+const helpPanes = (columns: number, room: number): readonly PaneContent[] => {
+  const width = usableWidth(columns);
+  const lines = help.flatMap(([key, does]) =>
+    wrapWithLabel(span(key.padEnd(9), 'key'), does, textWidth(width)),
+  );
+  return room > frameHeight ? [thinPane('HELP', width, lines.slice(0, room - frameHeight))] : [];
+};
+
 const keysFor = (row: OverviewRow | undefined, columns = 200): readonly KeyHint[] => [
   ...(row?.canOpen
     ? [
@@ -157,6 +173,7 @@ const keysFor = (row: OverviewRow | undefined, columns = 200): readonly KeyHint[
       ]
     : []),
   { key: 'Up Down', label: 'select', isEssential: false },
+  { key: '?', label: 'help', isEssential: false },
   { key: 'q', label: 'quit', isEssential: true },
 ];
 
@@ -166,6 +183,7 @@ export const overviewContent = (
   selected: number,
   columns: number,
   height: number,
+  showsHelp = false,
 ): OverviewContent => {
   const row = rows[selected];
   const table = tablePane(rows, selected, usableWidth(columns), pageSize(height));
@@ -176,7 +194,7 @@ export const overviewContent = (
       ...countStates(rows).flatMap((count, at) => [span(at === 0 ? ' ' : '   '), withSign(count)]),
     ],
     table,
-    panes: row === undefined ? [] : detailPanes(row, columns, room),
+    panes: showsHelp ? helpPanes(columns, room) : row === undefined ? [] : detailPanes(row, columns, room),
     keys: fittingHints(keysFor(row, columns), columns - 2),
   };
 };

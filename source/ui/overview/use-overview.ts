@@ -39,6 +39,7 @@ export function useOverview(controls: OverviewControls, page: number) {
   const { overview, onOpen, onQuit } = controls;
   const rows = useSyncExternalStore(overview.subscribe, overview.snapshot);
   const cursor = useLatest(controls.initialCluster);
+  const [showsHelp, setShowsHelp] = useState(false);
   const [singleKey] = useState(() => new SingleKey());
   const { suspendTerminal } = useApp();
   const settledOn = rows.every(({ verdict }) => verdict !== null) ? rows[0]?.name : undefined;
@@ -60,7 +61,8 @@ export function useOverview(controls: OverviewControls, page: number) {
     if (name === 'r') overview.checkAgain(row.name);
     if (name === 'ctrl-l') controls.repair();
     if (name === 'ctrl-z') void suspendTerminal(controls.suspend);
-    if (name === 'q' || name === 'esc' || name === 'ctrl-c') onQuit();
+    setShowsHelp(name === '?' && !showsHelp);
+    if (name === 'q' || name === 'ctrl-c' || (name === 'esc' && !showsHelp)) onQuit();
   };
   useInput((input, key) => {
     singleKey.count();
@@ -68,7 +70,7 @@ export function useOverview(controls: OverviewControls, page: number) {
   });
   // Without a listener, a paste would come as keys.
   usePaste(ignore);
-  return { rows, selected: indexOf(rows, cursor.state) };
+  return { rows, selected: indexOf(rows, cursor.state), showsHelp };
 }
 
 const ignore = () => {};

@@ -140,3 +140,13 @@ it('gives a screen reader sentences', async () => {
     'typo: not checked: its config is wrong. Peers ready: not known. Lock: not known.',
   ]);
 });
+
+it('explains its keys at ?, and Esc then closes only the help', async () => {
+  const screen = open({ eu: source('eu', models.healthy()) });
+  await screen.shows(/\? help/);
+  screen.stdin.write('?');
+  await screen.shows(/HELP[\s\S]*C leads back here/);
+  screen.stdin.write(keys.esc);
+  await screen.shows(/^(?![\s\S]*HELP)/);
+  expect(screen.onQuit).not.toHaveBeenCalled();
+});
