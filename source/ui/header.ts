@@ -1,6 +1,6 @@
 import { formatDuration, formatTimeAgo } from '../base/text/formatting.ts';
 import { width } from '../base/text/width.ts';
-import { describeQuorum } from '../cluster/describe/peer-status.ts';
+import { describeQuorum, type StatusText } from '../cluster/describe/peer-status.ts';
 import { shownSeverity } from '../cluster/describe/shown-severity.ts';
 import { describeLastTest, describeTraffic, testAge } from '../cluster/traffic/describe.ts';
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
@@ -83,6 +83,14 @@ function dataAge({ model: { view, now, inventory } }: ScreenContext) {
   );
 }
 
+/** Returns the health. Right after a change, a warning may come from files that were read before it, so it waits for new readings. */
+function currentHealth({ model: { view }, change, lock }: ScreenContext): StatusText {
+  const health = describeHealth(view);
+  const isOthers = hasKnownOwner(lock.view) && lock.view.whose !== 'this-console';
+  const isReadAgain = change?.run.ended?.how === 'finished' && view.change && !isOthers;
+  return isReadAgain && health.tone === 'warning' ? { tone: 'plain', text: 'checking' } : health;
+}
+
 /** The terminal width below which the age of fresh data makes way for the health. */
 const minColumnsForAge = 50;
 
@@ -90,7 +98,7 @@ const minColumnsForAge = 50;
 export function header(context: ScreenContext): Line {
   const { inventory, view } = context.model;
   const isSnapshot = inventory.copy?.kind === 'snapshot';
-  const health = describeHealth(view);
+  const health = currentHealth(context);
   const quorum = describeQuorum(view);
   const tone = shownSeverity(view, health.tone);
   const sign = severityGlyph[tone];

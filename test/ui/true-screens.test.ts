@@ -183,3 +183,12 @@ it('names no host in the record of a step that is on none', () => {
   expect(page).toContain('is dead');
   expect(page).not.toMatch(/ on *:/);
 });
+
+it.each([
+  ['are not read again yet', { kind: 'align', target: null }, '· checking'],
+  ['were read again', null, 'PEERS differs'],
+])('the header after a change whose hosts %s', (_, change, words) => {
+  const model = models.differs();
+  const text = textOf({ model: { ...model, view: { ...model.view, change } }, change: changes.done() });
+  expect(text.split('\n')[0]).toContain(words);
+});

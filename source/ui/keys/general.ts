@@ -72,7 +72,11 @@ const askToQuit = (ui: Ui) => {
   const { run, steps } = model;
   const running = run.phases[run.at]?.phase === 'running' ? (steps[run.at]?.on ?? null) : null;
   const { view } = ui.session.snapshot();
-  const stopped = needsNoResume(run) ? [] : stoppedPeers(view).map((id) => displayName(view, id));
+  // Weave is meant to stay stopped on a peer that is being removed.
+  const leaving = view.change?.effect === 'removes' ? view.change.target : null;
+  const stopped = needsNoResume(run)
+    ? []
+    : stoppedPeers(view).flatMap((id) => (id === leaving ? [] : displayName(view, id)));
   ui.ask({
     about: [
       ...(running === null

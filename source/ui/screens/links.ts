@@ -97,6 +97,9 @@ export const signOfLink = (from: PeerView, to: HostAddress): Span => linkSign[li
 export const brokenLinkLines = (view: ClusterView, columns: number): readonly Line[] =>
   describeBrokenLinks(view).flatMap((text) => wrapWithLabel(span('✖ ', 'critical'), text, columns));
 
+const linksProveLittle =
+  "Weave may take a minute to notice a lost link, and a link doesn't prove that containers can talk. t tests that now.";
+
 /** Draws the groups of peers that are linked with each other; a single sentence if there is only one group. */
 function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const { cliques, answering } = view.quorum.mesh;
@@ -107,7 +110,7 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
       return [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
     return view.peers.some(({ links }) => links.established < links.expected)
       ? [line(' Some peers reach each other only through others.', 'warning')]
-      : [line(' All peers are linked.', 'good')];
+      : [line(' All peers are linked.', 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
   }
   const named = (label: string, ids: readonly string[]): readonly Line[] =>
     wrapWithLabel(' ', `${label}: ${ids.map((id) => displayName(view, id)).join(' ')}`, columns);
