@@ -63,7 +63,7 @@ function trafficPart({ model: { traffic }, wall }: ScreenContext): Part {
   if (traffic.last === null) return { tone, texts: [text] };
   const verdict = trafficVerdict(traffic.last);
   const sign = verdict === 'unknown' ? '?' : severityGlyph[describeTraffic(verdict).tone];
-  return { tone, texts: [text, `traffic ${sign} ${formatDuration(testAge(traffic.last, wall))}`] };
+  return { tone, texts: [text, `traffic ${sign} ${formatDuration(testAge(traffic.last, wall))} ago`] };
 }
 
 /** The age up to which data is called live. A count of seconds would make a new frame every second. */

@@ -194,7 +194,7 @@ describe('keys', () => {
       await screen.press(':');
       await screen.sees('ACTIONS');
       await screen.press('m');
-      await screen.sees('▸ m   links between all peers');
+      await screen.sees('▸ m     links between all peers');
       await screen.press('\r');
       await screen.sees('─ LINKS ');
     }));
@@ -209,7 +209,7 @@ describe('keys', () => {
       for (const key of 'lock') await screen.press(key);
       await screen.sees('Filter: lock_');
       expect(screen.lines().filter((line) => line.includes('┃'))).toEqual([
-        expect.stringContaining('▸ l   the lock'),
+        expect.stringContaining('▸ l     the lock'),
       ]);
     }));
 

@@ -4,7 +4,15 @@ import { formatDuration, formatPercent, formatTimeout } from '../../source/base/
 import { width } from '../../source/base/text/width.ts';
 import { linkSign } from '../../source/ui/screens/links.ts';
 import { asciiFor, shareBar, toAscii } from '../../source/ui/text/glyphs.ts';
-import { createPainter, cutLine, fitText, lineWidth, plainText, span } from '../../source/ui/text/spans.ts';
+import {
+  createPainter,
+  cutLine,
+  fitText,
+  lineWidth,
+  plainText,
+  span,
+  wrapCommand,
+} from '../../source/ui/text/spans.ts';
 
 it.each([
   [formatDuration(59_999), '59s'],
@@ -72,4 +80,11 @@ it('paints neighbours of one tone as one, and keeps only bold and inverse withou
   const paint = (color: boolean) => createPainter({ color, ascii: false })(parts).replaceAll('\u001B', '^');
   expect(paint(true)).toBe('^[32mab^[39mc^[1m^[31md^[39m^[22m^[41m^[97me^[39m^[49m');
   expect(paint(false)).toBe('abc^[1md^[22m^[7me^[27m');
+});
+
+it.each([
+  ['that fits', 'cp -p a b', ['cp -p a b']],
+  ['that is too long', 'cp -p weave.old weave', ['cp -p weave.old \\', 'weave']],
+])('a command %s can be copied from the screen', (_, command, lines) => {
+  expect(wrapCommand(command, 18)).toEqual(lines);
 });

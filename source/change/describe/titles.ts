@@ -23,9 +23,9 @@ export const hostName = ({ context, procedure, saved }: Run, id: HostAddress): s
   return (id === procedure.target && changeState.read(saved).confirmWord) || id;
 };
 
-/** Rewords an accepted warning for the record: `Accept only if it is stopped` becomes `Accepted because it is stopped`. */
+/** Rewords an accepted warning for the record: `Accept only if it is stopped` becomes `Accepted on the condition that it is stopped`. */
 export const rewordAsAccepted = (warning: string): string =>
-  warning.replace(/\bAccept(?: only)? if /, 'Accepted because ');
+  warning.replace(/\bAccept(?: only)? if /, 'Accepted on the condition that ');
 
 /** Shortens a step's title to a label for the key bar: `start h6`, `update PEERS`, `remove mark`. */
 export const shortTitle = (title: string): string =>

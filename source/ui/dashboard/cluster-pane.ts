@@ -7,6 +7,7 @@ import { describeDatapath } from '../../cluster/describe/datapath.ts';
 import { describePeer } from '../../cluster/describe/peer-status.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest } from '../../cluster/traffic/describe.ts';
+import { collectFindings } from '../../findings/index.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';
 import { type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
 import { changeRecords, type ScreenContext } from '../screen-context.ts';
@@ -39,7 +40,7 @@ function describeContainers({ peers }: ClusterView): string {
   const unknown = peers.length - counts.length;
   if (counts.length === 0) return 'not known';
   const total = formatCount(counts.reduce((sum, count) => sum + count, 0));
-  return `${total} on ${plural(counts.length, 'peer')}${unknown > 0 ? `, not known on ${unknown}` : ''}`;
+  return unknown > 0 ? `at least ${total}; not known on ${plural(unknown, 'peer')}` : total;
 }
 
 function describeAddresses(view: ClusterView): string {
@@ -91,6 +92,11 @@ export function clusterPane(context: ScreenContext, width: number): PaneContent 
     ...clusterFields(view),
     ['traffic', `${text.replace(/^traffic /, '')}${hint}`, tone],
     ...lastChangeField(context),
+    ...collectFindings(view)
+      .flatMap(({ severity, title }): readonly Field[] =>
+        severity === 'info' ? [['note', `${title} (f)`, 'info']] : [],
+      )
+      .slice(0, 2),
   ];
   const map = view.peers.length > smallClusterSize ? heatMap(view, room) : [];
   return thinPane('cluster', width, separated(fieldLines(fields, room), map));

@@ -17,7 +17,7 @@ import { type PeerList, troubleFirst } from './peer-list.ts';
 function tableTitle({ model: { view }, state: { filter } }: ScreenContext): string {
   const states = Map.groupBy(troubleFirst(view), (peer) => describePeer(peer, view).text);
   const counts = [...states].map(([state, peers]) => `${peers.length} ${state}`).join(', ');
-  return `peers${counts && `: ${counts}`}${filter && `; only "${filter}" is shown`}`;
+  return `peers${counts && `: ${counts}`}${filter && `; filtered by "${filter}"`}`;
 }
 
 /** Returns the text that lists the hosts that could be added. One that was removed as dead must be reset first, and is left out. */

@@ -1,4 +1,6 @@
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
+import type { Finding } from '../../findings/finding.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { findFixKey } from '../keys/index.ts';
@@ -11,6 +13,11 @@ import { line, span } from '../text/spans.ts';
 /** The worst finding in its pane, and the key that the pane offers for it. */
 export type Problem = { readonly pane: PaneContent; readonly key: string | null };
 
+/** Whether a finding is traffic that fails for lack of a link. The finding about that link has the cause and the repair. */
+const isEffectOfLinks = ({ peers: all }: ClusterView, { id, peers }: Finding): boolean =>
+  id === 'traffic-blocked' &&
+  all.some(({ id: peer, links }) => peers.includes(peer) && links.established < links.expected);
+
 /**
  * Returns the worst finding in at most `room` lines of text, with the titles of the next ones if there is room. Returns
  * null if there are no findings, or only those of severity `info`. `target` is the peer that keys act on.
@@ -22,8 +29,11 @@ export function findProblem(
   target: HostAddress | null,
 ): Problem | null {
   const { view } = context.model;
-  const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
-  if (worst === undefined) return null;
+  const problems = collectFindings(view).filter(({ severity }) => severity !== 'info');
+  const [gravest] = problems;
+  if (gravest === undefined) return null;
+  const worst = problems.find((finding) => !isEffectOfLinks(view, finding)) ?? gravest;
+  const others = problems.filter((finding) => finding !== worst);
   const draw = (isSpaced: boolean) => findingLines(context, worst, textWidth(width), target, isSpaced);
   const spaced = draw(true);
   const whole = spaced.length <= room ? spaced : draw(false);
@@ -38,7 +48,7 @@ export function findProblem(
     pane: {
       title: others.length === 0 ? '1 finding' : `1 of ${others.length + 1} findings (f)`,
       frame: 'heavy',
-      tone: shownSeverity(view, worst.severity, worst.peers),
+      tone: shownSeverity(view, gravest.severity, gravest.peers),
       width,
       lines: [...firstLines(whole, room, 'f'), ...(next.length > 0 ? [line('Also:', 'dim'), ...next] : [])],
     },

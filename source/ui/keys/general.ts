@@ -161,7 +161,8 @@ export const generalKeys: readonly KeyBinding[] = [
     help: 'back',
     label: (where) => {
       const { on, context } = where;
-      if (inputScreens.includes(on)) return on === 'filter' ? 'undo' : 'cancel';
+      if (inputScreens.includes(on)) return 'cancel';
+      if (on === 'dashboard' && context.state.filter !== '') return 'clear filter';
       return on === 'dashboard' || isShownChangeOver(where)
         ? ''
         : context.state.back.length > 1

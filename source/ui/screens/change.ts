@@ -28,7 +28,7 @@ import {
 } from '../pane-content.ts';
 import { currentDialog, type ScreenContext } from '../screen-context.ts';
 import type { Tone } from '../text/palette.ts';
-import { blank, exactWrap, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
+import { blank, type Line, line, span, wrapCommand, wrapWithLabel } from '../text/spans.ts';
 import { type ScreenOf, windowTop } from '../ui-state.ts';
 import { scrollPane, showQuestion } from './focus.ts';
 import { panelPane } from './panel-pane.ts';
@@ -117,7 +117,7 @@ function linesBelowPane(
     ...(passed > 0 ? [[span(' ✔ ', 'good'), span(`${plural(passed, 'check')} passed just now (v)`)]] : []),
     ...panel.below.flatMap((text) =>
       text.startsWith(' ')
-        ? exactWrap(text, mainPaneWidth(columns) - 1).map((part) => line(` ${part}`))
+        ? wrapCommand(text, mainPaneWidth(columns) - 1).map((part) => line(` ${part}`))
         : say(text),
     ),
   ];

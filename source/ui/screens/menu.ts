@@ -94,7 +94,7 @@ export function menuItems(
       }));
     case 'actions':
       return actionMenuBindings(context).map(({ keys, help, run }) => ({
-        label: `${keys.map(keyLabel).join(' ').padEnd(3)} ${help}`,
+        label: `${keys.map(keyLabel).join(' ').padEnd(5)} ${help}`,
         keys,
         run: (ui) => {
           ui.update(goBack);

@@ -88,6 +88,12 @@ export const wrap = (text: string, columns: number): readonly string[] =>
 export const exactWrap = (text: string, columns: number): readonly string[] =>
   wrapAnsi(text, Math.max(1, columns), { hard: true, trim: false }).split('\n');
 
+/** Wraps a shell command so that it still works when it is copied from the screen: a line that goes on ends with a backslash. */
+export const wrapCommand = (text: string, columns: number): readonly string[] =>
+  width(text) <= columns
+    ? [text]
+    : exactWrap(text, columns - 1).map((part, at, all) => (at < all.length - 1 ? `${part}\\` : part));
+
 /** Wraps a text into lines of one tone. */
 export const paragraph = (text: string, columns: number, tone?: Tone): readonly Line[] =>
   wrap(text, columns).map((part) => line(part, tone));
