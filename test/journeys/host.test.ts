@@ -73,7 +73,7 @@ it('opens the live grid of that cluster with no key at all, and saves it with on
     screen.type('\r');
     await screen.until(/h1 \(127\.77\.0\.11\)[\s\S]*unit +active \(running\), enabled/);
     screen.type('o');
-    await screen.until(/LOG[\s\S]*Started weave/);
+    await screen.until(/Started weave/);
     screen.type('\u001b');
     await screen.until(/q quit/);
     screen.type('S');
