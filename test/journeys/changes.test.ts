@@ -54,14 +54,14 @@ describe.concurrent('a person at the keyboard', () => {
 
   it('removes a dead peer, and resets it when it comes back with its old data', async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'dead-peer' });
-    await screen.until(/▸ ✖ down[\s\S]*D remove dead/);
+    await screen.until(/D +remove dead[\s\S]*▸ \S+ +✖ down/);
     screen.type('D');
     await walk(screen, { warning: /only missing peer|refuses SSH/ });
     await screen.until(/quorum ok: 4 of 4/);
     await expectPeers(demo, 1, 2, 3, 4);
     await demo.faults.run('boot h5');
     screen.type(keys.esc);
-    await screen.until(/✖ h5 is back with stale data[\s\S]*W reset h5/);
+    await screen.until(/✖ h5 is back with stale data[\s\S]*W +reset h5/);
     screen.type('W');
     await walk(screen);
     await screen.until(/✔ healthy/);
@@ -84,7 +84,7 @@ describe.concurrent('a person at the keyboard', () => {
   it('goes on with the survivor of two peers by the name of the cluster', async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'dead-peer', peers: 2 });
     const warning = /only missing peer|refuses SSH/;
-    await screen.until(/▸ ✖ down/);
+    await screen.until(/▸ \S+ +✖ down/);
     screen.type('D');
     await walk(screen, { warning, upTo: /^Remove / });
     screen.type('y');
@@ -121,7 +121,7 @@ describe.concurrent('a person at the keyboard', () => {
     for (const name of ['h3', 'h4', 'h5']) {
       await home(screen);
       // The cursor is on the peer with the worst finding.
-      await screen.until(new RegExp(`Enter ${name} details.*R start ${name}`));
+      await screen.until(new RegExp(`R +start ${name}[^]*Enter ${name} details`));
       screen.type('R');
       await walk(screen, { warning: /./ });
     }

@@ -53,7 +53,7 @@ it('replaces a dead peer, and then lists the dead host last among those to add',
   screen.type('\r');
   await screen.until(/a add/);
   screen.type('a');
-  await screen.until(/▸ h5 +127\.77\.0\.15 *\n +other hosts.*\n +h3 +127\.77\.0\.13 +removed as dead/);
+  await screen.until(/▸ h5 +127\.77\.0\.15 *┃\n ┃ +other hosts.*\n ┃ +h3 +127\.77\.0\.13 +removed as dead/);
 });
 
 it('refuses a host that is named twice before the console opens', async (test) => {

@@ -38,8 +38,8 @@ describe('the console', () => {
     }
   };
 
-  const signs = /h1 +─ +● +● +✖ +✖/;
-  const ascii = /h1 +- +# +# +x +x/;
+  const signs = /LINKS[\s\S]*h1 +· +● +● +✖ +✖/;
+  const ascii = /LINKS[\s\S]*h1 +\. +# +# +x +x/;
   it.each([
     ['a usual terminal', [], {}, signs, true],
     ['NO_COLOR', [], { NO_COLOR: '1', FORCE_COLOR: '3', COLORTERM: 'truecolor' }, signs, false],
@@ -59,7 +59,7 @@ describe('the console', () => {
         [100, 24],
       ] as const)
         screen.resize(columns, rows);
-      await screen.until((text) => / LINKS/.test(text) && fits(screen) === 'fits');
+      await screen.until((text) => /─ LINKS/.test(text) && fits(screen) === 'fits');
       screen.type(keys.esc);
       await screen.until(/q quit/);
     }));

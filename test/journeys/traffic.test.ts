@@ -17,7 +17,7 @@ it('t finds the host that is cut off, / finds a container, and the demo keeps no
     { XDG_STATE_HOME: state.path },
   );
   try {
-    await screen.until((text) => text.match(/ 4 containers/g)?.length === 5);
+    await screen.until((text) => text.match(/ \d of 4 .* 4 +\d+% /g)?.length === 5);
     screen.type('t');
     await screen.until(/✖ traffic fails[\s\S]*none[\s\S]*t test again/);
     expect(screen.text()).toMatch(/Containers on h\d can't reach other hosts/);
@@ -28,7 +28,7 @@ it('t finds the host that is cut off, / finds a container, and the demo keeps no
     await screen.until(/Filter:/);
     screen.type('weave.local');
     await screen.until(/containers match in part/);
-    const [, host, address = ''] = /^ {3}(h\d) +\S+ +(10\.\S+)\/12 /m.exec(screen.text()) ?? [];
+    const [, host, address = ''] = /^ │ (h\d) +\S+ +(10\.\S+)\/12 /m.exec(screen.text()) ?? [];
     screen.type('\u0015');
     await screen.until(/Filter: _/);
     screen.type(address);
