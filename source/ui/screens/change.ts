@@ -149,7 +149,7 @@ function changeKeyHints(
     ({ action }) => !cut || !['yes', 'first', 'rest', 'accept'].includes(action),
   );
   const inPane = panel.actions.flatMap(({ action, does }) =>
-    cut || isScrolled || does === '' || action === 'yes' || action === 'accept'
+    cut || isScrolled || does === '' || ['yes', 'accept', 'close'].includes(action)
       ? []
       : keyLabelForAction(action),
   );
