@@ -33,17 +33,15 @@ export function keyHints(
 /** The columns between two keys of the bar. */
 export const hintGap = 2;
 
-/** Returns the hints that fit into `columns`. They are dropped from the end, the essential ones last. */
+/** Returns the hints that fit into `columns`. They are dropped from the end: the essential ones later, and help and quit last. */
 export function fittingHints(hints: readonly KeyHint[], columns: number): readonly KeyHint[] {
   const needed = hints.reduce((sum, { key, label }) => sum + width(`${key} ${label}`) + hintGap, -hintGap);
   if (needed <= columns || hints.length <= 1) return hints;
-  return fittingHints(
-    hints.toSpliced(
-      hints.findLastIndex(({ isEssential }) => !isEssential),
-      1,
-    ),
-    columns,
-  );
+  const dropped = [
+    hints.findLastIndex(({ isEssential }) => !isEssential),
+    hints.findLastIndex(({ key }, at) => at > 0 && key !== '?' && key !== 'q'),
+  ].find((at) => at >= 0);
+  return fittingHints(hints.toSpliced(dropped ?? -1, 1), columns);
 }
 
 /** Draws one line for each key that has an `offer` and works now, for the pane of a screen. */
