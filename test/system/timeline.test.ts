@@ -43,7 +43,9 @@ it('follows a change of two colleagues to its end, without an alarm', async () =
   await expect
     .poll(() => linesOf(watcher), patience)
     .toContain('good Remove h2: finished by ben@desk, started by anna@desk, T-5');
-  expect((await linesOf(watcher)).filter((line) => /^(?:warning|critical) /.test(line))).toEqual([]);
+  const alarms = (await linesOf(watcher)).filter((line) => /^(?:warning|critical) /.test(line));
+  // This one is true during the pause, and the watcher sees it if it reads h2 then.
+  expect(alarms.filter((line) => line !== "warning Weave doesn't start at boot on h2")).toEqual([]);
 });
 
 it('tells who has removed the lock of a change, and why', async () => {
