@@ -60,8 +60,9 @@ const press = (shown: Shown, label: string): readonly string[] => {
     testTraffic: note('test'),
     drawing: () => drawing,
     update: (update) => {
-      const next = update(context.state, drawing).at;
-      if (next !== at) did.push(`show ${next.screen}`);
+      const next = update(context.state, drawing);
+      if (next.at !== at) did.push(`show ${next.at.screen}`);
+      if (next.filter !== context.state.filter) did.push('filter');
     },
     say: () => {},
     ask: note('ask'),
