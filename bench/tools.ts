@@ -19,7 +19,19 @@ export const tools: readonly Tool[] = [
   {
     name: 'clush',
     debianPackage: 'clustershell',
-    args: ({ hosts: { length } }, ssh) => ['-q', '-N', '-w', `h[1-${length}]`, '-f', `${length}`, '-o', ssh],
+    // 100 logins through one jump host take longer than its default timeout.
+    args: ({ hosts: { length } }, ssh) => [
+      '-q',
+      '-N',
+      '-t',
+      '600',
+      '-w',
+      `h[1-${length}]`,
+      '-f',
+      `${length}`,
+      '-o',
+      ssh,
+    ],
   },
   {
     name: 'parallel-ssh',
