@@ -30,7 +30,7 @@ Exit codes:
   7  stopped before the end
   8  result unknown`;
 
-/** The exit code of `status` for each verdict. */
+/** The exit code of `status` for each overall result of checking a cluster, such as healthy or without quorum. */
 export const verdictExitCodes: Readonly<Record<Verdict, number>> = {
   'no-quorum': exitCode.noQuorum,
   'no-answer': exitCode.noAnswer,

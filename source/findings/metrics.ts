@@ -16,7 +16,10 @@ type Reading = {
   readonly lastTraffic: TrafficTest | null;
 };
 
-/** One cluster for the metrics. `wall` is the time of the check in ms since 1970; `reading` is null if its config is wrong. */
+/**
+ * The result of checking one cluster, from which its Prometheus metrics are made. `wall` is the time of the check in ms
+ * since 1970. `reading` is null if the cluster could not be checked because its config entry is wrong.
+ */
 export type MeasuredCluster = {
   readonly name: string;
   readonly wall: number;

@@ -31,7 +31,7 @@ type VoterState =
   | { readonly kind: 'broken'; readonly why: string }
   | { readonly kind: 'unknown' | 'unreachable'; readonly why: string };
 
-/** How many of the `count` members can be locked, and how many must be. */
+/** The figures for a refused lock: the cluster has `count` peers now, `have` of them can be locked, and a majority is `need`. */
 type MemberCount = Readonly<Record<'have' | 'need' | 'count', number>>;
 
 /** Whether we may take the lock. All answers but `take` are shown to a person. */

@@ -14,7 +14,7 @@ export class SlowSshConfig extends UsageProblem {}
 /** How long one `ssh -G` holds up others, in ms. One that takes longer waits for something, such as `Match exec`. */
 export const busyTime = 250;
 
-/** The output of `ssh -G`, and the files that it has read for it. These are known only with `-v`. */
+/** The settings that `ssh -G` prints, and the paths of the config files that ssh read. `files` is empty unless ssh ran with `-v`. */
 type SshAnswer = { readonly output: string; readonly files: readonly string[] };
 
 /** Runs `ssh -G` with these arguments; null if ssh isn't installed. */

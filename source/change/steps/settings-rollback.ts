@@ -14,7 +14,10 @@ import { setMtuStep, withMtuRepair } from './mtu.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { finalCheck, hostAddresses, nothingToUndo, type Step } from './step.ts';
 
-/** `wouldSplit`: the old files differ in the password or the port, so peers that restart with them would refuse each other. */
+/**
+ * What a change saves about its rollback. `wouldSplit` is set if the peers' files differed in the password or the port before
+ * the change: peers that restart with these files would refuse each other.
+ */
 const rollbackState = defineState({ wouldSplit: flagField('old-files-differ') });
 
 const haveFilesThatSplit = (context: CheckContext, ids: readonly HostAddress[]): boolean =>

@@ -18,7 +18,7 @@ import { findProblem } from './problem-pane.ts';
 const veryWideColumns = 170;
 /** The width of the panes of links and traffic, which is that of their legend. */
 const networkWidth = 45;
-/** The width of the column beside the peers of a large cluster. */
+/** The width, in terminal columns, of the panes that stand to the right of the table of peers in a large cluster. */
 const sideWidth = 64;
 /** The fewest lines of a pane that is worth its frame. */
 const minPaneHeight = frameHeight + 1;

@@ -51,7 +51,7 @@ const labelWidth = (model: Model): number =>
     ? 4
     : Math.max(0, ...model.view.peers.map(({ id }) => width(displayName(model.view, id)))) + 5;
 
-/** Returns the width of the whole matrix. */
+/** Returns the terminal columns that the matrix of links needs to show all peers. */
 export const matrixWidth = (model: Model): number => labelWidth(model) + model.view.peers.length * cellWidth;
 
 /** Returns how many peers fit beside each other in the table. */
