@@ -1,6 +1,6 @@
 import { runChecks } from '../../source/change/checks/check.ts';
 import { stepsSkippedTogether } from '../../source/change/engine/run-steps.ts';
-import { optionalReason, type Step, stepHosts } from '../../source/change/steps/step.ts';
+import { optionalReason, receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Turn } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
@@ -74,7 +74,9 @@ export const drive = async (
       const isLater = (one: Step) =>
         ((group || rest) && phase.shown.has(one.id)) || (rest && step.group?.isTurn && one.group?.isTurn);
       turn.permits = [
-        ...(phase.command ? [{ on: stepHosts(step)[0] ?? null, command: phase.command }] : []),
+        ...(phase.command
+          ? [{ on: receivingHosts(step, run.context)[0] ?? null, command: phase.command }]
+          : []),
         ...(phase.alongside ?? []),
         ...steps
           .slice(run.at + 1)

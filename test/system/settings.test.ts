@@ -116,6 +116,30 @@ describe('password', () => {
     expect(running(site).map((options) => options?.password)).toEqual([null, null, null]);
   });
 
+  it('is retried only on the peer that did not come back', async () => {
+    const site = await openSite({ peers: 3 });
+    const change = await begin(openConsole(), request('password'));
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, `password:${h1}`), group: true });
+    const confirmationId = await asked(change, 'restart');
+    const { files: own } = site.demo.stage.machine('h3');
+    const right = own.read(hostPaths.environmentFile) ?? '';
+    own.write(hostPaths.environmentFile, right.replace('PEERS="', 'PEERS="nowhere '));
+    change.send({ kind: 'confirmed', confirmationId });
+    await waitUntil(
+      change,
+      () => change.snapshot().run.phases.find(({ phase }) => phase === 'failed') ?? null,
+    );
+
+    own.write(hostPaths.environmentFile, right);
+    change.send({ kind: 'retry' });
+    expect(await drive(change, anyWarning)).toMatchObject({ how: 'finished' });
+    expect(restarts(site).sort()).toEqual([h1, h2, h3, h3]);
+    expect(change.snapshot().log.findLast(({ kind }) => kind === 'intent')).toMatchObject({
+      on: h3,
+      confirmed: { question: 'Restart weave only on h3?', shown: [{ hosts: [h3] }] },
+    });
+  });
+
   it('replaces a --password in PEERS', async () => {
     const site = await openSite({ peers: 3 });
     editAll(site, hostPaths.environmentFile, (text) => text.replace('PEERS="', 'PEERS="--password old '));

@@ -8,7 +8,7 @@ import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/stages.ts';
 import type { Step } from '../steps/step.ts';
-import { stepCommands, stepHosts, undoKind } from '../steps/step.ts';
+import { receivingHosts, stepCommands, stepHosts, undoKind } from '../steps/step.ts';
 import { indentedLine, line, linesWithHostNames, type PanelLine } from './panel.ts';
 import { hostName } from './titles.ts';
 
@@ -68,7 +68,7 @@ const groupByEffect = (run: Run, steps: readonly Step[]): readonly Group<Step>[]
 /** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
 export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
   groupByEffect(run, steps).map(([step, ...same]) => ({
-    hosts: [step, ...same].flatMap(stepHosts),
+    hosts: [step, ...same].flatMap((one) => receivingHosts(one, run.context)),
     ...(step.file !== undefined && { file: stripDemoFolder(step.file) }),
     lines: linesWithHostNames(run, stepEffectLines(run, step)).map(({ text }) => text),
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
@@ -79,13 +79,15 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly PanelLin
   groupByEffect(run, steps).flatMap((same) => {
     const [first] = same;
     const effect = stepEffectLines(run, first);
-    const hosts = formatStepHosts(run, same);
+    const receivers = [...new Set(same.flatMap((one) => receivingHosts(one, run.context)))];
+    const hosts = receivers.map((on) => hostName(run, on)).join(' ');
+    const together = first.on === null && receivers.length > 1 ? ', at the same time' : '';
     const each = same.length > 1 ? ', the same change on each' : '';
     const head =
       first.file !== undefined
         ? [indentedLine(`${stripDemoFolder(first.file)} on ${hosts}${each}:`), line('')]
         : same.length > 1 || hostCount(steps) > 1
-          ? [indentedLine(`on ${hosts}${first.on === null ? ', at the same time' : ''}:`)]
+          ? [indentedLine(`on ${hosts}${together}:`)]
           : [];
     // The question itself says which file is renamed. A host whose command isn't known yet is still named.
     const isSaid = head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);

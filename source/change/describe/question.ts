@@ -4,7 +4,7 @@ import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { isHostByHost, stepsTitle } from '../engine/stages.ts';
-import type { Step } from '../steps/step.ts';
+import { partialRetryTitle, type Step } from '../steps/step.ts';
 import { effectLines, effectsForLog, formatStepHosts, undoInstruction, undoSentences } from './effects.ts';
 import {
   indentedLine,
@@ -23,6 +23,10 @@ type Ready = PhaseOf<'ready'>;
 const askedSteps = (run: Run, step: Step, { shown }: Ready): readonly Step[] =>
   step.confirm.kind === 'type' ? [step] : allSteps(run).filter(({ id }) => shown.has(id));
 
+/** Returns the title of the question about these steps, of which `step` is the first. */
+const questionTitle = (run: Run, step: Step, asked: readonly Step[]): string =>
+  partialRetryTitle(step, run.context) ?? stepsTitle(run, asked);
+
 /**
  * Builds the log's record of a confirmation: the question and the effects that were confirmed. `covered` has the ids of the
  * steps that the answer covers, or is null if it covers only the first.
@@ -38,7 +42,7 @@ export const buildConfirmation = (
   const later = confirmed.filter((one) => !asked.includes(one));
   const rest = later.length > 0 ? `, then ${formatStepHosts(run, later)} without asking` : '';
   return {
-    question: formatForDisplay(run, `${stepsTitle(run, asked)}${rest}?`),
+    question: formatForDisplay(run, `${questionTitle(run, step, asked)}${rest}?`),
     shown: effectsForLog(run, confirmed),
     ...(step.confirm.kind === 'type' && { typed: step.confirm.word }),
     ...(!covered && isHostByHost(asked) && { only: step.on ?? '' }),
@@ -67,7 +71,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const many = isHostByHost(group) && group.every(({ on }) => on !== null);
   const later = formatStepHosts(run, laterTurns(run, step, phase.shown));
   const host = hostName(run, step.on ?? '');
-  const title = stepsTitle(run, group);
+  const title = questionTitle(run, step, group);
   const undo = undoSentences(
     group.map((one) => ({ on: one.on ?? '', undo: undoInstruction(one, run.context) })),
   );

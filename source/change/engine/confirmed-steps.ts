@@ -11,7 +11,8 @@ type Shown = ReadonlyMap<string, Secret>;
 
 const fingerprint = (step: Step, context: CheckContext): Secret => {
   const diff = step.diff?.(context);
-  const commands = () => stepCommands(step, context).map(({ command }) => [command.script, command.args]);
+  const commands = () =>
+    stepCommands(step, context).map(({ on, command }) => [on, command.script, command.args]);
   return new Secret(JSON.stringify(step.diff ? [diff?.lines, diff?.whole.reveal()] : commands()));
 };
 

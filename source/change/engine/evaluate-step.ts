@@ -3,7 +3,7 @@ import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
-import { isAlreadyDone, type Step, stepCommands, stepHosts } from '../steps/step.ts';
+import { isAlreadyDone, receivingHosts, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
 import type { PhaseOf, Run } from './run.ts';
 import {
@@ -120,7 +120,7 @@ export const executeStep = (
       journalEffect({ kind: 'said', step: step.id, words: action.when, confirmed }),
       readHostsEffect(step),
     );
-  const [on] = stepHosts(step);
+  const [on] = receivingHosts(step, run.context);
   if (command === null || on === undefined) return withEffects(run);
   const attempt = run.lastNumber + 1;
   const saved =

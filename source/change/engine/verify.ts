@@ -5,7 +5,7 @@ import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
-import { type Step, stepHosts } from '../steps/step.ts';
+import { receivingHosts, type Step } from '../steps/step.ts';
 import { skipStep } from './evaluate-step.ts';
 import type { EventOf, PhaseOf, Run } from './run.ts';
 import {
@@ -46,11 +46,12 @@ const describeFenceRefusal = (outcome: Outcome, on: string): string =>
   })[fenceRefusal(outcome) ?? 'other'];
 
 /** Returns why the command certainly changed nothing, or null if it ran or may have run. */
-const unchangedReason = (outcome: Outcome, step: Step): string | null => {
+const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | null): string | null => {
   const { action } = step;
   if (outcome.kind === 'unsent') return `It was not sent: ${outcome.why.text}`;
   if (outcome.kind !== 'exited') return null;
-  if (outcome.code === EXIT_FENCED) return describeFenceRefusal(outcome, stepHosts(step)[0] ?? '');
+  if (outcome.code === EXIT_FENCED)
+    return describeFenceRefusal(outcome, receivingHosts(step, context)[0] ?? '');
   return action.kind === 'command' && action.unchanged?.includes(outcome.code)
     ? lastErrorLine(outcome) || `It refused with exit code ${outcome.code}.`
     : null;
@@ -71,7 +72,7 @@ export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: 
 
 /** Moves the step on by its command's outcome: to failed, uncertain, skipped or verifying. */
 const applyOutcome = (before: Run, step: Step, outcome: Outcome, began: Millis, now: Millis): RunUpdate => {
-  const why = unchangedReason(outcome, step);
+  const why = unchangedReason(outcome, step, before.context);
   if (why !== null) {
     const [run, effects] = markStepFailed(before, step, now, { why, changed: 'no' });
     if (fenceRefusal(outcome) !== 'record' || run.lock.kind === 'lost') return [run, effects];

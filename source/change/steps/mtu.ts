@@ -62,7 +62,7 @@ export const setMtuStep = (
     title: `Set the MTU on ${plural(ids.length, 'host')}`,
     why: 'A restart alone would not apply it. Containers keep running, with their addresses.',
     on: null,
-    action: parallelAction(hosts, (host) => setBridgeMtu(host, mtu), [EXIT_MTU_UNCHANGED]),
+    action: parallelAction(hosts, (host) => setBridgeMtu(host, mtu), { unchanged: [EXIT_MTU_UNCHANGED] }),
     postconditions: [bridgesHaveMtu(ids, mtu)],
     ...given,
     preconditions: [...canRunAsRoot(...ids), lockHeldOnAll(ids), ...(given.preconditions ?? [])],

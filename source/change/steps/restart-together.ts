@@ -1,3 +1,4 @@
+import { listNames } from '../../base/text/formatting.ts';
 import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitRestart } from '../../remote/unit.ts';
@@ -9,11 +10,17 @@ import {
   peerNameUnchanged,
   sameRing,
 } from '../checks/addresses.ts';
-import { type CheckContext, combineChecks } from '../checks/check.ts';
+import { allPass, type CheckContext, combineChecks, runChecks } from '../checks/check.ts';
 import { warnOfContainerOutage } from '../checks/containers.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { noPartition } from '../checks/links.ts';
-import { allPeersAnswer, peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers } from '../checks/peers.ts';
+import {
+  allPeersAnswer,
+  peerNamesUnique,
+  sameNetworkSettings,
+  warnOfAbsentPeers,
+  weaveAnswers,
+} from '../checks/peers.ts';
 import { checkRule } from '../checks/reports.ts';
 import {
   lockHeldOnAll,
@@ -30,6 +37,7 @@ import {
   noPeerIsAway,
   sshAvoidsWeave,
   unlessPeerIsAway,
+  wasStartedSince,
 } from '../checks/together.ts';
 import type { SavedState } from '../saved-state.ts';
 import { comeBackChecks } from './restart.ts';
@@ -40,7 +48,8 @@ export const OUTAGE = 'All containers lose the weave network at the same time, f
 
 /**
  * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all` are linked again with
- * their names and addresses. It asks nothing of the links before, so that it can also mend them.
+ * their names and addresses. It asks nothing of the links before, so that it can also mend them. A retry leaves out the peers
+ * that are back, so that one failed start doesn't cost all containers a second outage.
  */
 export const restartTogetherStep = (
   hosts: readonly HostConfig[],
@@ -48,6 +57,14 @@ export const restartTogetherStep = (
   { id = 'restart', preconditions = [], postconditions = [], ...given }: Partial<Step>,
 ): Step => {
   const ids = hostAddresses(hosts);
+  const isBack = (host: HostAddress, context: CheckContext): boolean =>
+    wasStartedSince(context, id, host) &&
+    allPass(runChecks([unitRuns(host, { atBoot: false }), weaveAnswers(host)], context));
+  const action = parallelAction(
+    hosts,
+    (host, context) => (outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host)),
+    { retry: { isDone: isBack, title: (rest) => `Restart weave only on ${listNames(rest)}` } },
+  );
   return step({
     id,
     title: `Restart weave on ${ids.length === 1 ? ids[0] : `${ids.length} peers together`}`,
@@ -55,10 +72,11 @@ export const restartTogetherStep = (
     on: null,
     weave: 'restarts',
     preconditions: [...canRunAsRoot(...ids), lockHeldOnAll(ids), sshAvoidsWeave(hosts), ...preconditions],
-    action: parallelAction(hosts, (host, context) =>
-      outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host),
-    ),
-    saveBefore: (context) => captureStarts(context, id, ids),
+    action,
+    saveBefore: (context) => {
+      const receivers = action.parallel?.commands(context)?.map(({ on }) => on);
+      return captureStarts(context, id, receivers ?? ids);
+    },
     postconditions: [
       allRestarted(id, ids),
       combineChecks(

@@ -19,6 +19,8 @@ type Action =
       readonly parallel?: {
         readonly hosts: readonly HostAddress[];
         readonly commands: (context: CheckContext) => readonly HostCommand[] | null;
+        /** Returns the heading of the question if a retry goes only to these of the hosts. */
+        readonly retryTitle?: (hosts: readonly HostAddress[]) => string;
       };
       /** Exit codes that mean that nothing was changed. */
       readonly unchanged?: readonly number[];
@@ -44,22 +46,34 @@ export const commandAction = (
   unchanged,
 });
 
-/** Returns the action that runs a command on all `hosts` at the same time. None is sent unless all can be built. */
+/** How a parallel step is retried after it has worked on some of its hosts. */
+type PartialRetry = {
+  /** Whether the command has had its effect on this host, so that a retry leaves the host out. */
+  readonly isDone: (host: HostAddress, context: CheckContext) => boolean;
+  readonly title: (hosts: readonly HostAddress[]) => string;
+};
+
+/**
+ * Returns the action that runs a command on all `hosts` at the same time. None is sent unless all can be built. If `retry`
+ * finds every host done although the step's result is missing, all get the command again.
+ */
 export const parallelAction = (
   hosts: readonly HostConfig[],
   commandFor: (host: HostConfig, context: CheckContext) => Command<'changes'> | null,
-  unchanged?: readonly number[],
+  { unchanged, retry }: { readonly unchanged?: readonly number[]; readonly retry?: PartialRetry } = {},
 ): CommandAction => {
   const commands = (context: CheckContext) => {
-    const all = hosts.flatMap((host) => {
+    const pending = hosts.filter(({ address }) => !retry?.isDone(address, context));
+    const receivers = pending.length > 0 ? pending : hosts;
+    const all = receivers.flatMap((host) => {
       const command = commandFor(host, context);
       return command === null ? [] : { on: host.address, command };
     });
-    return all.length === hosts.length ? all : null;
+    return all.length === receivers.length ? all : null;
   };
   return {
     ...commandAction((context) => commands(context)?.[0]?.command ?? null, unchanged),
-    parallel: { hosts: hostAddresses(hosts), commands },
+    parallel: { hosts: hostAddresses(hosts), commands, retryTitle: retry?.title },
   };
 };
 
@@ -192,6 +206,19 @@ export const stepCommands = ({ on, action }: Step, context: CheckContext): reado
   if (action.parallel) return action.parallel.commands(context) ?? [];
   const command = action.command(context);
   return command === null || on === null ? [] : [{ on, command }];
+};
+
+/** Returns the hosts that would get the step's command now. They are fewer than `stepHosts` in the retry of a parallel step. */
+export const receivingHosts = (step: Step, context: CheckContext | null): readonly HostAddress[] => {
+  const commands = context && step.on === null ? stepCommands(step, context) : [];
+  return commands.length > 0 ? commands.map(({ on }) => on) : stepHosts(step);
+};
+
+/** Returns the heading of the question for a retry that leaves out some hosts of a parallel step; otherwise null. */
+export const partialRetryTitle = (step: Step, context: CheckContext | null): string | null => {
+  const hosts = receivingHosts(step, context);
+  const isPartial = step.action.kind === 'command' && hosts.length < stepHosts(step).length;
+  return (isPartial && step.action.parallel?.retryTitle?.(hosts)) || null;
 };
 
 /** Returns why the operator may skip the step, or null if it is required. A computed reason needs a context. */
