@@ -1,6 +1,7 @@
 import { listNames } from '../../base/text/formatting.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import { containerLaunch } from '../../cluster/adoption.ts';
+import { hostPart, isIpv4Range, rangesOverlap } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   assignPassword,
@@ -9,6 +10,7 @@ import {
   passwordOptionVariable,
 } from '../../host/startup/settings-edit.ts';
 import { launchOption } from '../../host/startup/startup.ts';
+import type { Connection } from '../../weave/peer-report.ts';
 import {
   type Check,
   type CheckContext,
@@ -93,20 +95,23 @@ export const passwordInUse = (ids: readonly HostAddress[]): Check =>
     ),
   );
 
-/** Checks that encryption is on, or off, on all peers. If it is on, each link must be encrypted, unless a host has --trusted-subnets. */
+/** Whether a link should be encrypted, and isn't. A `trusted` subnet that is not an IPv4 range may exempt any link. */
+const lacksEncryption = ({ state, info, address }: Connection, trusted: readonly string[]): boolean =>
+  state === 'established' &&
+  !info.startsWith('encrypted') &&
+  !trusted.some((subnet) => !isIpv4Range(subnet) || rangesOverlap(hostPart(address), subnet));
+
+/** Checks that encryption is on, or off, on all peers. If it is on, each link outside of --trusted-subnets must be encrypted. */
 export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Check =>
   check('links-encrypted', isOn ? 'The links are encrypted' : 'Encryption is off', (context) =>
     checkAllReports(context, ids, (reports) => {
-      const isTrusting = ids.some((id) => launchOption(lookUpHost(context, id).facts, 'trusted-subnets'));
-      const wrong = reports.filter(
-        ({ report }) =>
+      const wrong = reports.filter(({ id, report }) => {
+        const trusted = launchOption(lookUpHost(context, id).facts, 'trusted-subnets')?.match(/[^,]+/g) ?? [];
+        return (
           report.encryption !== isOn ||
-          (isOn &&
-            !isTrusting &&
-            report.connections.some(
-              ({ state, info }) => state === 'established' && !info.startsWith('encrypted'),
-            )),
-      );
+          (isOn && report.connections.some((one) => lacksEncryption(one, trusted)))
+        );
+      });
       return wrong.length === 0
         ? null
         : `Weave on ${listNames(wrong)} ${isOn ? 'has links that are not encrypted' : 'still encrypts'}.`;
