@@ -1,6 +1,7 @@
 import { clean } from '../../base/text/clean.ts';
-import { redactEnvironmentFile, redactUnit } from '../../host/files/redaction.ts';
+import { redactEnvironmentFile } from '../../host/files/redaction.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
+import { redactUnit } from '../../host/files/unit-redaction.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { unitTexts } from '../../host/predicted-facts.ts';
 import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';

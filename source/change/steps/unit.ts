@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import { Secret } from '../../base/text/secret.ts';
 import { ADMIN_UNIT_DIR, findFile } from '../../cluster/host-layout.ts';
 import { fileDiff } from '../../host/files/file-diff.ts';
-import { redactUnit } from '../../host/files/redaction.ts';
+import { redactUnit } from '../../host/files/unit-redaction.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { withSystemdFile, withUnitFile, withUnitState } from '../../host/predicted-facts.ts';
 import type { Command } from '../../remote/command.ts';

@@ -1,4 +1,4 @@
-import { redactUnit } from './redaction.ts';
+import { redactUnit } from './unit-redaction.ts';
 
 /** The specifiers of systemd.unit(5) that make sense in a path of a system unit. */
 const specifiers = (unit: string, hostname: string): Readonly<Record<string, string>> => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fileDiff } from '../../../source/host/files/file-diff.ts';
-import { type FilePart, redactEnvironmentFile, redactUnit } from '../../../source/host/files/redaction.ts';
+import { type FilePart, redactEnvironmentFile } from '../../../source/host/files/redaction.ts';
+import { redactUnit } from '../../../source/host/files/unit-redaction.ts';
 
 const shownLines = (parts: readonly FilePart[]) => parts.flatMap(({ shown }) => shown.split('\n'));
 

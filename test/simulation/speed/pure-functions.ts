@@ -11,7 +11,8 @@ const pureFunctions: Readonly<Record<string, readonly string[]>> = {
   'host/files/environment-paths.ts': ['parseEnvironmentPaths', 'matchesFilePattern'],
   'host/files/host-specific-settings.ts': ['sharedOptions'],
   'host/files/file-diff.ts': ['fileDiff'],
-  'host/files/redaction.ts': ['redactUnit', 'redactEnvironmentFile'],
+  'host/files/redaction.ts': ['redactEnvironmentFile'],
+  'host/files/unit-redaction.ts': ['redactUnit'],
   'host/files/unit-directives.ts': [
     'parseDirectives',
     'effectiveDirectives',
