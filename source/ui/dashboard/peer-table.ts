@@ -3,6 +3,8 @@ import { width } from '../../base/text/width.ts';
 import { addedHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { describePeer, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
+import { isLive } from '../../cluster/members/moves.ts';
+import { currentReport } from '../../host/host-state.ts';
 import type { PeerTableContent } from '../body.ts';
 import { frameHeight, minFramedHeight, textWidth, thinPane } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
@@ -20,9 +22,13 @@ function tableTitle({ model: { view }, state: { filter } }: ScreenContext): stri
   return `peers${counts && `: ${counts}`}${filter && `; filtered by "${filter}"`}`;
 }
 
-/** Returns the text that lists the hosts that could be added. One that was removed as dead must be reset first, and is left out. */
+/**
+ * Returns the text that lists the hosts that could be added. It leaves out one that was removed as dead, which must be reset
+ * first, and one whose weave has links, such as a peer at its new address during a move.
+ */
 function describeSpares(view: ClusterView, room: number): string {
   const ids = view.outside
+    .filter((host) => !currentReport(host)?.connections.some(isLive))
     .map(({ peer }) => peer.address)
     .filter(
       (id) => !addedHosts(view.change).includes(id) && !view.removed.some(({ address }) => address === id),
