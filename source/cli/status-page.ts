@@ -17,7 +17,7 @@ import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import type { Fix } from '../findings/finding.ts';
 import { type Finding, fixCommand, remedyLines } from '../findings/finding.ts';
-import { collectFindings, describeHealth } from '../findings/index.ts';
+import { describeHealth, findingsInWorkOrder } from '../findings/index.ts';
 import { adviceGivenLock, isLocked, type LockView, lockLine } from '../session/change/lock-view.ts';
 import type { Status } from './read-status.ts';
 import { formatTable } from './text-table.ts';
@@ -70,5 +70,5 @@ export const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly
   ...describeAddressUse(view),
   `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.${hasFailed(lastTraffic) ? addClusterOptions(' To test again: weave-console traffic', view.naming) : ''}`,
   ...describeUnchecked(view).flatMap((text) => ['', withHostNames(view, text)]),
-  ...collectFindings(view).flatMap((finding) => findingLines(finding, view, lock)),
+  ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];

@@ -67,6 +67,8 @@ export type Finding = {
   readonly remedy: string;
   /** The remedy again, with each command on a line of its own. Screens and `status` show these instead. */
   readonly steps?: readonly string[];
+  /** Set if another finding has the cause of this one, and the repair. */
+  readonly isEffect?: true;
   /** The change that would help. */
   readonly suggestedChange?: Fix;
   /** The same change, set only if its checks allow it now, so that it can be offered. */

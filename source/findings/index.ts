@@ -19,7 +19,7 @@ import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
-import { reportAddressConflicts, reportNotPrimed } from './address-allocation.ts';
+import { reportAddressConflicts } from './address-conflicts.ts';
 import { reportAddressShortage } from './address-shortage.ts';
 import { reportBlockedUdp } from './blocked-udp.ts';
 import { LINK_FINDING_IDS, reportRefusedLinks, reportTcpFailures } from './broken-links.ts';
@@ -46,6 +46,7 @@ import {
   reportUnknownPeers,
   reportUnlistedHosts,
 } from './non-members.ts';
+import { reportNotPrimed } from './not-primed.ts';
 import { reportPendingRange, reportPendingSettings } from './pending-settings.ts';
 import { reportSeededApart } from './split.ts';
 import { reportStartObstacles } from './start-failures.ts';
@@ -197,6 +198,12 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
       ...(one.suggestedChange && offer(one.suggestedChange)),
     }));
 });
+
+/** Returns all findings in the order in which a person should work on them: worst first, but effects after all other problems. */
+export const findingsInWorkOrder = (view: ClusterView): readonly Finding[] => {
+  const rank = ({ severity, isEffect }: Finding) => (severity === 'info' ? 2 : isEffect ? 1 : 0);
+  return collectFindings(view).toSorted((a, b) => rank(a) - rank(b));
+};
 
 /** Returns when each current finding was first seen, keyed by its title. `before` is the result for the previous view. */
 export const trackFindingTimes = (

@@ -53,6 +53,7 @@ export const findingDocument = ({
   suggestedChange: _,
   steps: _steps,
   subject: _subject,
+  isEffect: _isEffect,
   fix,
   ...finding
 }: Finding): StatusDocument['findings'][number] => {

@@ -27,16 +27,22 @@ const FAILURE_IDS: Readonly<Record<TrafficFailure, string>> = {
   'no-tcp': 'traffic-tcp-blocked',
 };
 
+/** Whether no packet came back because weave has no link between the hosts. */
+const lacksLink = (context: FindingContext, { failure, hosts, partners }: FailureGroup): boolean =>
+  failure === 'none' &&
+  hosts.some((id) =>
+    (partners ?? context.directory.ids).some((other) => findMissingLink(context.missingLinks, id, other)),
+  );
+
 /** Returns the evidence and the advice for failed pairs whose hosts show no fault themselves. */
 const diagnose = (
   context: FindingContext,
-  { failure, hosts, partners }: FailureGroup,
+  group: FailureGroup,
 ): readonly [because: string, remedy: string] => {
-  const others = partners ?? context.directory.ids;
-  const udp = describeUdpPorts(context, hosts);
-  switch (failure) {
+  const udp = describeUdpPorts(context, group.hosts);
+  switch (group.failure) {
     case 'none':
-      return hosts.some((id) => others.some((other) => findMissingLink(context.missingLinks, id, other)))
+      return lacksLink(context, group)
         ? [
             'No test packet came back, and weave has no working link between these hosts.',
             'Repair that link first. Another finding names the cause.',
@@ -104,6 +110,7 @@ export const reportTrafficFailures = (context: FindingContext): readonly RawFind
         title: failureTitle(group),
         because,
         remedy: `${remedy} ${TEST_AGAIN}`,
+        ...(lacksLink(context, group) && { isEffect: true }),
       });
     }),
     ...reportDnsFailures(traffic),

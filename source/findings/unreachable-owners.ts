@@ -8,6 +8,7 @@ import { findWeavePort, udpPorts } from '../cluster/weave-port.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isRefused } from './broken-links.ts';
 import {
+  adviceWithCommands,
   type FindingContext,
   findingAbout,
   findMember,
@@ -178,6 +179,7 @@ export const reportUnreachableOwners = (context: FindingContext): readonly RawFi
   );
   const isUp = (owner: UnreachableOwner) => up.has(directory.byRef(owner) ?? '');
   const [cutOff, dead] = [lost.filter(isUp), lost.filter((owner) => !isUp(owner))];
+  const gone = [...dead, ...old];
   const alone = membersWhere(context, ({ ipam }) => ipam.phase === 'owners-unreachable');
   const isCutOff = parts.length > 0 && !alone.some((id) => main.includes(id));
   return [
@@ -191,9 +193,12 @@ export const reportUnreachableOwners = (context: FindingContext): readonly RawFi
       because: isCutOff
         ? `It is cut off from ${listNames(main)} and owns none.`
         : 'All owners of addresses are gone.',
-      remedy: isCutOff
-        ? 'Fix the network, and wait.'
-        : 'If the old owners are dead for good, remove each: weave-console remove-dead NAME.',
+      ...(isCutOff || gone.length === 0
+        ? { remedy: 'Fix the network, and wait.' }
+        : adviceWithCommands(
+            'If the old owners are dead for good, remove each:',
+            gone.map((owner) => `weave-console remove-dead ${directory.byOwner(owner) ?? owner.name}`),
+          )),
     }),
   ];
 };

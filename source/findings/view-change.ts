@@ -1,7 +1,14 @@
 import { healSplit } from '../change/procedures/heal.ts';
-import { changedHosts, type RunningChange } from '../cluster/cluster-view.ts';
-import type { Severity } from '../cluster/describe/peer-status.ts';
+import {
+  type ClusterView,
+  changedHosts,
+  type PeerView,
+  type RunningChange,
+} from '../cluster/cluster-view.ts';
+import { appearsDown, type Severity, type StyledText } from '../cluster/describe/peer-status.ts';
+import { currentReport } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
+import { type PeerState, stateFromReport } from '../host/peer-state.ts';
 
 /** What an event says about the absence of peers, which their hosts may tell, too. */
 export type Absence = {
@@ -39,4 +46,18 @@ export function mayBeEffectOf(change: RunningChange, event: ViewChange): boolean
   if (weight !== undefined) return weight === 'minor';
   if (absence?.kind === 'down' && peer !== null) return changedHosts(change).includes(peer);
   return peers.length === 0 || peers.some((id) => isTouchedBy(change, id));
+}
+
+/** Returns the event with this text, about one peer or the whole cluster. */
+export const toViewChange = (peer: HostAddress | null, { tone, text }: StyledText): ViewChange => ({
+  peer,
+  severity: tone === 'plain' ? 'info' : tone,
+  text,
+});
+
+/** Returns the state of a peer regardless of its links: one peer that dies degrades all others, until each was polled. */
+export function stateIgnoringLinks(peer: PeerView, view: ClusterView): PeerState | 'down' {
+  const report = currentReport(peer.host);
+  if (report !== null) return stateFromReport(report, true);
+  return appearsDown(peer, view) ? 'down' : peer.state;
 }

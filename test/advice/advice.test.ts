@@ -12,17 +12,14 @@ import { faults, mistakes, notFollowed, type Row, scenarios } from './situations
 
 // Advice is a promise: a person who does what a finding or a blocked plan says, and nothing else, gets rid of it.
 
-/** The advice of an effect, which sends a person to the finding of its cause. */
-const SEE_CAUSE = /^Repair that link first/;
-
 const adviceName = (site: Site, finding: Finding): string =>
-  SEE_CAUSE.test(finding.remedy) ? 'see the cause' : adviceOfFinding(site, finding).name;
+  finding.isEffect ? 'see the cause' : adviceOfFinding(site, finding).name;
 
 /** Follows the advice of the worst finding until none is left. No advice may be needed twice in a row. */
 const cureAll = async (site: Site): Promise<void> => {
   for (;;) {
     const findings = await site.findings();
-    const worst = findings.find(({ remedy }) => !SEE_CAUSE.test(remedy));
+    const worst = findings.find(({ isEffect }) => !isEffect);
     if (worst === undefined) return expect(findings).toEqual([]);
     const advice = adviceOfFinding(site, worst);
     expect(site.followed.at(-1), `${worst.title}. ${worst.remedy}`).not.toBe(advice.name);
@@ -118,9 +115,9 @@ describe('the advice of all findings helps after the fault', () => {
 });
 
 describe('the advice of all findings helps after the mistake:', () => {
-  it.each(Object.entries(mistakes))('%s', (_, { make, row }) =>
+  it.each(Object.entries(mistakes))('%s', (_, { on = 'healthy', peers = 3, make, row }) =>
     keepsPromises(async () => {
-      const site = await openSite('healthy', 3);
+      const site = await openSite(on, peers);
       await site.complete(Promise.resolve(make(site.stage)));
       await site.pass(120_000);
       return site;

@@ -49,5 +49,16 @@ export const byHand: readonly Work[] = [
     says: /^Add --no-restart after weave launch/,
     work: onEach((machine) => replaceIn(machine, hostPaths.unit, /weave launch/, '$& --no-restart')),
   },
+  { name: 'switch it on', says: /^Check that the host is up/, work: cure('boot') },
+  {
+    name: 'remove containers',
+    says: /^Remove containers that are no longer needed/,
+    work: async ({ stage }) => {
+      for (const { host } of stage.peers) {
+        host.containers.length = 0;
+        host.weaver?.allocated.splice(0);
+      }
+    },
+  },
   { name: 'mend SSH', says: /^Check the routes and the VPN/, work: ({ clock }) => clock.sleep(MUTE_LASTS) },
 ];

@@ -4,7 +4,7 @@ import { standInScript } from '../../source/demo/sandbox/scripts.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import type { Stage } from '../../source/demo/stage.ts';
 import { runContainer } from '../../source/demo/world/containers.ts';
-import { takeOverAddresses } from '../../source/demo/world/ipam.ts';
+import { prime, takeOverAddresses } from '../../source/demo/world/ipam.ts';
 
 /**
  * What a console finds in a situation: each finding's id, and what its advice leads a person to do. That is a change as it is
@@ -81,10 +81,35 @@ const onAll = (work: (machine: Machine) => void) => (stage: Stage) => stage.peer
 const install: Work = (machine, stage) => stage.install(machine);
 const password = setting('WEAVE_PASSWORD=typed-in-by-hand');
 
-/** What people do by hand to three healthy peers and the spare h4. The demo has no scenario for these. */
-export const mistakes: Readonly<
-  Record<string, { readonly make: (stage: Stage) => unknown; readonly row: Row }>
-> = {
+const primeHere: Work = ({ host }, { world }) => host.weaver && prime(world, host.weaver);
+
+/** Primes h1 as a cluster of one, so that it owns all addresses, and lets the others join. `edit` changes the file of each. */
+const primeAlone = async (stage: Stage, edit: (machine: Machine) => void = () => {}): Promise<void> => {
+  const pass = (time: number) => new Promise<void>((resolve) => stage.world.after(time, resolve));
+  for (const machine of stage.peers) await machine.stop();
+  await on(
+    'h1',
+    (machine) => stage.writeList(machine, stage.addresses.slice(0, 1)),
+    edit,
+    restart,
+    primeHere,
+  )(stage);
+  await pass(2000);
+  for (const { host } of stage.peers)
+    await on(host.id, (machine) => stage.writeList(machine), edit, restart)(stage);
+  await pass(60_000);
+};
+
+/** Something that people do by hand to the peers of the scenario `on`. By default these are three healthy ones, and h4 is a spare. */
+type Mistake = {
+  readonly on?: ScenarioName;
+  readonly peers?: number;
+  readonly make: (stage: Stage) => unknown;
+  readonly row: Row;
+};
+
+/** The mistakes for which the demo has no scenario. */
+export const mistakes: Readonly<Record<string, Mistake>> = {
   'a password in one file': { make: on('h2', password), row: ['password-mismatch: sync h1'] },
   'a password in all files': { make: onAll(password), row: ['password-mismatch: restart --together'] },
   'one peer restarted with a password': {
@@ -173,6 +198,78 @@ export const mistakes: Readonly<
     }),
     row: ['container-off-bridge: ip link set vethwepl70007 master weave up'],
   },
+  'prime on a peer with too long a list': {
+    on: 'idle',
+    peers: 5,
+    make: async (stage) => {
+      for (const machine of stage.peers.slice(3)) await machine.stop();
+      await on(
+        'h1',
+        (machine) => stage.writeList(machine, [...stage.addresses, '10.0.0.8', '10.0.0.9']),
+        restart,
+        primeHere,
+      )(stage);
+    },
+    row: [
+      'tcp-refused: restart h4',
+      'awaiting-consensus: restart h4',
+      'quorum-too-big: sync h2',
+      'list-drift: sync h2',
+      'list-drift: sync h2',
+    ],
+  },
+  'prime with a list that was twice too long, and is corrected': {
+    on: 'idle',
+    make: async (stage) => {
+      await on(
+        'h1',
+        (machine) => stage.writeList(machine, [...stage.addresses, '10.0.0.7', '10.0.0.8', '10.0.0.9']),
+        restart,
+        primeHere,
+        (machine) => stage.writeList(machine),
+      )(stage);
+    },
+    row: ['awaiting-consensus: see the cause', 'quorum-too-big: restart h1', 'list-drift: restart h1'],
+  },
+  'prime on a lone peer with too short a list': {
+    on: 'idle',
+    peers: 5,
+    make: async (stage) => {
+      for (const machine of stage.peers) await machine.stop();
+      await on(
+        'h1',
+        (machine) => stage.writeList(machine, stage.addresses.slice(0, 3)),
+        restart,
+        primeHere,
+      )(stage);
+    },
+    row: [
+      'tcp-refused: restart h2',
+      'awaiting-consensus: restart h2',
+      'quorum-too-small: sync h2',
+      'list-drift: sync h2',
+    ],
+  },
+  'a range that is nearly used up': {
+    on: 'idle',
+    make: async (stage) => {
+      await primeAlone(stage, option('--ipalloc-range=10.99.0.0/27'));
+      const { world, host } = stage.machine('h1');
+      for (let at = 0; at < 28; at++)
+        runContainer(world, host, { name: `web-${at}`, method: 'proxy', restartPolicy: 'no' });
+    },
+    row: ['range-full: remove containers'],
+  },
+  'the only owner of addresses switched off': {
+    on: 'idle',
+    make: (stage) => primeAlone(stage).then(() => stage.world.powerOff('h1')),
+    row: ['all-owners-unreachable: remove-dead h1', 'owner-unreachable: remove-dead h1'],
+  },
+  'a peer without addresses switched off': {
+    on: 'idle',
+    make: (stage) => primeAlone(stage).then(() => stage.world.powerOff('h3')),
+    row: ['tcp-no-route: switch it on'],
+  },
   'a peer reinstalled': {
     make: on(
       'h2',
@@ -202,16 +299,9 @@ export const notFollowed: Readonly<Record<string, readonly string[]>> = {
     'clock-skew',
     'link-refused',
     'tcp-timeout',
-    'tcp-no-route',
     'file-misread',
     'list-unresolvable',
     'range-overlap',
-  ],
-  'no situation here leads to it yet': [
-    'quorum-too-big',
-    'quorum-too-small',
-    'all-owners-unreachable',
     'address-wait',
-    'range-full',
   ],
 };

@@ -138,7 +138,7 @@ export const configuredConsensus = (facts: HostFacts | null | undefined): number
 };
 
 /** A quorum that doesn't fit the cluster. `isSmall`: a minority of the peers could make a cluster of their own. */
-type WrongQuorum = {
+export type WrongQuorum = {
   readonly isSmall: boolean;
   readonly quorum: number;
   /** The whole explanation: how many peers prime needs, why, and what to do. */

@@ -1,7 +1,5 @@
-import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
-import type { Finding } from '../../findings/finding.ts';
-import { collectFindings } from '../../findings/index.ts';
+import { collectFindings, findingsInWorkOrder } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { findFixKey } from '../keys/index.ts';
 import { firstLines, type PaneContent, textWidth } from '../pane-content.ts';
@@ -12,11 +10,6 @@ import { line, span } from '../text/spans.ts';
 
 /** The worst finding in its pane, and the key that the pane offers for it. */
 export type Problem = { readonly pane: PaneContent; readonly key: string | null };
-
-/** Whether a finding is traffic that fails for lack of a link. The finding about that link has the cause and the repair. */
-const isEffectOfLinks = ({ peers: all }: ClusterView, { id, peers }: Finding): boolean =>
-  id === 'traffic-blocked' &&
-  all.some(({ id: peer, links }) => peers.includes(peer) && links.established < links.expected);
 
 /**
  * Returns the worst finding in at most `room` lines of text, with the titles of the next ones if there is room. Returns
@@ -29,11 +22,9 @@ export function findProblem(
   target: HostAddress | null,
 ): Problem | null {
   const { view } = context.model;
-  const problems = collectFindings(view).filter(({ severity }) => severity !== 'info');
-  const [gravest] = problems;
-  if (gravest === undefined) return null;
-  const worst = problems.find((finding) => !isEffectOfLinks(view, finding)) ?? gravest;
-  const others = problems.filter((finding) => finding !== worst);
+  const [worst, ...others] = findingsInWorkOrder(view).filter(({ severity }) => severity !== 'info');
+  const [gravest] = collectFindings(view);
+  if (worst === undefined || gravest === undefined) return null;
   const draw = (isSpaced: boolean) => findingLines(context, worst, textWidth(width), target, isSpaced);
   const spaced = draw(true);
   const whole = spaced.length <= room ? spaced : draw(false);

@@ -4,7 +4,7 @@ import { displayName, hostDisplayName, withHostNames } from '../../cluster/descr
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { describeUnchecked } from '../../cluster/traffic/describe.ts';
 import { type Finding, remedyLines } from '../../findings/finding.ts';
-import { collectFindings } from '../../findings/index.ts';
+import { findingsInWorkOrder } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
 import { adviceGivenLock } from '../../session/change/lock-view.ts';
@@ -89,7 +89,7 @@ const findingsTitle = (findings: readonly Finding[]): string => {
 
 /** Draws the screen that lists all findings. */
 export function findingsScreen(context: ScreenContext): Drawing {
-  const findings = collectFindings(context.model.view);
+  const findings = findingsInWorkOrder(context.model.view);
   const target =
     findings.map((finding) => findFixKey(context, finding)?.target ?? null).find((id) => id !== null) ?? null;
   const lines = findings.flatMap((finding) => [

@@ -1,68 +1,10 @@
 import { listNames } from '../base/text/formatting.ts';
-import { primePeer } from '../change/procedures/prime.ts';
 import { resetPeer } from '../change/procedures/reset.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
-import { configuredConsensus, findWrongQuorum } from '../cluster/ipam/election.ts';
 import { groupByOwnership } from '../cluster/ipam/owners.ts';
 import { isProvenConflict, type RingConflict } from '../cluster/ipam/ring-conflicts.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import {
-  excerpt,
-  type FindingContext,
-  findingAbout,
-  findMember,
-  inConfigOrder,
-  membersWhere,
-  type RawFinding,
-  suggestChange,
-} from './finding.ts';
-
-/** Reports that no addresses are allocated: nobody ran prime, prime waits for peers, or it has the wrong quorum. */
-export const reportNotPrimed = (context: FindingContext): readonly RawFinding[] => {
-  const { peers } = context;
-  const { phase, quorum, known } = context.quorum.ipam;
-  const { configured, majority } = context.quorum.mesh;
-  const electors = peers.filter(({ ipam }) => ipam.phase === 'awaiting-consensus');
-  const waiting = electors.map(({ id }) => id);
-  const idle = phase === 'idle' ? membersWhere(context, ({ report }) => report !== null) : [];
-  const isShort = phase === 'awaiting-consensus' && quorum !== null && known !== null && known < quorum;
-  const absent = membersWhere(context, ({ id }) => !electors.some(({ reported }) => reported?.sees.has(id)));
-  const stopped = absent.find((id) => findMember(context, id)?.state === 'stopped');
-  return [
-    ...findingAbout(idle, {
-      id: 'not-primed',
-      title: 'Not primed yet',
-      because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
-      remedy: 'When all peers are up, run weave prime on one of them.',
-      // Prime on a peer outside the largest group may wait forever.
-      suggestedChange: suggestChange(
-        'prime',
-        idle.find((id) => context.quorum.mesh.cliques[0]?.includes(id)) ?? idle[0],
-      ),
-    }),
-    ...findingAbout(isShort ? waiting : [], {
-      id: 'awaiting-consensus',
-      title: `Prime is waiting: ${known} of ${quorum} needed peers up`,
-      because:
-        absent.length > 0
-          ? `${listNames(waiting)} can't see ${listNames(absent)}.`
-          : `${listNames(waiting)} sees all peers, and still counts ${known}.`,
-      remedy: `Start or reconnect ${absent.length > 0 ? listNames(absent) : 'the missing peers'}. The prime then finishes by itself.`,
-      suggestedChange: suggestChange(restartPeer.kind, stopped) ?? suggestChange(primePeer.kind, waiting[0]),
-    }),
-    ...electors.flatMap(({ id, report, facts }) => {
-      const wrong = report && findWrongQuorum(report, id, id, configured, configuredConsensus(facts));
-      if (!wrong) return [];
-      return findingAbout([id], {
-        id: wrong.isSmall ? 'quorum-too-small' : 'quorum-too-big',
-        title: `Wrong quorum on ${id}: ${wrong.quorum}, not ${majority}`,
-        because: `Prime counts wrong: ${wrong.because}.${wrong.isSmall ? ' A minority could make a cluster of its own.' : ''}`,
-        remedy: wrong.remedy,
-        suggestedChange: suggestChange(restartPeer.kind, id),
-      });
-    }),
-  ];
-};
+import { excerpt, type FindingContext, inConfigOrder, type RawFinding, suggestChange } from './finding.ts';
 
 /** Returns the peers that name another owner of a range than the majority does; none if no majority agrees. */
 const minorityAbout = (context: FindingContext, token: string): readonly HostAddress[] => {
