@@ -136,7 +136,7 @@ describe('password', () => {
     expect(restarts(site).sort()).toEqual([h1, h2, h3, h3]);
     expect(change.snapshot().log.findLast(({ kind }) => kind === 'intent')).toMatchObject({
       on: h3,
-      confirmed: { question: 'Restart weave only on h3?', shown: [{ hosts: [h3] }] },
+      confirmed: { question: 'Retry the restart on h3?', shown: [{ hosts: [h3] }] },
     });
   });
 

@@ -63,7 +63,7 @@ export const restartTogetherStep = (
   const action = parallelAction(
     hosts,
     (host, context) => (outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host)),
-    { retry: { isDone: isBack, title: (rest) => `Restart weave only on ${listNames(rest)}` } },
+    { retry: { isDone: isBack, title: (rest) => `Retry the restart on ${listNames(rest)}` } },
   );
   return step({
     id,
