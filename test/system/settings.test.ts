@@ -198,6 +198,37 @@ describe('set', () => {
     await run(anna, request('set', { unset: ['WEAVE_MTU'] }), anyWarning);
     expect(mtus()).toEqual(three.map(() => 65_535));
   });
+
+  it('hands over which of the MTU and the restart is done', async () => {
+    await openSite({ peers: 3 });
+    const change = await begin(openConsole(), request('set', { settings: ['WEAVE_MTU=1300'] }));
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, `set:${h1}`), group: true });
+    change.send({ kind: 'confirmed', confirmationId: await asked(change, 'mtu') });
+    await asked(change, 'restart');
+    change.send({ kind: 'pause' });
+    await change.ended;
+    expect(change.snapshot().log.at(-1)).toMatchObject({
+      handover: {
+        done: ['Set WEAVE_MTU on 3 peers', 'Set the MTU on 3 hosts'],
+        notDone: ['Restart weave on 3 peers together', 'Final check'],
+      },
+    });
+  });
+
+  it('asks for a reboot, and offers no way around it, if a restart would keep the old bridge', async () => {
+    await openSite({ peers: 3 });
+    const change = await begin(openConsole(), request('set', { settings: ['WEAVE_NO_BRIDGED_FASTDP=1'] }));
+    for (const id of [`set:${h1}`, `stop:${h1}`])
+      change.send({ kind: 'confirmed', confirmationId: await asked(change, id) });
+    await asked(change, `work:${h1}`);
+    const { run: now, steps } = change.snapshot();
+    change.send({ kind: 'pause' });
+    expect(steps[now.at]).toMatchObject({
+      title: `Reboot ${h1}`,
+      action: { instruction: `Reboot ${h1} now.` },
+      optional: undefined,
+    });
+  });
 });
 
 describe('a plan', () => {

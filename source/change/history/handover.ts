@@ -35,7 +35,8 @@ export const summarizeProgress = (run: Run): Progress => {
         .flatMap(({ title, steps }) => {
           const part = steps.filter((step) => stepProgress(run, step, phases.get(step)) === state);
           if (part.length === steps.length) return title;
-          return hostCount(part) > 1
+          // The title of a stage with a parallel step says more than a part of it does.
+          return hostCount(part) > 1 && steps.every(({ on }) => on !== null)
             ? `${stepsTitle(run, part)} (${formatStepHosts(run, part)})`
             : part.map((step) => step.title);
         })

@@ -60,7 +60,8 @@ const buildChecklist = ({
       edit: () => assignVariables(values),
     });
 
-  const rolling = rollingRestart(members, { pauseForReboot: rollout === 'reboot' });
+  const mustReboot = rollout === 'reboot';
+  const rolling = rollingRestart(members, { pauseForReboot: mustReboot, mustReboot });
   const turn = (peer: HostConfig, steps: readonly Step[]): readonly Step[] => {
     const [id, [stop]] = [peer.address, steps];
     const group = stop?.group && { ...stop.group, title: () => `${what} on ${id} and restart it` };
@@ -76,8 +77,6 @@ const buildChecklist = ({
         ...one,
         group,
         optional: undefined,
-        action:
-          one.action.kind === 'human' ? { ...one.action, instruction: `Reboot ${id} now.` } : one.action,
         autoSkipReason: (saved: SavedState) => unlessSettled([id])(saved),
         postconditions: [
           ...one.postconditions,

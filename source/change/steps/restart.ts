@@ -52,6 +52,8 @@ export type Restart = {
   readonly absent?: readonly HostAddress[];
   /** Set if this is one of several restarts in a change. Its step ids are then `stop:ADDRESS` instead of `stop`. */
   readonly isTurn?: true;
+  /** Set if the manual work must be a reboot, because a restart of weave would not be enough. */
+  readonly mustReboot?: boolean;
 };
 
 /** Returns the id of a restart's step, with the peer's address if the change restarts several peers. */
@@ -190,11 +192,14 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
 /** Returns the optional manual step in which the operator patches or reboots the host while weave is stopped. */
 const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
   const id = restart.peer.address;
+  const otherwise = restart.mustReboot
+    ? ''
+    : ', or do other work there. To restart only weave, skip this step';
   const warning =
     savedDockerUpdateNotice(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
   return step({
     id: stepId('work', restart),
-    title: `Patch or reboot ${id}`,
+    title: `${restart.mustReboot ? 'Reboot' : 'Patch or reboot'} ${id}`,
     why: 'Weave is stopped there. The other peers keep running.',
     on: id,
     optional: 'no reboot is needed',
@@ -203,7 +208,7 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
     preconditions: [stoppedBeforeReboot(id)],
     action: {
       kind: 'human',
-      instruction: `Reboot ${id} now, or do other work there. To restart only weave, skip this step.${warning === null ? '' : ` ${warning}`}`,
+      instruction: `Reboot ${id} now${otherwise}.${warning === null ? '' : ` ${warning}`}`,
       when: 'the reboot has begun: wait for it',
     },
     postconditions: [hasRebooted(id)],

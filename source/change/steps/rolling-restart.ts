@@ -34,11 +34,11 @@ export const restartWarnings = (id: HostAddress): readonly Check[] => [
  */
 export const rollingRestart = (
   members: readonly HostConfig[],
-  { pauseForReboot }: { readonly pauseForReboot: boolean },
+  { pauseForReboot, mustReboot }: { readonly pauseForReboot: boolean } & Pick<Restart, 'mustReboot'>,
 ) => {
   const all = hostAddresses(members);
   const turns = members.map(
-    (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true }),
+    (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true, mustReboot }),
   );
   const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all));
   return {
