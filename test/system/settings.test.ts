@@ -157,6 +157,9 @@ describe('set', () => {
     // At the first peer, the answer for the rest covers only that peer.
     change.send({ kind: 'confirmed', confirmationId: await asked(change, `set:${h1}`), rest: true });
     const confirmationId = await asked(change, `set:${h2}`);
+    expect(
+      change.snapshot().log.find((entry) => entry.kind === 'intent')?.confirmed?.shown[0]?.lines,
+    ).toEqual(['+ WEAVE_DEBUG="1"', expect.stringMatching(/^\+ NOTE=.*#ü/)]);
     expect(files(site).map((text) => text?.includes('WEAVE_DEBUG'))).toEqual([true, false, false]);
     change.send({ kind: 'confirmed', confirmationId, rest: true });
     expect(await drive(change, { waits: () => true })).toMatchObject({ how: 'finished' });
@@ -225,7 +228,9 @@ describe('set', () => {
     change.send({ kind: 'pause' });
     expect(steps[now.at]).toMatchObject({
       title: `Reboot ${h1}`,
-      action: { instruction: `Reboot ${h1} now.` },
+      action: {
+        instruction: `Reboot ${h1} now. Careful with updates: weave 2.8.1 won't start on Docker 25 or later.`,
+      },
       optional: undefined,
     });
   });
@@ -270,6 +275,13 @@ describe('a plan', () => {
       (site) =>
         editAll(site, hostPaths.environmentFile, (text) => text.replace('PEERS="', 'PEERS="--mtu 1400 ')),
       'launched with --mtu, which wins over WEAVE_MTU',
+    ],
+    [
+      'a digit too many in the MTU',
+      'set',
+      { settings: ['WEAVE_MTU=13000'] },
+      () => {},
+      'warn An MTU of 13000 is too large',
     ],
     [
       'a mistyped name',

@@ -91,7 +91,10 @@ export const valuesReachWeave = (ids: readonly HostAddress[], values: Assignment
     }),
   );
 
-/** Warns of variables that neither weave nor any unit reads, and of a new port that a firewall may block. */
+/** The largest MTU whose packets fit into jumbo frames of 9000 bytes, with the 84 bytes that fast datapath may add. */
+const JUMBO_MTU = 8916;
+
+/** Warns of variables that neither weave nor any unit reads, of a new port that a firewall may block, and of too large an MTU. */
 export const warnOfDoubtfulValues = (ids: readonly HostAddress[], values: Assignments): Check =>
   readsHosts(
     ids,
@@ -103,17 +106,22 @@ export const warnOfDoubtfulValues = (ids: readonly HostAddress[], values: Assign
             passedVariables(facts).names.includes(name) ||
             (values.get(name) === null && analyzeStartup(facts).variables.has(name)),
         );
-      const port = Number(values.get('WEAVE_PORT'));
+      const [port, mtu] = [Number(values.get('WEAVE_PORT')), Number(values.get('WEAVE_MTU'))];
       return mergeIssues([
         ...[...values.keys()].map((name) => {
           if (weaveSettings.has(name) || isUsed(name)) return null;
           const nearest = nearestSetting(name);
           return warn(
-            `Neither weave nor its unit reads ${name}.${nearest ? ` Did you mean ${nearest}?` : ''}`,
+            `Neither weave nor its unit reads ${name}.${nearest ? ` Did you mean ${nearest}? Then cancel, and correct the name.` : ''}`,
           );
         }),
         port
           ? warn(`The firewalls between the hosts must let ${port}/tcp and ${port}-${port + 1}/udp through.`)
+          : null,
+        mtu > JUMBO_MTU
+          ? warn(
+              `An MTU of ${mtu} is too large even for jumbo frames, which allow ${JUMBO_MTU}. Weave would use sleeve, not its fast datapath.`,
+            )
           : null,
       ]);
     }),

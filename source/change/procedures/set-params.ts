@@ -23,6 +23,7 @@ const whyRefused = (name: string, value: string | null): string | undefined => {
   if (isHostSpecific({ name, value }))
     return `${name}=${value} fits one host only, and set gives all hosts the same value.`;
   const takes = weaveSettings.get(name)?.takes;
+  if (takes === 'switch' && /\s/.test(value)) return `Weave takes ${name} as a switch, as in ${name}=1.`;
   if (takes === 'switch')
     return /^(?:0|false|no|off|)$/i.test(value)
       ? `Weave takes ${name} as a switch. To turn it off, use --unset ${name}.`
@@ -80,18 +81,39 @@ const declared = defineParams({
   },
 });
 
+/** Matches one `NAME=VALUE` of a typed line. The value is wholly in quotes, or has no blank. */
+const TYPED_SETTING = /\s*([A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(\S*))(?=\s|$)/gy;
+
+/**
+ * Splits a typed line into settings. Only the quotes around a whole value are dropped. A line that is no list of settings is
+ * one setting, exactly as typed, and so are options such as `WEAVE_DOCKER_ARGS=-e A=1`.
+ */
+const splitTypedSettings = (line: string): readonly string[] => {
+  const found = [...line.matchAll(TYPED_SETTING)];
+  const isList =
+    found.map(([text]) => text).join('') === line &&
+    !found.slice(0, -1).some(([, , , , bare]) => bare !== undefined && /^["'-]/.test(bare));
+  if (isList) return found.map(([, name, double, single, bare]) => `${name}=${double ?? single ?? bare}`);
+  const [, ...later] = line.split(/\s+/).map((word) => word.replace(/=.*/, ''));
+  if (later.some((word) => word === '--unset' || weaveSettings.has(word)))
+    throw refuse(
+      'It is not clear where a value ends. Put a value with blanks in quotes, and give --unset a change of its own.',
+    );
+  return [line];
+};
+
 /** The parameters of `set`. */
 export const setParams: ParamsSpec<SettingsChange> = {
   ...declared,
   prompt: {
     about: () => [
-      'Change a setting of weave on all peers. Type NAME=VALUE, or --unset NAME.',
+      'Change settings of weave on all peers. Type NAME=VALUE for each, or --unset NAME.',
       `Weave reads ${[...weaveSettings.keys()].join(', ')}.`,
     ],
     label: 'Setting',
     toArguments: (answer) =>
       answer.startsWith('--unset ')
         ? { unset: answer.split(/\s+/).slice(1) }
-        : { settings: answer === '' ? [] : [answer.replace(/=(["'])(.*)\1$/, '=$2')] },
+        : { settings: splitTypedSettings(answer.trim()) },
   },
 };

@@ -58,6 +58,7 @@ const buildChecklist = ({
       name: 'set',
       title: `${what} on ${peer.address}`,
       edit: () => assignVariables(values),
+      typed: values,
     });
 
   const mustReboot = rollout === 'reboot';

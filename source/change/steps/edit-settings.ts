@@ -1,6 +1,6 @@
 import { findFile } from '../../cluster/host-layout.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { restoreBackup, type SettingsEdit } from '../../host/startup/settings-edit.ts';
+import { type Assignments, restoreBackup, type SettingsEdit } from '../../host/startup/settings-edit.ts';
 import { fileUnchangedCodes } from '../../remote/edit-file.ts';
 import { type Check, type CheckContext, readsHosts, readsOn, withReads } from '../checks/check.ts';
 import { fileWritten } from '../checks/copied-files.ts';
@@ -20,6 +20,8 @@ type EditOptions = Partial<Step> & {
   readonly edit: (context: CheckContext) => SettingsEdit | null;
   /** Returns whether a file with this text gets mode 600. */
   readonly isPrivate?: (text: string, context: CheckContext) => boolean;
+  /** The values of the edit that are no secret, which the diff shows. */
+  readonly typed?: Assignments;
   /** What must be read for the edit, besides the usual facts of the host. */
   readonly reads?: Check['reads'];
 };
@@ -28,7 +30,7 @@ type EditOptions = Partial<Step> & {
 export const editSettingsSteps = (
   run: string,
   peer: HostConfig,
-  { name, edit, isPrivate, reads = [], preconditions = [], ...given }: EditOptions,
+  { name, edit, isPrivate, typed, reads = [], preconditions = [], ...given }: EditOptions,
 ): readonly Step[] =>
   [peer.environmentFile, ...(peer.layout?.environmentFiles ?? [])].map((path, index) => {
     const id = peer.address;
@@ -41,6 +43,7 @@ export const editSettingsSteps = (
     const { written, command, ...effects } = environmentFileEdit(run, id, {
       path,
       text,
+      typed,
       isPrivate: (_, context) => mustBePrivate(context),
     });
     const isEditable = hostCheck(id, `file:${id}`, `The file on ${id} can be edited`, (_, context) => {

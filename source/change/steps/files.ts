@@ -3,11 +3,13 @@ import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
 import { Secret } from '../../base/text/secret.ts';
 import { findFile } from '../../cluster/host-layout.ts';
 import { withPeerList } from '../../host/files/environment-edit.ts';
+import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
 import { fileDiff, type WrittenFile } from '../../host/files/file-diff.ts';
 import { type FilePart, redactEnvironmentFile } from '../../host/files/redaction.ts';
 import { type FileState, type HostFacts, hasByteOrderMark } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { withEnvironmentFile } from '../../host/predicted-facts.ts';
+import type { Assignments } from '../../host/startup/settings-edit.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
 import type { Command } from '../../remote/command.ts';
 import { fileUnchangedCodes, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
@@ -30,6 +32,12 @@ import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.t
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
 const BYTE_ORDER_MARK_PART: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
+/** Returns the part without redaction if it only sets a variable to its `typed` value. */
+const showIfTyped = (part: FilePart, typed: Assignments): FilePart => {
+  const [entry, second] = parseEnvironmentFile(part.text).entries;
+  return entry && !second && typed.get(entry.name) === entry.value ? { ...part, shown: part.text } : part;
+};
+
 /** Which environment file to write, and with what text. */
 type FileEditOptions = {
   /** The path of the file. The default is the file with the peer list. */
@@ -38,6 +46,8 @@ type FileEditOptions = {
   readonly text: (context: CheckContext) => string | null;
   /** Returns whether the file gets mode 600 even if it exists with another, because a secret is written into it. */
   readonly isPrivate?: (file: WrittenFile, context: CheckContext) => boolean;
+  /** The values that a person typed, and that are no secret. The diff shows them even if it would hide their variable. */
+  readonly typed?: Assignments;
   /** Returns the model of the new file: the facts whose unit says which variables go to weave, and the file whose mode to use. */
   readonly like?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
@@ -49,7 +59,7 @@ type FileEditOptions = {
 export const environmentFileEdit = (
   run: string,
   id: HostAddress,
-  { path, text: buildText, like, isPrivate }: FileEditOptions,
+  { path, text: buildText, like, isPrivate, typed }: FileEditOptions,
 ) => {
   const currentFile = (context: CheckContext) => {
     const { facts } = lookUpHost(context, id);
@@ -64,7 +74,10 @@ export const environmentFileEdit = (
       ...(hasByteOrderMark(own) ? [BYTE_ORDER_MARK_PART] : []),
       ...redactEnvironmentFile(own.content?.reveal() ?? '', passed),
     ];
-    const file = { text: new Secret(text), diff: fileDiff(before, redactEnvironmentFile(text, passed)) };
+    const after = redactEnvironmentFile(text, passed).map((part) =>
+      typed ? showIfTyped(part, typed) : part,
+    );
+    const file = { text: new Secret(text), diff: fileDiff(before, after) };
     const { lines } = file.diff;
     return lines.length > 0 && own.mode && own.mode !== '600' && isPrivate?.(file, context)
       ? { ...file, diff: { ...file.diff, lines: [...lines, `- (mode ${own.mode})`, '+ (mode 600)'] } }

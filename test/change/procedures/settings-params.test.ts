@@ -61,6 +61,11 @@ describe('the arguments of set', () => {
     ['the version', { settings: ['WEAVE_VERSION=2.9.0'] }, 'Use weave-console upgrade'],
     ["one host's address", { settings: ['WEAVE_STATUS_ADDR=10.0.0.1:6782'] }, 'fits one host only'],
     ['an MTU that is no number', { settings: ['WEAVE_MTU=1300;reboot'] }, 'from 576 to 65535'],
+    [
+      'a second setting inside a switch',
+      { settings: ['WEAVE_DEBUG=1 WEAVE_MTU=1300'] },
+      'as in WEAVE_DEBUG=1',
+    ],
     ['a switch that 0 would turn on', { settings: ['WEAVE_NO_FASTDP=0'] }, 'use --unset WEAVE_NO_FASTDP'],
     [
       'rollouts that exclude each other',
@@ -79,6 +84,29 @@ describe('the arguments of set', () => {
     ['weave_debug', 'WEAVE_DEBUG'],
     ['RACK', undefined],
   ])('suggest for %s: %s', (name, nearest) => expect(nearestSetting(name)).toBe(nearest));
+});
+
+describe('a line typed at the prompt of set', () => {
+  const typed = (line: string) => setParams.prompt?.toArguments(line);
+
+  it.each([
+    ['nothing', ' ', []],
+    ['two settings', 'WEAVE_DEBUG=1  WEAVE_MTU=1300 ', ['WEAVE_DEBUG=1', 'WEAVE_MTU=1300']],
+    ['values in quotes', `A="b 'c'" D='-e "F"=1' G=`, [`A=b 'c'`, 'D=-e "F"=1', 'G=']],
+    ['a value with blanks', 'WEAVE_DOCKER_ARGS=--memory 1g', ['WEAVE_DOCKER_ARGS=--memory 1g']],
+    ['an option that takes an assignment', 'WEAVE_DOCKER_ARGS=-e A=1', ['WEAVE_DOCKER_ARGS=-e A=1']],
+    ['quotes inside a value', `WEAVE_DOCKER_ARGS=--label a='b c'`, [`WEAVE_DOCKER_ARGS=--label a='b c'`]],
+    ['quotes at the end of a value', 'NOTE=owner="ops"', ['NOTE=owner="ops"']],
+    ['a single quote', "NOTE=it's", ["NOTE=it's"]],
+  ])('may have %s', (_, line, settings) => expect(typed(line)).toEqual({ settings }));
+
+  it.each([
+    ['a setting after a value with blanks', 'WEAVE_DOCKER_ARGS=--memory 1g WEAVE_MTU=1300'],
+    ['a setting after an open quote', 'NOTE="a WEAVE_MTU=1300'],
+    ['--unset after a setting', 'NOTE=a --unset WEAVE_MTU'],
+  ])('is refused with %s', (_, line) =>
+    expect(() => typed(line)).toThrow('It is not clear where a value ends.'),
+  );
 });
 
 describe('a new password', () => {
