@@ -70,7 +70,7 @@ const replacementReason = (old: HostAddress, next: HostAddress, known: KnownClus
     return `${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. To add a host: weave-console add ${next}`;
   if (next !== old) return newHostsReason([next], known);
   return runsWeave(peer.host)
-    ? `${name} is named twice, and weave runs there. A host can replace itself only after a new installation, before weave starts.`
+    ? `${name} can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`
     : null;
 };
 

@@ -51,7 +51,7 @@ it.each<[string, ChangeKind, readonly string[], string | null]>([
     'a running peer as its own successor',
     'replace-reinstalled-peer',
     [a, a],
-    `a (${a}) is named twice, and weave runs there. A host can replace itself only after a new installation, before weave starts.`,
+    `a (${a}) can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`,
   ],
   ['no new host', 'replace-peer', [a], 'replace: which new host?'],
   ['a new host for a dead peer', 'replace-dead-peer', [dead, spare], null],

@@ -72,6 +72,8 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
     ...(accepted === 0 ? [] : [`${plural(accepted, 'warning')} accepted`]),
     ...(overridden === 0 ? [] : [`${overridden} overridden`]),
   ];
+  const turns = stages.filter(({ steps }) => steps[0]?.group?.isTurn).length;
+  const rest = turns > 1 ? ', or all the rest at once after the first peer' : '';
   const isLocal = run.procedure.addressChange !== undefined;
   const confirms = [isLocal ? 'No peer needs a change.' : 'No change is needed.', 'You confirm this step.'][
     stages.length
@@ -89,7 +91,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
         return line(`${number}  ${title}${work}`.trimEnd(), { indent: 2, keep: true });
       }),
       '',
-      `${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps.`}`,
+      `${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps${rest}.`}`,
       ...(ticket === null ? [] : [`Ticket or reason: ${ticket || 'none'}`]),
     ],
     stages.length === 0 && !isLocal

@@ -1,10 +1,11 @@
+import { clean } from '../../base/text/clean.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { portSuffix } from '../../host/address.ts';
 import { type HostConfig, withNewAddress } from '../../host/inventory.ts';
 import { weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses.ts';
 import { type CheckContext, onlyInPlan } from '../checks/check.ts';
-import { findSilentPeers } from '../checks/host-lookup.ts';
+import { findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
 import { linkedWithAllPeers } from '../checks/links.ts';
 import {
   dialsNewAddress,
@@ -81,6 +82,10 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
   return {
     title: `Move ${from} to the new address ${to}`,
     about: [`Nothing restarts.${id === to ? ' At the end, the config here has the new address, too.' : ''}`],
+    aboutHosts: (context) => {
+      const name = lookUpHost(context, id).facts?.hostname;
+      return name ? [`The host at the new address is called ${clean(name, 80)}.`] : [];
+    },
     undo: `If the host gets its old address back: weave-console move ${to} ${from}`,
     hosts,
     ...(id === to && { addressChange: { from, to } }),

@@ -1,10 +1,9 @@
 import { plural } from '../../base/text/formatting.ts';
 import { width } from '../../base/text/width.ts';
-import { addedHosts, type ClusterView } from '../../cluster/cluster-view.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describePeer, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
-import { isLive } from '../../cluster/members/moves.ts';
-import { currentReport } from '../../host/host-state.ts';
+import { spareHosts } from '../../cluster/members/spare-hosts.ts';
 import type { PeerTableContent } from '../body.ts';
 import { frameHeight, minFramedHeight, textWidth, thinPane } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
@@ -22,17 +21,9 @@ function tableTitle({ model: { view }, state: { filter } }: ScreenContext): stri
   return `peers${counts && `: ${counts}`}${filter && `; filtered by "${filter}"`}`;
 }
 
-/**
- * Returns the text that lists the hosts that could be added. It leaves out one that was removed as dead, which must be reset
- * first, and one whose weave has links, such as a peer at its new address during a move.
- */
+/** Returns the text that lists the hosts that could be added. */
 function describeSpares(view: ClusterView, room: number): string {
-  const ids = view.outside
-    .filter((host) => !currentReport(host)?.connections.some(isLive))
-    .map(({ peer }) => peer.address)
-    .filter(
-      (id) => !addedHosts(view.change).includes(id) && !view.removed.some(({ address }) => address === id),
-    );
+  const ids = spareHosts(view);
   if (ids.length === 0) return '';
   const forms = [
     ids.map((id) => [...new Set([hostDisplayName(view, id), id])].join(' ')).join(', '),

@@ -3,7 +3,7 @@ import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
 import { formatForDisplay } from '../../change/describe/titles.ts';
 import { openWarningsText } from '../../change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
-import { stepsSkippedTogether } from '../../change/engine/run-steps.ts';
+import { hasChangedNothing, stepsSkippedTogether } from '../../change/engine/run-steps.ts';
 import { stepsTitle } from '../../change/engine/stages.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
@@ -216,6 +216,26 @@ const rollBack = ({ ui, change, step: { on }, model: { reason, run } }: StepKeyC
   void change.ended.then(() => openChangePlan(ui, rollBackUpgrade.kind, null, reason, { peer: on }));
 };
 
+const offeredRollBackKey = panelActionKey(
+  'back',
+  'b',
+  'roll back a setting, a password, or the upgrade of a peer',
+  withCurrentStep(rollBack),
+);
+
+/** The first question of a change already names this key as the way to undo it, so it says why it doesn't work yet. */
+const rollBackKey: KeyBinding = {
+  ...offeredRollBackKey,
+  label: (where) => {
+    const run = where.context.change?.run;
+    const isTooEarly =
+      run?.procedure.rollback && run.lock.kind === 'held' && !run.ended && hasChangedNothing(run);
+    return isTooEarly
+      ? { no: 'Nothing has changed yet. p ends the change.' }
+      : (offeredRollBackKey.label?.(where) ?? null);
+  },
+};
+
 const enterTicket = ({ ask, maintenance }: Ui) =>
   ask({ about: [], prompt: 'Ticket or reason', purpose: 'ticket', onAnswer: maintenance.setTicket });
 
@@ -239,12 +259,7 @@ export const changeKeys: readonly KeyBinding[] = [
   panelActionKey('override', 'o', 'override the failed check', withCurrentStep(override)),
   panelActionKey('log', 'o', 'after a failed start: the log', withCurrentStep(showLog)),
   panelActionKey('start', 'R', 'start a peer that prime waits for', withCurrentStep(startMissing)),
-  panelActionKey(
-    'back',
-    'b',
-    'roll back a setting, a password, or the upgrade of a peer',
-    withCurrentStep(rollBack),
-  ),
+  rollBackKey,
   panelActionKey('check', 'r', 'check again', withCurrentStep(checkAgain)),
   panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),
   panelActionKey('skip', 's', 'skip an optional step', withCurrentStep(skip)),

@@ -1,12 +1,15 @@
 import { listNames } from '../../base/text/formatting.ts';
 import type { Arguments } from '../../change/params.ts';
+import { impossibleReason } from '../../change/planning.ts';
 import { addPeer } from '../../change/procedures/add.ts';
 import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
 import { replacePeer } from '../../change/procedures/replace.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { spareHosts } from '../../cluster/members/spare-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { wasRead } from '../../host/peer-state.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
 import { showChange } from '../ui-state.ts';
 import { askArguments } from './ask-arguments.ts';
@@ -59,6 +62,18 @@ const refuseHosts = (hosts: readonly string[]): string | null => {
   return wrong === undefined ? null : `"${wrong}" is not an address.`;
 };
 
+/**
+ * Returns why a change can't apply to these hosts, so that the prompt stays open with the reason. Null leaves it to the plan,
+ * which first reads the hosts and takes in those that the config lacks.
+ */
+const refuseChange = ({ session }: Ui, kind: ChangeKind, hosts: readonly HostAddress[]): string | null => {
+  const known = session.snapshot();
+  const isInConfig = (id: HostAddress) => known.inventory.hosts.some(({ address }) => address === id);
+  return known.view.peers.every(wasRead) && hosts.every(isInConfig)
+    ? impossibleReason(kind, hosts[0] ?? null, known, hosts.slice(1))
+    : null;
+};
+
 /** Shows the plan to add these hosts. */
 export const openPlanToAdd = (ui: Ui, hosts: readonly HostAddress[]): void =>
   void openChangePlan(ui, addPeer.kind, hosts[0] ?? null, '', undefined, hosts.slice(1));
@@ -68,7 +83,8 @@ export const askAddressToAdd = (ui: Ui) =>
   ui.ask({
     about: ['Add which hosts? Their addresses, as they should be in PEERS, with spaces between them.'],
     prompt: 'Address',
-    refuse: (text) => refuseHosts(typedHosts(ui, text)),
+    refuse: (text) =>
+      refuseHosts(typedHosts(ui, text)) ?? refuseChange(ui, addPeer.kind, typedHosts(ui, text)),
     onAnswer: (text) => openPlanToAdd(ui, typedHosts(ui, text)),
   });
 
@@ -78,16 +94,17 @@ export const askReplacement = (ui: Ui): void => {
   if (cursor === null) return;
   const { view } = ui.session.snapshot();
   const name = displayName(view, cursor);
-  const spares = view.outside.map(({ peer }) => hostDisplayName(view, peer.address));
+  const spares = spareHosts(view).map((id) => hostDisplayName(view, id));
   ui.ask({
     about: [
       `Replace ${name} with which host? If ${name} was reinstalled, name it again.`,
-      ...(spares.length > 0 ? [`Other hosts of the config: ${listNames(spares)}.`] : []),
+      ...(spares.length > 0 ? [`Spare hosts: ${listNames(spares)}.`] : []),
     ],
     prompt: 'Address',
     refuse: (text) => {
       const hosts = typedHosts(ui, text);
-      return hosts.length > 1 ? 'Type one address.' : refuseHosts(hosts);
+      if (hosts.length > 1) return 'Type one address.';
+      return refuseHosts(hosts) ?? refuseChange(ui, replacePeer.kind, [cursor, ...hosts]);
     },
     onAnswer: (text) =>
       void openChangePlan(ui, replacePeer.kind, cursor, '', undefined, typedHosts(ui, text)),
