@@ -4,6 +4,7 @@ import { takesNewHosts } from '../../source/change/procedure.ts';
 import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import { scenarioNames } from '../../source/demo/scenario-names.ts';
 import type { Finding } from '../../source/findings/finding.ts';
+import { findingsInWorkOrder } from '../../source/findings/index.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { type Plan, readPlan } from './changes.ts';
 import { adviceOfFinding, adviceOfPlan, followAndWait, unblock } from './follow.ts';
@@ -112,6 +113,19 @@ describe('the advice of all findings helps after the fault', () => {
       return site;
     }, row),
   );
+});
+
+it('lists a cause before its effect, although the effect is worse', async () => {
+  const site = await openSite('containers', 3);
+  await site.complete(site.faults.run('udp h2'));
+  await site.pass(120_000);
+  await site.testTraffic();
+  const listed = findingsInWorkOrder(site.session.snapshot().view);
+  site.close();
+  expect(listed.map(({ id, severity }) => `${severity} ${id}`)).toEqual([
+    'warning udp-blocked',
+    'critical traffic-blocked',
+  ]);
 });
 
 describe('the advice of all findings helps after the mistake:', () => {

@@ -20,10 +20,10 @@ it('adds two hosts that are typed into the list, with one question for all files
     expect(environmentFile(demo, address)).toContain(`PEERS="${members.join(' ')}"\n`);
 });
 
-it('replaces a running peer from the list of actions', async (test) => {
+it('replaces a running peer from the list of actions, and keeps the prompt open for a wrong host', async (test) => {
   const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
   test.onTestFinished(end);
-  await screen.until(/quorum ok: 3 of 3[\s\S]*d remove h1/);
+  await screen.until(/quorum ok: 3 of 3(?:[\s\S]* same){3}[\s\S]*d remove h1/);
   screen.type(':');
   await screen.until(/ACTIONS/);
   while (!/▸.*replace a peer/.test(screen.text())) {
@@ -33,6 +33,10 @@ it('replaces a running peer from the list of actions', async (test) => {
   }
   screen.type('\r');
   await screen.until(/Replace h1 with which host\?/);
+  screen.type('h2');
+  await screen.until(/Address: h2/);
+  screen.type('\r');
+  await screen.until(/h2 \(127\.77\.0\.12\) is already a peer[\s\S]*Address: _/);
   screen.type('127.77.0.14');
   await screen.until(/Address: 127\.77\.0\.14/);
   screen.type('\r');
@@ -51,6 +55,10 @@ it('replaces a dead peer, and then lists the dead host last among those to add',
   await walk(screen, { warning: /only missing peer|refuses SSH/ });
   expect(await statusAfter(demo)).toMatchObject(healthy(addresses(1, 2, 4)));
   screen.type('\r');
+  await screen.until(/a add/);
+  screen.type('X');
+  await screen.until(/Spare hosts: h5\./);
+  screen.type('\u001b');
   await screen.until(/a add/);
   screen.type('a');
   await screen.until(/▸ h5 +127\.77\.0\.15 *┃\n ┃ +other hosts.*\n ┃ +h3 +127\.77\.0\.13 +removed as dead/);
