@@ -121,17 +121,23 @@ describe('password', () => {
     const change = await begin(openConsole(), request('password'));
     change.send({ kind: 'confirmed', confirmationId: await asked(change, `password:${h1}`), group: true });
     const confirmationId = await asked(change, 'restart');
-    const { files: own } = site.demo.stage.machine('h3');
-    const right = own.read(hostPaths.environmentFile) ?? '';
-    own.write(hostPaths.environmentFile, right.replace('PEERS="', 'PEERS="nowhere '));
+    const machine = site.demo.stage.machine('h3');
+    const { system } = machine;
+    machine.system = { ...system, docker: '28.0.0' };
     change.send({ kind: 'confirmed', confirmationId });
     await waitUntil(
       change,
       () => change.snapshot().run.phases.find(({ phase }) => phase === 'failed') ?? null,
     );
 
-    own.write(hostPaths.environmentFile, right);
+    machine.system = system;
     change.send({ kind: 'retry' });
+    // The question names the other peers, too, until they are seen to answer again.
+    await waitUntil(change, () => {
+      const { phases, at } = change.snapshot().run;
+      const phase = phases[at];
+      return (phase?.phase === 'ready' && phase.alongside?.length === 0) || null;
+    });
     expect(await drive(change, anyWarning)).toMatchObject({ how: 'finished' });
     expect(restarts(site).sort()).toEqual([h1, h2, h3, h3]);
     expect(change.snapshot().log.findLast(({ kind }) => kind === 'intent')).toMatchObject({
