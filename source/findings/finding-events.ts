@@ -8,10 +8,13 @@ import { collectFindings, isBeingFixed, isDanger, SEVERITY_RANK } from './index.
 import { SYMPTOM_IDS } from './symptoms.ts';
 import { type Absence, stateIgnoringLinks, toViewChange, type ViewChange } from './view-change.ts';
 
-/** Returns the id of a finding, with all TCP errors as one kind: a broken link goes through several of them. */
+/** Returns the kind of a finding: its id, or `tcp` for all `tcp-…` ids, since one broken link may time out first and be refused later. */
 const kindOf = ({ id }: Finding): string => (id.startsWith('tcp-') ? 'tcp' : id);
 
-/** For each kind of finding, the state of its peer that hides the finding without solving it. */
+/**
+ * For each kind of finding, the state of its peer in which the finding may vanish although the problem remains. A TCP error
+ * that vanishes while weave is stopped there, for example, must not be reported as solved.
+ */
 const HIDING_STATE: Readonly<Record<string, PeerState>> = {
   tcp: 'stopped',
   'unit-failed': 'stopped',
@@ -19,7 +22,7 @@ const HIDING_STATE: Readonly<Record<string, PeerState>> = {
   'owner-unreachable': 'silent',
 };
 
-/** For each kind of finding, the states of its peers in which it only repeats their own events. */
+/** For each kind of finding, the peer states in which it gets no event, because an event such as "h5: down" has said the same. */
 const REPEATS: Readonly<Record<string, readonly string[]>> = {
   tcp: ['stopped', 'down'],
   unseen: ['silent', 'down'],
@@ -54,7 +57,7 @@ export function findingChanges(previous: ClusterView, next: ClusterView): readon
   ];
 }
 
-/** For each kind of finding, what it says about the absence of its peers. */
+/** For each kind of finding, the way in which its peers are unavailable: stopped, hung, without SSH, or down. */
 const ABSENCE_BY_FINDING: Readonly<Record<string, Absence['kind']>> = {
   tcp: 'stopped',
   'unit-failed': 'stopped',
@@ -110,7 +113,7 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   const findings = collectFindings(view);
   // Most findings leave out the target of a running change.
   if (finding.peers.some((id) => id === change?.target)) return false;
-  // A move goes by other findings once the config has the new address.
+  // Once the config has a moved host's new address, another finding reports the same move and suggests the same command.
   const { suggestedChange: fix } = finding;
   if (
     fix?.args &&
@@ -132,7 +135,7 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   );
 }
 
-/** Whether a peer or host gives less information than before. Then findings may be missing, but not over. */
+/** Whether a peer or host gives less information than before. A finding that vanishes then may not be solved. */
 function knowsLess(previous: ClusterView, next: ClusterView): boolean {
   const after = new Map(next.peers.map((peer) => [peer.id, peer]));
   return previous.peers.some((peer) => {

@@ -33,7 +33,7 @@ const adviseOnQuorum = (
           : remedy,
       suggestedChange: suggestChange(restartPeer.kind, id),
     };
-  // Every entry of PEERS counts for the majority of the lock.
+  // The lock needs a majority of all entries in PEERS. If half of them are no real hosts, a sync can't get it.
   return quorum > context.quorum.mesh.configured
     ? {
         remedy: `Correct PEERS on ${id} by hand: with so many wrong entries, no change gets the lock. ${then}`,

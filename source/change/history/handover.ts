@@ -35,7 +35,7 @@ export const summarizeProgress = (run: Run): Progress => {
         .flatMap(({ title, steps }) => {
           const part = steps.filter((step) => stepProgress(run, step, phases.get(step)) === state);
           if (part.length === steps.length) return title;
-          // The title of a stage with a parallel step says more than a part of it does.
+          // A title such as "Set the MTU and restart 5 peers" would claim too much for a part of its steps, so these keep their own.
           return hostCount(part) > 1 && steps.every(({ on }) => on !== null)
             ? `${stepsTitle(run, part)} (${formatStepHosts(run, part)})`
             : part.map((step) => step.title);

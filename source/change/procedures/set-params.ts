@@ -85,8 +85,9 @@ const declared = defineParams({
 const TYPED_SETTING = /\s*([A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(\S*))(?=\s|$)/gy;
 
 /**
- * Splits a typed line into settings. Only the quotes around a whole value are dropped. A line that is no list of settings is
- * one setting, exactly as typed, and so are options such as `WEAVE_DOCKER_ARGS=-e A=1`.
+ * Splits a typed line into settings. Only the quotes around a whole value are dropped. If a word is not NAME=VALUE, or
+ * follows an option as in `WEAVE_DOCKER_ARGS=-e A=1`, the whole line is one setting. Throws UsageProblem if that value would
+ * swallow `--unset` or another setting of weave.
  */
 const splitTypedSettings = (line: string): readonly string[] => {
   const found = [...line.matchAll(TYPED_SETTING)];

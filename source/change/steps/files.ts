@@ -32,7 +32,7 @@ import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.t
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
 const BYTE_ORDER_MARK_PART: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
-/** Returns the part without redaction if it only sets a variable to its `typed` value. */
+/** Returns a line of an environment file unredacted if it only sets a variable to the value that a person has typed. */
 const showIfTyped = (part: FilePart, typed: Assignments): FilePart => {
   const [entry, second] = parseEnvironmentFile(part.text).entries;
   return entry && !second && typed.get(entry.name) === entry.value ? { ...part, shown: part.text } : part;

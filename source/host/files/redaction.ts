@@ -28,7 +28,7 @@ export type FilePart = {
   readonly isProse?: boolean;
 };
 
-/** Returns a test for a regular expression that is given as text, as those shared with the awk script are. */
+/** Returns a function that tests a text against `pattern`. Patterns are strings, because redact.awk uses the same ones. */
 export const matcher = (pattern: string, flags = '') => {
   const expression = new RegExp(pattern, flags);
   return (text: string): boolean => expression.test(text);
@@ -36,10 +36,10 @@ export const matcher = (pattern: string, flags = '') => {
 
 const isCommonName = matcher(COMMON_NAME, 'i');
 const isNumeric = matcher(NUMERIC_VALUE);
-/** Whether a word looks like an entry of PEERS. */
+/** Whether a word has the form of a peer's address or host name, so that it is safe to show. */
 export const isPeer = matcher(PEER_WORD);
 const isPlain = matcher(PLAIN_VALUE);
-/** Whether the value of this option of `weave launch` may be shown. */
+/** Whether an option of `weave launch`, such as `--mtu`, is known to take no secret, so that its value is safe to show. */
 export const isShownOption = matcher(SHOWN_OPTION);
 const isShownVariable = matcher(SHOWN_VARIABLE, 'i');
 const takesNumber = matcher(NUMERIC_SETTING, 'i');
@@ -59,7 +59,7 @@ export type PassedVariables = {
   readonly names: readonly string[];
 };
 
-/** What the standard unit passes to weave. */
+/** The variables that the standard systemd unit passes to weave: only PEERS. */
 export const USUAL_VARIABLES: PassedVariables = { holders: ['PEERS'], values: [], names: [] };
 
 /** Returns the names of the variables that `weave launch` and `weave expose` refer to in a unit. */
@@ -68,7 +68,7 @@ export const referencedVariables = (directives: readonly Directive[]): readonly 
     .flatMap((verb) => findWeaveCalls(directives, verb))
     .flatMap(({ words }) => words.flatMap(({ text }) => text.match(/(?<=\$\{?)[A-Za-z_]\w*/g) ?? []));
 
-/** Whether the name of a variable may be shown. */
+/** Whether a variable's name is a known one. An unknown name is hidden, since it may be part of a misplaced password. */
 export const isHarmlessName = (name: string, { holders, names }: PassedVariables): boolean =>
   isCommonName(name) || isShownVariable(name) || holders.includes(name) || names.includes(name);
 

@@ -223,7 +223,7 @@ const offeredRollBackKey = panelActionKey(
   withCurrentStep(rollBack),
 );
 
-/** The first question of a change already names this key as the way to undo it, so it says why it doesn't work yet. */
+/** The key that rolls a change back. The first question already mentions it, so before any change it says why it does nothing. */
 const rollBackKey: KeyBinding = {
   ...offeredRollBackKey,
   label: (where) => {
