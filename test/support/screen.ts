@@ -196,8 +196,6 @@ export function openScreen({
         if (Date.now() > end) throw new Error(`The screen never showed ${what}. It shows:\n${text()}`);
         await new Promise((resolve) => setTimeout(resolve, 2));
       }
-      // A menu listens for keys from the turn after its first frame.
-      await new Promise((resolve) => setImmediate(resolve));
     },
     ended,
     suspended,

@@ -1,5 +1,7 @@
+import { EventEmitter, once } from 'node:events';
 import { Box, Text, useInput } from 'ink';
 import { cleanup, render } from 'ink-testing-library';
+import { Profiler, useEffect, useState } from 'react';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Checklist } from '../../source/ui/components/checklist.tsx';
 import { Dashboard } from '../../source/ui/components/dashboard.tsx';
@@ -164,6 +166,38 @@ describe('a menu', () => {
   const [down, up, home, end, pageDown] = ['B', 'A', 'H', 'F', '6~'].map((code) => `\u001B[${code}`);
   const turn = () => new Promise((resolve) => setImmediate(resolve));
 
+  /** Opens a menu as the console does: not in the handler of a key, but after it. */
+  const openMenu = () => {
+    const chosen: unknown[] = [];
+    const singleKey = new SingleKey();
+    const commits = new EventEmitter();
+    const Owner = () => {
+      const [isOpen, setOpen] = useState(false);
+      useInput(() => singleKey.count());
+      useEffect(() => queueMicrotask(() => setOpen(true)), []);
+      return (
+        <Profiler id="menu" onRender={() => commits.emit('commit')}>
+          {isOpen && (
+            <Menu
+              labels={[...'abcdefgh']}
+              room={3}
+              width={10}
+              singleKey={singleKey}
+              onSelect={(index) => chosen.push(index)}
+              onRefused={() => chosen.push('refused')}
+            />
+          )}
+        </Profiler>
+      );
+    };
+    const { stdin, lastFrame } = render(<Owner />);
+    /** Resolves in the very turn of the event loop in which `text` is drawn. */
+    const shown = async (text: string) => {
+      while (!plain(lastFrame() ?? '').includes(text)) await once(commits, 'commit');
+    };
+    return { chosen, stdin, lastFrame, shown };
+  };
+
   it.each([
     ['chooses the first item', ['\r'], [0]],
     ['moves by arrows, j and k', [down, 'j', down, 'k', '\r'], [2]],
@@ -176,22 +210,8 @@ describe('a menu', () => {
     ['chooses nothing by a digit', ['2'], []],
     ['refuses Enter in a burst', [`${down}\r`], ['refused']],
   ])('%s', async (_, keys, wanted) => {
-    const chosen: unknown[] = [];
-    const singleKey = new SingleKey();
-    const Owner = () => {
-      useInput(() => singleKey.count());
-      return (
-        <Menu
-          labels={[...'abcdefgh']}
-          room={3}
-          width={10}
-          singleKey={singleKey}
-          onSelect={(index) => chosen.push(index)}
-          onRefused={() => chosen.push('refused')}
-        />
-      );
-    };
-    const { stdin, lastFrame } = render(<Owner />);
+    const { chosen, stdin, lastFrame, shown } = openMenu();
+    await shown('▸ a');
     for (const key of keys) {
       await turn();
       await turn();
@@ -201,5 +221,13 @@ describe('a menu', () => {
     expect(chosen).toEqual(wanted);
     if (typeof wanted[0] === 'number')
       expect(plain(lastFrame() ?? '')).toContain(`▸ ${'abcdefgh'[wanted[0]]}`);
+  });
+
+  it('takes a key that arrives together with its first frame', async () => {
+    const { chosen, stdin, shown } = openMenu();
+    await shown('▸ a');
+    stdin.write('\r');
+    await turn();
+    expect(chosen).toEqual([0]);
   });
 });

@@ -1,6 +1,6 @@
 import { useInput } from 'ink';
 import SelectInput, { type ItemProps } from 'ink-select-input';
-import { createContext, use, useRef, useState } from 'react';
+import { createContext, use, useLayoutEffect, useRef, useState } from 'react';
 import { type KeyName, parseKeys, type SingleKey } from '../keys/key-names.ts';
 import { fitText, line } from '../text/spans.ts';
 import { clamp } from '../ui-state.ts';
@@ -33,12 +33,24 @@ const NoIndicator = () => null;
 const steps: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
 
 /**
+ * Makes the `useInput` hooks that mount with this `key` listen before another key is read. They subscribe in an effect,
+ * which React may run only after the frame is on the terminal, so that a key pressed on sight of it would be lost. React
+ * runs all waiting effects before it renders the state that a layout effect has set.
+ */
+function useListenFromFirstFrame(key: string): void {
+  const [, setMounted] = useState<string | null>(null);
+  useLayoutEffect(() => setMounted(key), [key]);
+}
+
+/**
  * A list from which a person chooses one item. `SelectInput` moves the cursor and chooses. This adds Home, End and pages,
  * and the moves that a slow link delivers at once, of which `SelectInput` follows only one.
  */
 export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: MenuProps) {
   // `SelectInput` can't be told where its cursor is, so after a jump it starts anew there.
   const [jumps, setJumps] = useState(0);
+  const selectKey = `${jumps} ${room}`;
+  useListenFromFirstFrame(selectKey);
   const cursor = useRef(0);
   const highlighted = useRef(0);
   const isEnter = useRef(false);
@@ -69,7 +81,7 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
   return (
     <MenuWidth value={width}>
       <SelectInput
-        key={`${jumps} ${room}`}
+        key={selectKey}
         initialIndex={cursor.current}
         items={labels.map((label, value) => ({ key: String(value), label, value }))}
         limit={room}
