@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { documentedUnit, hostPaths } from '../../source/demo/machine/files.ts';
+import { CONTAINER_FORMAT } from '../../source/remote/read-host.ts';
 import { projectionPath } from '../../source/remote/report.ts';
 import { openHosts, type TestHosts } from './support.ts';
 
@@ -30,6 +31,16 @@ it('weave prime waits for a quorum, and ends with curl 52 if weave stops', async
   for (const host of ['h2', 'h3']) await waiting.run(host, 'systemctl start weave.service');
   expect(await primed).toMatchObject({ code: 0 });
   waiting.close();
+});
+
+it('docker gives different start times for hosts that started weave at the same moment', async () => {
+  const { world } = hosts.stage;
+  Object.assign(world.host('h2').weaver ?? {}, { startedAt: world.host('h1').weaver?.startedAt });
+  const startOf = async (host: string) =>
+    /"StartedAt":"([^"]+)"/.exec(await out(host, `docker inspect -f '${CONTAINER_FORMAT}' weave`))?.[1] ?? '';
+  const [first, second] = [await startOf('h1'), await startOf('h2')];
+  expect(Date.parse(first)).toBe(Date.parse(second));
+  expect(first).not.toBe(second);
 });
 
 it('curl tests the weave port of other hosts', async () => {

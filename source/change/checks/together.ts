@@ -76,7 +76,10 @@ export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
     }),
   );
 
-/** When weave's containers were started before the step with this id, so that a later start can be told from those. */
+/**
+ * When weave's containers were started before the step with this id, so that a later start can be told from those. Docker
+ * gives nanoseconds, so the time alone identifies a start, and the lock record needs no room for the hosts.
+ */
 const startsState = (step: string) => defineState({ before: listField(`starts-before-${step}`) });
 
 const startOf = (context: CheckContext, id: HostAddress) => lookUpHost(context, id).container?.startedAt;

@@ -14,6 +14,15 @@ import {
 } from './docker-containers.ts';
 import { containerArguments, containerVariables } from './weave-container.ts';
 
+/**
+ * Formats when weave was started, in nanoseconds as Docker does. The simulated hosts share a clock of milliseconds, so the
+ * number of the host fills the rest: as on real hosts, no two starts have the same time.
+ */
+const formatStart = ({ startedAt, host }: Weaver, world: World): string => {
+  const nanoseconds = String([...world.hosts.keys()].indexOf(host.id)).padStart(6, '0');
+  return new Date(world.wallAt(startedAt)).toISOString().replace('Z', `${nanoseconds}Z`);
+};
+
 /** The output of `docker inspect -f FORMAT weave`, for each format that the console uses. */
 const formats: Readonly<Record<string, (weaver: Weaver, running: boolean, world: World) => string>> = {
   '{{.State.Running}}': (_, running) => `${running}`,
@@ -24,7 +33,7 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean, world:
       Running: running,
       Pid: running ? pid : 0,
       ExitCode: exitCode,
-      StartedAt: new Date(world.wallAt(weaver.startedAt)).toISOString(),
+      StartedAt: formatStart(weaver, world),
     };
     const policy = { Name: restartsAtBoot(weaver) ? 'always' : 'no', MaximumRetryCount: 0 };
     const args = containerArguments(weaver).map((word) => `- ${word}`);
