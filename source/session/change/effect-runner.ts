@@ -4,17 +4,9 @@ import { errorMessage } from '../../base/text/formatting.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
 import type { RunEffect, RunEvent } from '../../change/engine/run.ts';
-import {
-  allSteps,
-  hasChangedNothing,
-  needsNoResume,
-  type RunUpdate,
-  stateToRecord,
-} from '../../change/engine/run-steps.ts';
-import { buildStages, stagePosition } from '../../change/engine/stages.ts';
+import { allSteps, hasChangedNothing, needsNoResume, type RunUpdate } from '../../change/engine/run-steps.ts';
 import { transition } from '../../change/engine/transition.ts';
 import { buildLogEntry, loggedOutcome, redactedOutput } from '../../change/history/entries.ts';
-import { buildHandover } from '../../change/history/handover.ts';
 import { changeEnding } from '../../change/history/outcome.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
 import { allHosts, type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
@@ -22,7 +14,6 @@ import { isRefusedLogin } from '../../host/connection-problem.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { boundedNotes, type LockStep } from '../../lock/record.ts';
 import type { LockReport } from '../../lock/report.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import type { Outcome } from '../../remote/command.ts';
@@ -30,8 +21,10 @@ import { createEmitter } from '../emitter.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { Session } from '../model.ts';
 import type { TrafficTester } from '../traffic/test-traffic.ts';
+import { createHostReadings } from './host-readings.ts';
 import type { ActiveChange, ChangeState } from './model.ts';
 import { sendCommands, unsent } from './send-commands.ts';
+import { createStepAnnouncer } from './step-announcer.ts';
 import { createStepTraffic } from './step-traffic.ts';
 
 type EffectRunnerParts = {
@@ -65,8 +58,6 @@ const viewInterval: Millis = 500;
 const groupTime: Millis = 20;
 /** How often all peers are polled while readings are only renewed. */
 const renewalInterval: Millis = 5_000;
-/** How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway. */
-const announceDelay: Millis = 1_000;
 const maxOutputLines = 200;
 
 /** Says why the lock was lost. */
@@ -124,9 +115,6 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     if (problem !== null) print([problem]);
   };
 
-  const readings = new Map<HostAddress, HostReading>();
-  /** The hosts that are being read, and whether to read them once more afterwards. */
-  const reading = new Map<HostAddress, { again: boolean }>();
   let cancelView: (() => void) | null = null;
   let cancelReadings: (() => void) | null = null;
 
@@ -135,7 +123,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     const context: CheckContext = {
       now: clock.now(),
       view: session.snapshot().view,
-      readings: new Map(readings),
+      readings: readings.latest(),
       traffic: stepTraffic.last(),
       saved: run.saved,
       unlocked: changing?.lock.report().unlocked,
@@ -145,57 +133,18 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
 
   const stepTraffic = createStepTraffic(changing?.testTraffic, session, clock, runChecksNow);
 
-  /** Reads hosts, then runs the checks. `renews`: the readings are merely aging, so one that is under way is enough. */
-  const readHosts = (hosts: readonly HostAddress[], renews = false) => {
-    for (const host of hosts) {
-      const current = reading.get(host);
-      if (current !== undefined) {
-        current.again ||= !renews;
-        continue;
-      }
-      const own = { again: false };
-      reading.set(host, own);
-      void parts
-        .readHost(host, { at: run.at, saved: run.saved, view: session.snapshot().view })
-        .then((result) => {
-          reading.delete(host);
-          readings.set(host, result);
-          if (run.ended !== null) return;
-          if (own.again) readHosts([host]);
-          cancelReadings ??= clock.after(groupTime, () => {
-            cancelReadings = null;
-            runChecksNow();
-          });
-        });
-    }
-  };
+  const readings = createHostReadings(
+    (host) => parts.readHost(host, { at: run.at, saved: run.saved, view: session.snapshot().view }),
+    () => run.ended !== null,
+    () => {
+      cancelReadings ??= clock.after(groupTime, () => {
+        cancelReadings = null;
+        runChecksNow();
+      });
+    },
+  );
 
-  let cancelDelayed: (() => void) | null = null;
-  let announceAgain: (() => Promise<boolean>) | null = null;
-
-  /** Writes the current step to the lock records. `sent`: whether its command may have been sent. */
-  const announce = async (step: string, sent: LockStep['sent']): Promise<boolean> => {
-    cancelDelayed?.();
-    cancelDelayed = null;
-    announceAgain = () => announce(step, sent);
-    if (changing === null) return false;
-    return changing.lock.announce({
-      index: run.at + 1,
-      of: run.phases.length,
-      place: stagePosition(buildStages(run), run.at),
-      id: step,
-      sent,
-      notes: boundedNotes(stateToRecord(run)),
-      handover: buildHandover(run, entries),
-    });
-  };
-
-  /** Announces a step after `announceDelay`, unless another announcement comes first. The first step doesn't wait. */
-  const announceLater = (step: string, sent: LockStep['sent']) => {
-    cancelDelayed?.();
-    announceAgain = () => announce(step, sent);
-    cancelDelayed = clock.after(run.at === 0 ? 0 : announceDelay, () => void announce(step, sent));
-  };
+  const announcer = createStepAnnouncer(changing?.lock, clock, () => ({ run, entries }));
 
   /** Sends a step's commands, once the step is announced. */
   const send = async (effect: Extract<RunEffect, { kind: 'run' }>): Promise<Outcome> => {
@@ -207,7 +156,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     let reportedAt = Number.NEGATIVE_INFINITY;
     return sendCommands([{ on, command }, ...alongside], {
       ...changing,
-      isAnnounced: await announce(step, 'this'),
+      isAnnounced: await announcer.announce(step, 'this'),
       logIntents: () => intents.reduce<string | null>((problem, one) => problem ?? log(one), null),
       onProgress: (progress) => {
         if ('sent' in progress && progress.sent !== progress.total && clock.now() - reportedAt < viewInterval)
@@ -232,7 +181,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   const perform = (effect: RunEffect, isRetry = false) => {
     switch (effect.kind) {
       case 'inspect':
-        readHosts(effect.hosts, effect.renews);
+        readings.read(effect.hosts, effect.renews);
         if (effect.testsFor) stepTraffic.test(effect.testsFor, effect.renews);
         if (effect.renews && clock.now() - polledAt < renewalInterval) return;
         polledAt = clock.now();
@@ -244,13 +193,13 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         const { step } = effect;
         logOrPrint(toLogEntry(effect));
         const before = hasChangedNothing(run) ? 'nothing' : 'earlier';
-        announceLater(step, run.sent.has(step) ? 'this' : before);
+        announcer.announceLater(step, run.sent.has(step) ? 'this' : before);
         return;
       }
       case 'journal':
         logOrPrint(toLogEntry(effect));
         // What a person did by hand counts as a command.
-        if (effect.entry.kind === 'said') void announce(effect.entry.step, 'this');
+        if (effect.entry.kind === 'said') void announcer.announce(effect.entry.step, 'this');
         return;
       case 'run':
         void send(effect).then((outcome) => {
@@ -259,7 +208,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
           logOrPrint({ kind: 'outcome', ...stamp(), step, attempt, ...loggedOutcome(outcome) });
           dispatch({ kind: 'outcome', attempt, outcome });
           // The command certainly did not run. The lock records say so, for whoever resumes.
-          if (run.ended === null && !run.sent.has(step)) announceLater(step, 'earlier');
+          if (run.ended === null && !run.sent.has(step)) announcer.announceLater(step, 'earlier');
         });
         return;
       case 'close':
@@ -311,9 +260,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     }
     logOrPrint(toLogEntry({ kind: 'close', how }));
     const isDone = how === 'finished' || (how === 'paused' && needsNoResume(run));
-    if (isDone || how === 'lost-lock') cancelDelayed?.();
-    // Whoever resumes reads the hand-over as it is now.
-    else if (cancelDelayed !== null || run.lock.kind === 'held') await announceAgain?.();
+    if (isDone || how === 'lost-lock') announcer.cancel();
+    else await announcer.flush();
     await changing?.lock.leave(isDone ? 'release' : 'keep', isDone ? changeEnding(run, entries) : undefined);
     stopLock?.();
     parts.onEnded();

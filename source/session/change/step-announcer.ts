@@ -1,0 +1,65 @@
+import type { Clock, Millis } from '../../base/time.ts';
+import type { Run } from '../../change/engine/run.ts';
+import { stateToRecord } from '../../change/engine/run-steps.ts';
+import { buildStages, stagePosition } from '../../change/engine/stages.ts';
+import { buildHandover } from '../../change/history/handover.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
+import { boundedNotes, type LockStep } from '../../lock/record.ts';
+import type { HeldLock } from '../lock/held-lock.ts';
+
+/** How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway. */
+const announceDelay: Millis = 1_000;
+
+/** Writes the step of a change to the lock records, from which anybody can resume it. `sent`: what may have been sent. */
+export type StepAnnouncer = {
+  /** Announces a step at once. Resolves with whether enough peers have it. */
+  readonly announce: (step: string, sent: LockStep['sent']) => Promise<boolean>;
+  /** Announces a step after a delay, unless another announcement comes first. The first step doesn't wait. */
+  readonly announceLater: (step: string, sent: LockStep['sent']) => void;
+  /** Drops a delayed announcement. */
+  readonly cancel: () => void;
+  /** Announces the last step again, with the hand-over as it is now, if the lock is held or an announcement is delayed. */
+  readonly flush: () => Promise<unknown>;
+};
+
+/** Creates the announcer of a change. Without a `lock`, as in a plan, it writes nothing. */
+export const createStepAnnouncer = (
+  lock: HeldLock | undefined,
+  clock: Clock,
+  current: () => { readonly run: Run; readonly entries: readonly JournalEntry[] },
+): StepAnnouncer => {
+  let cancelDelayed: (() => void) | null = null;
+  let last: Parameters<StepAnnouncer['announce']> | null = null;
+
+  const announce: StepAnnouncer['announce'] = async (step, sent) => {
+    cancelDelayed?.();
+    cancelDelayed = null;
+    last = [step, sent];
+    if (lock === undefined) return false;
+    const { run, entries } = current();
+    return lock.announce({
+      index: run.at + 1,
+      of: run.phases.length,
+      place: stagePosition(buildStages(run), run.at),
+      id: step,
+      sent,
+      notes: boundedNotes(stateToRecord(run)),
+      handover: buildHandover(run, entries),
+    });
+  };
+
+  return {
+    announce,
+    announceLater: (step, sent) => {
+      cancelDelayed?.();
+      last = [step, sent];
+      cancelDelayed = clock.after(
+        current().run.at === 0 ? 0 : announceDelay,
+        () => void announce(step, sent),
+      );
+    },
+    cancel: () => cancelDelayed?.(),
+    flush: async () =>
+      last && (cancelDelayed !== null || current().run.lock.kind === 'held') && announce(...last),
+  };
+};
