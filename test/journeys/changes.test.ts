@@ -111,6 +111,27 @@ describe.concurrent('a person at the keyboard', () => {
     expect(pids()).toEqual(before);
   });
 
+  it('pastes a password of their own, and is told that there is nothing to roll back yet', async (test) => {
+    const { demo, screen } = await begin(test, { scenario: 'healthy', peers: 3 });
+    await screen.until(/quorum ok: 3 of 3/);
+    screen.type('E');
+    await walk(screen, { upTo: /Set a new password/ });
+    screen.type('m');
+    for (const prompt of [/New password: _/, /Repeat it: _/]) {
+      await screen.until(prompt);
+      screen.type('\u001B[200~correct-horse-battery\u001B[201~');
+      await screen.until((now) => !prompt.test(now));
+      screen.type(keys.enter);
+    }
+    await screen.until(/is the one that you gave/);
+    await walk(screen, { upTo: /Write the new password/ });
+    screen.type('b');
+    await screen.until(/Nothing has changed yet\. p ends the change\./);
+    await walk(screen);
+    for (const address of addresses(1, 2, 3))
+      expect(environmentFile(demo, address)).toMatch(/^WEAVE_PASSWORD=['"]?correct-horse-battery['"]?$/m);
+  });
+
   it('sees what prime waits for, and starts the peers that are missing', async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'waiting-for-quorum' });
     // The first key fixes the cursor on the worst peer known so far, so all three must have answered.

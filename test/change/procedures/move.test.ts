@@ -181,6 +181,14 @@ describe('the steps of a move', () => {
     );
   });
 
+  it('are planned with the name of the host at the new address', () => {
+    const bench = moved();
+    const procedure = planned(bench);
+    expect(procedure.aboutHosts?.(bench.context(procedure))).toEqual([
+      'The host at the new address is called h5.',
+    ]);
+  });
+
   it('connect and forget with exactly the port that weave has', () => {
     const bench = moved();
     bench.weaver('h1').direct = [`${from}:6783`];
