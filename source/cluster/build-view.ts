@@ -33,13 +33,8 @@ import { findForeignHosts } from './members/other-clusters.ts';
 import { buildPeerDirectory, type PeerDirectory } from './members/peer-directory.ts';
 import { findRemovedPeers, findReturnedPeers } from './members/removed-peers.ts';
 import { findMissingLinks } from './missing-links.ts';
-import {
-  clockRule,
-  consistencyRules,
-  driftRules,
-  passwordInUseRule,
-  startAtBootRule,
-} from './rules/consistency-rules.ts';
+import { clockRule, consistencyRules, driftRules, startAtBootRule } from './rules/consistency-rules.ts';
+import { passwordInUseRule } from './rules/password-rules.ts';
 import { findUnconfiguredPeers } from './rules/peer-list-rules.ts';
 import { createRuleContext, failedResults, type Rule } from './rules/rule.ts';
 import type { TrafficTest } from './traffic/traffic-test.ts';

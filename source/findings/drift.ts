@@ -10,15 +10,13 @@ import {
   CLOCK_LIMIT,
   clockRule,
   clockSpread,
-  encryptionRule,
-  passwordInUseRule,
-  passwordRule,
   rangeRule,
   settingsRule,
   startAtBootRule,
   unitRule,
   versionRule,
 } from '../cluster/rules/consistency-rules.ts';
+import { encryptionRule, passwordInUseRule, passwordRule } from '../cluster/rules/password-rules.ts';
 import { activePeerListRule, peerListRule } from '../cluster/rules/peer-list-rules.ts';
 import { describeProblems, failedResults, type Rule } from '../cluster/rules/rule.ts';
 import { isIpv4 } from '../host/address.ts';
@@ -39,6 +37,7 @@ import {
 } from './finding.ts';
 import { lacksFullList } from './launch-setup.ts';
 import { adviseOnLockedOutPeers } from './password-advice.ts';
+import { adviseEditByHand } from './peer-list-advice.ts';
 
 /** Describes the finding that is made if a rule fails. */
 type Alarm = {
@@ -108,6 +107,22 @@ const needsRestartTogether = ({ results }: FindingContext): boolean =>
   failedResults(results.get(passwordRule.id) ?? []).length === 0 &&
   failedResults(results.get(passwordInUseRule.id) ?? []).length > 1;
 
+/** Returns the advice for a finding about a list of peers, where it differs from the rule's: the file must be right first. */
+const adviseOnLists = (
+  context: FindingContext,
+  rule: Rule,
+  peers: readonly HostAddress[],
+): Pick<RawFinding, 'remedy' | 'suggestedChange'> | null => {
+  const wrongFiles = peers.filter((id) => ruleFailsOn(context, peerListRule, [id]));
+  if (wrongFiles.length === 0) return null;
+  const byHand = adviseEditByHand(context, wrongFiles);
+  if (rule === peerListRule) return byHand ? { remedy: byHand, suggestedChange: undefined } : null;
+  return {
+    remedy: `${byHand ?? 'Sync the config first.'} ${rule.action}`,
+    suggestedChange: byHand ? undefined : suggestChange(syncConfig.kind, null),
+  };
+};
+
 const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFinding[] => {
   const { rule, id, severity, refused, suggestedChange } = alarm;
   const results = context.results.get(rule.id) ?? [];
@@ -175,12 +190,7 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFi
       !isOutvoted &&
       !isTogether &&
       adviseOnLockedOutPeers(context, peers)),
-    ...(rule === activePeerListRule &&
-      !isOutvoted &&
-      ruleFailsOn(context, peerListRule, peers) && {
-        remedy: `Sync the config first. ${rule.action}`,
-        suggestedChange: suggestChange(syncConfig.kind, null),
-      }),
+    ...(isAboutLists && !isOutvoted && adviseOnLists(context, rule, peers)),
   });
 };
 

@@ -14,12 +14,13 @@ import {
   ruleFailsOn,
   suggestChange,
 } from './finding.ts';
+import { adviseEditByHand } from './peer-list-advice.ts';
 
 /** Returns the advice for a peer with a wrong quorum. A restart helps only once its PEERS is right. */
 const adviseOnQuorum = (
   context: FindingContext,
   { id, facts }: Member,
-  { quorum, remedy }: WrongQuorum,
+  { remedy }: WrongQuorum,
 ): Pick<RawFinding, 'remedy' | 'suggestedChange'> => {
   const results = context.results.get(peerListRule.id) ?? [];
   const rightLists = results.flatMap(({ host, state }) => (state === 'ok' ? host : []));
@@ -33,11 +34,9 @@ const adviseOnQuorum = (
           : remedy,
       suggestedChange: suggestChange(restartPeer.kind, id),
     };
-  // The lock needs a majority of all entries in PEERS. If half of them are no real hosts, a sync can't get it.
-  return quorum > context.quorum.mesh.configured
-    ? {
-        remedy: `Correct PEERS on ${id} by hand: with so many wrong entries, no change gets the lock. ${then}`,
-      }
+  const byHand = adviseEditByHand(context, [id]);
+  return byHand
+    ? { remedy: `${byHand} ${then}` }
     : {
         remedy: `Sync the config to correct PEERS on ${id}. ${then}`,
         suggestedChange: suggestChange(syncConfig.kind, source),

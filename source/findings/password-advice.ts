@@ -1,7 +1,7 @@
 import { listNames } from '../base/text/formatting.ts';
 import { syncConfig } from '../change/procedures/sync.ts';
 import { findNewcomers } from '../cluster/members/newcomers.ts';
-import { passwordRule } from '../cluster/rules/consistency-rules.ts';
+import { passwordRule } from '../cluster/rules/password-rules.ts';
 import { failedResults } from '../cluster/rules/rule.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { adoptionObstacle } from '../host/startup/peer-list-obstacles.ts';

@@ -6,7 +6,7 @@ import {
   restoreRangeAdvice,
   usualRange,
 } from '../cluster/range-change.ts';
-import { passwordInUseRule } from '../cluster/rules/consistency-rules.ts';
+import { passwordInUseRule } from '../cluster/rules/password-rules.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { type PendingSetting, pendingSettings, pendingVersion } from '../host/startup/pending-settings.ts';
 import {

@@ -49,6 +49,11 @@ export const byHand: readonly Work[] = [
     says: /^Add --no-restart after weave launch/,
     work: onEach((machine) => replaceIn(machine, hostPaths.unit, /weave launch/, '$& --no-restart')),
   },
+  {
+    name: 'correct PEERS',
+    says: /^Correct PEERS on \S+ by hand/,
+    work: onEach((machine, { stage }) => stage.writeList(machine)),
+  },
   { name: 'switch it on', says: /^Check that the host is up/, work: cure('boot') },
   {
     name: 'remove containers',

@@ -218,6 +218,12 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       'list-drift: sync h2',
     ],
   },
+  'a list that is twice too long': {
+    make: on('h1', (machine, stage) =>
+      stage.writeList(machine, [...stage.addresses, '10.0.0.7', '10.0.0.8', '10.0.0.9']),
+    ),
+    row: ['list-drift: correct PEERS'],
+  },
   'prime with a list that was twice too long, and is corrected': {
     on: 'idle',
     make: async (stage) => {

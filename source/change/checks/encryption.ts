@@ -1,6 +1,6 @@
 import { mostCommon } from '../../base/majority.ts';
 import { namesWithVerb } from '../../base/text/formatting.ts';
-import { passwordInUseRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordInUseRule } from '../../cluster/rules/password-rules.ts';
 import { failedResults } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';

@@ -1,6 +1,6 @@
 import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
 import { findSides } from '../../cluster/ipam/sides.ts';
-import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { clusterSettled, ownersReachable, sameRing } from '../checks/addresses.ts';
 import { combineChecks, mandatory, onlyInPlan } from '../checks/check.ts';

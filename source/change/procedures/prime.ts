@@ -1,4 +1,4 @@
-import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import { warningsAs } from '../checks/check.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
 import { peerListsComplete } from '../checks/peer-lists.ts';

@@ -1,4 +1,4 @@
-import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
 import { isPeerName } from '../../remote/weave.ts';

@@ -1,4 +1,5 @@
-import { passwordInUseRule, passwordRule, settingsRule } from '../../cluster/rules/consistency-rules.ts';
+import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordInUseRule, passwordRule } from '../../cluster/rules/password-rules.ts';
 import { failedResults } from '../../cluster/rules/rule.ts';
 import { warn } from '../checks/check.ts';
 import { passwordInUse } from '../checks/password.ts';

@@ -1,4 +1,5 @@
-import { passwordRule, settingsRule } from '../../cluster/rules/consistency-rules.ts';
+import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import {
   addressesRestored,
   captureBeforeRestart,

@@ -1,6 +1,6 @@
 import { mostCommon } from '../../base/majority.ts';
 import { listNames } from '../../base/text/formatting.ts';
-import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { compareNumerically } from '../../host/release.ts';
 import { assignVariables } from '../../host/startup/settings-edit.ts';

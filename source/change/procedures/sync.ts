@@ -1,6 +1,7 @@
 import { syncSources } from '../../cluster/describe/sync-sources.ts';
 import { withLayoutOf } from '../../cluster/host-layout.ts';
-import { consistencyRules, passwordInUseRule } from '../../cluster/rules/consistency-rules.ts';
+import { consistencyRules } from '../../cluster/rules/consistency-rules.ts';
+import { passwordInUseRule } from '../../cluster/rules/password-rules.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { withUnitState } from '../../host/predicted-facts.ts';
 import { unitEnable, unitName } from '../../remote/unit.ts';

@@ -7,7 +7,7 @@ import {
   matchListStyle,
   possibleEntries,
 } from '../../cluster/members/list-entries.ts';
-import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { clusterHealthy, clusterSettled, sameRing } from '../checks/addresses.ts';

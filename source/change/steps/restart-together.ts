@@ -1,5 +1,5 @@
 import { listNames } from '../../base/text/formatting.ts';
-import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitRestart } from '../../remote/unit.ts';
 import { unitAndWeaveRestart } from '../../remote/weave.ts';

@@ -9,6 +9,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import * as rules from '../rules/consistency-rules.ts';
+import { encryptionRule, passwordInUseRule, passwordRule } from '../rules/password-rules.ts';
 import { activePeerListRule, peerListRule } from '../rules/peer-list-rules.ts';
 import {
   createRuleContext,
@@ -111,12 +112,12 @@ const settings: readonly Setting[] = [
   { label: 'MTU', value: mtuOf },
   {
     label: 'Encryption',
-    rule: rules.encryptionRule,
+    rule: encryptionRule,
     value: ({ report }) => (report?.encryption ? 'on' : 'off'),
     showsOwn: true,
   },
-  { label: 'Password', rule: rules.passwordRule, value: passwordOf },
-  { label: 'Password in use', rule: rules.passwordInUseRule, value: 'as in the file' },
+  { label: 'Password', rule: passwordRule, value: passwordOf },
+  { label: 'Password in use', rule: passwordInUseRule, value: 'as in the file' },
   { label: 'PEERS', rule: peerListRule, value: peerList },
   { label: 'PEERS in use', rule: activePeerListRule, value: 'as in the file' },
   { label: 'Settings', rule: rules.settingsRule, value: ({ facts }) => facts && settingsOf(facts) },

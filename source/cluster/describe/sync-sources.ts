@@ -1,7 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { passwordRule, settingsRule, startAtBootRule, unitRule } from '../rules/consistency-rules.ts';
+import { settingsRule, startAtBootRule, unitRule } from '../rules/consistency-rules.ts';
+import { passwordRule } from '../rules/password-rules.ts';
 import { peerListRule } from '../rules/peer-list-rules.ts';
 import { createRuleContext, type Rule } from '../rules/rule.ts';
 import { withHostNames } from './peer-status.ts';

@@ -7,10 +7,12 @@ import { type HostSpecificTest, sharedOptions } from '../../host/files/host-spec
 import { describeHiddenNames } from '../../host/files/redaction.ts';
 import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
-import { nextLaunch } from '../../host/startup/next-launch.ts';
 import { dockerSpecificVariables } from '../../host/startup/start-obstacles.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
+import { bothValues, majorityRule } from './majority-rule.ts';
+import { unlessFileMissing } from './missing-file.ts';
+import { encryptionRule, PASSWORD, passwordInUseRule, passwordRule } from './password-rules.ts';
 import { activePeerListRule, peerListRule } from './peer-list-rules.ts';
 import { okResult, problemResult, type Rule, selectHosts, unknownResult } from './rule.ts';
 
@@ -19,100 +21,8 @@ const CLOCK_TOLERANCE: Millis = 60_000;
 /** The difference between two clocks beyond which weave refuses a link. */
 export const CLOCK_LIMIT: Millis = 900_000;
 
-const PASSWORD = 'WEAVE_PASSWORD';
-
-type SameValue = Omit<Rule, 'check'> & {
-  /** Returns the value of a host; null if it is not known. */
-  readonly read: (host: Host, all: readonly Host[]) => string | null;
-  readonly reason: (own: string, usual: string) => string;
-};
-
-/** Creates a rule that all hosts have the same value. The most common value counts as the right one. */
-const majorityRule = ({ read, reason, ...given }: SameValue): Rule => ({
-  ...given,
-  check: (cluster, ids) => {
-    const hosts = selectHosts(cluster, ids);
-    const values = hosts.map((host) => read(host, hosts));
-    const usual = mostCommon(values);
-    return ids.map((id, index) => {
-      const own = values[index] ?? null;
-      if (own === null || usual === null) return unknownResult(id);
-      return own === usual ? okResult(id) : problemResult(id, reason(own, usual));
-    });
-  },
-});
-
-const bothValues = (own: string, usual: string): string => `${own}, the others ${usual}`;
-
-const lacksFile = (host: Host | undefined): boolean =>
-  host?.facts?.file.state === 'missing' && !passwordOf(host)?.value;
-
-/** Makes a rule about the environment file pass on hosts without that file. `peerListRule` reports those already. */
-const unlessFileMissing = (rule: Rule): Rule => ({
-  ...rule,
-  check: (cluster, ids) =>
-    rule
-      .check(cluster, ids)
-      .map((result) => (lacksFile(cluster.hosts.get(result.host)) ? okResult(result.host) : result)),
-});
-
-/** Returns the password of a host; null if it is not known. */
-const passwordOf = ({ facts }: Host) => facts && analyzeStartup(facts).password;
-
 const ownRuleFor = (hosts: readonly Host[]) =>
   inferHostSpecificTest(hosts.flatMap(({ facts }) => facts ?? []));
-
-/**
- * The rule that all hosts have the same password in their files. It compares salted digests. If any host with a password
- * lacks the digest, it compares only whether a password is set.
- */
-export const passwordRule: Rule = unlessFileMissing(
-  majorityRule({
-    id: 'password',
-    subject: PASSWORD,
-    title: `${PASSWORD} is the same on all hosts`,
-    from: 'host',
-    action: 'Sync the config.',
-    read: (host, all) => {
-      const own = passwordOf(host);
-      if (own === null || own.value === '') return own?.value ?? null;
-      const hasDigests = all.map(passwordOf).every((other) => !other?.value || other.digest);
-      return (hasDigests && own.digest) || 'set';
-    },
-    reason: (own, usual) => {
-      if (own === '') return 'not set';
-      return usual === '' ? 'set, the others have none' : 'another one than the others have';
-    },
-  }),
-);
-
-/**
- * The rule that weave runs with the password that is in its file. Otherwise a peer that is restarted alone gets the new
- * password, and no link to the peers that still run with the old one.
- */
-export const passwordInUseRule: Rule = {
-  id: 'password-in-use',
-  subject: PASSWORD,
-  headline: 'Old password in use',
-  title: 'Weave runs with the password of its file',
-  from: 'host',
-  action:
-    'A peer that restarts alone is cut off. Restart all peers together: weave-console restart --together.',
-  check: (cluster, ids) =>
-    selectHosts(cluster, ids).map((host) => {
-      const own = passwordOf(host);
-      if (own === null || host.report === null) return unknownResult(host.id);
-      const running = host.facts?.file.runningPasswordDigest ?? null;
-      if (own.digest !== null && running !== null && own.digest !== running)
-        return problemResult(host.id, 'changed in the file since weave started');
-      const next = host.facts && nextLaunch(host.facts);
-      if (own.value === '' && host.report.encryption && next?.hasAllOptions && next.hasAllVariables)
-        return problemResult(host.id, 'removed from the file since weave started');
-      return own.value !== '' && host.report.encryption === false
-        ? problemResult(host.id, 'set in the file, but weave runs without it')
-        : okResult(host.id);
-    }),
-};
 
 /**
  * Returns the variables in a host's environment files, as they are compared and as they are shown; null if one is
@@ -266,17 +176,6 @@ export const rangeRule: Rule = majorityRule({
       ? report.ipam.range
       : `${report.ipam.range} (default subnet ${report.ipam.defaultSubnet})`;
   },
-  reason: bothValues,
-});
-
-/** The rule that all peers encrypt their links, or none does. */
-export const encryptionRule: Rule = majorityRule({
-  id: 'encryption',
-  subject: 'Encryption',
-  title: 'All peers encrypt, or none does',
-  from: 'weave',
-  action: `Set the same ${PASSWORD} everywhere (sync config), then restart the peers that differ.`,
-  read: ({ report }) => (report?.encryption == null ? null : report.encryption ? 'on' : 'off'),
   reason: bothValues,
 });
 
