@@ -6,9 +6,14 @@ const addresses = (...hosts: readonly number[]) => hosts.map((host) => `127.77.0
 it('adds two hosts that are typed into the list, with one question for all files', async (test) => {
   const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
   test.onTestFinished(end);
-  await screen.until(/quorum ok: 3 of 3/);
+  // The prompt checks the hosts only once all peers were read.
+  await screen.until(/quorum ok: 3 of 3(?:[\s\S]* same){3}/);
   screen.type('a');
   await screen.until(/all of these/);
+  screen.type('h4 127.77.0.14');
+  await screen.until(/Address: h4 127\.77\.0\.14/);
+  screen.type('\r');
+  await screen.until(/h4 \(127\.77\.0\.14\) is named twice[\s\S]*Address: _/);
   screen.type(addresses(4, 5).join(' '));
   await screen.until(/Address: 127\.77\.0\.14 127\.77\.0\.15/);
   screen.type('\r');

@@ -2,7 +2,7 @@ import { listNames } from '../../base/text/formatting.ts';
 import type { Arguments } from '../../change/params.ts';
 import { impossibleReason } from '../../change/planning.ts';
 import { addPeer } from '../../change/procedures/add.ts';
-import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
+import { type ChangeKind, chooseKind, procedures } from '../../change/procedures/index.ts';
 import { replacePeer } from '../../change/procedures/replace.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
@@ -69,9 +69,9 @@ const refuseHosts = (hosts: readonly string[]): string | null => {
 const refuseChange = ({ session }: Ui, kind: ChangeKind, hosts: readonly HostAddress[]): string | null => {
   const known = session.snapshot();
   const isInConfig = (id: HostAddress) => known.inventory.hosts.some(({ address }) => address === id);
-  return known.view.peers.every(wasRead) && hosts.every(isInConfig)
-    ? impossibleReason(kind, hosts[0] ?? null, known, hosts.slice(1))
-    : null;
+  if (!known.view.peers.every(wasRead) || !hosts.every(isInConfig)) return null;
+  const [target = null, ...newHosts] = hosts;
+  return impossibleReason(chooseKind(kind, { target, newHosts }, known.view), target, known, newHosts);
 };
 
 /** Shows the plan to add these hosts. */
