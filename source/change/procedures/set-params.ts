@@ -86,20 +86,24 @@ const TYPED_SETTING = /\s*([A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(\S*))(?=\s|$)/g
 
 /**
  * Splits a typed line into settings. Only the quotes around a whole value are dropped. If a word is not NAME=VALUE, or
- * follows an option as in `WEAVE_DOCKER_ARGS=-e A=1`, the whole line is one setting. Throws UsageProblem if that value would
- * swallow `--unset` or another setting of weave.
+ * follows an option as in `WEAVE_DOCKER_ARGS=-e A=1`, the whole line is one setting. Throws UsageProblem for what is likely
+ * a typo: an open quote, a comma between settings, or a value that would swallow `--unset` or another setting of weave.
  */
 const splitTypedSettings = (line: string): readonly string[] => {
+  const unclear = (advice: string) => refuse(`It is not clear where a value ends. ${advice}`);
   const found = [...line.matchAll(TYPED_SETTING)];
-  const isList =
-    found.map(([text]) => text).join('') === line &&
-    !found.slice(0, -1).some(([, , , , bare]) => bare !== undefined && /^["'-]/.test(bare));
-  if (isList) return found.map(([, name, double, single, bare]) => `${name}=${double ?? single ?? bare}`);
+  const bareValues = found.map(([, , , , bare = '']) => bare);
+  if (bareValues.some((value) => /^["']/.test(value)))
+    throw unclear('A value that begins with a quote must end with the same quote.');
+  const allButLast = bareValues.slice(0, -1);
+  if (found.map(([text]) => text).join('') === line && !allButLast.some((value) => value.startsWith('-'))) {
+    if (allButLast.some((value) => /[,;]$/.test(value)))
+      throw unclear('Put only a blank between two settings.');
+    return found.map(([, name, double, single, bare]) => `${name}=${double ?? single ?? bare}`);
+  }
   const [, ...later] = line.split(/\s+/).map((word) => word.replace(/=.*/, ''));
   if (later.some((word) => word === '--unset' || weaveSettings.has(word)))
-    throw refuse(
-      'It is not clear where a value ends. Put a value with blanks in quotes, and give --unset a change of its own.',
-    );
+    throw unclear('Put a value with blanks in quotes, and give --unset a change of its own.');
   return [line];
 };
 

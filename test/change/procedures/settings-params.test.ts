@@ -97,12 +97,15 @@ describe('a line typed at the prompt of set', () => {
     ['an option that takes an assignment', 'WEAVE_DOCKER_ARGS=-e A=1', ['WEAVE_DOCKER_ARGS=-e A=1']],
     ['quotes inside a value', `WEAVE_DOCKER_ARGS=--label a='b c'`, [`WEAVE_DOCKER_ARGS=--label a='b c'`]],
     ['quotes at the end of a value', 'NOTE=owner="ops"', ['NOTE=owner="ops"']],
+    ['a comma in quotes, or at the end', 'A="b," C=d,', ['A=b,', 'C=d,']],
     ['a single quote', "NOTE=it's", ["NOTE=it's"]],
   ])('may have %s', (_, line, settings) => expect(typed(line)).toEqual({ settings }));
 
   it.each([
     ['a setting after a value with blanks', 'WEAVE_DOCKER_ARGS=--memory 1g WEAVE_MTU=1300'],
     ['a setting after an open quote', 'NOTE="a WEAVE_MTU=1300'],
+    ['an open quote', 'WEAVE_DOCKER_ARGS="--memory 1g'],
+    ['a comma between two settings', 'WEAVE_DEBUG=1, WEAVE_MTU=1300'],
     ['--unset after a setting', 'NOTE=a --unset WEAVE_MTU'],
   ])('is refused with %s', (_, line) =>
     expect(() => typed(line)).toThrow('It is not clear where a value ends.'),
