@@ -89,7 +89,7 @@ export const pageKeys: readonly KeyBinding[] = [
   {
     keys: ['A'],
     on: ['dashboard', 'peer', 'findings'],
-    help: 'config differences',
+    help: 'config differences, and sync',
     label: fixedLabel('config'),
     run: goTo({ screen: 'config' }),
   },
