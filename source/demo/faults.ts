@@ -104,6 +104,14 @@ const faults: Readonly<Record<string, Fault>> = {
     possible: (machine) => isUp(machine) && machine.dockerRuns,
     run: (machine) => machine.stopDocker(),
   },
+  'start-docker': {
+    label: 'Start Docker on *',
+    done: 'Docker on * runs. Weave is still stopped.',
+    possible: (machine) => isUp(machine) && !machine.dockerRuns,
+    run: (machine) => {
+      machine.dockerRuns = true;
+    },
+  },
   upgrade: {
     label: 'Upgrade * to Docker 28',
     done: "* has Docker 28 now. Weave 2.8.1 can't start on it.",
@@ -117,7 +125,7 @@ const faults: Readonly<Record<string, Fault>> = {
 };
 
 /** The actions that undo a fault. */
-const repairs = ['start', 'boot', 'resume', 'no-udp', 'unmute', ...Object.keys(trafficCures)];
+const repairs = ['start', 'start-docker', 'boot', 'resume', 'no-udp', 'unmute', ...Object.keys(trafficCures)];
 
 /** The faults that also make sense on a spare host without weave. */
 const forSpares = ['drop', 'mute', 'unmute', 'off', 'boot', 'reboot'];

@@ -5,11 +5,12 @@ import { createCluster } from '../change/procedures/create.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
 import { appearsDown } from '../cluster/describe/peer-status.ts';
 import { type ConnectionProblemKind, withoutRetry } from '../host/connection-problem.ts';
-import { describeUnitFailure } from '../host/host-facts.ts';
+import { describeUnitFailure, isDockerDown, START_DOCKER } from '../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isInstalled, isRunning } from '../host/peer-state.ts';
 import {
+  adviceWithCommands,
   type FindingContext,
   findingAbout,
   findMember,
@@ -78,16 +79,31 @@ const hasUnitFailed = (peer: Member): boolean => {
   return peer.unit?.active === 'failed' && !isBack && !isRunning(peer);
 };
 
-/** Reports peers on which weave has failed, was stopped, or is not installed. */
+/** Whether weave is down together with Docker. No change can start it then: its checks must ask Docker for weave's data. */
+const lacksDocker = ({ state, facts }: Member): boolean =>
+  state === 'stopped' && facts !== null && isDockerDown(facts);
+
+/** Reports peers on which Docker is stopped, or weave has failed, was stopped, or is not installed. */
 export const reportStoppedPeers = (context: FindingContext): readonly RawFinding[] => {
-  const failed = membersWhere(context, hasUnitFailed);
+  const noDocker = membersWhere(context, lacksDocker);
+  const failed = membersWhere(context, (peer) => hasUnitFailed(peer) && !lacksDocker(peer));
   const first = findMember(context, failed[0]);
   // Only the first reading of the host tells whether weave failed, was stopped or is not installed.
-  const isDown = ({ state, host, unit }: Member) =>
-    state === 'stopped' && host.reading !== null && unit?.active !== 'failed';
+  const isDown = (peer: Member) =>
+    peer.state === 'stopped' &&
+    peer.host.reading !== null &&
+    peer.unit?.active !== 'failed' &&
+    !lacksDocker(peer);
   const halted = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) !== false);
   const bare = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) === false);
+  const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
   return [
+    ...findingAbout(noDocker, {
+      ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: 'tcp-refused' }),
+      title: `Docker is stopped on ${listNames(noDocker)}`,
+      because: 'SSH works, but neither Docker nor weave answers.',
+      ...adviceWithCommands('Start Docker first, and weave afterwards. Run there:', [START_DOCKER]),
+    }),
     ...findingAbout(failed, {
       id: 'unit-failed',
       severity: 'critical',

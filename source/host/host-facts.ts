@@ -267,3 +267,10 @@ export const describeUnitFailure = (
     .join(', ');
   return `systemd says: “${state}”.${lastLine === null ? '' : ` Its log ends: “${lastLine}”.`}`;
 };
+
+/** Whether Docker is installed on a host but doesn't run, as opposed to hanging or refusing this user. */
+export const isDockerDown = ({ container }: HostFacts): boolean =>
+  !container.known && container.because === 'docker does not answer on this host';
+
+/** The command that starts Docker. */
+export const START_DOCKER = 'systemctl start docker';

@@ -18,6 +18,7 @@ const attach: Effect = (machine, name = '') =>
 
 /** What the commands in advice do to a simulated host, where the demo's own programs don't know them. */
 const effects: readonly (readonly [RegExp, Effect])[] = [
+  [/^systemctl start docker$/, (machine) => Object.assign(machine, { dockerRuns: true })],
   [/^ip link set weave up$/, ({ host }) => Object.assign(host.path, { isBridgeUp: true })],
   [
     /^ip link set (vethw\w+) master weave up$/,

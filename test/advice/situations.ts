@@ -49,7 +49,7 @@ export const faults: Readonly<Record<string, Row>> = {
   drop: [],
   mute: ['unseen: mend SSH'],
   prime: [],
-  'stop-docker': ['tcp-refused: restart h2'],
+  'stop-docker': ['tcp-refused: systemctl start docker'],
   upgrade: ['docker-mismatch: upgrade --download 2.9.0'],
   flush: ['forward-blocked: restart h2'],
   'drop-rule': ['forward-blocked: iptables -I DOCKER-USER -i weave -o weave -j ACCEPT'],

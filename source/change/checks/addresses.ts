@@ -1,6 +1,7 @@
 import { namesWithVerb } from '../../base/text/formatting.ts';
 import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../cluster/ipam/owners.ts';
 import { findOldNames } from '../../cluster/members/old-names.ts';
+import { isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { countOwnedAddresses, hasFault, type PeerName, ringEntries } from '../../weave/peer-report.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -15,6 +16,7 @@ import {
   mergeIssues,
   readsHosts,
   warn,
+  withCommands,
 } from './check.ts';
 import {
   acceptedAbsentPeers,
@@ -172,8 +174,17 @@ export const captureBeforeRestart = (
  * use.
  */
 export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  hostCheck(id, 'ring-kept', `${id} keeps its weave data`, ({ leftovers: { volume } }, context) => {
+  hostCheck(id, 'ring-kept', `${id} keeps its weave data`, (facts, context) => {
+    const { volume } = facts.leftovers;
     if (volume) return null;
+    if (isDockerDown(facts))
+      return withCommands(
+        inconclusive(
+          `Docker doesn't answer on ${id}, so whether it has its weave data (weavedb) is not known.`,
+        ),
+        id,
+        [START_DOCKER],
+      );
     if (volume === null) return inconclusive(`Whether ${id} has its weave data (weavedb) is not known.`);
     const owned = maxReportedAddressCount(context, id, others);
     if (owned === null)

@@ -136,13 +136,14 @@ export const hostScript = async (
     is('hostname', host.name) + is('user', 'root') + is('uid', '0'),
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
-    container ? is('container', container) : flag('container-absent', true),
+    machine.dockerRuns ? '' : '! container docker does not answer on this host\n',
+    container ? is('container', container) : machine.dockerRuns ? flag('container-absent', true) : '',
     runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',
     runningWeaver(host)?.options.variables?.WEAVE_DEBUG ? flag('container-debug', true) : '',
     salt && password ? is('running-password-digest', sha256(`${salt} ${password}`)) : '',
     is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
       is('script-version', machine.scriptVersion),
-    isDeep || !runningWeaver(host)
+    machine.dockerRuns && (isDeep || !runningWeaver(host))
       ? flag('left-container', !!host.weaver) +
         flag('left-volume', !!host.volume) +
         flag('left-bridge', !!host.bridge)
