@@ -107,7 +107,10 @@ const needsRestartTogether = ({ results }: FindingContext): boolean =>
   failedResults(results.get(passwordRule.id) ?? []).length === 0 &&
   failedResults(results.get(passwordInUseRule.id) ?? []).length > 1;
 
-/** Returns the advice for a finding about a list of peers, where it differs from the rule's: the file must be right first. */
+/**
+ * Returns special advice for peers whose list of peers differs, or null if the rule's usual advice applies. A wrong PEERS in
+ * the file must be corrected before a restart helps, and by hand if a sync could not get the lock.
+ */
 const adviseOnLists = (
   context: FindingContext,
   rule: Rule,

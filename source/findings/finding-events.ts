@@ -57,7 +57,7 @@ export function findingChanges(previous: ClusterView, next: ClusterView): readon
   ];
 }
 
-/** For each kind of finding, the way in which its peers are unavailable: stopped, hung, without SSH, or down. */
+/** A table from the kind of a finding to what it says about its peers: that weave is stopped or hangs, SSH fails, or the host is down. */
 const ABSENCE_BY_FINDING: Readonly<Record<string, Absence['kind']>> = {
   tcp: 'stopped',
   'unit-failed': 'stopped',

@@ -79,7 +79,10 @@ const hasUnitFailed = (peer: Member): boolean => {
   return peer.unit?.active === 'failed' && !isBack && !isRunning(peer);
 };
 
-/** Whether weave is down together with Docker. No change can start it then: its checks must ask Docker for weave's data. */
+/**
+ * Whether Docker is stopped on a peer, and weave with it. The console can't restart weave there, because it must first ask
+ * Docker whether weave's data volume still exists.
+ */
 const lacksDocker = ({ state, facts }: Member): boolean =>
   state === 'stopped' && facts !== null && isDockerDown(facts);
 

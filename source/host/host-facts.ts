@@ -268,7 +268,10 @@ export const describeUnitFailure = (
   return `systemd says: “${state}”.${lastLine === null ? '' : ` Its log ends: “${lastLine}”.`}`;
 };
 
-/** Whether Docker is installed on a host but doesn't run, as opposed to hanging or refusing this user. */
+/**
+ * Whether Docker is installed on a host but doesn't run, as opposed to hanging or refusing this user. The text is the reason
+ * that remote/scripts/probe/container.sh prints in that case.
+ */
 export const isDockerDown = ({ container }: HostFacts): boolean =>
   !container.known && container.because === 'docker does not answer on this host';
 

@@ -5,7 +5,10 @@ import { okResult, type Rule } from './rule.ts';
 const lacksFile = (host: Host | undefined): boolean =>
   host?.facts?.file.state === 'missing' && !analyzeStartup(host.facts).password?.value;
 
-/** Makes a rule about the environment file pass on hosts without that file. `peerListRule` reports those already. */
+/**
+ * Wraps a rule that compares weave's environment file between hosts, so that it passes on a host without that file. The
+ * rule about PEERS already reports the missing file, and it should be reported only once.
+ */
 export const unlessFileMissing = (rule: Rule): Rule => ({
   ...rule,
   check: (cluster, ids) =>

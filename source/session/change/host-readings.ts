@@ -1,17 +1,17 @@
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 
-/** The newest reading of each host of a change. */
+/** A cache of the facts that were last read over SSH from each host of a change. The change's checks work on these. */
 export type HostReadings = {
   readonly latest: () => ReadonlyMap<HostAddress, HostReading>;
   /**
    * Reads hosts. One that is being read is read once more afterwards, since its answer may be from before a command.
-   * `renews`: the readings are merely aging, so one that is under way is enough.
+   * With `renews`, the call is only a periodic refresh, and such a host is not read twice.
    */
   readonly read: (hosts: readonly HostAddress[], renews?: boolean) => void;
 };
 
-/** Creates the readings of a change. `onReading` is called after each one, until the change `hasEnded`. */
+/** Creates an empty cache of host facts. It calls `onReading` whenever a host has answered, unless the change has ended. */
 export const createHostReadings = (
   readHost: (host: HostAddress) => Promise<HostReading>,
   hasEnded: () => boolean,

@@ -10,15 +10,21 @@ import type { HeldLock } from '../lock/held-lock.ts';
 /** How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway. */
 const announceDelay: Millis = 1_000;
 
-/** Writes the step of a change to the lock records, from which anybody can resume it. `sent`: what may have been sent. */
+/**
+ * The writer of a change's current step to the lock records on the peers, so that another console can resume the change.
+ * `sent` says whether commands may already have reached a host: none, those of earlier steps, or that of this step.
+ */
 export type StepAnnouncer = {
-  /** Announces a step at once. Resolves with whether enough peers have it. */
+  /** Writes the step at once. Resolves with true once a majority of the peers has stored it. */
   readonly announce: (step: string, sent: LockStep['sent']) => Promise<boolean>;
-  /** Announces a step after a delay, unless another announcement comes first. The first step doesn't wait. */
+  /** Writes the step after a delay, unless another write comes first. The first step of a change is not delayed. */
   readonly announceLater: (step: string, sent: LockStep['sent']) => void;
-  /** Drops a delayed announcement. */
+  /** Cancels a delayed write. */
   readonly cancel: () => void;
-  /** Announces the last step again, with the hand-over as it is now, if the lock is held or an announcement is delayed. */
+  /**
+   * Writes the current step once more when the change pauses, so that whoever resumes it sees the latest progress. It does
+   * nothing if the lock is not held and no write is waiting.
+   */
   readonly flush: () => Promise<unknown>;
 };
 
