@@ -57,6 +57,7 @@ import { isPartition, reportUnreachableOwners } from './unreachable-owners.ts';
 import {
   reportHungPeers,
   reportNoCluster,
+  reportSilentLinkedSpares,
   reportSilentPeers,
   reportStoppedPeers,
 } from './unresponsive-peers.ts';
@@ -79,6 +80,7 @@ const finders: readonly ((context: FindingContext) => RawFinding | readonly RawF
   (context) => reportDrift(context).filter(({ severity }) => severity === 'critical'),
   reportUnreachableOwners,
   reportSilentPeers,
+  reportSilentLinkedSpares,
   reportNotPrimed,
   reportRefusedLinks,
   reportTcpFailures,

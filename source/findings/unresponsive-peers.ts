@@ -4,6 +4,7 @@ import { endSentence, listNames, namesWithVerb } from '../base/text/formatting.t
 import { createCluster } from '../change/procedures/create.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
 import { appearsDown } from '../cluster/describe/peer-status.ts';
+import { hostPart } from '../host/address.ts';
 import { type ConnectionProblemKind, withoutRetry } from '../host/connection-problem.ts';
 import { describeUnitFailure, isDockerDown, START_DOCKER } from '../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../host/host-state.ts';
@@ -166,4 +167,24 @@ export const reportSilentPeers = (context: FindingContext): readonly RawFinding[
     ...finding(silent, `No answer from ${listNames(silent)}`),
     ...finding(waiting, `Still logging in to ${listNames(waiting)}`),
   ];
+};
+
+/**
+ * Reports spares that SSH doesn't reach, but that a peer is linked with. Weave runs there, and whether it should can't be
+ * told without the host's own PEERS. Any other spare may be switched off.
+ */
+export const reportSilentLinkedSpares = (context: FindingContext): readonly RawFinding[] => {
+  const isLinked = (id: HostAddress) =>
+    context.peers.some(({ report }) =>
+      report?.connections.some(({ state, address }) => state === 'established' && hostPart(address) === id),
+    );
+  const silent = context.spares.filter(
+    ({ id, host: { poll } }) => poll?.kind === 'silent' && poll.why.layer === 'ssh' && isLinked(id),
+  );
+  return findingAbout(silent, {
+    id: 'unseen',
+    title: `No answer from ${listNames(silent)}`,
+    because: 'Weave runs there and is linked with the peers, but no PEERS that could be read lists it.',
+    remedy: helpFor(silent.map(({ host }) => host.poll)),
+  });
 };

@@ -48,6 +48,8 @@ import {
   watch,
 } from '../support/watches.ts';
 
+const noDocker = { container: { known: false, because: 'docker does not answer on this host' } } as const;
+
 type Peers = Readonly<Record<number, Over>>;
 
 const view = (hosts: readonly HostState[], now = 1000, previous?: ClusterView): ClusterView =>
@@ -483,6 +485,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
       id === 2 ? { ...host, reading: facts({ ...stoppedHost, file: file(all(3)) }) } : host,
     ),
   ),
+  'tcp-refused: Docker is stopped': isDown({ ...stoppedHost, ...noDocker }),
   'tcp-refused: weave is not installed': isDown(bareHost),
   'tcp-refused: the host can not be read': view(
     withLook(
@@ -527,7 +530,11 @@ const problems: Readonly<Record<string, ClusterView>> = {
   }),
   'list-drift: another port': files({}, { file: file(all(3), { settings: { WEAVE_PORT: '7000' } }) }, {}),
   'not-in-peers: weave runs there': files({ file: file(all(2)) }, { file: file(all(2)) }, { file: file([]) }),
+  'unseen: a spare is linked, and has no SSH': view(
+    hosts(3, { 0: { file: file(all(2)) }, 1: { file: file(all(2)) } }).with(2, watch(address(2), silent())),
+  ),
   'unit-not-enabled: one unit': files({}, unitIs({ enabled: 'disabled' }), {}),
+  'unit-failed: Docker is stopped': isDown({ ...unitIs({ active: 'failed' }), ...noDocker }),
   'unit-failed: weave died': isDown({
     ...unitIs({ active: 'failed', result: 'exit-code', mainStatus: 137 }),
     container: known(containerFacts({ status: 'exited', exitCode: 137 })),

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { canRunAsRoot } from '../../source/change/checks/hosts.ts';
-import type { HostFacts } from '../../source/host/host-facts.ts';
+import { type HostFacts, isDockerDown } from '../../source/host/host-facts.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
@@ -154,7 +154,9 @@ describe('what is unknown', () => {
     ['sleep 50', 'docker did not answer within 4 s'],
     ['echo hello', 'docker inspect did not print JSON'],
   ])('is the container if docker does this: %s', (docker, because) => {
-    expect(read({ stubs: stubs({ docker, systemctl: 'exit 1' }) }).container).toEqual(
+    const facts = read({ stubs: stubs({ docker, systemctl: 'exit 1' }) });
+    expect(isDockerDown(facts)).toBe(docker === 'exit 1');
+    expect(facts.container).toEqual(
       because === null
         ? { known: true, value: { status: 'absent', exitCode: null, restartPolicy: null } }
         : { known: false, because },

@@ -3,7 +3,13 @@ import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../
 import { findOldNames } from '../../cluster/members/old-names.ts';
 import { isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { countOwnedAddresses, hasFault, type PeerName, ringEntries } from '../../weave/peer-report.ts';
+import {
+  countOwnedAddresses,
+  hasFault,
+  type PeerName,
+  type PeerRef,
+  ringEntries,
+} from '../../weave/peer-report.ts';
 import type { SavedState } from '../saved-state.ts';
 import { hostState } from '../saved-state.ts';
 import {
@@ -74,6 +80,24 @@ export const sameRing = (
       : `${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
   });
 
+/** Returns the owners that are none of these hosts. A host that never answered has no name, and may be any one of them. */
+const ownersOutside = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  owners: readonly PeerRef[],
+): readonly PeerRef[] => {
+  const names = ids.map((id) => weavePeerName(context, id));
+  const others = owners.filter(({ name }) => !names.includes(name));
+  return others.length > names.filter((name) => name === null).length ? others : [];
+};
+
+const describeUnreachable = (owners: readonly PeerRef[]): string =>
+  `${namesWithVerb(
+    owners.map(({ name, nickname }) => nickname || name),
+    'owns',
+    'own',
+  )} addresses and can't be reached`;
+
 /**
  * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable member or an
  * old peer name only warns. An unreachable owner that is not in the config blocks.
@@ -87,20 +111,30 @@ export const ownersReachable = (ids: readonly HostAddress[]): Check =>
     const lost = findUnreachableOwners(reports).filter(
       ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
     );
-    const members = ids.map((id) => weavePeerName(context, id));
-    const others = lost.filter(({ name }) => !members.includes(name));
-    const called = (some: typeof lost) => some.map(({ name, nickname }) => nickname || name);
-    const words = (some: typeof lost) =>
-      `${namesWithVerb(called(some), 'owns', 'own')} addresses and can't be reached`;
-    // A member that never answered has no name here: it may be any of them.
-    if (others.length > members.filter((name) => name === null).length)
-      return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and use weave-console remove-dead.`;
+    const others = ownersOutside(context, ids, lost);
+    if (others.length > 0)
+      return `${describeUnreachable(others)}, and is not in the config here. Bring it back, or add it to the config and use weave-console remove-dead.`;
     return mergeIssues([
-      lost.length === 0 ? null : warn(`${words(lost)}.`),
+      lost.length === 0 ? null : warn(`${describeUnreachable(lost)}.`),
       ...old.map((name) =>
         warn(`An old peer name still owns addresses. To get them back: weave-console remove-dead ${name}.`),
       ),
     ]);
+  });
+
+/**
+ * Warns of unreachable owners of addresses that are none of these hosts. The peers remember only their names, so `adopt`
+ * can't write them into the list.
+ */
+export const warnOfUnlistedOwners = (ids: readonly HostAddress[]): Check =>
+  check('owners-listed', 'Every owner of addresses will be in the list', (context) => {
+    const lost = findUnreachableOwners(answeringPeerReports(context, ids)).filter(({ size }) => size > 0);
+    const others = ownersOutside(context, ids, lost);
+    return others.length === 0
+      ? null
+      : warn(
+          `${describeUnreachable(others)}. The list leaves out such a peer, because its IP address is not known. Run adopt again when it is back.`,
+        );
   });
 
 /**

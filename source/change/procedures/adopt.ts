@@ -4,7 +4,7 @@ import { fileUnchangedCodes } from '../../remote/edit-file.ts';
 import { unitTakeOver } from '../../remote/take-over.ts';
 import { unitName } from '../../remote/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../remote/weave.ts';
-import { sameRing } from '../checks/addresses.ts';
+import { sameRing, warnOfUnlistedOwners } from '../checks/addresses.ts';
 import {
   adoptedPeerList,
   allLinkedPeersInConfig,
@@ -200,6 +200,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
           ),
         ),
         allLinkedPeersInConfig(ids),
+        warnOfUnlistedOwners(ids),
         noPartition(ids),
         sameRing(ids, { orNone: true }),
         peerNamesUnique(ids),

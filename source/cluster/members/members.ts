@@ -29,10 +29,7 @@ export const isFresh = (hosts: readonly HostState[]): boolean =>
 const peerListOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
   (inFiles ? launchPeers(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
 
-/**
- * Returns the hosts that were never read, but are linked with a member. They count as members while only a minority has
- * told its PEERS. Otherwise a short list on the only host that answers would make that host the majority.
- */
+/** Returns the hosts that were never read, but are linked with a member. Only their SSH is slow or down. */
 const linkedHosts = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
@@ -64,19 +61,23 @@ const isUniform = (hosts: readonly HostState[], hostOf: EntryResolver): boolean 
   );
 };
 
-/** Returns `members`, plus those of `hosts` that a member's report lists as a known peer or as an owner of addresses. */
-export const withMeshPeers = (
+/** Returns `members`, plus those of `hosts` that a member's report lists as a link, a known peer or an owner of addresses. */
+const withMeshPeers = (
   hosts: readonly HostState[],
+  hostOf: EntryResolver,
   members: ReadonlySet<HostAddress>,
 ): ReadonlySet<HostAddress> => {
   const reports = hosts.flatMap((host) => (members.has(host.peer.address) && currentReport(host)) || []);
   const names = new Set(reports.flatMap(({ peers }) => peers.map(({ name }) => name)));
   const owners = new Set(reports.flatMap(({ ipam }) => ipam?.entries.map(({ nickname }) => nickname) ?? []));
-  const isPeer = ({ lastReport, lastReading }: HostState) =>
-    lastReport
-      ? names.has(lastReport.report.name) || owners.has(lastReport.report.nickname)
-      : lastReading?.facts.leftovers.volume === true && owners.has(lastReading.facts.hostname);
-  return new Set([...members, ...hosts.filter(isPeer).map(({ peer }) => peer.address)]);
+  const isPeer = ({ peer, lastReport, lastReading }: HostState) => {
+    if (lastReport) return names.has(lastReport.report.name) || owners.has(lastReport.report.nickname);
+    if (lastReading)
+      return lastReading.facts.leftovers.volume === true && owners.has(lastReading.facts.hostname);
+    return [...owners].some((nickname) => hostOf(nickname) === peer.address);
+  };
+  const known = hosts.filter(isPeer).map(({ peer }) => peer.address);
+  return new Set([...members, ...known, ...linkedHosts(hosts, hostOf, members)]);
 };
 
 /** Returns the members according to the lists of the hosts; null if no host has a list, or if an entry is ambiguous. */
@@ -105,9 +106,13 @@ const listedHosts = (
   const members = new Set([...known.values()].filter((id) => id !== null));
   if (members.size === 0 || !isClear) return null;
   const present = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
-  if (members.size < present.length && !isUniform(present, hostOf)) return withMeshPeers(present, members);
+  // All listed hosts may be down. Then only the hosts that list them can tell who else is a peer.
+  const witnesses = new Set([...members, ...running.map(({ id }) => id)]);
+  if (members.size < present.length && !isUniform(present, hostOf))
+    return withMeshPeers(present, hostOf, witnesses);
   if (lists.length >= majorityOf(hosts.length)) return members;
-  const all = new Set([...members, ...linkedHosts(hosts, hostOf, members)]);
+  // Without the linked hosts, a short list on the only host that answers would make that host the majority.
+  const all = new Set([...witnesses, ...linkedHosts(hosts, hostOf, witnesses)]);
   return lists.length >= majorityOf(all.size) ? members : all;
 };
 
@@ -143,7 +148,7 @@ export const findMembers = (
 
 /**
  * Which hosts a change works with instead of only the members. `new`: all hosts of the config, to create a cluster.
- * `linked`: the members, plus the hosts that their reports list as peers or as owners of addresses.
+ * `linked`: the members, plus the hosts that their reports list as links, as peers or as owners of addresses.
  */
 export type MemberSelection = 'new' | 'linked';
 
@@ -162,7 +167,8 @@ export const hostsForChange = (
         !view.elsewhere.has(id) &&
         !view.removed.some(({ address }) => address === id)),
   );
-  const ids = withMeshPeers(present.length > members.size ? present : [], members);
+  const ids =
+    present.length > members.size ? withMeshPeers(present, createEntryResolver(present), members) : members;
   return present.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));
 };
 

@@ -2,6 +2,7 @@ import type { Clock, Millis } from '../../base/time.ts';
 import { buildView } from '../../cluster/build-view.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { hostsForChange } from '../../cluster/members/members.ts';
 import { isIp } from '../../host/address.ts';
 import { type HostState, newHostState, updateHost } from '../../host/host-state.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
@@ -19,9 +20,9 @@ export const pollHostOnce = async (host: HostConfig, poller: HostPoller): Promis
 const spareCheckInterval: Millis = 1_500;
 
 /**
- * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member until its own timeout, but
- * for a spare only if it may be one of `wanted`, which are addresses or names. A name that no host has reported yet may be that of any
- * spare.
+ * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member, and each host that is linked
+ * with one, until its own timeout. It waits for a spare only if it may be one of `wanted`, which are addresses or names. A
+ * name that no host has reported yet may be that of any spare.
  */
 export const pollOnce = async (
   { cluster, hosts, naming }: Inventory,
@@ -35,11 +36,11 @@ export const pollOnce = async (
   const enough = new Promise<void>((resolve) => {
     const wait = (): void => {
       cancel = clock.after(spareCheckInterval, () => {
-        const { peers, outside } = view();
         const found = wanted.map(createEntryResolver([...states.values()]));
         const isUntold = wanted.some((word, at) => found[at] === null && !isIp(word));
-        const needed = outside.filter(({ peer }) => isUntold || found.includes(peer.address));
-        if ([...peers.map(({ host }) => host), ...needed].every(({ reading }) => reading !== null)) resolve();
+        const linked = hostsForChange('linked', { hosts }, view()).map(({ address }) => address);
+        const needed = [...states].filter(([id]) => isUntold || found.includes(id) || linked.includes(id));
+        if (needed.every(([, { reading }]) => reading !== null)) resolve();
         else wait();
       });
     };
