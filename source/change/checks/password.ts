@@ -48,6 +48,16 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
     }),
   );
 
+/** Warns of what removing the password gives up, if any peer encrypts now. */
+export const warnOfOpenNetwork = (ids: readonly HostAddress[]): Check =>
+  check('stays-closed', 'No peer loses its encryption', (context) =>
+    ids.some((id) => lookUpHost(context, id).report?.encryption)
+      ? warn(
+          'Without a password, anybody who reaches the port of weave can join the network and read its traffic.',
+        )
+      : null,
+  );
+
 /** Warns of units that show the password to other users, and of options that exempt links from encryption. */
 export const warnOfWeakEncryption = (ids: readonly HostAddress[]): Check =>
   readsHosts(

@@ -14,6 +14,7 @@ import {
   linksEncrypted,
   passwordInUse,
   passwordReachesWeave,
+  warnOfOpenNetwork,
   warnOfWeakEncryption,
 } from '../checks/password.ts';
 import { defineParams } from '../params.ts';
@@ -71,7 +72,7 @@ const buildChecklist = (
     preconditions: [
       ...restart.preconditions,
       passwordReachesWeave(all, wanted),
-      ...(password ? [warnOfWeakEncryption(all), warnOfShortPassword(password)] : []),
+      ...(password ? [warnOfWeakEncryption(all), warnOfShortPassword(password)] : [warnOfOpenNetwork(all)]),
     ],
     saveState: (context) => ({
       ...restart.saveState(context),
@@ -109,12 +110,7 @@ const buildChecklist = (
     : 'The new password is generated, and never shown.';
   return {
     title: password ? 'Set a new password on all peers' : 'Turn encryption off on all peers',
-    about: [
-      password
-        ? origin
-        : 'Anybody who reaches the port of weave can then join the network and read its traffic.',
-      OUTAGE,
-    ],
+    about: password ? [origin, OUTAGE] : [OUTAGE],
     aboutHosts: (context) => [
       ...(password && !all.some((id) => lookUpHost(context, id).report?.encryption)
         ? ['Encryption is off now. This turns it on.']

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { linksEncrypted } from '../../../source/change/checks/password.ts';
+import { linksEncrypted, warnOfOpenNetwork } from '../../../source/change/checks/password.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
 import { worldAt } from '../../support/steps.ts';
 import { fileOf, host } from '../../support/world.ts';
@@ -28,4 +28,11 @@ it.each([
     hosts: { h1: { file: fileOf([`PEERS="${option} ${three.map(host).join(' ')}"`]) } },
   });
   expect(linksEncrypted(three.map(host), true).run(context).level).toBe(level);
+});
+
+it.each([
+  ['encrypted', '22-encrypted/2-primed', 'warn'],
+  ['not encrypted', '03-primed-5of5/b-with-ips', 'pass'],
+])('turning encryption off in a cluster that is %s', (_, trace, level) => {
+  expect(warnOfOpenNetwork(three.map(host)).run(worldAt(trace, three)()).level).toBe(level);
 });
