@@ -1,6 +1,6 @@
 import { width } from '../base/text/width.ts';
 import { dashboardScreen } from './dashboard/dashboard.ts';
-import { bodyHeight, createDrawing, currentNotice, type Drawing } from './drawing.ts';
+import { bodyHeight, createDrawing, type Drawing, noticeLines } from './drawing.ts';
 import { header } from './header.ts';
 import { fittingHints, keyHints } from './key-hints.ts';
 import { frameHeight, mainPane, mainTextWidth } from './pane-content.ts';
@@ -29,7 +29,7 @@ export type ScreenContent = Pick<Drawing, 'body' | 'keys'> & {
   readonly columns: number;
   readonly height: number;
   readonly header: Line;
-  readonly notice: string | null;
+  readonly notice: readonly string[];
   /** The text of the filter while it is typed. */
   readonly filter: string | null;
 };
@@ -110,7 +110,7 @@ export function screenContent(context: ScreenContext, { body, keys }: Drawing): 
     height,
     header: header(context),
     body,
-    notice: currentNotice(context),
+    notice: noticeLines(context),
     filter,
     keys: filter !== null && room < minKeysWidth ? [] : fittingHints(keys, room),
   };

@@ -1,7 +1,8 @@
+import type { Millis } from '../base/time.ts';
 import type { ChangeState } from '../session/change/model.ts';
 import type { Body, KeyHint } from './body.ts';
 import type { ScreenContext } from './screen-context.ts';
-import { type Line, plainText } from './text/spans.ts';
+import { type Line, plainText, wrap } from './text/spans.ts';
 import type { Viewport } from './ui-state.ts';
 
 /** What a screen says, and what keys need to know about it. */
@@ -19,14 +20,27 @@ export type Drawing = Viewport & {
 export const clipboardText = (lines: readonly Line[]): string =>
   lines.map((parts) => plainText(parts).trimEnd()).join('\n');
 
+/** How long a notice is shown for each of its lines. */
+const timePerNoticeLine: Millis = 5_000;
+
+/** Returns how many lines a notice may take. A question leaves room for only one. */
+const noticeRoom = ({ state: { at }, height }: ScreenContext): number =>
+  at.screen === 'change' || at.screen === 'dialog' ? 1 : Math.floor(height / 5);
+
 /**
- * Returns the text of the notice, or null if none is shown. It disappears after 5 s, or as soon as the change has another
+ * Returns the lines of the notice; none if none is shown. It disappears after a while, or as soon as the change has another
  * state, because it could mislead then.
  */
-export const currentNotice = ({ state: { notice }, model, change }: ScreenContext): string | null =>
-  notice !== null && model.now - notice.at < 5_000 && notice.during === changeStateKey(change)
-    ? notice.text
-    : null;
+export const noticeLines = (context: ScreenContext): readonly string[] => {
+  const { state, model, change, columns } = context;
+  const { notice } = state;
+  if (notice === null || notice.during !== changeStateKey(change)) return [];
+  const wrapped = wrap(notice.text, columns - 2);
+  const last = Math.max(1, Math.min(wrapped.length, noticeRoom(context))) - 1;
+  // The last line gets all the rest, so that the screen cuts it with an ellipsis.
+  const lines = [...wrapped.slice(0, last), wrapped.slice(last).join(' ')];
+  return model.now - notice.at < timePerNoticeLine * lines.length ? lines : [];
+};
 
 /** Returns a key that differs whenever the change has another step, phase or ending. */
 export const changeStateKey = (change: ChangeState | null): string =>
@@ -36,7 +50,7 @@ export const changeStateKey = (change: ChangeState | null): string =>
 
 /** Returns how many lines a screen has between its header and the notice or key bar. */
 export const bodyHeight = (context: ScreenContext): number =>
-  Math.max(0, context.height - (currentNotice(context) === null ? 2 : 3));
+  Math.max(0, context.height - 2 - noticeLines(context).length);
 
 /** Creates a drawing. Unless `more` says so, it has no cursor, doesn't scroll and has nothing to copy. */
 export const createDrawing = (

@@ -13,9 +13,11 @@ it('adds two hosts that are typed into the list, with one question for all files
   screen.type('h4 127.77.0.14');
   await screen.until(/Address: h4 127\.77\.0\.14/);
   screen.type('\r');
-  await screen.until(/h4 \(127\.77\.0\.14\) is named twice[\s\S]*Address: _/);
-  screen.type(addresses(4, 5).join(' '));
-  await screen.until(/Address: 127\.77\.0\.14 127\.77\.0\.15/);
+  await screen.until(/h4 \(127\.77\.0\.14\) is named twice[\s\S]*Address: h4 127\.77\.0\.14_/);
+  screen.type('\x7f');
+  await screen.until(/Address: h4 127\.77\.0\.1_/);
+  screen.type('5');
+  await screen.until(/Address: h4 127\.77\.0\.15_/);
   screen.type('\r');
   await screen.until(/Add h4 .* h5 .*\?/);
   expect((await walk(screen)).steps).toBe(5);
@@ -41,7 +43,9 @@ it('replaces a running peer from the list of actions, and keeps the prompt open 
   screen.type('h2');
   await screen.until(/Address: h2/);
   screen.type('\r');
-  await screen.until(/h2 \(127\.77\.0\.12\) is already a peer[\s\S]*Address: _/);
+  await screen.until(/h2 \(127\.77\.0\.12\) is already a peer[\s\S]*Address: h2_/);
+  screen.type('\x15');
+  await screen.until(/Address: _/);
   screen.type('127.77.0.14');
   await screen.until(/Address: 127\.77\.0\.14/);
   screen.type('\r');

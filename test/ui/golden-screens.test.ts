@@ -44,6 +44,18 @@ describe.each(names)('the screen %s', (name) => {
   });
 });
 
+it('wraps a long message, and shows its end', () => {
+  const notice = `${'The peers are one cluster. '.repeat(7)}Do not reset any peer.`;
+  const lines = frame({ ...shown('dashboard'), notice }, 80, 24).map(plain);
+  expect(lines.length).toBe(23);
+  expect(
+    lines
+      .slice(-4, -1)
+      .map((line) => line.trim())
+      .join(' '),
+  ).toBe(notice);
+});
+
 it.each(['dashboard', 'dashboard-dead-peer', 'group', 'unknown'])(
   '%s has the recorded colours',
   async (name) => {

@@ -6,7 +6,7 @@ import { line, span } from '../text/spans.ts';
 import { Dashboard } from './dashboard.tsx';
 import { Focus } from './focus.tsx';
 import { KeyBar } from './key-bar.tsx';
-import { TextLine } from './lines.tsx';
+import { Lines, TextLine } from './lines.tsx';
 import { Pane } from './pane.tsx';
 
 /** The props of a screen. */
@@ -38,7 +38,7 @@ export function Screen({ columns, height, header, body, notice, filter, keys, me
       <Box flexDirection="column" flexGrow={1} flexBasis={0} paddingLeft={1} overflowY="hidden">
         <ScreenBody body={body} columns={columns} menu={menu} />
       </Box>
-      {notice !== null && <TextLine line={line(` ${notice} `, 'inverse')} width={columns} />}
+      <Lines lines={notice.map((text) => line(` ${text} `, 'inverse'))} width={columns} />
       <KeyBar keys={keys} width={width}>
         {filter !== null && (
           <TextLine line={[span(`Filter: ${filter}`), span('_', 'strong')]} width={width} />

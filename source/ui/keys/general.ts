@@ -47,7 +47,9 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   // A password may begin with a space.
   const text = dialog.login === undefined && !dialog.hidden ? at.text.trim() : at.text;
   const why = validateAnswer(dialog, text);
-  if (why !== null) return update(updateDialog(() => ({ text: '', wrong: why })));
+  // A refused answer stays to be corrected, unless it can't be read or must be typed in one go.
+  const kept = dialog.hidden || dialog.word !== undefined ? '' : at.text;
+  if (why !== null) return update(updateDialog(() => ({ text: kept, wrong: why })));
   update(goBack);
   dialog.onAnswer(text);
 };
