@@ -66,6 +66,9 @@ const megabyte = (): string => {
   return text;
 };
 
+/** A time limit within which a command prints its first word, even on a busy machine. */
+const timeToStart = 12_000;
+
 describe.each([
   ['a server of ssh2', {}, async () => open(await startSsh2Server())],
   ['sshd', needs('sshd'), async () => open(await sshd())],
@@ -133,7 +136,7 @@ describe.each([
   });
 
   test("says 'lost' if a command doesn't end in time", async ({ shell }) => {
-    const late = readCommand('late', 'printf started; sleep 30', { timeout: 3_000 });
+    const late = readCommand('late', 'printf started; sleep 60', { timeout: timeToStart });
     expect(await shell.read(late)).toMatchObject({
       kind: 'lost',
       stdout: 'started',
@@ -143,7 +146,7 @@ describe.each([
 
   test('leaves a change running at its time limit', async ({ changing: shell, mark }) => {
     const script = 'printf started; until [ -e "$1.go" ]; do sleep 0.1; done; printf more && : >"$1"';
-    const late = changing('late', script, { args: [mark], timeout: 3_000 });
+    const late = changing('late', script, { args: [mark], timeout: timeToStart });
     expect(await shell.change(late)).toMatchObject({ kind: 'lost', stdout: 'started' });
     writeFileSync(`${mark}.go`, '');
     await exists(mark);

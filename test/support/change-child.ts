@@ -87,7 +87,10 @@ const run = async (task: ChildTask): Promise<void> => {
       if (!command.name.startsWith('fenced-')) return shell.change(command, options);
       if (dies(at, 'intent')) die(at, 'intent');
       if (dies(at, 'sent') || dies(at, 'running')) await tell({ kind: 'sending', step: at });
-      return shell.change(command, options);
+      const outcome = await shell.change(command, options);
+      // A busy parent can miss a short command. The console still dies before it learns the outcome.
+      if (dies(at, 'running')) die(at, 'running');
+      return outcome;
     },
   });
   const { service, close } = openConsole({ ...task, onChange: (_on, shell) => watched(shell) });
