@@ -20,7 +20,7 @@ export type Drawing = Viewport & {
 export const clipboardText = (lines: readonly Line[]): string =>
   lines.map((parts) => plainText(parts).trimEnd()).join('\n');
 
-/** How long a notice is shown for each of its lines. */
+/** The time for which a message above the key bar stays on the screen, per line of its text. */
 const timePerNoticeLine: Millis = 5_000;
 
 /** Returns how many lines a notice may take. A question leaves room for only one. */

@@ -80,7 +80,10 @@ export const sameRing = (
       : `${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
   });
 
-/** Returns the owners that are none of these hosts. A host that never answered has no name, and may be any one of them. */
+/**
+ * Returns the owners of addresses whose peer names belong to none of the hosts `ids`. The peer name of a host that never
+ * answered is unknown, so the result is empty if such hosts could account for all of these owners.
+ */
 const ownersOutside = (
   context: CheckContext,
   ids: readonly HostAddress[],

@@ -48,7 +48,7 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
     }),
   );
 
-/** Warns of what removing the password gives up, if any peer encrypts now. */
+/** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */
 export const warnOfOpenNetwork = (ids: readonly HostAddress[]): Check =>
   check('stays-closed', 'No peer loses its encryption', (context) =>
     ids.some((id) => lookUpHost(context, id).report?.encryption)

@@ -29,7 +29,7 @@ export const isFresh = (hosts: readonly HostState[]): boolean =>
 const peerListOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
   (inFiles ? launchPeers(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
 
-/** Returns the hosts that were never read, but are linked with a member. Only their SSH is slow or down. */
+/** Returns the hosts that have not answered over SSH yet, but to which a member's weave has an established connection. */
 const linkedHosts = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
