@@ -6,7 +6,8 @@ import { hasStaleData } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { countOwnedAddresses, ringEntries } from '../../weave/peer-report.ts';
 import { startFirst } from './absent-peer.ts';
-import { describeRingDisagreement, maxReportedAddressCount, sameRing } from './addresses.ts';
+import { describeRingDisagreement, sameRing } from './addresses.ts';
+import { maxReportedAddressCount } from './addresses-at-restart.ts';
 import {
   type Check,
   type CheckContext,

@@ -22,17 +22,16 @@ import {
   sameEnvironmentFiles,
 } from '../checks/copied-files.ts';
 import { lookUpHost, readableHosts } from '../checks/host-lookup.ts';
+import { canRunAsRoot, hostsReachable } from '../checks/hosts.ts';
+import { fullMesh } from '../checks/links.ts';
+import type { PeerEntries } from '../checks/network.ts';
 import {
   addressesValid,
-  canRunAsRoot,
   hasNoOldWeaveData,
-  hostsReachable,
   readyForWeave,
   warnIfSingleHost,
   weaveRunsNowhere,
-} from '../checks/hosts.ts';
-import { fullMesh } from '../checks/links.ts';
-import type { PeerEntries } from '../checks/network.ts';
+} from '../checks/new-hosts.ts';
 import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
 import { allPeersAnswer, peerNamesUnique, sameNetworkSettings, weaveAnswers } from '../checks/peers.ts';
 import {

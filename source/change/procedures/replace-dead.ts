@@ -1,7 +1,7 @@
 import { polledLiveness } from '../../host/peer-state.ts';
 import { mandatory } from '../checks/check.ts';
 import { noPeerSeesDeadHost } from '../checks/dead-host.ts';
-import { hasNoOldWeaveData } from '../checks/hosts.ts';
+import { hasNoOldWeaveData } from '../checks/new-hosts.ts';
 import { warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
 import { majorityAnswers } from '../checks/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';

@@ -1,11 +1,11 @@
 import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
+import { sameRing } from '../checks/addresses.ts';
 import {
   addressesRestored,
   captureBeforeRestart,
   notSoleAddressOwner,
-  sameRing,
-} from '../checks/addresses.ts';
+} from '../checks/addresses-at-restart.ts';
 import { warn } from '../checks/check.ts';
 import { warnOfContainerOutage } from '../checks/containers.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';

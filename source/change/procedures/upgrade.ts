@@ -7,7 +7,7 @@ import {
   upgradeProgress,
 } from '../../host/release.ts';
 import { EXIT_HOST_UNCHANGED, swapScript } from '../../remote/upgrade.ts';
-import { addressesRestored, captureBeforeRestart } from '../checks/addresses.ts';
+import { addressesRestored, captureBeforeRestart } from '../checks/addresses-at-restart.ts';
 import {
   allPass,
   type Check,

@@ -11,8 +11,8 @@ import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts
 import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { findSilentPeers, lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
-import { addressesValid } from '../checks/hosts.ts';
 import { hasConnectTarget, peerForgotten } from '../checks/links.ts';
+import { addressesValid } from '../checks/new-hosts.ts';
 import { fileListsPeers, hostPeerList, peerListEditable } from '../checks/peer-lists.ts';
 import { weaveAnswers } from '../checks/peers.ts';
 import { answeringPeerReports } from '../checks/reports.ts';

@@ -3,13 +3,12 @@ import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitRestart } from '../../remote/unit.ts';
 import { unitAndWeaveRestart } from '../../remote/weave.ts';
+import { clusterSettled, sameRing } from '../checks/addresses.ts';
 import {
   addressesRestored,
   captureBeforeRestart,
-  clusterSettled,
   peerNameUnchanged,
-  sameRing,
-} from '../checks/addresses.ts';
+} from '../checks/addresses-at-restart.ts';
 import { allPass, type CheckContext, combineChecks, runChecks } from '../checks/check.ts';
 import { warnOfContainerOutage } from '../checks/containers.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';

@@ -2,14 +2,13 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { dockerUpgradeWarning } from '../../host/startup/start-obstacles.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
 import { unitAndWeaveStop } from '../../remote/weave.ts';
+import { clusterSettled, sameRing } from '../checks/addresses.ts';
 import {
   addressesRestored,
-  clusterSettled,
   hasWeaveData,
   notSoleAddressOwner,
   peerNameUnchanged,
-  sameRing,
-} from '../checks/addresses.ts';
+} from '../checks/addresses-at-restart.ts';
 import { type Check, onlyInPlan, warningsAs } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/encryption.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';

@@ -1,6 +1,7 @@
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { addressesRestored, captureBeforeRestart, ownersReachable } from '../checks/addresses.ts';
+import { ownersReachable } from '../checks/addresses.ts';
+import { addressesRestored, captureBeforeRestart } from '../checks/addresses-at-restart.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
 import { combineChecks, readsOn, withReads } from '../checks/check.ts';
 import { warnOfContainerOutage } from '../checks/containers.ts';
