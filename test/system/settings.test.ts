@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
 import { currentUnresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
+import { canRestore } from '../../source/change/engine/rollback.ts';
 import type { Arguments } from '../../source/change/params.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
@@ -39,6 +40,24 @@ const asked = (change: ActiveChange, id: string) =>
       if (level === 'warn') setImmediate(() => change.send({ kind: 'acknowledged', check }));
     return steps[run.at]?.id === id && phase?.phase === 'ready' ? phase.confirmationId : null;
   });
+
+/**
+ * Confirms the step with this id. The engine ignores a confirmation while its readings are old or its lock is in doubt, as
+ * on a busy machine, so this repeats it as a person would. `sabotage` breaks a host just after the confirmation.
+ */
+const confirm = async (
+  change: ActiveChange,
+  id: string,
+  { sabotage, ...how }: { group?: true; rest?: true; sabotage?: () => void } = {},
+) => {
+  for (;;) {
+    const confirmationId = await asked(change, id);
+    const before = change.snapshot();
+    change.send({ kind: 'confirmed', confirmationId, ...how });
+    if (change.snapshot().run.phases[before.run.at]?.phase !== 'ready') return sabotage?.();
+    await waitUntil(change, () => change.snapshot().run !== before.run || null);
+  }
+};
 
 /** Returns the sentences that block the plan of a change. */
 const blocks = async (kind: ChangeKind, args: Arguments = {}): Promise<string> => {
@@ -78,7 +97,7 @@ describe('password', () => {
   it('is read from the first host by whoever resumes', async () => {
     const site = await openSite({ peers: 3 });
     const change = await begin(openConsole(), request('password', { typed: new Secret(ODD) }));
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, `password:${h1}`) });
+    await confirm(change, `password:${h1}`);
     await asked(change, `password:${h2}`);
     change.send({ kind: 'pause' });
     await change.ended;
@@ -91,22 +110,21 @@ describe('password', () => {
   it('is rolled back under one question if a peer does not come back', async () => {
     const site = await openSite({ peers: 3 });
     const change = await begin(openConsole(), request('password'));
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, `password:${h1}`), group: true });
-    const confirmationId = await asked(change, 'restart');
+    await confirm(change, `password:${h1}`, { group: true });
     const { files: own } = site.demo.stage.machine('h3');
-    own.write(
-      hostPaths.environmentFile,
-      (own.read(hostPaths.environmentFile) ?? '').replace('PEERS="', 'PEERS="nowhere '),
-    );
-    change.send({ kind: 'confirmed', confirmationId });
+    const path = hostPaths.environmentFile;
+    await confirm(change, 'restart', {
+      sabotage: () => own.write(path, (own.read(path) ?? '').replace('PEERS="', 'PEERS="nowhere ')),
+    });
     const failure = await waitUntil(
       change,
       () => change.snapshot().run.phases.find(({ phase }) => phase === 'failed') ?? null,
     );
     expect(failure).toMatchObject({ why: expect.stringContaining(`Weave did not start on ${h3}`) });
 
+    await waitUntil(change, () => canRestore(change.snapshot().run) || null);
     change.send({ kind: 'roll-back' });
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, `restore:${h1}`), group: true });
+    await confirm(change, `restore:${h1}`, { group: true });
     await change.ended;
     expect(change.snapshot().log.at(-1)).toMatchObject({
       how: 'finished',
@@ -119,12 +137,12 @@ describe('password', () => {
   it('is retried only on the peer that did not come back', async () => {
     const site = await openSite({ peers: 3 });
     const change = await begin(openConsole(), request('password'));
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, `password:${h1}`), group: true });
-    const confirmationId = await asked(change, 'restart');
+    await confirm(change, `password:${h1}`, { group: true });
     const machine = site.demo.stage.machine('h3');
     const { system } = machine;
-    machine.system = { ...system, docker: '28.0.0' };
-    change.send({ kind: 'confirmed', confirmationId });
+    await confirm(change, 'restart', {
+      sabotage: () => Object.assign(machine, { system: { ...system, docker: '28.0.0' } }),
+    });
     await waitUntil(
       change,
       () => change.snapshot().run.phases.find(({ phase }) => phase === 'failed') ?? null,
@@ -161,13 +179,13 @@ describe('set', () => {
     const args = { settings: ['WEAVE_DEBUG=1', `NOTE=${ODD}`] };
     const change = await begin(anna, request('set', args));
     // At the first peer, the answer for the rest covers only that peer.
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, `set:${h1}`), rest: true });
-    const confirmationId = await asked(change, `set:${h2}`);
+    await confirm(change, `set:${h1}`, { rest: true });
+    await asked(change, `set:${h2}`);
     expect(
       change.snapshot().log.find((entry) => entry.kind === 'intent')?.confirmed?.shown[0]?.lines,
     ).toEqual(['+ WEAVE_DEBUG="1"', expect.stringMatching(/^\+ NOTE=.*#ü/)]);
     expect(files(site).map((text) => text?.includes('WEAVE_DEBUG'))).toEqual([true, false, false]);
-    change.send({ kind: 'confirmed', confirmationId, rest: true });
+    await confirm(change, `set:${h2}`, { rest: true });
     expect(await drive(change, { waits: () => true })).toMatchObject({ how: 'finished' });
     expect(restarts(site)).toEqual(three);
     expect(running(site).map((options) => options?.variables)).toMatchObject(
@@ -181,8 +199,8 @@ describe('set', () => {
   it('asks again after a fault, although the rest was confirmed', async () => {
     const site = await openSite({ peers: 3 });
     const change = await begin(openConsole(), request('restart-all'));
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, `stop:${h1}`), group: true });
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, `stop:${h2}`), rest: true });
+    await confirm(change, `stop:${h1}`, { group: true });
+    await confirm(change, `stop:${h2}`, { rest: true });
     const { path } = site.demo.stage.machine('h2').host;
     path.blockingRule = { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' };
     await waitUntil(
@@ -211,8 +229,8 @@ describe('set', () => {
   it('hands over which of the MTU and the restart is done', async () => {
     await openSite({ peers: 3 });
     const change = await begin(openConsole(), request('set', { settings: ['WEAVE_MTU=1300'] }));
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, `set:${h1}`), group: true });
-    change.send({ kind: 'confirmed', confirmationId: await asked(change, 'mtu') });
+    await confirm(change, `set:${h1}`, { group: true });
+    await confirm(change, 'mtu');
     await asked(change, 'restart');
     change.send({ kind: 'pause' });
     await change.ended;
@@ -227,8 +245,7 @@ describe('set', () => {
   it('asks for a reboot, and offers no way around it, if a restart would keep the old bridge', async () => {
     await openSite({ peers: 3 });
     const change = await begin(openConsole(), request('set', { settings: ['WEAVE_NO_BRIDGED_FASTDP=1'] }));
-    for (const id of [`set:${h1}`, `stop:${h1}`])
-      change.send({ kind: 'confirmed', confirmationId: await asked(change, id) });
+    for (const id of [`set:${h1}`, `stop:${h1}`]) await confirm(change, id);
     await asked(change, `work:${h1}`);
     const { run: now, steps } = change.snapshot();
     change.send({ kind: 'pause' });
