@@ -138,6 +138,7 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding | [] => 
   const { directory, removed, outside, peers, missingInConfig, change } = context;
   const { hosts: listed, by } = missingInConfig;
   const hasNameless = peers.some(({ name }) => name === null);
+  const unreadSpareOf = createEntryResolver(outside.filter(({ lastReading }) => lastReading === null));
   const found = findUnknownPeers(
     peers.flatMap(({ report }) => report ?? []),
     new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
@@ -155,8 +156,11 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding | [] => 
         lastReport?.report.name === name ||
         lastReading?.facts.hostname === nickname,
     );
+    const isUnreadSpare = (unreadSpareOf(address ?? '') ?? unreadSpareOf(nickname)) !== null;
     // `reportUnconfiguredPeers` covers those that are in PEERS.
-    return !isMember && !isSpare && !listed.includes(address ?? '') && !listed.includes(nickname);
+    return (
+      !isMember && !isSpare && !isUnreadSpare && !listed.includes(address ?? '') && !listed.includes(nickname)
+    );
   });
   if (found.length === 0) return [];
   // Hosts that have not joined may outvote the PEERS of the only real peer in the config.

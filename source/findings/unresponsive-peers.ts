@@ -4,7 +4,8 @@ import { endSentence, listNames, namesWithVerb } from '../base/text/formatting.t
 import { createCluster } from '../change/procedures/create.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
 import { appearsDown } from '../cluster/describe/peer-status.ts';
-import { hostPart } from '../host/address.ts';
+import { createEntryResolver } from '../cluster/members/entry-resolver.ts';
+import { linkedHosts } from '../cluster/members/members.ts';
 import { type ConnectionProblemKind, withoutRetry } from '../host/connection-problem.ts';
 import { describeUnitFailure, isDockerDown, START_DOCKER } from '../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../host/host-state.ts';
@@ -18,6 +19,7 @@ import {
   type Member,
   membersWhere,
   type RawFinding,
+  type Spare,
   suggestChange,
 } from './finding.ts';
 
@@ -174,13 +176,11 @@ export const reportSilentPeers = (context: FindingContext): readonly RawFinding[
  * told without the host's own PEERS. Any other spare may be switched off.
  */
 export const reportSilentLinkedSpares = (context: FindingContext): readonly RawFinding[] => {
-  const isLinked = (id: HostAddress) =>
-    context.peers.some(({ report }) =>
-      report?.connections.some(({ state, address }) => state === 'established' && hostPart(address) === id),
-    );
-  const silent = context.spares.filter(
-    ({ id, host: { poll } }) => poll?.kind === 'silent' && poll.why.layer === 'ssh' && isLinked(id),
-  );
+  const hosts = [...context.peers, ...context.spares].map(({ host }) => host);
+  const isSilent = ({ host: { poll } }: Spare) => poll?.kind === 'silent' && poll.why.layer === 'ssh';
+  if (!context.spares.some(isSilent)) return [];
+  const linked = linkedHosts(hosts, createEntryResolver(hosts), new Set(context.directory.ids));
+  const silent = context.spares.filter((spare) => isSilent(spare) && linked.has(spare.id));
   return findingAbout(silent, {
     id: 'unseen',
     title: `No answer from ${listNames(silent)}`,

@@ -533,6 +533,9 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'unseen: a spare is linked, and has no SSH': view(
     hosts(3, { 0: { file: file(all(2)) }, 1: { file: file(all(2)) } }).with(2, watch(address(2), silent())),
   ),
+  'unseen: a spare that the config has by name is linked, and has no SSH': view(
+    hosts(3, { 0: { file: file(all(2)) }, 1: { file: file(all(2)) } }).with(2, watch(nickname(2), silent())),
+  ),
   'unit-not-enabled: one unit': files({}, unitIs({ enabled: 'disabled' }), {}),
   'unit-failed: Docker is stopped': isDown({ ...unitIs({ active: 'failed' }), ...noDocker }),
   'unit-failed: weave died': isDown({

@@ -29,18 +29,32 @@ export const isFresh = (hosts: readonly HostState[]): boolean =>
 const peerListOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
   (inFiles ? launchPeers(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
 
-/** Returns the hosts that have not answered over SSH yet, but to which a member's weave has an established connection. */
-const linkedHosts = (
+/**
+ * Returns the hosts to which a member's weave has an established connection. A host that the config has only by name is
+ * found by the nickname of its peer.
+ */
+export const linkedHosts = (
+  hosts: readonly HostState[],
+  hostOf: EntryResolver,
+  members: ReadonlySet<HostAddress>,
+): ReadonlySet<HostAddress> =>
+  new Set(
+    hosts
+      .flatMap((host) => (members.has(host.peer.address) && currentReport(host)?.connections) || [])
+      .filter(({ state }) => state === 'established')
+      .flatMap(({ address, peer }) => hostOf(hostPart(address)) ?? (peer && hostOf(peer.nickname)) ?? []),
+  );
+
+/** Returns the linked hosts that have not answered over SSH yet, so that only their links show that they are peers. */
+const unreadLinkedHosts = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
   members: ReadonlySet<HostAddress>,
 ): readonly HostAddress[] => {
-  const unread = new Set(hosts.flatMap(({ peer, lastReading }) => (lastReading ? [] : peer.address)));
-  if (unread.size === 0) return [];
-  return hosts
-    .flatMap((host) => (members.has(host.peer.address) && currentReport(host)?.connections) || [])
-    .flatMap(({ state, address }) => (state === 'established' ? (hostOf(hostPart(address)) ?? []) : []))
-    .filter((id) => unread.has(id));
+  const unread = hosts.flatMap(({ peer, lastReading }) => (lastReading ? [] : peer.address));
+  if (unread.length === 0) return [];
+  const linked = linkedHosts(hosts, hostOf, members);
+  return unread.filter((id) => linked.has(id));
 };
 
 /** Whether most running hosts have the same list, with or without themselves. If not, weave finds its peers by discovery. */
@@ -77,7 +91,7 @@ const withMeshPeers = (
     return [...owners].some((nickname) => hostOf(nickname) === peer.address);
   };
   const known = hosts.filter(isPeer).map(({ peer }) => peer.address);
-  return new Set([...members, ...known, ...linkedHosts(hosts, hostOf, members)]);
+  return new Set([...members, ...known, ...unreadLinkedHosts(hosts, hostOf, members)]);
 };
 
 /** Returns the members according to the lists of the hosts; null if no host has a list, or if an entry is ambiguous. */
@@ -112,7 +126,7 @@ const listedHosts = (
     return withMeshPeers(present, hostOf, witnesses);
   if (lists.length >= majorityOf(hosts.length)) return members;
   // Without the linked hosts, a short list on the only host that answers would make that host the majority.
-  const all = new Set([...witnesses, ...linkedHosts(hosts, hostOf, witnesses)]);
+  const all = new Set([...witnesses, ...unreadLinkedHosts(hosts, hostOf, witnesses)]);
   return lists.length >= majorityOf(all.size) ? members : all;
 };
 
