@@ -8,6 +8,8 @@ import { type FindingContext, findingAbout, inConfigOrder, type RawFinding } fro
 
 /** How long a link must be pending before UDP counts as blocked. A healthy link is pending for a second or two. */
 const PENDING: Millis = 20_000;
+/** How long a link may be pending without a firewall: after a restart one can be stuck until weave replaces it, after 60 s. */
+const STUCK: Millis = 75_000;
 /** Reports that were read so close together show the same moment. */
 const SAME_MOMENT: Millis = 1_000;
 
@@ -33,6 +35,13 @@ const blockedPairs = (context: FindingContext): readonly PeerPair[] => {
   return [...pending, ...given].filter((pair) => !pair.some((id) => context.changing.includes(id)));
 };
 
+/** Whether these links are pending, and none for so long that weave has replaced it in vain. */
+const mayBeStuck = ({ memory }: FindingContext, pairs: readonly PeerPair[]): boolean =>
+  pairs.every(([from, to]) => {
+    const pending = memory.pending.get(from)?.get(to);
+    return pending !== undefined && pending.last - pending.since < STUCK;
+  });
+
 /** Whether both ends have a link to a third peer, through which weave routes their traffic. */
 const hasDetour = ({ peers, missingLinks }: FindingContext, { ends }: MissingLink): boolean =>
   peers.some(({ id, reported }) =>
@@ -55,7 +64,8 @@ export const describeUdpPorts = (context: FindingContext, peers: readonly HostAd
 /** Reports links where TCP connects but UDP is blocked. The title names a host alone only if all its links fail. */
 export const reportBlockedUdp = (context: FindingContext): readonly RawFinding[] => {
   const { missingLinks, reports } = context;
-  const known = blockedPairs(context).map(
+  const pairs = blockedPairs(context);
+  const known = pairs.map(
     ([from, to]): MissingLink =>
       findMissingLink(missingLinks, from, to) ?? { ends: [from, to], atFault: [to] },
   );
@@ -80,6 +90,9 @@ export const reportBlockedUdp = (context: FindingContext): readonly RawFinding[]
       : causes.length === 1
         ? `${listNames(causes)} and ${listNames(others)}`
         : null;
+  const patience = mayBeStuck(context, pairs)
+    ? ' If weave has just restarted, wait a minute first: the link may only be stuck.'
+    : '';
   return findingAbout(causes, {
     id: 'udp-blocked',
     title: affectsWholeHosts
@@ -88,6 +101,6 @@ export const reportBlockedUdp = (context: FindingContext): readonly RawFinding[]
         ? `UDP is blocked: ${listLinks(context, links)}`
         : `UDP between ${between} is blocked`,
     because: `TCP connects, but UDP heartbeats are lost.${describeDetour(context, links) || " Containers there can't reach the others."}`,
-    remedy: `Open ${describeUdpPorts(context, causes)}.`,
+    remedy: `Open ${describeUdpPorts(context, causes)}.${patience}`,
   });
 };

@@ -456,6 +456,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'range-full: 90% are in use': peers(2, { 0: { ipam: { activeIps: 60 } }, 1: { ipam: { activeIps: 54 } } }),
   'udp-blocked: in one direction': peers(3, { 0: { connections: [live(1), live(2, 'pending')] } }),
   'udp-blocked: pending for a minute': link('p0 p30 p60'),
+  'udp-blocked: still pending after weave replaced the link': link('p0 p30 p60 p90'),
   'udp-blocked: while weave replaces the link': link('p0 p55 -57 p59 p61'),
   'udp-blocked: on one host': series(
     (at) =>

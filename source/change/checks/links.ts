@@ -53,7 +53,7 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
       return missing.length === 0
         ? null
         : level(
-            `No direct link: ${listNames([...new Set(missing)])}. Traffic goes through another peer, or is lost.`,
+            `No direct link: ${listNames([...new Set(missing)])}. Traffic goes through another peer, or is lost. After a restart, a link can take more than a minute.`,
           );
     }),
   );
