@@ -130,6 +130,17 @@ it.each<[string, readonly Line[], RegExp]>([
     ],
     /S: done; skipped: h2 is away/,
   ],
+  [
+    'was cut off between two hosts',
+    [
+      opened,
+      arrived('a', 'S'),
+      verified('a'),
+      arrived('b', 'S'),
+      { kind: 'uncertain', step: 'b', why: 'no answer' },
+    ],
+    /Now +This log has no end.*weave-console lock\n[\s\S]*S: partly done; result unknown: no answer/,
+  ],
   ['was blocked in its final check', [opened, arrived('summary', 'Final check')], /Final check: not passed/],
   [
     'was made by an older version',

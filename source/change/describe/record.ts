@@ -43,7 +43,7 @@ export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
     ['Who', people.join(', resumed by ')],
     [
       'When',
-      `${isoDay(opened.at)}, ${formatRecordTime(record, opened.at)} to ${formatRecordTime(record, endedAt)} UTC`,
+      `${isoDay(opened.at)}, ${formatRecordTime(record, opened.at)} to ${formatRecordTime(record, endedAt)} UTC${opened.how === 'new' ? '' : '; it began earlier, in another log'}`,
     ],
     ['Reason', opened.reason || 'none given'],
     ...warningFacts(accepted.length > 0 ? accepted : [none]),
@@ -109,13 +109,21 @@ const verificationLines = ({ hosts, confirmed, verified }: RecordedStep): readon
 export const managedFilesAdvice = ({ managed }: ChangeRecord): readonly string[] =>
   managed ? ['', `${managed.advice}:`, ...managed.lines.map((line) => `  ${line}`)] : [];
 
+/** Returns a row for a log without an end. The log can't tell whether its console still runs, or who went on. */
+const openEndFacts = ({ end }: ChangeRecord): readonly LabeledValue[] =>
+  end === 'open'
+    ? [['Now', 'This log has no end. To see if the change still runs or must be resumed: weave-console lock']]
+    : [];
+
 /** Formats the record of a change as lines for a terminal. */
 export const changePage = (record: ChangeRecord): readonly string[] =>
   [
     heading(record),
-    ...withoutEmptyValues([...recordFacts(record), ['Continue', record.resume ?? '']]).map(
-      (fact) => `  ${formatLabeledValue(fact)}`,
-    ),
+    ...withoutEmptyValues([
+      ...recordFacts(record),
+      ...openEndFacts(record),
+      ['Continue', record.resume ?? ''],
+    ]).map((fact) => `  ${formatLabeledValue(fact)}`),
     ...(record.problems ? ['', ...record.problems.lines] : []),
     '',
     ...timeline(record).flatMap((step) => {
@@ -180,7 +188,9 @@ const markdownBlock = (title: string, lines: readonly string[]): readonly string
 export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
   `# ${markdownText(heading(record))}`,
   '',
-  ...recordFacts(record).map(([name, value]) => `- **${name}:** ${markdownText(value)}`),
+  ...[...recordFacts(record), ...openEndFacts(record)].map(
+    ([name, value]) => `- **${name}:** ${markdownText(value)}`,
+  ),
   ...(record.resume === undefined ? [] : [`- **Continue:** ${codeSpan(record.resume)}`]),
   '',
   ...(record.undo.length === 0 ? [] : markdownBlock('Undo', record.undo)),

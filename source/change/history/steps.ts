@@ -65,6 +65,7 @@ const buildRecordedStep = (
   const texts = new Set([...latest.values()].map(({ text }) => text));
   if (texts.size > 1) texts.delete(unchanged);
   const isOpen = entries.some((entry) => entry.kind === 'arrived' && !latest.has(entry.step));
+  const isPartly = isOpen || [...latest.values()].some(({ fine }) => !fine);
   const sent = entries
     .filter((entry) => entry.kind === 'intent' || entry.kind === 'outcome')
     .flatMap((entry, index, all) => {
@@ -76,7 +77,7 @@ const buildRecordedStep = (
   return {
     title,
     result:
-      say([...texts].map((text) => (isOpen && text === 'done' ? 'partly done' : text)).join('; ')) ||
+      say([...texts].map((text) => (isPartly && text === 'done' ? 'partly done' : text)).join('; ')) ||
       (entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID)
         ? 'not passed'
         : 'not started'),

@@ -122,7 +122,9 @@ const buildChecklist = (
       afterwards:
         'The password is only in the environment file of each peer. The backups beside it have the old one, if there was one.',
     }),
-    undo: `weave-console password${password ? ' --ask-password with the old one, or --off if there was none' : ''}.`,
+    undo: password
+      ? 'weave-console password --ask-password, and type the old one from a backup of the environment file. If there was none: weave-console password --off.'
+      : 'weave-console password.',
     steps: () => steps,
     rollback: {
       title: 'Roll back the change of the password',

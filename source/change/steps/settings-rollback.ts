@@ -39,7 +39,9 @@ export const describeNoRollback = (context: CheckContext, ids: readonly HostAddr
 
 /** Returns the `undo` text of a step that the rollback undoes. Copying one file back by hand would not be enough. */
 export const undoByRollback = ({ saved }: CheckContext): string =>
-  isRollbackSafe(saved) ? 'Roll the whole change back with b.' : 'Finish this change, then make another.';
+  isRollbackSafe(saved)
+    ? 'Roll the whole change back: press b in the console that runs it.'
+    : 'Finish this change, then make another.';
 
 /** Returns what the pre-check saves for the rollback: when weave was started on each peer, and whether the files agree. */
 export const captureForRollback = (context: CheckContext, ids: readonly HostAddress[]): SavedState => ({
