@@ -106,7 +106,7 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   // Without a host, `sync` shows how the hosts differ, and a person chooses the right one there.
   const isChoice = kind === syncConfig.kind && hosts.length === 0;
   const words = isChoice ? [] : hostWords(typed, inventory);
-  refuseReadOnly(cluster);
+  refuseReadOnly(cluster, options);
   if (isChoice) return open({ screen: 'config' });
   const findHost = (name: string) => findTargetForConsole(kind, name, inventory);
   await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
@@ -122,7 +122,7 @@ const runResumeCommand = async (options: CommonOptions): Promise<number> => {
     `To print the unfinished change: ${formatCommandLine(['lock'], options)}`,
   );
   const cluster = await loadCluster(options);
-  refuseReadOnly(cluster);
+  refuseReadOnly(cluster, options);
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {
     opening: { screen: 'lock' },

@@ -183,7 +183,15 @@ export const clusterForChange = async (
 };
 
 /** Throws UsageProblem if the config or `--read-only` forbids changes. */
-export const refuseReadOnly = ({ inventory }: Cluster): void => {
-  if (inventory.readOnly)
-    throw new UsageProblem(`${inventory.cluster} is read-only here. Nothing was changed.`);
+export const refuseReadOnly = (
+  { inventory }: Cluster,
+  { readOnly }: Pick<CommonOptions, 'readOnly'>,
+): void => {
+  if (!inventory.readOnly) return;
+  const advice = readOnly
+    ? 'leave out --read-only'
+    : 'remove "readOnly" from this cluster in the config. To find that file: weave-console config path';
+  throw new UsageProblem(
+    `${inventory.cluster} is read-only here. Nothing was changed. To allow changes, ${advice}.`,
+  );
 };

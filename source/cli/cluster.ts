@@ -169,7 +169,7 @@ export const clusterFromPeers = async (
       const files = identity?.map((path) => (path.startsWith('~') ? path : resolve(path)));
       const all = { ...config, ...settings, ...(files && { identity: files }), intervalMs };
       saved = addCluster(name, all, file, true);
-      return `Saved as ${saved.name}: weave-console --cluster ${saved.name} opens it.`;
+      return `Saved as ${saved.name}${over.readOnly ? ', read-only' : ''}: weave-console --cluster ${saved.name} opens it.`;
     },
     ...(peers.length === 1 && {
       discover: async (host: HostState) => {

@@ -154,7 +154,7 @@ const showLock = async (given: LockOptions): Promise<number> => {
 const unlock = async (given: UnlockOptions): Promise<number> => {
   const options = await withClusterArgument(given);
   const cluster = await loadCluster(options);
-  refuseReadOnly(cluster);
+  refuseReadOnly(cluster, options);
   return withSession(cluster.inventory, async (session, connections) => {
     // Every host in PEERS has a vote, so all files are read first.
     const areRead = () => (session.snapshot().view.peers.every(wasRead) ? true : null);

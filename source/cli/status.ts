@@ -75,6 +75,9 @@ const refuseContradictions = (options: Options): void => {
     throw new UsageProblem('Name either a cluster or --snapshot, not both.');
 };
 
+/** What `status` says first if it keeps running only because it has a terminal. Without it, it seems to hang. */
+const WATCHING = 'Watching for changes until you press Ctrl-C. To check only once, add --once.\n';
+
 const runStatus = async (given: Options): Promise<number> => {
   refuseContradictions(given);
   const { once = false, format = given.json ? 'json' : 'text', snapshot } = given;
@@ -83,6 +86,7 @@ const runStatus = async (given: Options): Promise<number> => {
   const { inventory } = await loadCluster(await withClusterArgument(given));
   const isWatch = given.watch ?? (!once && format === 'text' && process.stdout.isTTY === true);
   if (!isWatch) return printStatus(await connect(inventory), format);
+  if (given.watch === undefined) process.stderr.write(WATCHING);
   const stopped = untilStopped();
   return withSession(inventory, (session, { read }) =>
     stopped.finally(watchStatus(session, read, format === 'json')),

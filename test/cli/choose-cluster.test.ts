@@ -2,7 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { chooseCluster, clusterForChange, loadCluster } from '../../source/cli/choose-cluster.ts';
+import {
+  chooseCluster,
+  clusterForChange,
+  loadCluster,
+  refuseReadOnly,
+} from '../../source/cli/choose-cluster.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-console-choice-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -50,6 +55,27 @@ it('takes host names and IP addresses in --peers, and nothing else', async () =>
     await expect(loadCluster({ peers: ['10.0.0.1', wrong], color })).rejects.toThrow(
       `--peers: "${wrong}" is not a host name or an IP address. Use --port and --user for the rest.`,
     );
+});
+
+it.each([
+  ['the option', { readOnly: true }, 'leave out --read-only'],
+  ['the config', { readOnly: undefined }, 'remove "readOnly" from this cluster in the config'],
+])('says how to allow changes that %s forbids', async (_, options, advice) => {
+  const config = write('read-only.json', {
+    prod: { readOnly: !options.readOnly, hosts: [{ address: 'a' }] },
+  });
+  const cluster = await loadCluster({ config, color, ...options });
+  expect(() => refuseReadOnly(cluster, options)).toThrow(`Nothing was changed. To allow changes, ${advice}.`);
+});
+
+it('says that a cluster was saved as read-only', async () => {
+  const { save } = await loadCluster({
+    peers: ['b', 'c'],
+    config: write('look.json', {}),
+    readOnly: true,
+    color,
+  });
+  expect(save?.()).toBe('Saved as unnamed, read-only: weave-console --cluster unnamed opens it.');
 });
 
 it('saves the cluster of --peers under a free name', async () => {
