@@ -174,10 +174,15 @@ export const defineParams = <const Specs extends ArgumentSpecs, Params>(declared
       const values = saved[`arg:${key}`] ?? [];
       if (syntax.startsWith('<') && values.length === 0)
         throw new UsageProblem(`The argument ${syntax.slice(1, -1)} is missing.`);
-      if (values.some((value) => clean(value, MAX_LENGTH) !== value))
-        throw new UsageProblem(
-          `The value of ${syntax} has a line break or another control character, or more than ${MAX_LENGTH} characters. Nothing was changed.`,
-        );
+      const wrong = values.find((value) => clean(value, MAX_LENGTH) !== value);
+      if (wrong === undefined) continue;
+      const fault =
+        wrong.length > MAX_LENGTH
+          ? `more than ${MAX_LENGTH} characters`
+          : 'a line break or another control character';
+      // Only the name is shown: what follows `=` may be a secret that was given to the wrong command.
+      const name = /^(\w{1,64})=/.exec(wrong)?.[1] ?? syntax.replace(/ .*|[<>[\].]/g, '');
+      throw new UsageProblem(`The value of ${name} has ${fault}. Nothing was changed.`);
     }
     return declared.parse(toArguments(saved) as Parameters<typeof declared.parse>[0]);
   };

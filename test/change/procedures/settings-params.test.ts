@@ -47,7 +47,13 @@ describe('the arguments of set', () => {
     ['nothing', {}, 'Name a setting'],
     ['a name without a value', { settings: ['WEAVE_MTU', '1300'] }, 'has the form NAME=VALUE'],
     ['a name twice', { settings: ['WEAVE_DEBUG=1'], unset: ['WEAVE_DEBUG'] }, 'WEAVE_DEBUG is named twice'],
-    ['a newline', { settings: ['A=1\nB=2'] }, 'a line break'],
+    ['a newline', { settings: ['A=1\nB=2'] }, 'The value of A has a line break'],
+    ['a line break in an option', { unset: ['A\nB'] }, 'The value of --unset has a line break'],
+    [
+      'too long a value',
+      { settings: [`A=${'x'.repeat(255)}`] },
+      'The value of A has more than 255 characters',
+    ],
     ['the password', { settings: ['WEAVE_PASSWORD=hunter2'] }, 'use weave-console password.'],
     ['no password', { unset: ['WEAVE_PASSWORD'] }, 'use weave-console password --off.'],
     [
