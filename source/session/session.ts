@@ -240,6 +240,7 @@ export const openSession = (parts: SessionParts): Session => {
       polling.pollNow(ids);
     },
     pollFast: polling.pollFast,
+    postponeReadings: polling.postponeReadings,
     pollForChange: polling.pollForChange,
     readAgain: async (ids) => {
       const since = clock.now();

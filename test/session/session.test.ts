@@ -262,6 +262,20 @@ describe('reading a host', () => {
     expect(one.readings.length).toBe(3);
   });
 
+  it.each([
+    ['waits until a postponement is ended, while polls go on', true, 100],
+    ['waits for 15 s at most, so that a restart that hangs is seen', false, 13_000],
+  ])('%s', async (_, isEnded, later) => {
+    const { session, one, advance } = open();
+    const end = session.postponeReadings();
+    one.polls[0]?.(refused);
+    await advance(2500);
+    expect([one.polls.length, one.readings.length]).toEqual([2, 0]);
+    if (isEnded) end();
+    await advance(later);
+    expect(one.readings.length).toBe(1);
+  });
+
   it('is repeated soon while the unit starts or stops, but not for ever', async () => {
     const { one, two, advance } = open();
     const unit = (active: string) => facts({ unit: known(unitFacts({ active })) });

@@ -104,6 +104,7 @@ export function sampleSession(first: Model): Session & {
       throw new Error('no change was begun');
     },
     pollFast: () => () => {},
+    postponeReadings: () => () => {},
     pollForChange: () => () => {},
     readLog: (id) => void asked.push(`log ${id}`),
     setChange: () => {},

@@ -334,6 +334,28 @@ it('restart --together links peers again that run with different passwords', asy
   expect(running(site).map((options) => options?.password)).toEqual(['new', 'new', 'new']);
 });
 
+it("postpones the dashboard's readings only while all peers restart", async () => {
+  await openSite({ peers: 3 });
+  const console = openConsole();
+  const change = await begin(console, request('restart-together'));
+  const { postponeReadings } = console.session;
+  const seen: string[] = [];
+  const note = (what: string) => {
+    const { run, steps } = change.snapshot();
+    seen.push(`${what}: ${steps[run.at]?.id} is ${run.phases[run.at]?.phase}`);
+  };
+  console.session.postponeReadings = () => {
+    note('begun');
+    const end = postponeReadings();
+    return () => {
+      note('ended');
+      end();
+    };
+  };
+  expect(await drive(change, anyWarning)).toMatchObject({ how: 'finished' });
+  expect(seen).toEqual(['begun: restart is running', 'ended: restart is verifying']);
+});
+
 it('create gives a new cluster the chosen range and a password', async () => {
   const site = await openSite({ peers: 3, scenario: 'fresh-hosts' });
   const args = { range: '10.50.0.0/16', typed: new Secret(ODD) };

@@ -36,6 +36,22 @@ const needsFastPolling = ({ run, steps }: ChangeState): boolean =>
   steps[run.at]?.waitsFor !== undefined &&
   ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
 
+/** Whether a command is restarting weave, so that containers are cut off until it ends. */
+const isRestarting = ({ run, steps }: ChangeState): boolean =>
+  run.ended === null && steps[run.at]?.weave === 'restarts' && run.phases[run.at]?.phase === 'running';
+
+/** Returns a switch that calls `begin` when it is turned on, and the function that `begin` returned when it is turned off. */
+const createSwitch = (begin: () => () => void) => {
+  let end: (() => void) | null = null;
+  return (isOn: boolean): void => {
+    if (isOn) end ??= begin();
+    else {
+      end?.();
+      end = null;
+    }
+  };
+};
+
 /**
  * Opens the log and starts a change whose lock is already held. If the log can't be written, ends the lock session,
  * leaves the lock record on the peers, and returns a `Refusal`. `left`: the lock record of the unfinished change to
@@ -85,7 +101,8 @@ export const startLockedChange = async (
   const changesMembership = running.effect === 'adds' || running.effect === 'removes';
   session.setChange(running);
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
-  let endFastPolling: (() => void) | null = null;
+  const setFastPolling = createSwitch(() => session.pollFast());
+  const setReadingsPostponed = createSwitch(() => session.postponeReadings());
   const maintenance = runEffects(first, {
     session,
     clock,
@@ -106,18 +123,16 @@ export const startLockedChange = async (
       },
     },
     onEnded: () => {
-      endFastPolling?.();
+      setFastPolling(false);
+      setReadingsPostponed(false);
       endPolling();
       journal.close();
       session.setChange(null);
     },
   });
   maintenance.subscribe(() => {
-    if (needsFastPolling(maintenance.snapshot())) endFastPolling ??= session.pollFast();
-    else {
-      endFastPolling?.();
-      endFastPolling = null;
-    }
+    setFastPolling(needsFastPolling(maintenance.snapshot()));
+    setReadingsPostponed(isRestarting(maintenance.snapshot()));
   });
   return { ok: true, maintenance } as const;
 };

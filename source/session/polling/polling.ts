@@ -27,6 +27,8 @@ const readingsWait: Millis = 1500;
 /** What that wait is reset to after each host's first answer. Hosts that are later than this probably hang. */
 const stragglersWait: Millis = 500;
 const readingsGap: Millis = 20;
+/** The longest time for which readings are postponed. A restart that takes longer hangs, and its host must be looked at. */
+const maxPostponement: Millis = 15_000;
 /** A host is read again soon while its unit starts or stops, but only so many times in a row. */
 const transitionInterval: Millis = 2000;
 const maxTransitionReadings = 5;
@@ -132,13 +134,14 @@ const watchHost = (
   };
 };
 
-/** The controls of the polling of all hosts. `Session` describes `pollFast` and `pollForChange`. */
+/** The controls of the polling of all hosts. `Session` describes `pollFast`, `postponeReadings` and `pollForChange`. */
 interface Polling {
   /** Polls at once. Default: all members, and the spares of `pollForChange`. */
   pollNow(ids?: readonly HostAddress[]): void;
   /** Reads these hosts at once; all without an argument. */
   readNow(ids?: readonly HostAddress[]): void;
   pollFast(): () => void;
+  postponeReadings(): () => void;
   pollForChange(ids: readonly HostAddress[]): () => void;
   /** Replaces the list of hosts. */
   setHosts(hosts: readonly HostConfig[]): void;
@@ -167,8 +170,10 @@ export const startPolling = (
   };
   const polls = createQueue(pollsAtOnce, { clock, gap: pollsGap });
   const spaced = createQueue(1, { clock, gap: readingsGap });
+  const postponements = new Set<Promise<void>>();
   const readings: Queue = async (task) => {
     await canRead;
+    if (postponements.size > 0) await Promise.all(postponements);
     return spaced(task);
   };
 
@@ -217,6 +222,17 @@ export const startPolling = (
       fast.add(watcher);
       pollNow();
       return () => void fast.delete(watcher);
+    },
+    postponeReadings: () => {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      const end = (): void => {
+        cancelLimit();
+        postponements.delete(promise);
+        resolve();
+      };
+      const cancelLimit = clock.after(maxPostponement, end);
+      postponements.add(promise);
+      return end;
     },
     pollForChange: (ids) => {
       changes.add(ids);
