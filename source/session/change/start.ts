@@ -36,11 +36,14 @@ const needsFastPolling = ({ run, steps }: ChangeState): boolean =>
   steps[run.at]?.waitsFor !== undefined &&
   ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
 
-/** Whether a command is restarting weave, so that containers are cut off until it ends. */
+/** Whether the current step's command is restarting weave. Containers have no weave network during that time. */
 const isRestarting = ({ run, steps }: ChangeState): boolean =>
   run.ended === null && steps[run.at]?.weave === 'restarts' && run.phases[run.at]?.phase === 'running';
 
-/** Returns a switch that calls `begin` when it is turned on, and the function that `begin` returned when it is turned off. */
+/**
+ * Returns a function that turns a mode, such as fast polling, on or off. `begin` turns the mode on and returns the function
+ * that turns it off. Asking for the state that the mode already has does nothing.
+ */
 const createSwitch = (begin: () => () => void) => {
   let end: (() => void) | null = null;
   return (isOn: boolean): void => {

@@ -27,7 +27,7 @@ const readingsWait: Millis = 1500;
 /** What that wait is reset to after each host's first answer. Hosts that are later than this probably hang. */
 const stragglersWait: Millis = 500;
 const readingsGap: Millis = 20;
-/** The longest time for which readings are postponed. A restart that takes longer hangs, and its host must be looked at. */
+/** The time limit of `postponeReadings`. It lets the dashboard show the state of the unit if a restart of weave hangs. */
 const maxPostponement: Millis = 15_000;
 /** A host is read again soon while its unit starts or stops, but only so many times in a row. */
 const transitionInterval: Millis = 2000;
@@ -134,7 +134,7 @@ const watchHost = (
   };
 };
 
-/** The controls of the polling of all hosts. `Session` describes `pollFast`, `postponeReadings` and `pollForChange`. */
+/** The methods that control when hosts are polled and read. Those without a comment are documented on `Session`. */
 interface Polling {
   /** Polls at once. Default: all members, and the spares of `pollForChange`. */
   pollNow(ids?: readonly HostAddress[]): void;
