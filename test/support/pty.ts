@@ -91,13 +91,27 @@ const spawned = (
     );
   };
   const text = () => lines().join('\n').trimEnd();
+  // A notice is gone long before a wait is given up, and it alone says why a key did nothing.
+  const notices = new Set<string>();
+  watchers.add(() => {
+    if (drawing) return;
+    const { active } = terminal.buffer;
+    const row = lines().findLastIndex((line) => line !== '') - 1;
+    const above = active.getLine(active.viewportY + row);
+    if (above?.getCell(0)?.isInverse()) notices.add(above.translateToString(true).trim());
+  });
+  const report = () =>
+    [...[...notices].map((notice) => `notice since the last key: ${notice}`), text()].join('\n');
   return {
     pid: pty.pid,
     terminal,
     lines,
     text,
     raw: () => raw,
-    type: (keys) => pty.write(keys),
+    type: (keys) => {
+      notices.clear();
+      pty.write(keys);
+    },
     resize: (columns, rows) => {
       terminal.resize(columns, rows);
       pty.resize(columns, rows);
@@ -116,7 +130,8 @@ const spawned = (
             done(() => reject(new Error(`the program ended while waiting for ${seen}:\n${text()}`)));
         };
         const timer = setTimeout(
-          () => done(() => reject(new Error(`not seen in ${limit} ms: ${seen}; the screen is:\n${text()}`))),
+          () =>
+            done(() => reject(new Error(`not seen in ${limit} ms: ${seen}; the screen is:\n${report()}`))),
           limit,
         );
         watchers.add(look);
