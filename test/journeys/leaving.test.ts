@@ -34,6 +34,8 @@ const openDemo = (...args: readonly string[]) => {
 
 /** Opens the plan of a restart, chooses the wait for work on the host, and goes on until weave is stopped. */
 const stopForMaintenance = async (screen: ReturnType<typeof openScreen>) => {
+  // The quorum is known from the other peers before h1 has answered, and until then R is refused.
+  await screen.until(/R restart h1/);
   screen.type('R');
   await walk(screen, { upTo: /Restart h1/ });
   screen.type('m');
