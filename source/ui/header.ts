@@ -6,7 +6,7 @@ import { describeLastTest, describeTraffic, testAge } from '../cluster/traffic/d
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { describeHealth } from '../findings/index.ts';
 import { formatLockOwner, hasKnownOwner, type LockView } from '../session/change/lock-view.ts';
-import type { ScreenContext } from './screen-context.ts';
+import { isReleasingOwnLock, type ScreenContext } from './screen-context.ts';
 import { severityGlyph } from './text/glyphs.ts';
 import { badgeTone, type Tone } from './text/palette.ts';
 import { fitText, type Line, lineWidth, span, withRight } from './text/spans.ts';
@@ -15,17 +15,15 @@ import { fitText, type Line, lineWidth, span, withRight } from './text/spans.ts'
 type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };
 
 /** Returns the part that says who may change the cluster now: this console, another one, or nobody. */
-function lockPart({ lock: { view }, can, change, model }: ScreenContext): Part {
+function lockPart(context: ScreenContext): Part {
+  const { lock, can, change, model } = context;
   const run = change?.run;
   if (run?.ended === null) {
     if (run.lock.kind === 'none') return { tone: 'strong', texts: ['PLAN'] };
     if (run.lock.kind !== 'held') return { tone: 'critical', texts: [`LOCK ${run.lock.kind.toUpperCase()}`] };
     return { tone: 'strong', texts: ['CHANGE IN PROGRESS · you hold the lock', 'CHANGE IN PROGRESS'] };
   }
-  // The change of this console is over, and its lock is being released.
-  const isReleasing =
-    run !== undefined && view?.kind === 'held' && (view.record === null || view.whose === 'this-console');
-  const part = holderPart(isReleasing ? null : view);
+  const part = holderPart(isReleasingOwnLock(context) ? null : lock.view);
   if (can.change) return part;
   const [long, short = long] = part.texts;
   // The SNAPSHOT badge implies READ-ONLY, so that word may go.

@@ -39,6 +39,13 @@ export type ScreenContext = {
 export const currentDialog = ({ state: { at } }: ScreenContext): Dialog | null =>
   at.screen === 'dialog' ? at.dialog : null;
 
+/** Whether the change of this console has ended, and the lock is only held because it is still being released. */
+export const isReleasingOwnLock = ({ change, lock: { view } }: ScreenContext): boolean =>
+  change !== null &&
+  change.run.ended !== null &&
+  view?.kind === 'held' &&
+  (view.record === null || view.whose === 'this-console');
+
 /** Returns the records of all changes that this console knows, oldest first. */
 export const changeRecords = ({ earlier, change, lock, model }: ScreenContext): readonly ChangeRecord[] =>
   withRecord(earlier, change?.log ?? []).map((record) =>

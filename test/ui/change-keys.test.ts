@@ -558,26 +558,67 @@ it('the question about leaving says where weave is stopped', () =>
     );
   }));
 
-it('the header does not call the lock busy while this console releases it', () => {
-  let lock: LockView = { kind: 'free' };
-  return withConsole(
-    async (at) => {
-      const shows = (next: LockView, is: (text: string) => boolean) => {
-        lock = next;
-        const model = at.screen.session.snapshot();
-        at.screen.session.set({ ...model, now: model.now + 60_000 });
-        return at.screen.until(is);
-      };
-      await toGroup(at);
-      at.service.change().until('end', 'done');
-      await at.sees('Add h6: done');
-      await shows({ kind: 'free' }, (text) => text.includes('lock free'));
-      const releasing = { kind: 'held', whose: 'this-console', record: lockRecord, evidence: [] } as const;
-      await shows(releasing, (text) => !text.includes('lock free'));
-      expect(at.screen.text()).not.toContain('lock busy');
-    },
-    { over: { lock: async () => lock } },
+describe('while this console releases the lock of its own change', () => {
+  const own = { kind: 'held', whose: 'this-console', record: lockRecord, evidence: [] } as const;
+  const lockWithoutRecord = { ...own, whose: 'other', record: null } as const;
+
+  /** Ends the change as `end` does, and goes to the dashboard once `lock` was read from the peers. */
+  const afterChange = (lock: LockView, end: (at: At) => unknown, body: (at: At) => Promise<void>) => {
+    let current: LockView = { kind: 'free' };
+    return withConsole(
+      async (at) => {
+        const shows = (next: LockView, is: (text: string) => boolean) => {
+          current = next;
+          const model = at.screen.session.snapshot();
+          at.screen.session.set({ ...model, now: model.now + 60_000 });
+          return at.screen.until(is);
+        };
+        await toGroup(at);
+        await end(at);
+        await shows({ kind: 'free' }, (text) => text.includes('lock free'));
+        await shows(lock, (text) => !text.includes('lock free'));
+        await at.screen.press('\r');
+        await at.sees('q quit', 'last change');
+        await body(at);
+      },
+      { over: { lock: async () => current } },
+    );
+  };
+  const finish = (at: At) => at.service.change().until('end', 'done');
+
+  it.each([
+    ['is still on the peers', own],
+    ['was removed already', lockWithoutRecord],
+  ])('and its record %s, no lock is shown, and the next plan opens', (_, lock) =>
+    afterChange(lock, finish, async (at) => {
+      expect(at.screen.text()).not.toMatch(/lock busy|locked/i);
+      await planning(at);
+      await at.asks('Add h6 (10.77.0.16)?', 'y start');
+    }),
   );
+
+  it('the next plan waits for the release', () => {
+    const release = Promise.withResolvers<void>();
+    const finishSlowly = (at: At) => Object.assign(finish(at), { ended: release.promise });
+    return afterChange(own, finishSlowly, async (at) => {
+      const before = [...at.service.asked];
+      await planning(at);
+      await at.sees('Checking the hosts.');
+      expect(at.service.asked).toEqual(before);
+      release.resolve();
+      await at.sees('PLAN');
+    });
+  });
+
+  it('a change that was paused half done must still be resumed first', () =>
+    afterChange(
+      own,
+      (at) => at.screen.press('p'),
+      async (at) => {
+        await at.screen.press('a');
+        await at.sees('A change is unfinished. Resume it first: u.');
+      },
+    ));
 });
 
 it('a paused change follows what a colleague makes of it', () => {

@@ -4,7 +4,7 @@ import type { DashboardBody } from '../body.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
 import { frameHeight, type PaneContent, paneHeight, usableWidth, wideColumns } from '../pane-content.ts';
-import type { ScreenContext } from '../screen-context.ts';
+import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import { searchPane } from '../screens/containers.ts';
 import { type Line, span } from '../text/spans.ts';
 import { clusterPane } from './cluster-pane.ts';
@@ -38,12 +38,13 @@ type Space = {
 const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...panes.map(paneHeight));
 
 /** Draws the line that says who holds the lock or left a change unfinished; null if nobody else does. */
-function lockBanner({ lock: { view }, change, model }: ScreenContext): Line | null {
-  if (change?.run.ended === null || !hasKnownOwner(view)) return null;
+function lockBanner(context: ScreenContext): Line | null {
+  const { lock, change, model } = context;
+  if (change?.run.ended === null || isReleasingOwnLock(context) || !hasKnownOwner(lock.view)) return null;
   return [
     span('▲ ', 'warning'),
     span(
-      lockLine(view, (id) => hostDisplayName(model.view, id)),
+      lockLine(lock.view, (id) => hostDisplayName(model.view, id)),
       'strong',
     ),
   ];

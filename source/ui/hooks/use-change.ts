@@ -140,10 +140,9 @@ export function useChange(
         if (service === null) return 'This console is read-only.';
         questions?.allowSudo();
         const { change } = current();
-        if (change !== null && isOnlyWatching(change.snapshot().run)) {
-          change.send({ kind: 'pause' });
-          await change.ended;
-        }
+        if (change !== null && isOnlyWatching(change.snapshot().run)) change.send({ kind: 'pause' });
+        // The change before may still be releasing its lock, which would keep the new one from starting.
+        if (change !== null && change.snapshot().run.ended !== null) await change.ended;
         const refused = (why: string): string => {
           for (const host of changedHosts(asked)) service.forget(host);
           return why;

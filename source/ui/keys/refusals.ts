@@ -1,8 +1,8 @@
-import { isOnlyWatching } from '../../change/engine/run-steps.ts';
+import { isOnlyWatching, needsNoResume } from '../../change/engine/run-steps.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { displayName, type PeerStatus, peerStatus } from '../../cluster/describe/peer-status.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
-import type { ScreenContext } from '../screen-context.ts';
+import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import type { KeyContext, Label } from './key-binding.ts';
 
 /** Returns the message that says why this console can't change anything. */
@@ -11,23 +11,29 @@ export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
     ? 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE'
     : 'This console is read-only.';
 
+const resumeFirst = 'A change is unfinished. Resume it first: u.';
+
 /** Returns why no change can be started now, or null if one can. */
-export const whyChangeCannotStart = ({ can, lock, change, model }: ScreenContext): string | null => {
+export const whyChangeCannotStart = (context: ScreenContext): string | null => {
+  const { can, lock, change, model } = context;
   if (!can.change) return whyReadOnly(model);
   if (change?.run.ended === null)
     return isOnlyWatching(change.run) ? null : 'A change is in progress: w shows it.';
+  // The next plan waits until the lock is released.
+  if (change !== null && isReleasingOwnLock(context))
+    return change.run.ended?.how === 'finished' || needsNoResume(change.run) ? null : resumeFirst;
   if (lock.view?.kind === 'held')
     return lock.view.record === null
       ? 'Somebody is just taking or releasing the lock. Press the key again in a moment.'
       : `Locked by ${lock.view.record.who}: l shows what they do.`;
-  if (lock.view?.kind === 'left-behind') return 'A change is unfinished. Resume it first: u.';
+  if (lock.view?.kind === 'left-behind') return resumeFirst;
   return null;
 };
 
 /** For each peer status that rules a change out, the message that says why. */
 type Refusals = Readonly<Partial<Record<PeerStatus, string>>>;
 
-const notChecked = 'This peer was not checked yet.';
+const notChecked = 'This peer was not checked yet. Press the key again in a moment.';
 const notReady: Refusals = {
   unseen: notChecked,
   'reading-ssh-config': notChecked,
