@@ -8,7 +8,7 @@ import {
   typeOut,
   walk,
 } from '../support/change-journey.ts';
-import { fits, home, keys } from '../support/journey.ts';
+import { fits, keys } from '../support/journey.ts';
 import { openScreen } from '../support/pty.ts';
 import { deadPeerFile } from '../support/snapshots.ts';
 
@@ -140,9 +140,9 @@ describe.concurrent('a person at the keyboard', () => {
     await screen.until(/weave prime is waiting on h1[\s\S]*stopped +h3 +h4 +h5[\s\S]*R {2}start h3/);
     expect(fits(screen)).toBe('fits');
     for (const name of ['h3', 'h4', 'h5']) {
-      await home(screen);
+      screen.type(keys.esc);
       // The cursor is on the peer with the worst finding.
-      await screen.until(new RegExp(`R +start ${name}[^]*Enter ${name} details`));
+      await screen.until(new RegExp(`R +start ${name}[^]*Enter ${name} details.*: actions`));
       screen.type('R');
       await walk(screen, { warning: /./ });
     }

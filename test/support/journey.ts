@@ -2,19 +2,6 @@ import type { Screen } from './pty.ts';
 
 export const keys = { enter: '\r', esc: '\u001b', down: '\u001b[B', ctrlC: '\u0003' } as const;
 
-const onDashboard = (text: string) => /: actions .*q quit/.test(text);
-
-/** Goes back to the dashboard, without a filter, from wherever a test before has left the console. */
-export const home = async (screen: Screen): Promise<void> => {
-  const there = (text: string) => onDashboard(text) && !/Esc /.test(text);
-  // Esc once more only when the one before was taken, so that the steps are counted right.
-  for (let steps = 0; !there(screen.text()); steps++) {
-    if (steps > 9) throw new Error(`no way back to the dashboard:\n${screen.text()}`);
-    screen.type(keys.esc);
-    await screen.until(there, 1000).catch(() => {});
-  }
-};
-
 /** The dashboard's row of a peer, or an empty string. */
 export const row = (text: string, address: string): string =>
   text.split('\n').find((line) => /^ │ [▸ ] \S/.test(line) && line.slice(2, 60).includes(` ${address} `)) ??
