@@ -204,6 +204,17 @@ it('a login asks where a change waits for it, and never over a step that waits f
   );
 });
 
+it.each([
+  ['Esc and a letter', `${esc}R`],
+  ['two letters', 'Rd'],
+])('%s that a slow link joined start nothing, and the console says so', (_, keys) =>
+  withConsole(async (at) => {
+    await at.screen.press(keys);
+    await at.sees('Several keys came at once: none was taken.');
+    expect(at.service.asked).toEqual([]);
+  }),
+);
+
 describe('a confirmation', () => {
   it.each([
     ['pasted text', paste('y')],

@@ -2,7 +2,14 @@ import { useApp, useInput, usePaste } from 'ink';
 import { useMemo } from 'react';
 import { bindingLabel, findBindings } from '../keys/index.ts';
 import { filteredMenus, inputScreens, type KeyBinding, menuScreens, type Ui } from '../keys/key-binding.ts';
-import { keyLabel, maxTypedAtOnce, parseKeys, printable, SingleKey } from '../keys/key-names.ts';
+import {
+  type KeyName,
+  keyLabel,
+  maxTypedAtOnce,
+  parseKeys,
+  printable,
+  SingleKey,
+} from '../keys/key-names.ts';
 import { askAddressToAdd } from '../keys/open-plan.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { editField, fieldLength, fieldText, updateDialog } from '../ui-state.ts';
@@ -27,6 +34,13 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext) {
     });
     if (typeof label === 'object' && label !== null) ui.say(label.no);
     else command.run(ui);
+  };
+  /** Says why these keys of one input event did nothing. */
+  const explainIgnored = ([name = '', ...more]: readonly KeyName[]) => {
+    if (more.length > 0) return refuseSeveral();
+    const isAway = current().at.screen !== 'change' && currentContext().change?.run.ended === null;
+    const instead = isAway ? 'w goes back to the change' : '? shows all keys';
+    ui.say(`${keyLabel(name)} does nothing here. ${instead}.`);
   };
   /** Puts text into the field, or says why not. In the list of hosts to add, text is an address. */
   const type = (text: string, pasted: boolean) => {
@@ -78,15 +92,9 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext) {
         if (command.decides) singleKey.whenAlone(() => run(command), refuseSeveral);
         else run(command);
       }
-      const [name = ''] = names;
-      if (found.length === 0 && names.length === 1) {
+      if (found.length === 0 && names.length > 0) {
         if (wantsYes) ui.say(onlyYes);
-        else if (!menuScreens.includes(now.screen) && !isTyping) {
-          const isAway = now.screen !== 'change' && currentContext().change?.run.ended === null;
-          ui.say(
-            `${keyLabel(name)} does nothing here. ${isAway ? 'w goes back to the change' : '? shows all keys'}.`,
-          );
-        }
+        else if (!menuScreens.includes(now.screen) && !isTyping) explainIgnored(names);
       }
     }
     // A key is answered at once, not at the next turn of the frame clock.
