@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { healthy, openJourney, statusAfter, typeOut, walk } from '../support/change-journey.ts';
+import { boxOf, healthy, openJourney, statusAfter, typeOut, walk } from '../support/change-journey.ts';
 import { addresses } from '../support/change-test.ts';
 import { moveOf } from '../support/moved-host.ts';
 import { openScreen } from '../support/pty.ts';
@@ -12,7 +12,10 @@ describe('a person who presses the key that a finding offers', () => {
     onTestFinished(end);
     await screen.until(/H {2}heal/);
     screen.type('H');
-    expect((await walk(screen)).steps).toBe(4);
+    const before = await walk(screen, { upTo: /^Reset weave/ });
+    // One key confirms it, since the name was typed two steps before.
+    expect(boxOf(screen.text()).title).toBe("your decision: can't be undone");
+    expect(before.steps + (await walk(screen)).steps).toBe(4);
     expect(await statusAfter(demo)).toMatchObject(healthy(addresses(5)));
   });
 

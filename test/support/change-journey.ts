@@ -105,9 +105,9 @@ export const walk = async (
       press('y');
       if (title.startsWith('your decision')) steps += 1;
       if (title.startsWith('your decision: ')) {
-        const [, word = ''] =
-          /Type (\S+) to confirm: _/.exec(await screen.until(/Type \S+ to confirm: _/)) ?? [];
-        keys += await typeOut(screen, word);
+        const prompt = /Type (\S+) to confirm: _/;
+        const [, word] = prompt.exec(await screen.until((now) => prompt.test(now) || isOver(now))) ?? [];
+        if (word !== undefined) keys += await typeOut(screen, word);
       }
     } else throw new Error(`the change does not go on:\n${text}`);
     await gone();

@@ -4,7 +4,7 @@ import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { isHostByHost, stepsTitle } from '../engine/stages.ts';
-import { partialRetryTitle, type Step } from '../steps/step.ts';
+import { partialRetryTitle, type Step, undoKind } from '../steps/step.ts';
 import { effectLines, effectsForLog, formatStepHosts, undoInstruction, undoSentences } from './effects.ts';
 import {
   indentedLine,
@@ -75,10 +75,11 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const undo = undoSentences(
     group.map((one) => ({ on: one.on ?? '', undo: undoInstruction(one, run.context) })),
   );
+  const isIrreversible = undo.some((text) => undoKind(text) === 'impossible');
   const weight = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
-    isTyped ? `your decision: ${weight}` : 'your decision',
+    isTyped || isIrreversible ? `your decision: ${weight}` : 'your decision',
     [`${title}?`, '', ...failureLines(run, group), ...effectLines(run, group), indentedLine(step.why)],
     [
       step.action.kind === 'human'
