@@ -66,8 +66,13 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
   const isNewPhase = before.ipam.phase !== now.ipam.phase;
   const isKnown = before.ipam.phase !== 'unknown' && now.ipam.phase !== 'unknown';
   if (isNewPhase && now.ipam.phase === 'split') return [describeHealth(next)];
-  if (isNewPhase && isKnown && now.ipam.phase === 'ready')
-    return [{ tone: 'good', text: 'weave prime is done: addresses are allocated' }];
+  if (isNewPhase && isKnown && now.ipam.phase === 'ready') {
+    const text =
+      before.ipam.phase === 'split'
+        ? 'the running peers agree on the addresses again'
+        : 'weave prime is done: addresses are allocated';
+    return [{ tone: 'good', text }];
+  }
   const isProgress = isNewPhase ? isKnown : before.ipam.known !== now.ipam.known;
   const [had, has] = [before.mesh, now.mesh].map(({ majorityState, connected }) =>
     majorityState === 'unknown' || connected === 0 ? null : majorityState,

@@ -4,7 +4,7 @@ import { viewChanges } from '../../source/findings/events.ts';
 import { collectFindings } from '../../source/findings/index.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import { bareHost, down, hosts as readHosts } from '../support/host-mesh.ts';
-import { address, failed, live, mesh, type Over, others } from '../support/mesh.ts';
+import { address, entry, failed, live, mesh, type Over, others } from '../support/mesh.ts';
 import { facts, problem, silent, unitFacts, watch } from '../support/watches.ts';
 
 const view = (hosts: readonly HostState[]) => buildView('c', hosts, { now: 1000 });
@@ -24,6 +24,10 @@ const electing = (known: number): Over => ({
   ipam: { entries: [], paxos: { elector: true, known, quorum: 3 } },
 });
 const alone = (id: number): Over => ({ sees: [id], connections: [] });
+const seededAlone = (id: number): Over => ({
+  ...alone(id),
+  ipam: { entries: [entry('10.32.0.0', id, 1, true, 256)] },
+});
 /** Links of a peer in a cluster of four, of which the one to the last fails. */
 const noLink = (fault: 'timeout' | 'no-route' | 'refused', id = 0): Over => ({
   connections: others(id, 4).map((to) => (to === 3 ? failed(to, fault, `dial: ${fault}`) : live(to))),
@@ -57,6 +61,12 @@ it.each<readonly [string, Hosts, Hosts, string]>([
     mesh(5, { ...idle, 0: electing(3) }),
     mesh(5),
     'good -: weave prime is done: addresses are allocated',
+  ],
+  [
+    'a split ends',
+    mesh(2, every(2, seededAlone)),
+    mesh(2),
+    'good -: the running peers agree on the addresses again',
   ],
   [
     'the quorum is lost',
