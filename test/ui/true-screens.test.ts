@@ -14,6 +14,7 @@ import { five } from '../support/recorded-changes.ts';
 import { changes, locks, models } from '../support/samples.ts';
 import type { Shown } from '../support/scenes.ts';
 import { frame, plain } from '../support/scenes.ts';
+import { changeOf } from '../support/steps.ts';
 import { WatchedBench } from '../support/watched-bench.ts';
 import { silent } from '../support/watches.ts';
 import { host } from '../support/world.ts';
@@ -191,4 +192,16 @@ it.each([
   const model = models.differs();
   const text = textOf({ model: { ...model, view: { ...model.view, change } }, change: changes.done() });
   expect(text.split('\n')[0]).toContain(words);
+});
+
+it('leaves the addresses out of the line of progress rather than its marks', () => {
+  const change = playChange(changeOf('replace-peer', five, 'h3', ['h6']));
+  change.pass(2);
+  const shown: Shown = { model: models.healthy(), at: { screen: 'change' }, change };
+  const widths = Array.from({ length: 30 }, (_, at) => 60 + at);
+  const lines = new Set(widths.map((columns) => plain(frame(shown, columns, 24)[1] ?? '')));
+  expect([...lines]).toEqual([
+    ' Replace h3 with h6   step 1 of 8   ▸ · · · · · · ·',
+    ' Replace h3 (10.77.0.13) with h6 (10.77.0.16)   step 1 of 8   ▸ · · · · · · ·',
+  ]);
 });

@@ -1,6 +1,6 @@
 import { plural } from '../../base/text/formatting.ts';
 import type { Panel } from '../../change/describe/panel.ts';
-import { formatForDisplay, fullTitle } from '../../change/describe/titles.ts';
+import { formatForDisplay, fullTitle, titleOfChange } from '../../change/describe/titles.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import {
@@ -24,11 +24,12 @@ import {
   type PaneContent,
   paneHeight,
   sidePaneWidth,
+  usableWidth,
   wideColumns,
 } from '../pane-content.ts';
 import { currentDialog, type ScreenContext } from '../screen-context.ts';
 import type { Tone } from '../text/palette.ts';
-import { blank, type Line, line, span, wrapCommand, wrapWithLabel } from '../text/spans.ts';
+import { blank, type Line, line, lineWidth, span, wrapCommand, wrapWithLabel } from '../text/spans.ts';
 import { type ScreenOf, windowTop } from '../ui-state.ts';
 import { scrollPane, showQuestion } from './focus.ts';
 import { panelPane } from './panel-pane.ts';
@@ -70,15 +71,20 @@ function checklist({ run: given, reason }: ChangeState, width: number, room: num
 }
 
 /** Draws the progress of a change in one line, for a terminal without room for the checklist. */
-function stageLine(model: ChangeState): Line {
+function stageLine(model: ChangeState, columns: number): Line {
   const run = withPlannedState(model.run);
   const stages = buildStages(run);
   const where = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
-  return [
-    span(fullTitle(run), 'strong'),
+  const withTitle = (title: string): Line => [
+    span(title, 'strong'),
     span(`${where && '   '}${where}   `),
     ...stagesToConfirm(stages).map(({ phase }) => span(`${phaseSigns[phase][0]} `, phaseSigns[phase][1])),
   ];
+  const full = withTitle(fullTitle(run));
+  // If the line is too long, the addresses are left out, so that the current step stays visible.
+  return lineWidth(full) <= usableWidth(columns)
+    ? full
+    : withTitle(formatForDisplay(run, titleOfChange(run)));
 }
 
 /** Draws all checks of the current step. Those that don't pass come first. */
@@ -185,7 +191,7 @@ export function changeScreen(
   const height = bodyHeight(context);
   const isPlan = model.run.lock.kind === 'none';
   const isWide = columns >= wideColumns && height >= minFramedHeight;
-  const above = isPlan || isWide || height <= minFramedHeight ? null : stageLine(model);
+  const above = isPlan || isWide || height <= minFramedHeight ? null : stageLine(model, columns);
   const room = height - (above === null ? 0 : 1);
   const withProgress = (body: FocusBody): FocusBody => ({
     ...body,
