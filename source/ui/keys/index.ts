@@ -1,6 +1,7 @@
 import { targetsOldName } from '../../change/procedures/index.ts';
 import { primePeer } from '../../change/procedures/prime.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import { replacePeer } from '../../change/procedures/replace.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import type { Finding } from '../../findings/finding.ts';
@@ -89,4 +90,13 @@ export function findFixKey(
     does: `${label}${only}`,
     target: fix.kind === resetPeer.kind || targetsOldName(fix.kind, fix.target) ? null : fix.target,
   };
+}
+
+/** Returns the key that replaces a dead peer, if the fix of this finding is to remove it. Otherwise returns null. */
+export function findReplaceKey(context: ScreenContext, finding: Finding): ReturnType<typeof findFixKey> {
+  const removal = finding.fix?.kind === removeDeadPeer.kind ? findFixKey(context, finding) : null;
+  const key = replacePeer.key?.name;
+  // An old peer name has no host to replace.
+  if (!removal?.target || key === undefined) return null;
+  return { key: keyLabel(key), does: 'replace it with another host', target: removal.target };
 }

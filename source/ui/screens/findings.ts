@@ -9,7 +9,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
 import { adviceGivenLock } from '../../session/change/lock-view.ts';
 import type { Drawing } from '../drawing.ts';
-import { findFixKey } from '../keys/index.ts';
+import { findFixKey, findReplaceKey } from '../keys/index.ts';
 import { whyChangeCannotStart } from '../keys/refusals.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { severityGlyph } from '../text/glyphs.ts';
@@ -71,7 +71,9 @@ export function findingLines(
     ...(finding.blocked && whyChangeCannotStart(context) === null
       ? paragraph(`Blocked now: ${finding.blocked}`, columns)
       : []),
-    ...(fix === null ? [] : [[span(elsewhere), span(fix.key, 'key'), span(`  ${fix.does}`)]]),
+    ...[fix, findReplaceKey(context, finding)].flatMap((offer) =>
+      offer === null ? [] : [[span(elsewhere), span(offer.key, 'key'), span(`  ${offer.does}`)]],
+    ),
   ];
 }
 
