@@ -39,7 +39,10 @@ export type ScreenContext = {
 export const currentDialog = ({ state: { at } }: ScreenContext): Dialog | null =>
   at.screen === 'dialog' ? at.dialog : null;
 
-/** Whether the change of this console has ended, and the lock is only held because it is still being released. */
+/**
+ * Whether this console's change has ended, but the peers still show the lock as held. Releasing it takes a moment, during
+ * which the lock may have no record that names its owner.
+ */
 export const isReleasingOwnLock = ({ change, lock: { view } }: ScreenContext): boolean =>
   change !== null &&
   change.run.ended !== null &&

@@ -621,13 +621,13 @@ describe('while this console releases the lock of its own change', () => {
     });
   });
 
-  it('a change that was paused half done must still be resumed first', () =>
+  it('no plan opens if that change was only paused', () =>
     afterChange(
       own,
       (at) => at.screen.press('p'),
       async (at) => {
         await at.screen.press('a');
-        await at.sees('A change is unfinished. Resume it first: u.');
+        await at.sees('releasing the lock. Press the key again in a moment.');
       },
     ));
 });

@@ -35,7 +35,7 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext) {
     if (typeof label === 'object' && label !== null) ui.say(label.no);
     else command.run(ui);
   };
-  /** Says why these keys of one input event did nothing. */
+  /** Shows a notice for input that was ignored: a key that has no function here, or several keys that arrived together. */
   const explainIgnored = ([name = '', ...more]: readonly KeyName[]) => {
     if (more.length > 0) return refuseSeveral();
     const isAway = current().at.screen !== 'change' && currentContext().change?.run.ended === null;

@@ -1,4 +1,4 @@
-import { isOnlyWatching, needsNoResume } from '../../change/engine/run-steps.ts';
+import { isOnlyWatching } from '../../change/engine/run-steps.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { displayName, type PeerStatus, peerStatus } from '../../cluster/describe/peer-status.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
@@ -11,22 +11,20 @@ export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
     ? 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE'
     : 'This console is read-only.';
 
-const resumeFirst = 'A change is unfinished. Resume it first: u.';
-
 /** Returns why no change can be started now, or null if one can. */
 export const whyChangeCannotStart = (context: ScreenContext): string | null => {
   const { can, lock, change, model } = context;
   if (!can.change) return whyReadOnly(model);
   if (change?.run.ended === null)
     return isOnlyWatching(change.run) ? null : 'A change is in progress: w shows it.';
-  // The next plan waits until the lock is released.
-  if (change !== null && isReleasingOwnLock(context))
-    return change.run.ended?.how === 'finished' || needsNoResume(change.run) ? null : resumeFirst;
+  const isReleasing = isReleasingOwnLock(context);
+  // After a finished change the lock is about to be free, and the next plan waits for that.
+  if (isReleasing && change?.run.ended?.how === 'finished') return null;
   if (lock.view?.kind === 'held')
-    return lock.view.record === null
+    return isReleasing || lock.view.record === null
       ? 'Somebody is just taking or releasing the lock. Press the key again in a moment.'
       : `Locked by ${lock.view.record.who}: l shows what they do.`;
-  if (lock.view?.kind === 'left-behind') return resumeFirst;
+  if (lock.view?.kind === 'left-behind') return 'A change is unfinished. Resume it first: u.';
   return null;
 };
 
