@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Millis } from '../source/base/time.ts';
-import { connect } from '../source/cli/connect.ts';
+import { connect } from '../source/cli/cluster/connect.ts';
 import { loadConfig } from '../source/disk/config.ts';
 import { readInventory } from '../source/disk/inventory.ts';
 import type { Model } from '../source/session/model.ts';

@@ -58,7 +58,9 @@ describe('the layers', () => {
   it('reads real imports', () => {
     expect(edges.filter((edge) => edge.path === 'source/ports.ts').length).toBeGreaterThan(2);
     expect(
-      edges.some((edge) => edge.path === 'source/cli/program.ts' && edge.to === 'source/cli/status.ts'),
+      edges.some(
+        (edge) => edge.path === 'source/cli/program.ts' && edge.to === 'source/cli/status/command.ts',
+      ),
     ).toBe(true);
   });
 

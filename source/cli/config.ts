@@ -17,8 +17,8 @@ import {
 import { type ClusterConfig, colors } from '../disk/config-schema.ts';
 import { describeFileError } from '../disk/files.ts';
 import { addCluster, removeCluster, replaceConfig } from '../disk/save-config.ts';
+import { printAndSucceed, requireTerminal } from './console/terminal.ts';
 import { addSshOptions, type CommandLine, formatCommandLine, parseList } from './options.ts';
-import { printAndSucceed, requireTerminal } from './terminal.ts';
 
 const example = `{
   "schema": 1,

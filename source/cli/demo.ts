@@ -13,11 +13,11 @@ import { journalFolder } from '../disk/journal.ts';
 import type { Faults } from '../ports.ts';
 import { localUserName } from '../ssh/local-identity.ts';
 import { problemFromError } from '../ssh/ssh-problems.ts';
-import { loadCluster, requireClusters } from './choose-cluster.ts';
-import type { Cluster } from './cluster.ts';
+import { loadCluster, requireClusters } from './cluster/choose-cluster.ts';
+import type { Cluster } from './cluster/cluster.ts';
+import { print, requireTerminal, untilStopped } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import { addDisplayOptions, type CommandLine, type CommonOptions, numberParser } from './options.ts';
-import { print, requireTerminal, untilStopped } from './terminal.ts';
 
 type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
   readonly scenario?: ScenarioName;
@@ -79,7 +79,10 @@ const canKeepLogs = (): boolean => {
 const runDemo = async (options: Options): Promise<number> => {
   if (options.headless) return runHeadless(options);
   const terminal = requireTerminal(options, 'demo', 'To run only the cluster: weave-console demo --headless');
-  const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild(options)]);
+  const [{ openConsole }, child] = await Promise.all([
+    import('./console/open-console.tsx'),
+    startChild(options),
+  ]);
   try {
     if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
     const load = async (cluster?: string) =>
@@ -89,8 +92,8 @@ const runDemo = async (options: Options): Promise<number> => {
     if (!options.clusters)
       return await openConsole(await load(), terminal, { faults: child.faults, resume: null });
     const [{ openOverview }, { watchCluster }] = await Promise.all([
-      import('./open-overview.ts'),
-      import('./watch-cluster.ts'),
+      import('./console/open-overview.ts'),
+      import('./cluster/watch-cluster.ts'),
     ]);
     return await openOverview(requireClusters(child), terminal, async ({ name }) =>
       watchCluster(await load(name), { faults: faultsOfCluster(child.faults, name), resume: null }),

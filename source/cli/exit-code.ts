@@ -1,5 +1,5 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { StatusDocument } from '../findings/status-schema.ts';
+import type { StatusDocument } from '../findings/json/status-schema.ts';
 import { judgeCluster, type Verdict } from '../findings/verdict.ts';
 
 /** The exit codes of the program. scripts/reference/exit-codes.ts explains them for the manual. */

@@ -5,11 +5,11 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { changeMarkdown, changePage, formatIsoMinute } from '../change/describe/record.ts';
 import { buildChangeRecord, type ChangeRecord } from '../change/history/record.ts';
 import { type JournalHeading, journalFolder, loadJournal, readHeadings } from '../disk/journal.ts';
-import { changeDocument, type HistoryDocument } from '../findings/history-document.ts';
-import { configuredEntries, typedOptions } from './cluster-argument.ts';
+import { changeDocument, type HistoryDocument } from '../findings/json/history-document.ts';
+import { configuredEntries, typedOptions } from './cluster/cluster-argument.ts';
+import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import { addConfigOptions, allowClusterWord, type CommandLine, type CommonOptions } from './options.ts';
-import { print } from './terminal.ts';
 
 /** Which changes `history` is about: those of one cluster, those of the demo, or by default all real ones. */
 type Scope = Pick<CommonOptions, 'cluster' | 'config' | 'isClusterFromEnvironment'> & {

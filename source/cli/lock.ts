@@ -21,8 +21,10 @@ import { waitUntil } from '../session/emitter.ts';
 import { readLockStatus } from '../session/lock/lock-client.ts';
 import { notInConfig, readPeerLock } from '../session/lock/lock-effects.ts';
 import { localIdentity } from '../ssh/local-identity.ts';
-import { loadCluster, refuseReadOnly, withClusterArgument } from './choose-cluster.ts';
-import { type Connections, withPoll } from './connect.ts';
+import { loadCluster, refuseReadOnly, withClusterArgument } from './cluster/choose-cluster.ts';
+import { type Connections, withPoll } from './cluster/connect.ts';
+import { createChangeService, withSession } from './cluster/session.ts';
+import { print, untilStopped } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import {
   addClusterArgument,
@@ -31,8 +33,6 @@ import {
   type CommonOptions,
   formatCommandLine,
 } from './options.ts';
-import { createChangeService, withSession } from './session.ts';
-import { print, untilStopped } from './terminal.ts';
 
 type LockOptions = CommonOptions & { readonly target?: string };
 type UnlockOptions = LockOptions & { readonly id: string; readonly reason: string };

@@ -1,19 +1,19 @@
 import { Command, CommanderError } from 'commander';
-import { changeCommands } from './change.ts';
-import { withClusterFromEnvironment } from './cluster-argument.ts';
-import { completionCommand } from './completion.ts';
+import { changeCommands } from './change/command.ts';
+import { planCommand } from './change/plan.ts';
+import { withClusterFromEnvironment } from './cluster/cluster-argument.ts';
+import { completionCommand } from './completion/command.ts';
 import { configCommand } from './config.ts';
-import { openCluster, openNamed } from './default-command.ts';
+import { openCluster, openNamed } from './console/default-command.ts';
 import { demoCommand } from './demo.ts';
 import { exitCode, exitCodeHelp } from './exit-code.ts';
-import { findCommand } from './find.ts';
+import { findCommand } from './find/command.ts';
 import { historyCommand } from './history.ts';
 import { lockCommands } from './lock.ts';
 import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
-import { planCommand } from './plan.ts';
-import { rehearseCommand } from './rehearse.ts';
-import { snapshotCommands } from './snapshot.ts';
-import { statusCommand } from './status.ts';
+import { snapshotCommands } from './snapshot/command.ts';
+import { rehearseCommand } from './snapshot/rehearse.ts';
+import { statusCommand } from './status/command.ts';
 import { trafficCommand } from './traffic.ts';
 
 /** A parsed command line. `run` executes it and returns the exit code; `command` and `input` are for tests. */

@@ -11,19 +11,19 @@ import { MAX_HOSTS_FOR_ALL_PAIRS } from '../cluster/traffic/sample.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { saveLastTraffic } from '../disk/last-traffic.ts';
-import { trafficDocument, trafficFindings } from '../findings/traffic-document.ts';
+import { trafficDocument, trafficFindings } from '../findings/json/traffic-document.ts';
 import type { LockView } from '../session/change/lock-view.ts';
 import { testTraffic } from '../session/traffic/test-traffic.ts';
-import { loadCluster, withClusterArgument } from './choose-cluster.ts';
-import { isClusterName } from './cluster-argument.ts';
-import { connect, withPoll } from './connect.ts';
-import { openCluster } from './default-command.ts';
+import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
+import { isClusterName } from './cluster/cluster-argument.ts';
+import { connect, withPoll } from './cluster/connect.ts';
+import { openCluster } from './console/default-command.ts';
+import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import type { CommandLine, CommonOptions } from './options.ts';
 import { addClusterArgument, addCommonOptions } from './options.ts';
-import { findingLines } from './status-page.ts';
-import { print } from './terminal.ts';
+import { findingLines } from './status/page.ts';
 import { formatTable } from './text-table.ts';
 
 type Options = CommonOptions & {

@@ -19,12 +19,19 @@ import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
-import { reportAddressConflicts } from './address-conflicts.ts';
-import { reportAddressShortage } from './address-shortage.ts';
-import { reportBlockedUdp } from './blocked-udp.ts';
-import { LINK_FINDING_IDS, reportRefusedLinks, reportTcpFailures } from './broken-links.ts';
-import { reportContainerFaults } from './containers.ts';
-import { reportDrift, reportUnconfiguredPeers } from './drift.ts';
+import { reportAddressConflicts } from './addresses/address-conflicts.ts';
+import { reportAddressShortage } from './addresses/address-shortage.ts';
+import { reportNotPrimed } from './addresses/not-primed.ts';
+import { reportSeededApart } from './addresses/split.ts';
+import { isPartition, reportUnreachableOwners } from './addresses/unreachable-owners.ts';
+import { reportDrift, reportUnconfiguredPeers } from './config/drift.ts';
+import {
+  reportLaunchOutsideUnit,
+  reportUneditableLists,
+  reportUnsupportedPlatforms,
+} from './config/launch-setup.ts';
+import { reportPendingRange, reportPendingSettings } from './config/pending-settings.ts';
+import { reportStartObstacles } from './config/start-failures.ts';
 import {
   createFindingContext,
   type Finding,
@@ -32,35 +39,28 @@ import {
   type Fix,
   type RawFinding,
 } from './finding.ts';
-import {
-  reportLaunchOutsideUnit,
-  reportUneditableLists,
-  reportUnsupportedPlatforms,
-} from './launch-setup.ts';
-import { reportMovedPeers } from './moved-peers.ts';
-import { reportDuplicateHosts, reportNameCollisions } from './name-collisions.ts';
+import { reportMovedPeers } from './membership/moved-peers.ts';
+import { reportDuplicateHosts, reportNameCollisions } from './membership/name-collisions.ts';
 import {
   reportFailedJoin,
   reportOtherClusters,
   reportStalePeers,
   reportUnknownPeers,
   reportUnlistedHosts,
-} from './non-members.ts';
-import { reportNotPrimed } from './not-primed.ts';
-import { reportPendingRange, reportPendingSettings } from './pending-settings.ts';
-import { reportSeededApart } from './split.ts';
-import { reportStartObstacles } from './start-failures.ts';
-import { withSymptoms } from './symptoms.ts';
-import { reportTrafficFailures } from './traffic.ts';
-import { reportPathFaults, reportPendingMtu } from './traffic-path.ts';
-import { isPartition, reportUnreachableOwners } from './unreachable-owners.ts';
+} from './membership/non-members.ts';
 import {
   reportHungPeers,
   reportNoCluster,
   reportSilentLinkedSpares,
   reportSilentPeers,
   reportStoppedPeers,
-} from './unresponsive-peers.ts';
+} from './membership/unresponsive-peers.ts';
+import { reportBlockedUdp } from './network/blocked-udp.ts';
+import { LINK_FINDING_IDS, reportRefusedLinks, reportTcpFailures } from './network/broken-links.ts';
+import { reportContainerFaults } from './network/containers.ts';
+import { reportTrafficFailures } from './network/traffic.ts';
+import { reportPathFaults, reportPendingMtu } from './network/traffic-path.ts';
+import { withSymptoms } from './symptoms.ts';
 
 /** The finders of problems that do harm now. Causes come before their effects. */
 const finders: readonly ((context: FindingContext) => RawFinding | readonly RawFinding[])[] = [

@@ -6,7 +6,7 @@ import { addressUse } from '../cluster/ipam/address-use.ts';
 import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { collectFindings } from './index.ts';
-import type { StatusDocument } from './status-schema.ts';
+import type { StatusDocument } from './json/status-schema.ts';
 import { isKnownVerdict, judgeCluster } from './verdict.ts';
 
 /** What was read of a cluster. */

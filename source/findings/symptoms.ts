@@ -7,8 +7,6 @@ import type { MissingLink } from '../cluster/missing-links.ts';
 import { findWeavePort, firewallPorts } from '../cluster/weave-port.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked, type PeerState } from '../host/peer-state.ts';
-import { describeDetour, describeUdpPorts } from './blocked-udp.ts';
-import { describeMissingLinks, LINK_FINDING_IDS } from './broken-links.ts';
 import {
   type FindingContext,
   findingAbout,
@@ -18,6 +16,8 @@ import {
   membersWhere,
   type RawFinding,
 } from './finding.ts';
+import { describeDetour, describeUdpPorts } from './network/blocked-udp.ts';
+import { describeMissingLinks, LINK_FINDING_IDS } from './network/broken-links.ts';
 
 /** The ids of the findings that only repeat the state of a peer or a link, and so make no event. */
 export const SYMPTOM_IDS: readonly string[] = ['link-missing', 'not-ready', 'being-changed'];

@@ -1,6 +1,6 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { collectFindings } from './index.ts';
-import type { StatusDocument } from './status-schema.ts';
+import type { StatusDocument } from './json/status-schema.ts';
 
 /**
  * The state of a cluster in one word, worst first. A fault that is proved ranks above the doubt that is like it, and a

@@ -2,7 +2,7 @@ import type { Millis } from '../base/time.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { PrimeWaits } from '../cluster/ipam/election.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
-import type { ViewChange } from '../findings/view-change.ts';
+import type { ViewChange } from '../findings/timeline/view-change.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 
 /** Something that changed in the cluster: a state, a link or a finding. */

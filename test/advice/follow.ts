@@ -1,4 +1,4 @@
-import { typedWords } from '../../source/cli/change-arguments.ts';
+import { typedWords } from '../../source/cli/change/arguments.ts';
 import { withHostNames } from '../../source/cluster/describe/peer-status.ts';
 import { type Finding, remedyLines } from '../../source/findings/finding.ts';
 import { findLikelyCause } from '../../source/findings/likely-cause.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { upgradeParams } from '../../source/change/procedures/upgrade-params.ts';
+import { upgradeParams } from '../../source/change/procedures/params/upgrade.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
 import { modeOf } from '../simulation/world/files.ts';

@@ -1,8 +1,8 @@
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { procedures } from '../../source/change/procedures/index.ts';
 import { syncConfig } from '../../source/change/procedures/sync.ts';
-import { hostWords, parseChange } from '../../source/cli/change-arguments.ts';
-import { resolveHosts } from '../../source/cli/find-host.ts';
+import { hostWords, parseChange } from '../../source/cli/change/arguments.ts';
+import { resolveHosts } from '../../source/cli/find/find-host.ts';
 import { parseArgv } from '../../source/cli/program.ts';
 import type { Finding } from '../../source/findings/finding.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';

@@ -5,7 +5,7 @@ import { openRun } from '../../source/change/engine/open-run.ts';
 import type { Arguments, Lookups, StoredParams } from '../../source/change/params.ts';
 import { assignWords, defineParams, formatArguments } from '../../source/change/params.ts';
 import { defineProcedure } from '../../source/change/procedure.ts';
-import { rollbackParams } from '../../source/change/procedures/upgrade-params.ts';
+import { rollbackParams } from '../../source/change/procedures/params/upgrade.ts';
 import { editSettingsSteps } from '../../source/change/steps/edit-settings.ts';
 import { hostsToRead } from '../../source/change/steps/reads.ts';
 import { rollingRestart } from '../../source/change/steps/rolling-restart.ts';

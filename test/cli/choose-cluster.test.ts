@@ -7,7 +7,7 @@ import {
   clusterForChange,
   loadCluster,
   refuseReadOnly,
-} from '../../source/cli/choose-cluster.ts';
+} from '../../source/cli/cluster/choose-cluster.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-console-choice-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
-import { loadCluster } from '../../source/cli/choose-cluster.ts';
+import { loadCluster } from '../../source/cli/cluster/choose-cluster.ts';
 import { temporaryFolder } from '../support/keys.ts';
 import { runMain } from '../support/run-main.ts';
 

@@ -3,8 +3,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { complete, type LocalNames } from '../../source/cli/complete.ts';
-import { completionScripts } from '../../source/cli/completion.ts';
+import { completionScripts } from '../../source/cli/completion/command.ts';
+import { complete, type LocalNames } from '../../source/cli/completion/complete.ts';
 import { createProgram } from '../../source/cli/program.ts';
 import { needs } from '../support/requirements.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { buildExitSummary, trackLastChange } from '../../source/cli/exit-summary.ts';
+import { buildExitSummary, trackLastChange } from '../../source/cli/console/exit-summary.ts';
 import type { Outcome } from '../../source/remote/command.ts';
 import { type PlayedChange, playChange, playMaintenance, procedureFor } from '../support/played-change.ts';
 import { host } from '../support/world.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { needsLogin, resolveHost } from '../../source/cli/find-host.ts';
+import { needsLogin, resolveHost } from '../../source/cli/find/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { type HostState, newHostState } from '../../source/host/host-state.ts';
 import { createProblem } from '../../source/ssh/ssh-problems.ts';

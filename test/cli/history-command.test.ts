@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { openLog } from '../../source/cli/session.ts';
+import { openLog } from '../../source/cli/cluster/session.ts';
 import { journalFolder, loadJournal, readHeadings } from '../../source/disk/journal.ts';
-import { historySchema } from '../../source/findings/history-document.ts';
+import { historySchema } from '../../source/findings/json/history-document.ts';
 import { inventoryOf } from '../support/fleet.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { temporaryFolder } from '../support/keys.ts';

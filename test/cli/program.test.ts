@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
-import { hostWords, parseChange } from '../../source/cli/change-arguments.ts';
+import { hostWords, parseChange } from '../../source/cli/change/arguments.ts';
 import { formatCommandLine } from '../../source/cli/options.ts';
 import { parseArgv } from '../../source/cli/program.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rehearsalSummary } from '../../source/cli/rehearse.ts';
+import { rehearsalSummary } from '../../source/cli/snapshot/rehearse.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { host } from '../support/world.ts';

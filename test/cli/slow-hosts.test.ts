@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { lookUpHost } from '../../source/change/checks/host-lookup.ts';
-import { preparePlan } from '../../source/cli/plan.ts';
+import { preparePlan } from '../../source/cli/change/plan.ts';
 import { pollOnce } from '../../source/session/polling/poll-once.ts';
 import type { HostPoller } from '../../source/session/polling/polling.ts';
 import { fakeClock } from '../support/fake-clock.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { detectTerminal, wrapForTerminal } from '../../source/cli/terminal.ts';
+import { detectTerminal, wrapForTerminal } from '../../source/cli/console/terminal.ts';
 
 const usual = { interactive: true, color: true, ascii: false, bell: true };
 

@@ -6,7 +6,7 @@ import {
   findAddressOwner,
   peerAddressUse,
 } from '../../source/cluster/ipam/address-use.ts';
-import { searchResult } from '../../source/findings/find-document.ts';
+import { searchResult } from '../../source/findings/json/find-document.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import { container, containersOf } from '../support/containers.ts';
 import { modelOf, NOW } from '../support/models.ts';

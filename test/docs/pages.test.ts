@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { examples as manExamples } from '../../scripts/reference/environment.ts';
 import { withGeneratedTables } from '../../scripts/reference/page.ts';
 import { procedures } from '../../source/change/procedures/index.ts';
-import { commandKinds } from '../../source/cli/change-arguments.ts';
+import { commandKinds } from '../../source/cli/change/arguments.ts';
 import { parseArgv } from '../../source/cli/program.ts';
 import { parseConfig } from '../../source/disk/config.ts';
 import { examples, pages, splitWords } from '../support/manual.ts';

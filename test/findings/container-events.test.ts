@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { viewChanges } from '../../source/findings/events.ts';
+import { viewChanges } from '../../source/findings/timeline/events.ts';
 import { container, containersOf } from '../support/containers.ts';
 import { modelOf } from '../support/models.ts';
 import { hostsWith } from '../support/traffic-samples.ts';

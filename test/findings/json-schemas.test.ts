@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { findContainers } from '../../source/cluster/containers.ts';
-import { findDocument, findSchema } from '../../source/findings/find-document.ts';
-import { historySchema } from '../../source/findings/history-document.ts';
-import { statusAllSchema } from '../../source/findings/status-all-schema.ts';
-import { statusDocument } from '../../source/findings/status-document.ts';
-import { statusSchema } from '../../source/findings/status-schema.ts';
-import { trafficDocument, trafficSchema } from '../../source/findings/traffic-document.ts';
+import { findDocument, findSchema } from '../../source/findings/json/find-document.ts';
+import { historySchema } from '../../source/findings/json/history-document.ts';
+import { statusAllSchema } from '../../source/findings/json/status-all-schema.ts';
+import { statusDocument } from '../../source/findings/json/status-document.ts';
+import { statusSchema } from '../../source/findings/json/status-schema.ts';
+import { trafficDocument, trafficSchema } from '../../source/findings/json/traffic-document.ts';
 import { violations } from '../support/json-schema.ts';
 import { freeLock } from '../support/lock-record.ts';
 import { cutOff, lastTest, withContainers } from '../support/traffic-samples.ts';

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { statusExitCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { statusDocument } from '../../source/findings/status-document.ts';
-import { statusSchema } from '../../source/findings/status-schema.ts';
+import { statusDocument } from '../../source/findings/json/status-document.ts';
+import { statusSchema } from '../../source/findings/json/status-schema.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import { freeLock } from '../support/lock-record.ts';
 import {

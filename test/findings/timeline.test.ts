@@ -7,7 +7,7 @@ import { withPeersOutcome } from '../../source/findings/timeline/changes.ts';
 import { timelineGaps } from '../../source/findings/timeline/gaps.ts';
 import { buildTimeline, type TimelineSources } from '../../source/findings/timeline/index.ts';
 import { provenOnset } from '../../source/findings/timeline/onset.ts';
-import type { Absence } from '../../source/findings/view-change.ts';
+import type { Absence } from '../../source/findings/timeline/view-change.ts';
 import { type HostHistory, runKey } from '../../source/host/history.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { UnitEvent } from '../../source/host/unit-events.ts';

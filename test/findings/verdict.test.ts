@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { compareUntilSettled } from '../../source/cli/differences.ts';
 import { statusExitCode } from '../../source/cli/exit-code.ts';
+import { compareUntilSettled } from '../../source/cli/snapshot/differences.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import { describeJoining } from '../../source/cluster/members/joining.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
-import { viewChanges } from '../../source/findings/events.ts';
 import { remedyLines } from '../../source/findings/finding.ts';
 import { collectFindings, describeHealth } from '../../source/findings/index.ts';
+import { viewChanges } from '../../source/findings/timeline/events.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { Connection } from '../../source/weave/peer-report.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { viewChanges } from '../../source/findings/events.ts';
 import { collectFindings } from '../../source/findings/index.ts';
+import { viewChanges } from '../../source/findings/timeline/events.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import { bareHost, down, hosts as readHosts } from '../support/host-mesh.ts';
 import { address, entry, failed, live, mesh, type Over, others } from '../support/mesh.ts';

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
-import { statusAllSchema } from '../../source/findings/status-all-schema.ts';
+import { statusAllSchema } from '../../source/findings/json/status-all-schema.ts';
 import { runCli } from '../support/cli.ts';
 import { gaveBack, keys } from '../support/journey.ts';
 import { openScreen } from '../support/pty.ts';

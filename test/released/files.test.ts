@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { buildProcedure } from '../../source/change/build-procedure.ts';
 import { resumeRun } from '../../source/change/engine/open-run.ts';
 import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
-import { clusterForChange, loadCluster } from '../../source/cli/choose-cluster.ts';
+import { clusterForChange, loadCluster } from '../../source/cli/cluster/choose-cluster.ts';
 import { loadConfig, parseConfig } from '../../source/disk/config.ts';
 import { addHost } from '../../source/disk/save-config.ts';
 import { readTombstone } from '../../source/host/tombstone.ts';

@@ -1,4 +1,4 @@
-import { resolveParams } from '../../source/cli/resolve-params.ts';
+import { resolveParams } from '../../source/cli/change/resolve-params.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { World } from '../../source/demo/world/world.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';

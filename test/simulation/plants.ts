@@ -26,7 +26,7 @@ export const plants = {
   },
   // The marks of an earlier removal are overlooked, so the next one may choose another host.
   'rmpeer-twice': {
-    file: 'source/change/checks/tombstones.ts',
+    file: 'source/change/checks/membership/tombstones.ts',
     right: 'mark.run !== run &&',
     wrong: "mark.run === '' &&",
   },
@@ -55,7 +55,7 @@ export const plants = {
     wrong: '[]',
   },
   'password-on-record': {
-    file: 'source/change/procedures/password-params.ts',
+    file: 'source/change/procedures/params/password.ts',
     right: "saved: passwordState.write({ source: chosen || args.askPassword ? 'chosen' : 'generated' }),",
     wrong: "saved: { ...passwordState.write({ source: 'chosen' }), hint: [chosen?.reveal() ?? ''] },",
   },

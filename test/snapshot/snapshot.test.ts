@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { withPoll } from '../../source/cli/connect.ts';
-import { replaySnapshot } from '../../source/cli/replay.ts';
+import { withPoll } from '../../source/cli/cluster/connect.ts';
+import { replaySnapshot } from '../../source/cli/snapshot/replay.ts';
 import { loadSnapshot, saveSnapshot } from '../../source/disk/snapshot-file.ts';
 import { collectFindings } from '../../source/findings/index.ts';
 import { anonymizeSnapshot } from '../../source/snapshot/anonymize.ts';

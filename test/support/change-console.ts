@@ -1,7 +1,7 @@
 import type { Clock } from '../../source/base/time.ts';
 import { procedures } from '../../source/change/procedures/index.ts';
 import { requireHost } from '../../source/change/steps/step.ts';
-import { resolveParams } from '../../source/cli/resolve-params.ts';
+import { resolveParams } from '../../source/cli/change/resolve-params.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
 import { buildInventory } from '../../source/disk/inventory.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { StatusDocument } from '../../source/findings/status-schema.ts';
+import type { StatusDocument } from '../../source/findings/json/status-schema.ts';
 import { violations } from './json-schema.ts';
 
 const schema = JSON.parse(

@@ -5,10 +5,10 @@ import { type CheckContext, type CheckRecord, runChecks } from '../../source/cha
 import { runPreconditions } from '../../source/change/engine/evaluate-step.ts';
 import type { Lookups, PasswordSource, StoredParams } from '../../source/change/params.ts';
 import type { Procedure } from '../../source/change/procedure.ts';
-import { storeSides } from '../../source/change/procedures/heal-params.ts';
 import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
-import { storeMove } from '../../source/change/procedures/move-params.ts';
-import { storeUpgradeTarget } from '../../source/change/procedures/upgrade-params.ts';
+import { storeSides } from '../../source/change/procedures/params/heal.ts';
+import { storeMove } from '../../source/change/procedures/params/move.ts';
+import { storeUpgradeTarget } from '../../source/change/procedures/params/upgrade.ts';
 import type { SavedState } from '../../source/change/saved-state.ts';
 import type { PeerReport, RingEntry } from '../../source/weave/peer-report.ts';
 import { trafficTestOf } from './containers.ts';

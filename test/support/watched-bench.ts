@@ -4,7 +4,7 @@ import type { Arguments, Lookups, StoredParams } from '../../source/change/param
 import { planChange } from '../../source/change/planning.ts';
 import type { Procedure } from '../../source/change/procedure.ts';
 import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
-import { resolveHost, resolveTarget } from '../../source/cli/find-host.ts';
+import { resolveHost, resolveTarget } from '../../source/cli/find/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { findSchema } from '../../source/findings/find-document.ts';
+import { findSchema } from '../../source/findings/json/find-document.ts';
 import { runCli, startCli } from '../support/cli.ts';
 import { temporaryFolder } from '../support/keys.ts';
 import { deadPeerFile } from '../support/snapshots.ts';

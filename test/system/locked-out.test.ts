@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
-import { loadCluster } from '../../source/cli/choose-cluster.ts';
-import { withPoll } from '../../source/cli/connect.ts';
+import { loadCluster } from '../../source/cli/cluster/choose-cluster.ts';
+import { withPoll } from '../../source/cli/cluster/connect.ts';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { documentedUnit, hostPaths } from '../../source/demo/machine/files.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
 import type { Stage } from '../../source/demo/stage.ts';
-import type { StatusDocument } from '../../source/findings/status-schema.ts';
+import type { StatusDocument } from '../../source/findings/json/status-schema.ts';
 import { replaceProgram } from '../support/change-site.ts';
 import { runCli } from '../support/cli.ts';
 import { byPeer, fixes, found, readStatus } from '../support/status.ts';

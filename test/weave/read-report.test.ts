@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_PEER_ROWS, MAX_REPORT_BYTES } from '../../source/base/limits.ts';
-import { readSeeds } from '../../source/findings/split.ts';
+import { readSeeds } from '../../source/findings/addresses/split.ts';
 import { ipamPhase, type PeerReport } from '../../source/weave/peer-report.ts';
 import { readConnection, readReport } from '../../source/weave/read-report.ts';
 import { reportOf, traceBytes } from '../support/watches.ts';

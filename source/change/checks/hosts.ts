@@ -17,7 +17,7 @@ import {
 } from './check.ts';
 import { checkHostFacts, lookUpHost, readableHosts, unreadableHostIssue, whyNotRead } from './host-lookup.ts';
 import { checkRule } from './reports.ts';
-import { checkUnitFacts } from './service.ts';
+import { checkUnitFacts } from './service/service.ts';
 
 /** Returns the subject for the title of a check: the address of a single host, or else "Every host". */
 export const titleSubject = (hosts: readonly HostAddress[]): string =>

@@ -1,5 +1,5 @@
 import { listNames } from '../../base/text/formatting.ts';
-import { warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
+import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { joinCluster } from '../steps/join.ts';
 import { updatePeerLists } from '../steps/peer-lists.ts';

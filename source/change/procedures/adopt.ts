@@ -4,7 +4,18 @@ import { fileUnchangedCodes } from '../../remote/edit-file.ts';
 import { unitTakeOver } from '../../remote/take-over.ts';
 import { unitName } from '../../remote/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../remote/weave.ts';
-import { sameRing, warnOfUnlistedOwners } from '../checks/addresses.ts';
+import { sameRing, warnOfUnlistedOwners } from '../checks/addresses/addresses.ts';
+import { type CheckContext, check, combineChecks, onlyInPlan, predictable } from '../checks/check.ts';
+import { canWriteCopiedFile, exposesSecret, fileWritten } from '../checks/config/copied-files.ts';
+import {
+  peersComeFromFile,
+  setupUnderstood,
+  unitMatchesRunningWeave,
+  unitReadsPeerList,
+} from '../checks/config/startup.ts';
+import { unitWritten } from '../checks/config/unit-files.ts';
+import { lookUpHost, readableHosts, resolvePeerList } from '../checks/host-lookup.ts';
+import { canRunAsRoot, warnIfUnreachable } from '../checks/hosts.ts';
 import {
   adoptedPeerList,
   allLinkedPeersInConfig,
@@ -14,23 +25,12 @@ import {
   hostsAdoptable,
   pendingTakeOver,
   unitManagesWeave,
-} from '../checks/adoption.ts';
-import { type CheckContext, check, combineChecks, onlyInPlan, predictable } from '../checks/check.ts';
-import { canWriteCopiedFile, exposesSecret, fileWritten } from '../checks/copied-files.ts';
-import { lookUpHost, readableHosts, resolvePeerList } from '../checks/host-lookup.ts';
-import { canRunAsRoot, warnIfUnreachable } from '../checks/hosts.ts';
-import { noPartition } from '../checks/links.ts';
-import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
-import { peerNamesUnique } from '../checks/peers.ts';
+} from '../checks/membership/adoption.ts';
+import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
+import { peerNamesUnique } from '../checks/membership/peers.ts';
+import { noPartition } from '../checks/network/links.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
-import { unitLoaded } from '../checks/service.ts';
-import {
-  peersComeFromFile,
-  setupUnderstood,
-  unitMatchesRunningWeave,
-  unitReadsPeerList,
-} from '../checks/startup.ts';
-import { unitWritten } from '../checks/unit-files.ts';
+import { unitLoaded } from '../checks/service/service.ts';
 import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';

@@ -15,12 +15,12 @@ import {
   mergeIssues,
   readsHosts,
 } from '../checks/check.ts';
-import { hostWithMostSettings } from '../checks/copied-files.ts';
+import { hostWithMostSettings } from '../checks/config/copied-files.ts';
+import { linksEncrypted } from '../checks/config/password.ts';
 import { checkHostFacts, lookUpHost, readableHosts } from '../checks/host-lookup.ts';
-import { linksEncrypted } from '../checks/password.ts';
 import { reportsCheck } from '../checks/reports.ts';
-import type { NetworkChoice } from './create-params.ts';
-import { warnOfShortPassword, warnOfSubstitute } from './password-params.ts';
+import type { NetworkChoice } from './params/create.ts';
+import { warnOfShortPassword, warnOfSubstitute } from './params/password.ts';
 
 /** Returns the parts of `create` that deal with the IP range and the encryption of the new cluster. */
 export const networkParts = (ids: readonly HostAddress[], { range, password }: NetworkChoice) => {

@@ -4,7 +4,15 @@ import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
-import { clusterSettled } from '../checks/addresses.ts';
+import { clusterSettled } from '../checks/addresses/addresses.ts';
+import {
+  enoughPeersForQuorum,
+  everyAddressOwned,
+  noPeerPrimed,
+  noRingYet,
+  peersKnowOwnAddress,
+  startedWithAllPeers,
+} from '../checks/addresses/prime.ts';
 import {
   block,
   type Check,
@@ -20,33 +28,30 @@ import {
   noPeerEntryDropped,
   noSettingLost,
   sameEnvironmentFiles,
-} from '../checks/copied-files.ts';
+} from '../checks/config/copied-files.ts';
+import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
+import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
 import { lookUpHost, readableHosts } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable } from '../checks/hosts.ts';
-import { fullMesh } from '../checks/links.ts';
-import type { PeerEntries } from '../checks/network.ts';
 import {
   addressesValid,
   hasNoOldWeaveData,
   readyForWeave,
   warnIfSingleHost,
   weaveRunsNowhere,
-} from '../checks/new-hosts.ts';
-import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
-import { allPeersAnswer, peerNamesUnique, sameNetworkSettings, weaveAnswers } from '../checks/peers.ts';
+} from '../checks/membership/new-hosts.ts';
+import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import {
-  enoughPeersForQuorum,
-  everyAddressOwned,
-  noPeerPrimed,
-  noRingYet,
-  peersKnowOwnAddress,
-  startedWithAllPeers,
-} from '../checks/prime.ts';
+  allPeersAnswer,
+  peerNamesUnique,
+  sameNetworkSettings,
+  weaveAnswers,
+} from '../checks/membership/peers.ts';
+import { fullMesh } from '../checks/network/links.ts';
+import type { PeerEntries } from '../checks/network/network.ts';
 import { checkRule } from '../checks/reports.ts';
-import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
-import { willStillStart } from '../checks/start.ts';
-import { peersComeFromFile, unitReadsPeerList } from '../checks/startup.ts';
-import { unitsReadEnvironmentFile } from '../checks/unit-files.ts';
+import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service/service.ts';
+import { willStillStart } from '../checks/service/start.ts';
 import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -57,7 +62,7 @@ import { startWeaveFields } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
 import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
-import { choosesNetwork, createParams, type NetworkChoice } from './create-params.ts';
+import { choosesNetwork, createParams, type NetworkChoice } from './params/create.ts';
 
 /** Builds the steps of `create`: write files and units, start weave everywhere, wait for all links, and prime one peer. */
 const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoice>): Checklist => {

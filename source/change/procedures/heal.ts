@@ -2,16 +2,7 @@ import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
 import { findSides } from '../../cluster/ipam/sides.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostConfig } from '../../host/inventory.ts';
-import { clusterSettled, ownersReachable, sameRing } from '../checks/addresses.ts';
-import { combineChecks, mandatory, onlyInPlan } from '../checks/check.ts';
-import { warnOfContainersAtReset } from '../checks/containers.ts';
-import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
-import { canRunAsRoot, dockerRuns, hostsReachable, weaveFullyRemoved } from '../checks/hosts.ts';
-import { noPartition, stoppedPeerGoneFromMesh } from '../checks/links.ts';
-import { reachesRunningPeers } from '../checks/network.ts';
-import { peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers } from '../checks/peers.ts';
-import { checkRule } from '../checks/reports.ts';
-import { lockHeldOn, managedBySystemd, unitRuns, weaveStopped } from '../checks/service.ts';
+import { clusterSettled, ownersReachable, sameRing } from '../checks/addresses/addresses.ts';
 import {
   keptSideHasAddresses,
   noStrangerOnResetSide,
@@ -20,16 +11,25 @@ import {
   sidesAsPlanned,
   unlessJoined,
   warnIfLargerSideIsReset,
-} from '../checks/sides.ts';
-import { willStart, willStillStart } from '../checks/start.ts';
-import { peersComeFromFile } from '../checks/startup.ts';
+} from '../checks/addresses/sides.ts';
+import { combineChecks, mandatory, onlyInPlan } from '../checks/check.ts';
+import { peersComeFromFile } from '../checks/config/startup.ts';
+import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
+import { canRunAsRoot, dockerRuns, hostsReachable, weaveFullyRemoved } from '../checks/hosts.ts';
+import { peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers } from '../checks/membership/peers.ts';
+import { warnOfContainersAtReset } from '../checks/network/containers.ts';
+import { noPartition, stoppedPeerGoneFromMesh } from '../checks/network/links.ts';
+import { reachesRunningPeers } from '../checks/network/network.ts';
+import { checkRule } from '../checks/reports.ts';
+import { lockHeldOn, managedBySystemd, unitRuns, weaveStopped } from '../checks/service/service.ts';
+import { willStart, willStillStart } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { completePeerListStep } from '../steps/correct-peer-lists.ts';
 import { joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
 import { joinChecks, stopStep } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, perPeerFields, preCheck, requireHost } from '../steps/step.ts';
-import { type HealParams, healParams } from './heal-params.ts';
+import { type HealParams, healParams } from './params/heal.ts';
 
 /**
  * Builds the steps of `heal`: complete PEERS, stop the whole side, reset each of its peers, and start one after the other.

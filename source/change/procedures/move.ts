@@ -3,10 +3,10 @@ import { findMoves } from '../../cluster/members/moves.ts';
 import { portSuffix } from '../../host/address.ts';
 import { type HostConfig, withNewAddress } from '../../host/inventory.ts';
 import { weaveConnect, weaveForget } from '../../remote/weave.ts';
-import { sameRing } from '../checks/addresses.ts';
+import { sameRing } from '../checks/addresses/addresses.ts';
 import { type CheckContext, onlyInPlan } from '../checks/check.ts';
+import { peersComeFromFile } from '../checks/config/startup.ts';
 import { findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
-import { linkedWithAllPeers } from '../checks/links.ts';
 import {
   dialsNewAddress,
   forgotOldAddress,
@@ -15,10 +15,10 @@ import {
   type MovedPeer,
   targetsAt,
   warnOfOldAddressLeft,
-} from '../checks/moved-peer.ts';
-import { reachesRunningPeers } from '../checks/network.ts';
-import { unlessOnlyPeer, warnOfAbsentPeers, weaveAnswers } from '../checks/peers.ts';
-import { peersComeFromFile } from '../checks/startup.ts';
+} from '../checks/membership/moved-peer.ts';
+import { unlessOnlyPeer, warnOfAbsentPeers, weaveAnswers } from '../checks/membership/peers.ts';
+import { linkedWithAllPeers } from '../checks/network/links.ts';
+import { reachesRunningPeers } from '../checks/network/network.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { replaceInPeerListStep, skipIfAbsent } from '../steps/correct-peer-lists.ts';
@@ -31,7 +31,7 @@ import {
   type Step,
   step,
 } from '../steps/step.ts';
-import { type MoveParams, moveParams } from './move-params.ts';
+import { type MoveParams, moveParams } from './params/move.ts';
 
 /** Returns the steps that make a running weave dial the new address instead of the old one. All are confirmed together. */
 const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {

@@ -9,14 +9,14 @@ import {
   restoreBackup,
 } from '../../host/startup/settings-edit.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
 import {
   linksEncrypted,
   passwordInUse,
   passwordReachesWeave,
   warnOfOpenNetwork,
   warnOfWeakEncryption,
-} from '../checks/password.ts';
+} from '../checks/config/password.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { defineParams } from '../params.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
@@ -35,7 +35,7 @@ import {
   passwordParams,
   warnOfShortPassword,
   warnOfSubstitute,
-} from './password-params.ts';
+} from './params/password.ts';
 
 /** `isOnFirstHost`: the first host has the new password in its files, from where whoever resumes reads it. */
 const passwordState = defineState({

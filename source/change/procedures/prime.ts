@@ -1,14 +1,19 @@
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
-import { warningsAs } from '../checks/check.ts';
-import { findSilentPeers } from '../checks/host-lookup.ts';
-import { peerListsComplete } from '../checks/peer-lists.ts';
-import { peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers, weaveAnswers } from '../checks/peers.ts';
 import {
   atMostOneRing,
   describeAbsenceForPrime,
   peersKnowOwnAddress,
   quorumIsMajority,
-} from '../checks/prime.ts';
+} from '../checks/addresses/prime.ts';
+import { warningsAs } from '../checks/check.ts';
+import { findSilentPeers } from '../checks/host-lookup.ts';
+import { peerListsComplete } from '../checks/membership/peer-lists.ts';
+import {
+  peerNamesUnique,
+  sameNetworkSettings,
+  warnOfAbsentPeers,
+  weaveAnswers,
+} from '../checks/membership/peers.ts';
 import { checkRule } from '../checks/reports.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';

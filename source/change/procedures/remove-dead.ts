@@ -1,10 +1,14 @@
 import type { PeerName } from '../../weave/peer-report.ts';
-import { clusterSettled } from '../checks/addresses.ts';
-import { noPeerSeesDeadHost } from '../checks/dead-host.ts';
-import { fullMesh } from '../checks/links.ts';
-import { peerListsComplete, peerListWithout, warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
-import { peerNamesUnique } from '../checks/peers.ts';
-import { addressesTakenOver, safeToRunRmpeer } from '../checks/rmpeer.ts';
+import { clusterSettled } from '../checks/addresses/addresses.ts';
+import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
+import { noPeerSeesDeadHost } from '../checks/membership/dead-host.ts';
+import {
+  peerListsComplete,
+  peerListWithout,
+  warnOfOutdatedPeerLists,
+} from '../checks/membership/peer-lists.ts';
+import { peerNamesUnique } from '../checks/membership/peers.ts';
+import { fullMesh } from '../checks/network/links.ts';
 import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';

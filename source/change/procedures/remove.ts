@@ -1,13 +1,13 @@
-import { clusterHealthy, clusterSettled } from '../checks/addresses.ts';
+import { clusterHealthy, clusterSettled } from '../checks/addresses/addresses.ts';
+import { peersComeFromFile } from '../checks/config/startup.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
 import {
   allPeerListsEditable,
   peerListsComplete,
   peerListWithout,
   warnOfOutdatedPeerLists,
-} from '../checks/peer-lists.ts';
-import { warnOfAbsentPeers } from '../checks/peers.ts';
-import { peersComeFromFile } from '../checks/startup.ts';
+} from '../checks/membership/peer-lists.ts';
+import { warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';

@@ -1,9 +1,9 @@
 import { polledLiveness } from '../../host/peer-state.ts';
 import { mandatory } from '../checks/check.ts';
-import { noPeerSeesDeadHost } from '../checks/dead-host.ts';
-import { hasNoOldWeaveData } from '../checks/new-hosts.ts';
-import { warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
-import { majorityAnswers } from '../checks/peers.ts';
+import { noPeerSeesDeadHost } from '../checks/membership/dead-host.ts';
+import { hasNoOldWeaveData } from '../checks/membership/new-hosts.ts';
+import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
+import { majorityAnswers } from '../checks/membership/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { joinCluster } from '../steps/join.ts';

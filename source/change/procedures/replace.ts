@@ -1,6 +1,6 @@
 import { checkOfHost } from '../checks/check.ts';
-import { canHandOverAddresses, runsForHandover } from '../checks/links.ts';
-import { warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
+import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
+import { canHandOverAddresses, runsForHandover } from '../checks/network/links.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { joinCluster } from '../steps/join.ts';

@@ -2,21 +2,18 @@ import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import { clusterSettled, ownersReachable, sameRing } from '../checks/addresses.ts';
-import { captureBeforeRestart } from '../checks/addresses-at-restart.ts';
+import { clusterSettled, ownersReachable, sameRing } from '../checks/addresses/addresses.ts';
+import { captureBeforeRestart } from '../checks/addresses/addresses-at-restart.ts';
+import { startsWithSameRange } from '../checks/addresses/range.ts';
 import { onlyInPlan } from '../checks/check.ts';
-import { warnOfContainersAtReset } from '../checks/containers.ts';
 import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
 import { canRunAsRoot, dockerRuns, weaveFullyRemoved } from '../checks/hosts.ts';
-import { fullMesh, linkedWithAllPeers, noPartition, stoppedPeerGoneFromMesh } from '../checks/links.ts';
 import {
   noPendingAllocations,
   peerNamesUnique,
   sameNetworkSettings,
   warnOfAbsentPeers,
-} from '../checks/peers.ts';
-import { startsWithSameRange } from '../checks/range.ts';
-import { checkRule } from '../checks/reports.ts';
+} from '../checks/membership/peers.ts';
 import {
   dataIsStale,
   inNoOtherCluster,
@@ -26,7 +23,16 @@ import {
   othersAreMajority,
   othersConnected,
   type ResetTarget,
-} from '../checks/reset.ts';
+} from '../checks/membership/reset.ts';
+import { hasNoTombstone, tombstonedNames } from '../checks/membership/tombstones.ts';
+import { warnOfContainersAtReset } from '../checks/network/containers.ts';
+import {
+  fullMesh,
+  linkedWithAllPeers,
+  noPartition,
+  stoppedPeerGoneFromMesh,
+} from '../checks/network/links.ts';
+import { checkRule } from '../checks/reports.ts';
 import {
   lockHeldOn,
   managedBySystemd,
@@ -34,9 +40,8 @@ import {
   unitRuns,
   warnIfNoUnit,
   weaveStillStopped,
-} from '../checks/service.ts';
-import { dockerCompatible, willStart, willStillStart } from '../checks/start.ts';
-import { hasNoTombstone, tombstonedNames } from '../checks/tombstones.ts';
+} from '../checks/service/service.ts';
+import { dockerCompatible, willStart, willStillStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState } from '../saved-state.ts';

@@ -1,7 +1,7 @@
 import { defineProcedure } from '../procedure.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
 import { finalCheck, nothingToUndo, preCheck } from '../steps/step.ts';
-import { maintenanceChoice, restartParams } from './restart-params.ts';
+import { maintenanceChoice, restartParams } from './params/restart.ts';
 
 /** Restarts every peer, one after the other. */
 export const restartAllPeers = defineProcedure({

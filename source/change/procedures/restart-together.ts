@@ -2,7 +2,7 @@ import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
 import { passwordInUseRule, passwordRule } from '../../cluster/rules/password-rules.ts';
 import { failedResults } from '../../cluster/rules/rule.ts';
 import { warn } from '../checks/check.ts';
-import { passwordInUse } from '../checks/password.ts';
+import { passwordInUse } from '../checks/config/password.ts';
 import { checkRule } from '../checks/reports.ts';
 import { defineProcedure } from '../procedure.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';

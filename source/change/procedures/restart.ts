@@ -1,16 +1,15 @@
 import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
-import { sameRing } from '../checks/addresses.ts';
+import { sameRing } from '../checks/addresses/addresses.ts';
 import {
   addressesRestored,
   captureBeforeRestart,
   notSoleAddressOwner,
-} from '../checks/addresses-at-restart.ts';
+} from '../checks/addresses/addresses-at-restart.ts';
 import { warn } from '../checks/check.ts';
-import { warnOfContainerOutage } from '../checks/containers.ts';
+import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
 import { clocksInSync } from '../checks/hosts.ts';
-import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/links.ts';
 import {
   interruptsNoPrime,
   majorityRemainsWithout,
@@ -18,11 +17,12 @@ import {
   sameNetworkSettings,
   unlessOnlyPeer,
   warnOfAbsentPeers,
-} from '../checks/peers.ts';
+} from '../checks/membership/peers.ts';
+import { warnOfContainerOutage } from '../checks/network/containers.ts';
+import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
-import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service.ts';
-import { captureVersions, willStart } from '../checks/start.ts';
-import { warnOfRiskyStart } from '../checks/startup.ts';
+import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service/service.ts';
+import { captureVersions, willStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -30,7 +30,7 @@ import { changeState } from '../saved-state.ts';
 import { comeBackChecks, restartSteps } from '../steps/restart.ts';
 import { restartWarnings } from '../steps/rolling-restart.ts';
 import { finalCheck, hostAddresses, nothingToUndo, preCheck } from '../steps/step.ts';
-import { maintenanceChoice, restartParams } from './restart-params.ts';
+import { maintenanceChoice, restartParams } from './params/restart.ts';
 
 /** Builds the steps of `restart`: stop weave on the peer, wait for work on its host if that was chosen, and start weave again. */
 const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }>): Checklist => {

@@ -6,8 +6,13 @@ import { compareNumerically } from '../../host/release.ts';
 import { assignVariables } from '../../host/startup/settings-edit.ts';
 import { type Rollout, weaveSettings } from '../../weave/settings.ts';
 import { readsOn, withReads } from '../checks/check.ts';
+import {
+  hasValuesInUse,
+  valuesInUse,
+  valuesReachWeave,
+  warnOfDoubtfulValues,
+} from '../checks/config/settings.ts';
 import { checkRule } from '../checks/reports.ts';
-import { hasValuesInUse, valuesInUse, valuesReachWeave, warnOfDoubtfulValues } from '../checks/settings.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
@@ -22,7 +27,7 @@ import {
   undoByRollback,
 } from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
-import { type SettingsChange, setParams } from './set-params.ts';
+import { type SettingsChange, setParams } from './params/set.ts';
 
 /** The hosts that ran with the new values at the pre-check, and the MTU that most bridges had then. */
 const setState = defineState({ settled: listField('settled'), oldMtu: numberField('old-mtu') });

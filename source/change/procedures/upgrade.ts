@@ -7,7 +7,7 @@ import {
   upgradeProgress,
 } from '../../host/release.ts';
 import { EXIT_HOST_UNCHANGED, swapScript } from '../../remote/upgrade.ts';
-import { addressesRestored, captureBeforeRestart } from '../checks/addresses-at-restart.ts';
+import { addressesRestored, captureBeforeRestart } from '../checks/addresses/addresses-at-restart.ts';
 import {
   allPass,
   type Check,
@@ -19,12 +19,12 @@ import {
   warningsAs,
   withReads,
 } from '../checks/check.ts';
-import { warnOfContainerOutage } from '../checks/containers.ts';
-import { majorityRemainsWithout, sameNetworkSettings } from '../checks/peers.ts';
+import { warnOfRiskyStart } from '../checks/config/startup.ts';
+import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
+import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { checkRule } from '../checks/reports.ts';
-import { lockHeldOn, weaveStillStopped } from '../checks/service.ts';
-import { willStartAnyVersion } from '../checks/start.ts';
-import { warnOfRiskyStart } from '../checks/startup.ts';
+import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
+import { willStartAnyVersion } from '../checks/service/start.ts';
 import {
   hasRoomForImages,
   runsVersion,
@@ -36,7 +36,7 @@ import {
   targetScriptInstalled,
   targetScriptPresent,
   weaveContainerRemoved,
-} from '../checks/upgrade.ts';
+} from '../checks/service/upgrade.ts';
 import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
@@ -59,8 +59,8 @@ import {
   step,
 } from '../steps/step.ts';
 import { distributeReleaseSteps } from '../steps/upgrade-supply.ts';
-import type { UpgradeTarget } from './upgrade-params.ts';
-import { rollbackParams, upgradeParams } from './upgrade-params.ts';
+import type { UpgradeTarget } from './params/upgrade.ts';
+import { rollbackParams, upgradeParams } from './params/upgrade.ts';
 
 /** `wasTried`: several peers ran the new version at the pre-check, so nobody is asked to judge a trial. */
 const upgradeState = defineState({ wasTried: flagField('tried') });

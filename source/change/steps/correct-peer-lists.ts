@@ -7,7 +7,7 @@ import { fileUnchangedCodes } from '../../remote/edit-file.ts';
 import { type CheckContext, predictable } from '../checks/check.ts';
 import { hostCheck, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { hostPeerList, peerListEditable } from '../checks/peer-lists.ts';
+import { hostPeerList, peerListEditable } from '../checks/membership/peer-lists.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { environmentFileEdit } from './files.ts';
 import { commandAction, perPeerFields, type Step, step } from './step.ts';

@@ -1,12 +1,17 @@
 import type { HostConfig } from '../../host/inventory.ts';
+import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { deadHostNotBack, noPeerSeesDeadHost, refusesSsh, warnIfSshRefused } from '../checks/dead-host.ts';
-import { fullMesh } from '../checks/links.ts';
-import { peerListsComplete } from '../checks/peer-lists.ts';
-import { notLastPeer, peerNamesUnique, sameNetworkSettings } from '../checks/peers.ts';
-import { addressesTakenOver, safeToRunRmpeer } from '../checks/rmpeer.ts';
-import { lockHeldOn, unitDisabled } from '../checks/service.ts';
-import { peersComeFromFile } from '../checks/startup.ts';
+import { peersComeFromFile } from '../checks/config/startup.ts';
+import {
+  deadHostNotBack,
+  noPeerSeesDeadHost,
+  refusesSsh,
+  warnIfSshRefused,
+} from '../checks/membership/dead-host.ts';
+import { peerListsComplete } from '../checks/membership/peer-lists.ts';
+import { notLastPeer, peerNamesUnique, sameNetworkSettings } from '../checks/membership/peers.ts';
+import { fullMesh } from '../checks/network/links.ts';
+import { lockHeldOn, unitDisabled } from '../checks/service/service.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { removalState, type SavedState } from '../saved-state.ts';
 import { captureConnectTargets } from './peer-lists.ts';

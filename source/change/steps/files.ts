@@ -14,17 +14,17 @@ import { passedVariables } from '../../host/startup/startup.ts';
 import type { Command } from '../../remote/command.ts';
 import { fileUnchangedCodes, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { copiedEnvironmentText, prepareConfigCopy, sourceFile } from '../checks/config-copy.ts';
+import { copiedEnvironmentText, prepareConfigCopy, sourceFile } from '../checks/config/config-copy.ts';
 import {
   canWriteCopiedFile,
   exposesSecret,
   fileWritten,
   keepsOwnIdentity,
   warnOfHiddenContent,
-} from '../checks/copied-files.ts';
+} from '../checks/config/copied-files.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { fileRetired } from '../checks/peer-lists.ts';
+import { fileRetired } from '../checks/membership/peer-lists.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { commandAction, type Step, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';

@@ -12,7 +12,7 @@ import {
 } from '../checks/check.ts';
 import { checkHostFacts, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { lockHeldOnAll } from '../checks/service.ts';
+import { lockHeldOnAll } from '../checks/service/service.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { hostAddresses, parallelAction, type Step, step } from './step.ts';

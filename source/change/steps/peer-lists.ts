@@ -11,12 +11,12 @@ import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts
 import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { findSilentPeers, lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
-import { hasConnectTarget, peerForgotten } from '../checks/links.ts';
-import { addressesValid } from '../checks/new-hosts.ts';
-import { fileListsPeers, hostPeerList, peerListEditable } from '../checks/peer-lists.ts';
-import { weaveAnswers } from '../checks/peers.ts';
+import { addressesValid } from '../checks/membership/new-hosts.ts';
+import { fileListsPeers, hostPeerList, peerListEditable } from '../checks/membership/peer-lists.ts';
+import { weaveAnswers } from '../checks/membership/peers.ts';
+import { hasNoTombstone, tombstonedNames } from '../checks/membership/tombstones.ts';
+import { hasConnectTarget, peerForgotten } from '../checks/network/links.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
-import { hasNoTombstone, tombstonedNames } from '../checks/tombstones.ts';
 import type { TargetedInput } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';

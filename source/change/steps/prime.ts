@@ -5,10 +5,10 @@ import { mayStillBePriming, readElection } from '../../cluster/ipam/election.ts'
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { primeNotStartedCodes, weavePrime } from '../../remote/weave.ts';
 import { ipamPhase, ringEntries } from '../../weave/peer-report.ts';
-import { sameRing } from '../checks/addresses.ts';
+import { sameRing } from '../checks/addresses/addresses.ts';
 import { type Check, type CheckContext, check, inconclusive } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { weaveAnswers } from '../checks/peers.ts';
+import { weaveAnswers } from '../checks/membership/peers.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
 import { commandAction, nothingToUndo, type Step, step } from './step.ts';
 

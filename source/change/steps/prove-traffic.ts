@@ -10,14 +10,14 @@ import {
   describeUncomparedContainers,
   expectsContainers,
   keepLostContainers,
-} from '../checks/lost-containers.ts';
+} from '../checks/network/lost-containers.ts';
 import {
   captureBaseline,
   describeTrafficFaults,
   trafficAsBefore,
   warnOfOldTrafficFaults,
   withoutContainerFaults,
-} from '../checks/traffic.ts';
+} from '../checks/network/traffic.ts';
 import { endState, type SavedState } from '../saved-state.ts';
 import { checkStep, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
 

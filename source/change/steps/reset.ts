@@ -1,11 +1,11 @@
 import type { HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, weaveWipe } from '../../remote/weave.ts';
-import { sameRing } from '../checks/addresses.ts';
+import { sameRing } from '../checks/addresses/addresses.ts';
 import { weaveFullyRemoved } from '../checks/hosts.ts';
-import { linkedWithAllPeers } from '../checks/links.ts';
-import { peerNamesUnique } from '../checks/peers.ts';
-import { lockHeldOn, unitRuns } from '../checks/service.ts';
+import { peerNamesUnique } from '../checks/membership/peers.ts';
+import { linkedWithAllPeers } from '../checks/network/links.ts';
+import { lockHeldOn, unitRuns } from '../checks/service/service.ts';
 import { type Restart, startAndRejoinStep, startWeaveFields } from './restart.ts';
 import { cannotUndo, commandAction, type Step, step } from './step.ts';
 

@@ -3,23 +3,24 @@ import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitRestart } from '../../remote/unit.ts';
 import { unitAndWeaveRestart } from '../../remote/weave.ts';
-import { clusterSettled, sameRing } from '../checks/addresses.ts';
+import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import {
   addressesRestored,
   captureBeforeRestart,
   peerNameUnchanged,
-} from '../checks/addresses-at-restart.ts';
+} from '../checks/addresses/addresses-at-restart.ts';
 import { allPass, type CheckContext, combineChecks, runChecks } from '../checks/check.ts';
-import { warnOfContainerOutage } from '../checks/containers.ts';
+import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { noPartition } from '../checks/links.ts';
 import {
   allPeersAnswer,
   peerNamesUnique,
   sameNetworkSettings,
   warnOfAbsentPeers,
   weaveAnswers,
-} from '../checks/peers.ts';
+} from '../checks/membership/peers.ts';
+import { warnOfContainerOutage } from '../checks/network/containers.ts';
+import { noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
 import {
   lockHeldOnAll,
@@ -27,9 +28,8 @@ import {
   outlivesUnit,
   restartsWithSameVersion,
   unitRuns,
-} from '../checks/service.ts';
-import { startFailureReason, willStart, willStillStart } from '../checks/start.ts';
-import { warnOfRiskyStart } from '../checks/startup.ts';
+} from '../checks/service/service.ts';
+import { startFailureReason, willStart, willStillStart } from '../checks/service/start.ts';
 import {
   allRestarted,
   captureStarts,
@@ -37,7 +37,7 @@ import {
   sshAvoidsWeave,
   unlessPeerIsAway,
   wasStartedSince,
-} from '../checks/together.ts';
+} from '../checks/service/together.ts';
 import type { SavedState } from '../saved-state.ts';
 import { comeBackChecks } from './restart.ts';
 import { hostAddresses, nothingToUndo, parallelAction, type Step, step } from './step.ts';

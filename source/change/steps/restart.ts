@@ -2,18 +2,20 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { dockerUpgradeWarning } from '../../host/startup/start-obstacles.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
 import { unitAndWeaveStop } from '../../remote/weave.ts';
-import { clusterSettled, sameRing } from '../checks/addresses.ts';
+import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import {
   addressesRestored,
   hasWeaveData,
   notSoleAddressOwner,
   peerNameUnchanged,
-} from '../checks/addresses-at-restart.ts';
+} from '../checks/addresses/addresses-at-restart.ts';
+import { peersKnowOwnAddress } from '../checks/addresses/prime.ts';
+import { startsWithSameRange } from '../checks/addresses/range.ts';
 import { type Check, onlyInPlan, warningsAs } from '../checks/check.ts';
-import { restartsWithSamePassword } from '../checks/encryption.ts';
+import { restartsWithSamePassword } from '../checks/config/encryption.ts';
+import { unitReadsPeerList } from '../checks/config/startup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { linkedWithAllPeers, stoppedPeerGoneFromMesh } from '../checks/links.ts';
-import { listsOtherPeers, peerListsComplete } from '../checks/peer-lists.ts';
+import { listsOtherPeers, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import {
   allPeersAnswer,
   majorityRemainsWithout,
@@ -21,9 +23,9 @@ import {
   sameNetworkSettings,
   unlessOnlyPeer,
   weaveAnswers,
-} from '../checks/peers.ts';
-import { peersKnowOwnAddress } from '../checks/prime.ts';
-import { startsWithSameRange } from '../checks/range.ts';
+} from '../checks/membership/peers.ts';
+import { notRemovedAsDead } from '../checks/membership/tombstones.ts';
+import { linkedWithAllPeers, stoppedPeerGoneFromMesh } from '../checks/network/links.ts';
 import {
   captureBootId,
   hasRebooted,
@@ -34,10 +36,8 @@ import {
   unitLoaded,
   unitRuns,
   weaveStopped,
-} from '../checks/service.ts';
-import { savedDockerUpdateNotice, startFailureReason, willStillStart } from '../checks/start.ts';
-import { unitReadsPeerList } from '../checks/startup.ts';
-import { notRemovedAsDead } from '../checks/tombstones.ts';
+} from '../checks/service/service.ts';
+import { savedDockerUpdateNotice, startFailureReason, willStillStart } from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { commandAction, nothingToUndo, type Step, step } from './step.ts';

@@ -4,7 +4,7 @@ import { isPeerName } from '../../remote/weave.ts';
 import { type Check, type CheckContext, pass } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { removedNameUnmarked } from '../checks/tombstones.ts';
+import { removedNameUnmarked } from '../checks/membership/tombstones.ts';
 import { defineState, flagField, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction, nothingToUndo, perPeerFields, type Step, step } from './step.ts';
 

@@ -7,12 +7,6 @@ import {
   weaveRmpeer,
 } from '../../remote/tombstones.ts';
 import { isPeerName, isWeaveAddress } from '../../remote/weave.ts';
-import type { CheckContext } from '../checks/check.ts';
-import { deathRecentlyConfirmed, noSignOfLife, warnIfTurnedOn } from '../checks/dead-host.ts';
-import { findDeadPeerName } from '../checks/dead-peer-name.ts';
-import { confirmationName, findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
-import { canRunAsRoot } from '../checks/hosts.ts';
-import { peerListsComplete } from '../checks/peer-lists.ts';
 import {
   addressesTakenOver,
   chosenExecutor,
@@ -21,9 +15,15 @@ import {
   formatOwnedRanges,
   safeToRunRmpeer,
   savedAddressCount,
-} from '../checks/rmpeer.ts';
-import { unitDisabled } from '../checks/service.ts';
-import { noEarlierRmpeerPending, tombstoneWritten } from '../checks/tombstones.ts';
+} from '../checks/addresses/rmpeer.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { confirmationName, findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
+import { deathRecentlyConfirmed, noSignOfLife, warnIfTurnedOn } from '../checks/membership/dead-host.ts';
+import { findDeadPeerName } from '../checks/membership/dead-peer-name.ts';
+import { peerListsComplete } from '../checks/membership/peer-lists.ts';
+import { noEarlierRmpeerPending, tombstoneWritten } from '../checks/membership/tombstones.ts';
+import { unitDisabled } from '../checks/service/service.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, removalState } from '../saved-state.ts';
 import {

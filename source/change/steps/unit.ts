@@ -9,12 +9,21 @@ import type { Command } from '../../remote/command.ts';
 import { type FileMode, fileUnchangedCodes, writeSystemdFile, writeUnit } from '../../remote/edit-file.ts';
 import { guideUnit, hasPlainUnitPaths, unitDisable, unitName, unitText } from '../../remote/unit.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { copiedUnitFileText as copiedText, prepareConfigCopy, sourceFile } from '../checks/config-copy.ts';
-import { warnOfHiddenContent } from '../checks/copied-files.ts';
+import {
+  copiedUnitFileText as copiedText,
+  prepareConfigCopy,
+  sourceFile,
+} from '../checks/config/config-copy.ts';
+import { warnOfHiddenContent } from '../checks/config/copied-files.ts';
+import {
+  copiedUnitIsPortable,
+  newUnitWorks,
+  unitReplaceable,
+  unitWritten,
+} from '../checks/config/unit-files.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { unitDisabled, unitLoaded } from '../checks/service.ts';
-import { copiedUnitIsPortable, newUnitWorks, unitReplaceable, unitWritten } from '../checks/unit-files.ts';
+import { unitDisabled, unitLoaded } from '../checks/service/service.ts';
 import { commandAction, type Step, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';
 

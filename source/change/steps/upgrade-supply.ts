@@ -11,7 +11,7 @@ import {
 import type { HostRead } from '../checks/check.ts';
 import { type CheckContext, mandatoryCheck, readsOn, withReads } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { lockHeldOn } from '../checks/service.ts';
+import { lockHeldOn } from '../checks/service/service.ts';
 import {
   findMissingImages,
   findTargetScriptPlace,
@@ -22,8 +22,8 @@ import {
   targetReleaseOnHost,
   targetScriptPresent,
   upgradeFactsOf,
-} from '../checks/upgrade.ts';
-import type { UpgradeTarget } from '../procedures/upgrade-params.ts';
+} from '../checks/service/upgrade.ts';
+import type { UpgradeTarget } from '../procedures/params/upgrade.ts';
 import { commandAction, hostAddresses, nothingToUndo, perPeerFields, type Step, step } from './step.ts';
 
 /**

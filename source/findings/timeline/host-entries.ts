@@ -4,8 +4,8 @@ import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostHistory } from '../../host/history.ts';
 import type { UnitEvent } from '../../host/unit-events.ts';
-import { isTouchedBy } from '../view-change.ts';
 import { type Entry, RESTARTED, splitIntoRuns } from './entry.ts';
+import { isTouchedBy } from './view-change.ts';
 
 /** A stop and a start within this time are one restart. */
 const RESTART_TIME: Millis = 60_000;

@@ -1,12 +1,12 @@
 import type { Millis } from '../../base/time.ts';
 import type { EventLine } from '../../host/inventory.ts';
 import { collectFindings } from '../index.ts';
-import type { Absence, ViewChange } from '../view-change.ts';
 import { type ChangeSources, changeEntries } from './changes.ts';
 import { contactEntries, findLosses, type Loss, NOTICE_TIME } from './contacts.ts';
 import { type Entry, toLines } from './entry.ts';
 import { findOutages, hostEntries, type Outage } from './host-entries.ts';
 import { provenOnset } from './onset.ts';
+import type { Absence, ViewChange } from './view-change.ts';
 
 /** What the timeline is made of. The histories of the hosts are in the view. All times are wall-clock times. */
 export type TimelineSources = ChangeSources & {

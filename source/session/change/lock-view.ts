@@ -5,7 +5,7 @@ import { syncConfig } from '../../change/procedures/sync.ts';
 import { isPerPeerStepId } from '../../change/steps/step.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import type { Finding } from '../../findings/finding.ts';
-import type { StatusDocument } from '../../findings/status-schema.ts';
+import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LockEvidence } from '../../lock/consent.ts';
 import { formatStepPosition, type LockRecord, stepPosition } from '../../lock/record.ts';

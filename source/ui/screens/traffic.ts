@@ -12,7 +12,7 @@ import {
 } from '../../cluster/traffic/describe.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
-import { trafficFindings } from '../../findings/traffic-document.ts';
+import { trafficFindings } from '../../findings/json/traffic-document.ts';
 import type { Drawing } from '../drawing.ts';
 import { findFixKey } from '../keys/index.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';

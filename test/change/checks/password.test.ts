@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { linksEncrypted, warnOfOpenNetwork } from '../../../source/change/checks/password.ts';
+import { linksEncrypted, warnOfOpenNetwork } from '../../../source/change/checks/config/password.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
 import { worldAt } from '../../support/steps.ts';
 import { fileOf, host } from '../../support/world.ts';

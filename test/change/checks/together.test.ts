@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sshAvoidsWeave } from '../../../source/change/checks/together.ts';
+import { sshAvoidsWeave } from '../../../source/change/checks/service/together.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { worldAt } from '../../support/steps.ts';

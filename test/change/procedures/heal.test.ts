@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
-import { healParams, storeSides } from '../../../source/change/procedures/heal-params.ts';
+import { healParams, storeSides } from '../../../source/change/procedures/params/heal.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';
 import { ids } from '../../demo/world/build.ts';

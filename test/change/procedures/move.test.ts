@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { stepCommand } from '../../../source/change/engine/evaluate-step.ts';
-import { moveParams, storeMove } from '../../../source/change/procedures/move-params.ts';
-import { viewChanges } from '../../../source/findings/events.ts';
+import { moveParams, storeMove } from '../../../source/change/procedures/params/move.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
+import { viewChanges } from '../../../source/findings/timeline/events.ts';
 import { afterAddressChange, withNewAddress } from '../../../source/host/inventory.ts';
 import { ids } from '../../demo/world/build.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';

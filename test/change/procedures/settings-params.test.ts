@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import type { Arguments, Lookups, StoredParams } from '../../../source/change/params.ts';
-import { createParams } from '../../../source/change/procedures/create-params.ts';
 import { chooseKind } from '../../../source/change/procedures/index.ts';
-import { passwordParams } from '../../../source/change/procedures/password-params.ts';
-import { restartParams } from '../../../source/change/procedures/restart-params.ts';
-import { setParams } from '../../../source/change/procedures/set-params.ts';
+import { createParams } from '../../../source/change/procedures/params/create.ts';
+import { passwordParams } from '../../../source/change/procedures/params/password.ts';
+import { restartParams } from '../../../source/change/procedures/params/restart.ts';
+import { setParams } from '../../../source/change/procedures/params/set.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';
 import { nearestSetting } from '../../../source/weave/settings.ts';
 import { passwords, worldAt } from '../../support/steps.ts';

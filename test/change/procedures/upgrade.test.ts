@@ -8,7 +8,7 @@ import {
   storeUpgradeTarget,
   type UpgradeTarget,
   upgradeParams,
-} from '../../../source/change/procedures/upgrade-params.ts';
+} from '../../../source/change/procedures/params/upgrade.ts';
 import { imageOwner, releaseImages } from '../../../source/demo/releases.ts';
 import type { StartFacts } from '../../../source/host/host-facts.ts';
 import { describeReleaseDefaults, upgradeProgress } from '../../../source/host/release.ts';

@@ -1,0 +1,132 @@
+import { isDockerDown, START_DOCKER } from '../../../host/host-facts.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { countOwnedAddresses, ringEntries } from '../../../weave/peer-report.ts';
+import type { SavedState } from '../../saved-state.ts';
+import { hostState } from '../../saved-state.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  inconclusive,
+  readsHosts,
+  warn,
+  withCommands,
+} from '../check.ts';
+import { hostCheck, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
+
+/**
+ * Checks that a peer other than `id` owns addresses, so that containers can still get one while `id` is stopped. It
+ * passes if there are no other peers, weave is already stopped on `id`, or no addresses are allocated yet.
+ */
+export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  readsHosts(
+    [id],
+    check('others-own', `${id} is not the only owner of addresses`, (context) => {
+      if (others.length === 0 || isWeaveStopped(context, id)) return null;
+      const name = weavePeerName(context, id);
+      return checkAvailableReports(context, [id, ...others], (reports) => {
+        const rings = reports
+          .map(({ report }) => ringEntries(report))
+          .filter((entries) => entries.length > 0);
+        if (rings.length === 0) return null;
+        if (name === null)
+          return inconclusive(`The peer name of ${id} is not known, so its addresses cannot be counted.`);
+        return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
+          ? null
+          : `${id} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
+      });
+    }),
+  );
+
+/**
+ * Returns the highest number of addresses that any peer says the host owns, or null if none answers. The others are
+ * asked because a host that lost its data doesn't know it itself.
+ */
+export const maxReportedAddressCount = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): number | null => {
+  const { report: own, facts } = lookUpHost(context, id);
+  const name = own?.name ?? weavePeerName(context, id);
+  const sums = answeringPeerReports(context, [id, ...others]).map(({ report }) =>
+    ringEntries(report)
+      .filter(({ owner, nickname }) =>
+        name === null ? nickname !== '' && nickname === facts?.hostname : owner === name,
+      )
+      .reduce((sum, { size }) => sum + size, 0),
+  );
+  return sums.length === 0 ? null : Math.max(...sums);
+};
+
+/**
+ * Returns, as saved state, what can't be read after a stop: the peer's name, its address count, and whether it was
+ * stopped.
+ */
+export const captureBeforeRestart = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): SavedState => {
+  const name = weavePeerName(context, id);
+  const owned = maxReportedAddressCount(context, id, others) ?? 0;
+  return hostState.write(
+    {
+      wasStopped: isWeaveStopped(context, id) || undefined,
+      peerName: name ?? undefined,
+      addressCount: owned || undefined,
+    },
+    id,
+  );
+};
+
+/**
+ * Checks that a host that owns addresses still has its weave data. Without it, it would hand out addresses that are in
+ * use.
+ */
+export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  hostCheck(id, 'ring-kept', `${id} keeps its weave data`, (facts, context) => {
+    const { volume } = facts.leftovers;
+    if (volume) return null;
+    if (isDockerDown(facts))
+      return withCommands(
+        inconclusive(
+          `Docker doesn't answer on ${id}, so whether it has its weave data (weavedb) is not known.`,
+        ),
+        id,
+        [START_DOCKER],
+      );
+    if (volume === null) return inconclusive(`Whether ${id} has its weave data (weavedb) is not known.`);
+    const owned = maxReportedAddressCount(context, id, others);
+    if (owned === null)
+      return inconclusive(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
+    return owned === 0
+      ? null
+      : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join as a new peer: weave-console replace ${id} ${id}.`;
+  });
+
+/** Checks that the peer answers with its saved peer name. Under another name it would not own its addresses. */
+export const peerNameUnchanged = (id: HostAddress): Check =>
+  check('same-name', `${id} has its old peer name`, (context) => {
+    const { report } = lookUpHost(context, id);
+    const before = hostState.read(context.saved, id).peerName ?? undefined;
+    return report === null || before === undefined || report.name === before
+      ? noAnswerIssue(context, id)
+      : `${id} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
+  });
+
+/**
+ * Checks that a restarted peer that owned addresses owns some again. With `exactly`, any other number than before, even
+ * zero, gives a warning and does not block.
+ */
+export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Check =>
+  check(exactly ? `share:${id}` : 'share-back', `${id} has its addresses`, (context) => {
+    const { report } = lookUpHost(context, id);
+    if (report === null) return noAnswerIssue(context, id, exactly ? inconclusive : block);
+    const before = hostState.read(context.saved, id).addressCount ?? 0;
+    const now = countOwnedAddresses(report, report.name);
+    if (before === 0 || before === now || (!exactly && now > 0)) return null;
+    return (exactly ? warn : block)(`${id} owned ${before} addresses, and owns ${now} now.`);
+  });

@@ -1,0 +1,182 @@
+import { namesWithVerb } from '../../../base/text/formatting.ts';
+import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
+import { findOldNames } from '../../../cluster/members/old-names.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import {
+  countOwnedAddresses,
+  hasFault,
+  type PeerName,
+  type PeerRef,
+  ringEntries,
+} from '../../../weave/peer-report.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mergeIssues,
+  warn,
+} from '../check.ts';
+import { acceptedAbsentPeers, lookUpHost, removedPeerName, weavePeerName } from '../host-lookup.ts';
+import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../membership/peers.ts';
+import { fullMesh, noPartition } from '../network/links.ts';
+import { answeringPeerReports, checkAllReports, reportsCheck } from '../reports.ts';
+
+/** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
+export const describeRingDisagreement = (a: HostReport, b: HostReport): string => {
+  const owner = ({ report }: HostReport, token: string) => {
+    const entry = ringEntries(report).find((one) => one.token === token);
+    return entry === undefined ? 'nobody' : entry.nickname || entry.owner;
+  };
+  const tokens = [...ringEntries(a.report), ...ringEntries(b.report)].map(({ token }) => token).sort();
+  const token = tokens.find((one) => owner(a, one) !== owner(b, one)) ?? tokens[0] ?? '';
+  return `${a.id} says ${owner(a, token)} owns ${token}, ${b.id} says ${owner(b, token)}`;
+};
+
+type RingOptions = {
+  /** Lets the check pass if no addresses are allocated yet. */
+  readonly orNone?: boolean;
+  /** Compares only the rings, and ignores the errors of connections, which may be old. */
+  readonly byTokens?: boolean;
+};
+
+/** Checks that all peers agree on who owns which addresses. A difference may only mean that gossip is seconds behind. */
+export const sameRing = (
+  ids: readonly HostAddress[],
+  { orNone = false, byTokens = false }: RingOptions = {},
+): Check =>
+  reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
+    const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
+    if (refusing.length > 0 && !byTokens)
+      return `${namesWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Heal the split first: weave-console heal.`;
+    const { sides, without } = groupByOwnership(reports);
+    if (sides.length === 0)
+      return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
+    if (without.length > 0)
+      return `${namesWithVerb(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
+    const [[one] = [], [other] = []] = sides;
+    return one === undefined || other === undefined
+      ? null
+      : `${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
+  });
+
+/**
+ * Returns the owners of addresses whose peer names belong to none of the hosts `ids`. The peer name of a host that never
+ * answered is unknown, so the result is empty if such hosts could account for all of these owners.
+ */
+const ownersOutside = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  owners: readonly PeerRef[],
+): readonly PeerRef[] => {
+  const names = ids.map((id) => weavePeerName(context, id));
+  const others = owners.filter(({ name }) => !names.includes(name));
+  return others.length > names.filter((name) => name === null).length ? others : [];
+};
+
+const describeUnreachable = (owners: readonly PeerRef[]): string =>
+  `${namesWithVerb(
+    owners.map(({ name, nickname }) => nickname || name),
+    'owns',
+    'own',
+  )} addresses and can't be reached`;
+
+/**
+ * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable member or an
+ * old peer name only warns. An unreachable owner that is not in the config blocks.
+ */
+export const ownersReachable = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
+    const old = findOldNames(context.view)
+      .filter(({ isSure }) => isSure)
+      .map(({ name }) => name);
+    const absent = acceptedAbsentPeers(context).map((id) => weavePeerName(context, id));
+    const lost = findUnreachableOwners(reports).filter(
+      ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
+    );
+    const others = ownersOutside(context, ids, lost);
+    if (others.length > 0)
+      return `${describeUnreachable(others)}, and is not in the config here. Bring it back, or add it to the config and use weave-console remove-dead.`;
+    return mergeIssues([
+      lost.length === 0 ? null : warn(`${describeUnreachable(lost)}.`),
+      ...old.map((name) =>
+        warn(`An old peer name still owns addresses. To get them back: weave-console remove-dead ${name}.`),
+      ),
+    ]);
+  });
+
+/**
+ * Warns of unreachable owners of addresses that are none of these hosts. The peers remember only their names, so `adopt`
+ * can't write them into the list.
+ */
+export const warnOfUnlistedOwners = (ids: readonly HostAddress[]): Check =>
+  check('owners-listed', 'Every owner of addresses will be in the list', (context) => {
+    const lost = findUnreachableOwners(answeringPeerReports(context, ids)).filter(({ size }) => size > 0);
+    const others = ownersOutside(context, ids, lost);
+    return others.length === 0
+      ? null
+      : warn(
+          `${describeUnreachable(others)}. The list leaves out such a peer, because its IP address is not known. Run adopt again when it is back.`,
+        );
+  });
+
+/** Returns an issue if any report says that some addresses have no owner, or else null. */
+export const unownedAddressesIssue = (reports: readonly HostReport[]): CheckIssue => {
+  const broken = reports.filter(
+    ({ report }) => countOwnedAddresses(report) !== (report.ipam?.rangeSize ?? 0),
+  );
+  return broken.length === 0
+    ? null
+    : `${namesWithVerb(broken, 'says', 'say')} that some addresses belong to nobody.`;
+};
+
+/** Returns an issue if any report says that the removed peer still owns addresses, or that some have no owner. */
+export const incompleteHandoverIssue = (
+  reports: readonly HostReport[],
+  id: HostAddress,
+  name: PeerName | undefined,
+  advice = '',
+): CheckIssue => {
+  const holding = reports.filter(({ report }) => ringEntries(report).some(({ owner }) => owner === name));
+  return holding.length > 0
+    ? `${namesWithVerb(holding, 'says', 'say')} that ${id} still owns addresses.${advice}`
+    : unownedAddressesIssue(reports);
+};
+
+/**
+ * Checks that the other peers own all addresses of the removed peer. `weave reset` exits with 0 even if it handed none
+ * over.
+ */
+export const addressesHandedOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  check('handed-over', `The other peers own all addresses of ${id}`, (context) => {
+    const name = removedPeerName(context, id);
+    if (name === null) return inconclusive(`The peer name of ${id} is not known.`);
+    const advice =
+      lookUpHost(context, id).report === null
+        ? ' Start weave there again (systemctl start): it gets them back. Then repeat this step.'
+        : ' Weave there still answers: see its log, then try again.';
+    return checkAllReports(context, others, (reports) => incompleteHandoverIssue(reports, id, name, advice));
+  });
+
+/**
+ * Checks that the peers agree on the ring, wait for no allocation, and are all linked. Changes need and restore this
+ * state.
+ */
+export const clusterSettled = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
+  ring,
+  noPendingAllocations(ids),
+  noPartition(ids),
+  fullMesh(ids),
+];
+
+/**
+ * Checks that the cluster is settled, with reachable owners, unique names and equal settings, as adding or removing
+ * needs.
+ */
+export const clusterHealthy = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
+  ...clusterSettled(ids, ring),
+  ownersReachable(ids),
+  peerNamesUnique(ids),
+  ...sameNetworkSettings(ids),
+];

@@ -1,0 +1,137 @@
+import { majorityOf } from '../../../base/majority.ts';
+import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import { configuredConsensus, findWrongQuorum } from '../../../cluster/ipam/election.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../../../cluster/ipam/owners.ts';
+import { isSameList } from '../../../host/files/environment-edit.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { hasFault, hasRing, ipamPhase } from '../../../weave/peer-report.ts';
+import { type Check, type CheckContext, check, inconclusive, mandatoryCheck, warn } from '../check.ts';
+import { lookUpHost, resolvePeerList, weavePeerName } from '../host-lookup.ts';
+import { answeringPeerReports, checkAvailableReports, noAnswerIssue, reportsCheck } from '../reports.ts';
+import { sameRing, unownedAddressesIssue } from './addresses.ts';
+
+/**
+ * Checks that every peer was started with the complete PEERS. Weave computes the quorum from the list that it was
+ * started with, so a later edit of the file changes nothing.
+ */
+export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('started-with', 'Every peer was started with the complete PEERS', (context) =>
+    checkAvailableReports(context, ids, (reports) => {
+      const odd = reports.filter(({ report }) => !isSameList(resolvePeerList(context, report.targets), ids));
+      return odd.length === 0
+        ? null
+        : `${namesWithVerb(odd, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
+    }),
+  );
+
+/** Checks that no peer has a ring of allocated addresses yet. Otherwise prime would make a second cluster beside it. */
+export const noRingYet = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('no-ring', 'No addresses are allocated yet', (context) => {
+    const reports = answeringPeerReports(context, ids);
+    const ringed = reports.filter(({ report }) => hasRing(report));
+    if (ringed.length === 0) return null;
+    const known = ids.map((id) => weavePeerName(context, id));
+    const others = findUnknownPeers(
+      reports.map(({ report }) => report),
+      new Set(known),
+    ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
+    return others.length === 0
+      ? `${namesWithVerb(ringed, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`
+      : `${namesWithVerb(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listNames(ringed)}.`;
+  });
+
+/** Checks that address allocation is still idle on every peer, so none was primed yet. */
+export const noPeerPrimed = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports) => {
+    const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
+    return busy.length === 0 ? null : `${namesWithVerb(busy, 'was', 'were')} primed already.`;
+  });
+
+/** Returns the peer count that a host's `--ipalloc-init` option sets for the consensus, or null if it sets none. */
+const consensusSetting = (context: CheckContext, id: HostAddress): number | null =>
+  configuredConsensus(lookUpHost(context, id).lastFacts);
+
+/** Checks that enough peers answer for prime to reach its quorum. */
+export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
+  check('electors', 'Enough peers run for a quorum', (context) => {
+    const reports = answeringPeerReports(context, ids);
+    const consensus = reports[0] && consensusSetting(context, reports[0].id);
+    const [there, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
+    return there >= quorum
+      ? null
+      : `${there} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
+  });
+
+/** Returns a sentence on what an absent peer means for a prime on `id`: whether the prime will have to wait. */
+export const describeAbsenceForPrime = (
+  context: CheckContext,
+  id: HostAddress,
+  ids: readonly HostAddress[],
+): string => {
+  const reports = answeringPeerReports(context, ids);
+  const [up, needed] = [reports.length, majorityOf(consensusSetting(context, id) ?? ids.length)];
+  return up >= needed || reports.some(({ report }) => hasRing(report))
+    ? "Prime doesn't count it. It joins when it is up."
+    : `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
+};
+
+/** Checks that every address of the IP range has an owner, according to each peer that answers. */
+export const everyAddressOwned = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'whole-range', 'Every address has an owner', unownedAddressesIssue);
+
+/**
+ * Checks that all peers that have a ring (weave's table of who owns which addresses) have the same one, and that none
+ * meets a peer of another cluster. A prime is harmless with one ring, but would hide the damage of two.
+ */
+export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>
+    checkAvailableReports(context, ids, (reports) => {
+      const apart = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
+      // A peer that knows no owners yet is no second cluster.
+      const ringed = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
+      return apart || ringed.length > 0 ? sameRing(apart ? ids : ringed).run(context) : null;
+    }),
+  );
+
+/**
+ * Checks that each unprimed peer has recognised its own address in PEERS. Until then, it counts itself twice and asks
+ * for too big a quorum.
+ */
+export const peersKnowOwnAddress = (asked: readonly HostAddress[]): Check =>
+  check('self-recognised', 'Every peer knows its own address', (context) => {
+    const reports = answeringPeerReports(context, asked);
+    if (reports.length === 0) return noAnswerIssue(context, asked[0] ?? '', inconclusive);
+    const open = reports.filter(
+      ({ id, report }) =>
+        ipamPhase(report) === 'idle' &&
+        !hasFault(report, 'ourself') &&
+        resolvePeerList(context, report.targets).includes(id),
+    );
+    return open.length === 0
+      ? null
+      : `${namesWithVerb(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
+  });
+
+/**
+ * Checks that prime's quorum is a majority of the peers, on `id` and on each peer where a prime waits already. A smaller
+ * quorum blocks, because the cluster could split. A larger one warns, as does a smaller one set by `--ipalloc-init`.
+ */
+export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): Check =>
+  check('quorum-fits', 'Prime needs more than half of the peers', (context) => {
+    if (lookUpHost(context, id).report === null) return noAnswerIssue(context, id, inconclusive);
+    const count = Math.max(ids.length, context.view.quorum.mesh.configured);
+    const wrong = answeringPeerReports(context, ids)
+      .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
+      .flatMap(
+        (one) => findWrongQuorum(one.report, one.id, one.id, count, consensusSetting(context, one.id)) ?? [],
+      )
+      .toSorted((a, b) => Number(b.isSmall) - Number(a.isSmall))[0];
+    const chosen = majorityOf(consensusSetting(context, id) ?? count);
+    if (wrong === undefined)
+      return chosen < majorityOf(count)
+        ? warn(
+            `Because of --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
+          )
+        : null;
+    return wrong.isSmall ? `${wrong.text} The cluster could split.` : warn(wrong.text);
+  });

@@ -1,0 +1,43 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import type { Millis } from '../../../base/time.ts';
+import { lastKnownRange } from '../../../cluster/cluster-view.ts';
+import {
+  describeRangeChange,
+  findRangeChange,
+  restoreRangeAdvice,
+  usualRange,
+} from '../../../cluster/range-change.ts';
+import { isSameRange } from '../../../host/address.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { type Check, type CheckContext, predictable } from '../check.ts';
+import { hostCheck, lookUpHost } from '../host-lookup.ts';
+
+/** Returns the IP range that the peers other than `id` report now; null if none does. */
+const rangeOfOthers = (context: CheckContext, id: HostAddress): string | null =>
+  usualRange(context.view.peers.flatMap((peer) => (peer.id === id ? [] : lookUpHost(context, peer.id))));
+
+/** Checks that the files of a host don't start weave with another IP range, at which it would delete its address data. */
+export const startsWithSameRange = (id: HostAddress): Check =>
+  predictable(
+    hostCheck(id, `keeps-range:${id}`, `No file on ${id} changes the IP range`, (_, context) => {
+      const inUse = rangeOfOthers(context, id) ?? lastKnownRange(context.view);
+      const changeOn = (host: HostAddress) => findRangeChange(lookUpHost(context, host), inUse);
+      const change = changeOn(id);
+      if (change === null) return null;
+      // The same sentence for all hosts with this edit, so that a change of all peers says it once.
+      const hosts = new Set([...context.view.peers.map((peer) => peer.id), id]);
+      const same = [...hosts].filter((host) => changeOn(host)?.next === change.next);
+      return `${describeRangeChange(change, listNames(same))} At a start, weave there would lose its addresses. ${restoreRangeAdvice(change)}`;
+    }),
+  );
+
+/**
+ * Returns why a peer that was started at `since` will never join: it reports another IP range than the others. Null if it
+ * doesn't, or has not answered since.
+ */
+export const wrongRangeReason = (context: CheckContext, id: HostAddress, since: Millis): string | null => {
+  const { report, state } = lookUpHost(context, id);
+  const [own, theirs] = [report?.ipam?.range, rangeOfOthers(context, id)];
+  if (!own || theirs === null || (state?.poll?.at ?? 0) < since || isSameRange(own, theirs)) return null;
+  return `Weave on ${id} started with the IP range ${own}, but the other peers run with ${theirs}, so it can't join them. Stop weave there, set --ipalloc-range ${theirs}, and start it again.`;
+};

@@ -1,0 +1,169 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import { groupByOwnership } from '../../../cluster/ipam/owners.ts';
+import { describeAddressConflict } from '../../../cluster/ipam/quorum.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import {
+  areLinked,
+  hasFault,
+  isLinked,
+  type PeerName,
+  type PeerReport,
+  ringEntries,
+} from '../../../weave/peer-report.ts';
+import { removalState } from '../../saved-state.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  inconclusive,
+  mandatory,
+  mandatoryCheck,
+  readsHosts,
+} from '../check.ts';
+import { lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { noOtherOwnerMissing, noSignOfLife } from '../membership/dead-host.ts';
+import { deadPeerNameKnown, nameToRemove } from '../membership/dead-peer-name.ts';
+import { noPendingAllocations } from '../membership/peers.ts';
+import { notRemovedBefore } from '../membership/tombstones.ts';
+import { noPartition } from '../network/links.ts';
+import { answeringPeerReports, checkAllReports, checkAvailableReports } from '../reports.ts';
+import { describeRingDisagreement, incompleteHandoverIssue, sameRing } from './addresses.ts';
+
+/** Returns the ranges that a peer owns, sorted, in the form that is saved and compared: `10.38.0.0 131072 v2`. */
+export const formatOwnedRanges = (report: PeerReport, name: PeerName): readonly string[] =>
+  ringEntries(report)
+    .filter(({ owner }) => owner === name)
+    .map(({ token, size, version }) => `${token} ${size} v${version}`)
+    .sort();
+
+/** Returns how many addresses the dead peer owned, according to the saved state. */
+export const savedAddressCount = ({ saved }: Pick<CheckContext, 'saved'>): number =>
+  (removalState.read(saved).ownedRanges ?? []).reduce(
+    (sum, token) => sum + Number(token.split(' ')[1] ?? 0),
+    0,
+  );
+
+/**
+ * Returns the peer that runs rmpeer: the saved one, or else the first that answers and is linked with another peer, or
+ * the only one that answers. Null if there is none.
+ */
+export const chosenExecutor = (context: CheckContext, others: readonly HostAddress[]): HostAddress | null => {
+  const reports = answeringPeerReports(context, others);
+  const fit = reports.find(
+    (one) =>
+      reports.length === 1 || reports.some((other) => other !== one && areLinked(one.report, other.report)),
+  );
+  return removalState.read(context.saved).executor ?? fit?.id ?? null;
+};
+
+/** Checks that the chosen peer answers, is linked, and agrees with the others on the ring. No other peer may replace it. */
+const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('executor', 'One remaining peer can run rmpeer', (context) => {
+    const on = chosenExecutor(context, others);
+    if (on === null) return inconclusive('No remaining peer answers and is linked with another one.');
+    const { report } = lookUpHost(context, on);
+    if (report === null) return `${on} must run rmpeer, and no other peer. Wait until it answers.`;
+    if (report.name === nameToRemove(context, id, others)) return `${on} has the same peer name as ${id}.`;
+    const reports = answeringPeerReports(context, others);
+    const [apart] =
+      groupByOwnership(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
+    if (apart)
+      return `${describeRingDisagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
+    return reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name))
+      ? `${on} must run rmpeer and is linked with no other peer. Fix its links first.`
+      : null;
+  });
+
+/** Checks that all peers agree on the dead peer's ranges, including their versions: a dead peer can't change any of them. */
+const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('tokens', `All agree on the addresses of ${id}`, (context) =>
+    checkAvailableReports(context, others, (reports) => {
+      const name = nameToRemove(context, id, others);
+      if (name === null) return null;
+      const refusing = reports.some(({ report }) => hasFault(report, 'ring-conflict'));
+      if (refusing || describeAddressConflict(context.view) !== null)
+        return 'Two peers may own the same addresses. Fix that first: see the findings.';
+      return new Set(reports.map(({ report }) => formatOwnedRanges(report, name).join())).size === 1
+        ? null
+        : `The peers disagree on what ${id} owns. Wait a few seconds; if it stays, see the findings.`;
+    }),
+  );
+
+/** Checks that the dead peer owns addresses. For a name that owns none, rmpeer does nothing and still exits with 0. */
+export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('in-ring', `${id} owns addresses`, (context) =>
+    checkAvailableReports(context, others, (reports) => {
+      const name = nameToRemove(context, id, others);
+      const without = reports.filter(
+        ({ report }) => name === null || formatOwnedRanges(report, name).length === 0,
+      );
+      return without.length === 0
+        ? null
+        : `According to ${listNames(without)}, ${id} owns no addresses: there is nothing to take over.`;
+    }),
+  );
+
+/** Checks that the peer that ran rmpeer now owns the dead peer's ranges, or has passed them on since. */
+export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  check('taken-over', `The other peers own all addresses of ${id}`, (context) => {
+    const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.saved);
+    if (name === undefined) return inconclusive(`The peer name of ${id} is not known.`);
+    const on = executor ?? '';
+    const heir = weavePeerName(context, on);
+    return checkAllReports(context, others, (reports) => {
+      const wrong = incompleteHandoverIssue(reports, id, name ?? undefined);
+      if (wrong !== null) return wrong;
+      const elsewhere = reports.filter(({ report }) =>
+        owned.some((noted) => {
+          const [token = '', , version = 'v0'] = noted.split(' ');
+          const entry = ringEntries(report).find((one) => one.token === token);
+          // A range that the executor has passed on since has a still higher version, and a reachable owner.
+          const isPassedOn = entry?.known && entry.version > Number(version.slice(1)) + 101;
+          return entry?.owner !== heir && !isPassedOn;
+        }),
+      );
+      return elsewhere.length === 0
+        ? null
+        : `According to ${listNames(elsewhere)}, a peer other than ${on} has taken over the addresses of ${id}.`;
+    });
+  });
+
+/** Checks that the rmpeer that was sent before has ended and changed nothing, so that a second attempt is safe. */
+export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =>
+  readsHosts(
+    others,
+    mandatoryCheck('did-nothing', 'The rmpeer that was sent before did nothing', (context) => {
+      const { peerName: name = null, executor, ownedRanges = [] } = removalState.read(context.saved);
+      const on = executor ?? '';
+      const { report, facts } = lookUpHost(context, on);
+      if (name === null || report === null || facts === null || facts.running === null)
+        return inconclusive(
+          `rmpeer may have run on ${on}, which can't be checked now. It is not sent again.`,
+        );
+      if (facts.running) return `An rmpeer that was sent earlier is still running on ${on}.`;
+      const noted = [...ownedRanges].sort().join();
+      const changed = answeringPeerReports(context, others).filter(
+        (one) => formatOwnedRanges(one.report, name).join() !== noted,
+      );
+      return changed.length === 0
+        ? null
+        : `rmpeer was sent before, and changed something by ${listNames(changed)}. It is not sent again.`;
+    }),
+  );
+
+/** Checks that rmpeer can be sent safely. `id` is a host or an old peer name, and `run` is the id of this change. */
+export const safeToRunRmpeer = (
+  id: HostAddress,
+  others: readonly HostAddress[],
+  run: string,
+): readonly Check[] => [
+  deadPeerNameKnown(id, others),
+  ...noSignOfLife(id, others),
+  noOtherOwnerMissing(id, others),
+  mandatory(noPartition(others)),
+  mandatory(sameRing(others)),
+  agreeOnDeadPeerRanges(id, others),
+  executorCanRunRmpeer(id, others),
+  notRemovedBefore(id, others, run),
+  noPendingAllocations(others),
+];

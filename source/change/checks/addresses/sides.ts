@@ -1,0 +1,123 @@
+import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import { groupByOwnership } from '../../../cluster/ipam/owners.ts';
+import { findSides, formatSides } from '../../../cluster/ipam/sides.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { areLinked, hasRing } from '../../../weave/peer-report.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  combineChecks,
+  mandatory,
+  mandatoryCheck,
+  pass,
+  warn,
+} from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
+import { weaveFullyRemoved } from '../hosts.ts';
+import { answeringPeerReports } from '../reports.ts';
+import { weaveStopped } from '../service/service.ts';
+
+/** The members of a split cluster: those that are left alone, and those that are reset. */
+export type Split = { readonly kept: readonly HostAddress[]; readonly reset: readonly HostAddress[] };
+
+/** Whether the peer is linked with a kept peer, and agrees with it on who owns the addresses. */
+const hasJoined = (context: CheckContext, id: HostAddress, { kept }: Split): boolean => {
+  const { report } = lookUpHost(context, id);
+  return (
+    report !== null &&
+    hasRing(report) &&
+    answeringPeerReports(context, kept).some(
+      (other) =>
+        hasRing(other.report) &&
+        areLinked(report, other.report) &&
+        groupByOwnership([{ id, report }, other]).sides.length === 1,
+    )
+  );
+};
+
+/**
+ * Returns the check, changed so that it passes once the peer has joined the kept side. A reboot after its reset does that,
+ * and it must then not be stopped or reset again.
+ */
+export const unlessJoined = (id: HostAddress, split: Split, one: Check): Check => ({
+  ...one,
+  run: (context) =>
+    hasJoined(context, id, split) ? pass(`${id} has joined the kept side.`) : one.run(context),
+});
+
+/** Checks that the peers to reset are exactly those that are not on the kept side now. */
+export const sidesAsPlanned = ({ kept, reset }: Split): Check =>
+  mandatoryCheck(
+    'sides',
+    `${namesWithVerb(reset, 'was', 'were')} seeded apart from the others`,
+    ({ view }) => {
+      const sides = findSides(view);
+      const [stays, ...more] = sides.filter((side) => side.some((id) => kept.includes(id)));
+      const others = sides.filter((side) => side !== stays).flat();
+      const isSame = others.length === reset.length && others.every((id) => reset.includes(id));
+      if (stays !== undefined && more.length === 0 && isSame) return null;
+      return `The sides have changed since this was planned${sides.length > 0 ? `: ${formatSides(sides)}` : ''}. Start the change again.`;
+    },
+  );
+
+/** Warns if a side that is reset has more peers than the one that is kept. */
+export const warnIfLargerSideIsReset = ({ kept }: Split): Check =>
+  check('larger-side', 'No larger side is reset', ({ view }) => {
+    const sides = findSides(view);
+    const stays = sides.find((side) => side.some((id) => kept.includes(id)));
+    const [largest = []] = sides;
+    return stays === undefined || stays.length >= largest.length
+      ? null
+      : warn(
+          `The larger side is reset: ${listNames(largest)}. Only ${namesWithVerb(stays, 'is', 'are')} kept.`,
+        );
+  });
+
+/** Checks that the peers to reset see only members. Any other peer would keep their old data, and hand it back to them. */
+export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
+  mandatoryCheck('whole-side', 'The config has every peer of the side to reset', (context) => {
+    const members = new Set([...kept, ...reset].map((id) => lookUpHost(context, id).name));
+    const strangers = answeringPeerReports(context, reset).flatMap(({ report }) =>
+      report.peers.flatMap(({ name, nickname }) => (members.has(name) ? [] : nickname || name)),
+    );
+    return strangers.length === 0
+      ? null
+      : `The side of ${listNames(reset)} also has ${listNames([...new Set(strangers)])}, which is not in your config and would give the old data back. Stop weave there first.`;
+  });
+
+/**
+ * Checks that weave is stopped on each of these peers of the side to reset. One that runs would hand the old data to a peer
+ * that comes back empty.
+ */
+export const sideStopped = (ids: readonly HostAddress[], split: Split): Check => {
+  const stopped = combineChecks(
+    'side-stopped',
+    `Weave is stopped on ${listNames(ids)}`,
+    ids.map((id) => unlessJoined(id, split, weaveStopped(id))),
+  );
+  return mandatory({
+    ...stopped,
+    run: (context) => {
+      const result = stopped.run(context);
+      const advice = ' It has started again, with its old data. Run systemctl stop weave there.';
+      return result.level === 'block' ? { ...result, because: result.because + advice } : result;
+    },
+  });
+};
+
+/** Checks that none of these peers has its old data any more: it is reset, or has joined the kept side. */
+export const oldDataGone = (ids: readonly HostAddress[], split: Split): Check =>
+  combineChecks(
+    'old-data-gone',
+    `The old weave data is gone from ${listNames(ids)}`,
+    ids.map((id) => unlessJoined(id, split, weaveFullyRemoved(id))),
+  );
+
+/** Checks that at least one kept peer answers and has address data, without which the reset peers would start empty. */
+export const keptSideHasAddresses = ({ kept }: Split): Check =>
+  mandatoryCheck('kept-side', 'The kept side has its address data', (context) =>
+    answeringPeerReports(context, kept).some(({ report }) => hasRing(report))
+      ? null
+      : `No peer of the kept side answers with address data. Start weave on ${listNames(kept)} first.`,
+  );

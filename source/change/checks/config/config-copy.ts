@@ -1,0 +1,171 @@
+import { memoize } from '../../../base/memoize.ts';
+import { correspondingPath, findFile, pathOnHost, withDetectedSetup } from '../../../cluster/host-layout.ts';
+import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { isIpv4, shortName } from '../../../host/address.ts';
+import {
+  type CopyRules,
+  copyEnvironmentFile,
+  isSameList,
+  withPeerList,
+} from '../../../host/files/environment-edit.ts';
+import type { HostSpecificTest } from '../../../host/files/host-specific-settings.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
+import { copyRules, copyUnitText, haveSameUnit, type NamedHost } from '../../../host/startup/copy-unit.ts';
+import { environmentFiles, launchPeers } from '../../../host/startup/startup.ts';
+import { inferHostSpecificTest } from '../../../host/startup/startup-settings.ts';
+import type { CheckContext } from '../check.ts';
+import { lookUpHost, resolvePeerList } from '../host-lookup.ts';
+
+// Computes the files that a host gets as copies from another host. Steps write them, and checks verify them.
+
+/**
+ * Returns a host's facts with secrets revealed, and the names and address that its files may use. Null if it was not
+ * read.
+ */
+const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => {
+  const { facts, state } = lookUpHost(context, id);
+  const address = [id, state?.peer.host, ...(facts?.file.resolved[id] ? [facts.file.resolved[id]] : [])].find(
+    (one) => isIpv4(one ?? ''),
+  );
+  return (
+    facts && {
+      facts: withSecretsRevealed(facts),
+      names: [facts.hostname, shortName(facts.hostname), address ?? ''],
+    }
+  );
+};
+
+/** Returns the members whose unit and environment file were both read, so that they can be compared. */
+const completeMembers = memoize((context: CheckContext): ReadonlyMap<HostAddress, NamedHost> => {
+  const hosts = context.view.peers.map(({ id }) => [id, namedHost(context, id)] as const);
+  return new Map(
+    hosts.flatMap(([id, host]) =>
+      host?.facts.unitFile.content && host.facts.file.content ? [[id, host]] : [],
+    ),
+  );
+});
+
+/** Returns the test for whether a setting is host-specific in this cluster, inferred from the members' files. */
+export const hostSpecificTestFor = memoize(
+  (context: CheckContext): HostSpecificTest =>
+    inferHostSpecificTest([...completeMembers(context).values()].map(({ facts }) => facts)),
+);
+
+/** Returns the members whose files were read, except for `ids`. Their files show what all hosts have in common. */
+export const membersExcept = (context: CheckContext, ...ids: readonly HostAddress[]): readonly NamedHost[] =>
+  [...completeMembers(context)].flatMap(([id, host]) => (ids.includes(id) ? [] : host));
+
+/** The source and target of a copy of weave's config files. Both hosts were read, and their facts have secrets revealed. */
+export type ConfigCopy = {
+  readonly from: HostConfig;
+  readonly to: HostConfig;
+  /** The facts of the source. */
+  readonly theirs: HostFacts;
+  /** The facts of the target. */
+  readonly ours: HostFacts;
+  /** How host-specific settings are recognised and adapted for the target. */
+  readonly rules: CopyRules;
+};
+
+/** Returns what is needed to copy the files of `from` to the host `to`, or null if either was not read. */
+export const prepareConfigCopy = (
+  context: CheckContext,
+  from: HostAddress,
+  to: HostConfig,
+): ConfigCopy | null => {
+  const [source, target, peer] = [
+    namedHost(context, from),
+    namedHost(context, to.address),
+    lookUpHost(context, from).state?.peer,
+  ];
+  if (!source || !target || !peer) return null;
+  return {
+    from: withDetectedSetup(peer, lookUpHost(context, from).facts ?? source.facts),
+    to,
+    theirs: source.facts,
+    ours: target.facts,
+    rules: copyRules(source, target, membersExcept(context, from, to.address), hostSpecificTestFor(context)),
+  };
+};
+
+/**
+ * Whether a member's PEERS omits the member itself and names all other peers, as Weave's guide allows. False if the list
+ * names the member. Null if it omits both the member and another peer.
+ */
+export const peerListOmitsSelf = (context: CheckContext, id: HostAddress): boolean | null => {
+  const hosts = new Set(resolvePeerList(context, launchPeers(lookUpHost(context, id).lastFacts) ?? []));
+  if (hosts.has(id)) return false;
+  return context.view.peers.every((peer) => peer.id === id || hosts.has(peer.id)) || null;
+};
+
+/**
+ * Returns the PEERS list of the host `from`, adapted for the member `id`. The result names `id` if the current list on
+ * `id` does. If that list is incomplete and so shows no style, the result names `id` unless `from` omits itself.
+ */
+export const peerListForTarget = (
+  context: CheckContext,
+  from: HostAddress,
+  id: HostAddress,
+): readonly string[] => {
+  const list = launchPeers(lookUpHost(context, from).lastFacts) ?? [];
+  const all = peerListOmitsSelf(context, from) ? [listEntryFor(context.view, from), ...list] : list;
+  if (!(peerListOmitsSelf(context, id) ?? peerListOmitsSelf(context, from))) return all;
+  const wanted = all.filter((entry) => resolvePeerList(context, [entry])[0] !== id);
+  const own = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
+  return own.length === wanted.length && isSameList(own, wanted) ? own : wanted;
+};
+
+/** Returns the file on the source that corresponds to `path` on the target. */
+export const sourceFile = ({ from, to, theirs }: ConfigCopy, path: string) =>
+  path === to.environmentFile
+    ? theirs.file
+    : [...environmentFiles(theirs), ...(theirs.setup?.unitFiles ?? [])].find(
+        ({ name }) => correspondingPath(name, from, to) === path,
+      );
+
+/**
+ * Returns the new text of the target's environment file `path`, or null if it can't be copied. If given, `list`
+ * replaces the peers in the file that has them.
+ */
+export const copiedEnvironmentText = (
+  copy: ConfigCopy,
+  path: string,
+  list: readonly string[] | null,
+): string | null => {
+  const file = sourceFile(copy, path);
+  const source = file?.content?.reveal();
+  if (!file || source === undefined) return null;
+  const isSame = list === null || file !== copy.theirs.file || file.peers?.join() === list.join();
+  const text = isSame ? source : withPeerList(source, list, file.variable);
+  return text && copyEnvironmentFile(text, findFile(copy.ours, path)?.content?.reveal() ?? '', copy.rules);
+};
+
+/** Replaces the source's paths of the weave script and environment file with those that the config sets for the target. */
+const withConfiguredPaths = (text: string, { from, to }: ConfigCopy): string =>
+  (['weave', 'environmentFile'] as const).reduce((rest, setting) => {
+    const [theirs, ours] = [
+      pathOnHost(from[setting], from.layout?.root),
+      pathOnHost(to[setting], to.layout?.root),
+    ];
+    return to.detect?.includes(setting) ? rest : rest.replaceAll(theirs, () => ours);
+  }, text);
+
+/**
+ * Returns the new text of the target's unit, or of its drop-in or systemd target `path`. The text stays as it is if
+ * the two units are the same in `part`. Returns null if the source has no such file.
+ */
+export const copiedUnitFileText = (
+  copy: ConfigCopy,
+  path: string | null,
+  part: 'all' | 'launch',
+): string | null => {
+  const { theirs, ours, rules } = copy;
+  const file =
+    path === null ? { name: theirs.unitFile.path, content: theirs.unitFile.content } : sourceFile(copy, path);
+  if (!file?.content) return null;
+  const own = (path === null ? ours.unitFile : findFile(ours, path))?.content?.reveal();
+  if (own !== undefined && haveSameUnit(theirs, ours, rules.isOwn, part)) return own;
+  return withConfiguredPaths(copyUnitText(file.content.reveal(), file.name, theirs, ours, rules), copy);
+};

@@ -1,0 +1,295 @@
+import { mostCommon } from '../../../base/majority.ts';
+import { clean } from '../../../base/text/clean.ts';
+import { listNames } from '../../../base/text/formatting.ts';
+import { findFile } from '../../../cluster/host-layout.ts';
+import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
+import { copyEnvironmentFile, sharedSettings } from '../../../host/files/environment-edit.ts';
+import { parseEnvironmentFile } from '../../../host/files/environment-file.ts';
+import type { FileDiff, WrittenFile } from '../../../host/files/file-diff.ts';
+import { asSetting, isHostSpecificListener } from '../../../host/files/host-specific-settings.ts';
+import { redactSettingName } from '../../../host/files/redaction.ts';
+import type { FileState } from '../../../host/host-facts.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { launchPeers, passedVariables } from '../../../host/startup/startup.ts';
+import { mentions } from '../../../host/startup/startup-settings.ts';
+import { parseLaunchOptions } from '../../../weave/launch-arguments.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  inconclusive,
+  mergeIssues,
+  predictable,
+  readsHosts,
+  warn,
+} from '../check.ts';
+import {
+  addressAndHostname,
+  checkHostFacts,
+  hostCheck,
+  lookUpHost,
+  readableHosts,
+  resolvePeerList,
+  toRuleContext,
+  unreadableHostIssue,
+} from '../host-lookup.ts';
+import { whyNotEditable } from '../membership/peer-lists.ts';
+import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
+
+/** Returns the settings in a host's environment file that should be the same on all hosts. */
+export const sharedFileSettings = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>
+  sharedSettings(lookUpHost(context, id).facts?.file.content?.reveal() ?? '');
+
+/** Checks that the source host has an environment file and a unit that can be copied. */
+export const sourceHasFiles = (from: HostAddress): Check =>
+  hostCheck(from, 'reference', `${from} has the files to copy`, ({ file, unitFile }) => {
+    if (file.state === 'unreadable') return inconclusive(`${file.path} on ${from} can't be read.`);
+    if (file.state === 'missing') return `${from} has no ${file.path}. Choose another host.`;
+    if (file.obstacle !== null) return `${file.path} on ${from} ${file.obstacle}. Correct it there first.`;
+    return unitFile.content === null
+      ? `${from} has no weave unit that can be read. Choose another host.`
+      : null;
+  });
+
+/**
+ * Checks that PEERS on the source names all members and nobody else. All hosts get this list, so it must neither drop
+ * a peer nor bring back a removed one.
+ */
+export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAddress[]): Check =>
+  hostCheck(from, 'strangers', `PEERS on ${from} names all peers, and nobody else`, ({ file }, context) => {
+    const listed = resolvePeerList(context, file.peers ?? []);
+    const lacks = members.filter((id) => id !== from && !listed.includes(id));
+    const extra = listed.filter((host) => !members.includes(host));
+    const wrong = [
+      ...(lacks.length === 0 ? [] : [`lacks ${listNames(lacks)}`]),
+      ...(extra.length === 0 ? [] : [`names ${listNames(extra)}, which is no peer`]),
+    ];
+    // `peersComeFromFile` reports that no host has a full list.
+    if (hasNoFullList(toRuleContext(context), members)) return null;
+    return wrong.length === 0
+      ? null
+      : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;
+  });
+
+/**
+ * Checks that the file `path` can be written on the host `id`, and that the environment file of the host `from` can be
+ * copied. `from` is null if nothing is copied. An empty `from` means that the source is unknown, and so is the result.
+ */
+export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
+  readsHosts(
+    from ? [id, from] : [id],
+    predictable(
+      check('new-file', `The file on ${id} can be written`, (context) => {
+        if (from === '') return inconclusive('Which host to copy from is not known.');
+        return checkHostFacts(context, id, (facts) => {
+          const own = findFile(facts, path);
+          if (own === undefined) return inconclusive(`${path} on ${id} was not read. Open the plan again.`);
+          const source = from === null ? null : lookUpHost(context, from);
+          if (source !== null && source.facts === null) return unreadableHostIssue(source);
+          const file = source?.facts?.file;
+          if (file?.state === 'missing') return `${from} has no ${file.path} to copy.`;
+          // The source is only read, and the target is replaced, whatever it holds.
+          return mergeIssues([
+            file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
+            whyNotEditable(id, { ...own, obstacle: null }),
+          ]);
+        });
+      }),
+    ),
+  );
+
+/**
+ * Returns a check that warns if a file copied from the host `from` has content that its diff hides, such as secrets, or
+ * runs other programs as root. A person must then accept that content.
+ */
+export const warnOfHiddenContent = (
+  from: HostAddress,
+  diff: (context: CheckContext) => FileDiff | null,
+): Check =>
+  predictable(
+    check('hidden', `All that comes from ${from} is shown`, (context) => {
+      const { hidden = [], runs = [], named } = diff(context) ?? {};
+      if (hidden.length + runs.length === 0) return null;
+      const sentences = [
+        ...(hidden.length === 0 ? [] : [`Copied from ${from} and not shown: ${hidden.join(', ')}.`]),
+        ...(runs.length === 0
+          ? []
+          : [`These settings decide which programs run as root. Copied from ${from}: ${runs.join(', ')}.`]),
+      ];
+      return { ...warn(sentences.join(' ')), about: named };
+    }),
+  );
+
+/** Returns the names of the settings in an environment file that make weave listen on an address of its own host. */
+const hostSpecificListeners = (text = ''): readonly string[] =>
+  parseEnvironmentFile(text)
+    .entries.flatMap((entry) => [entry, ...parseLaunchOptions(entry.value).map(asSetting)])
+    .filter(isHostSpecificListener)
+    .map(({ name }) => name);
+
+type CopyLookup = (context: CheckContext) => ConfigCopy | null;
+type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
+
+/**
+ * Checks that a copied environment file leaves the target its own name and address, and doesn't give it those of the
+ * source. Two peers that start with the same name break the mesh.
+ */
+export const keepsOwnIdentity = (
+  getCopy: CopyLookup,
+  id: HostAddress,
+  path: string,
+  written: WrittenFileLookup,
+): Check =>
+  predictable(
+    check('stays-itself', `${id} keeps its own name and address`, (context) => {
+      const copy = getCopy(context);
+      if (copy === null) return null;
+      const {
+        rules,
+        from: { address: from },
+      } = copy;
+      const content = findFile(copy.ours, path)?.content?.reveal() ?? '';
+      const text = written(context)?.text.reveal();
+      const kept = copyEnvironmentFile(text ?? '', content, { ...rules, derive: ({ value }) => value });
+      if (kept === null || (text !== undefined && kept !== text))
+        return `${path} on ${id} can't keep its own name or address. Edit it by hand.`;
+      const [before, after] = [sharedSettings(content, rules), sharedSettings(text ?? '', rules)];
+      const others = membersExcept(context, from, id).map(({ facts }) =>
+        sharedSettings(facts.file.content?.reveal() ?? '', rules),
+      );
+      const own = (
+        a: typeof before,
+        b: typeof before,
+        host: HostAddress,
+        other: HostAddress,
+        file = '',
+      ): string =>
+        [...a]
+          .filter(([name, value]) => b.get(name) !== value && !others.some((one) => one.get(name) === value))
+          .filter(
+            ([, value]) =>
+              SETS_NAME.test(value) ||
+              (mentions(value, addressAndHostname(context, host)) &&
+                !mentions(value, addressAndHostname(context, other))),
+          )
+          .map(([name]) => clean(redactSettingName(name, passedVariables(copy.theirs), file), 80))
+          .join(', ');
+      const [takes, loses] = [
+        own(after, before, from, id, sourceFile(copy, path)?.content?.reveal()),
+        own(before, after, id, from, content),
+      ];
+      if (takes !== '')
+        return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
+      if (loses !== '')
+        return `The file on ${id} has its own name or address in ${loses}. Edit the file by hand.`;
+      const lacks = hostSpecificListeners(sourceFile(copy, path)?.content?.reveal()).filter(
+        (name) => !hostSpecificListeners(text).includes(name),
+      );
+      return lacks.length === 0
+        ? null
+        : warn(
+            `Not copied: ${lacks.join(', ')}, with the address of ${from}. If ${id} needs its own, set it in ${path} first.`,
+          );
+    }),
+  );
+
+/** Matches a `--name` or `--nickname` option. */
+const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
+
+const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
+
+/**
+ * Whether writing this file would put a secret into the file `own`, which every user on its host can read. A setting that
+ * `own` has already doesn't count, unless it is copied from a `source` that is private.
+ */
+export const exposesSecret = (
+  { diff }: WrittenFile,
+  own: FileState | undefined,
+  source?: FileState,
+): boolean =>
+  own !== undefined &&
+  isWorldReadable(own) &&
+  diff.hidden.some((name) => (source && !isWorldReadable(source)) || own.settings[name] === undefined);
+
+/** Checks that the file `path` on the host now has the content that the diff showed. */
+export const fileWritten = (id: HostAddress, path: string, written: WrittenFileLookup): Check =>
+  predictable(
+    hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, (_, context) => {
+      const left = written(context)?.diff.lines.length;
+      if (left === undefined) return inconclusive(`What ${path} on ${id} should be is not known.`);
+      return left === 0 ? null : `${path} on ${id} is not what it should be.`;
+    }),
+  );
+
+/** Checks that all readable hosts have the same environment file, byte for byte, except for host-specific settings. */
+export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
+  predictable(
+    check('same-files', 'Every host has the same environment file', (context) => {
+      const read = readableHosts(context, ids).filter((id) => lookUpHost(context, id).facts !== null);
+      const texts = read.map((id) =>
+        copyEnvironmentFile(lookUpHost(context, id).facts?.file.content?.reveal() ?? '', ''),
+      );
+      const usual = mostCommon(texts);
+      const odd = read.filter((_, at) => texts[at] !== usual);
+      return odd.length === 0
+        ? null
+        : `The environment file on ${listNames(odd)} differs from the others. Make them the same by hand.`;
+    }),
+  );
+
+/**
+ * Returns the host whose environment file has the most shared settings, or null if no host has a file. A new
+ * cluster copies that file to all hosts.
+ */
+export const hostWithMostSettings = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+): HostAddress | null =>
+  readableHosts(context, ids)
+    .filter((id) => lookUpHost(context, id).facts?.file.state === 'there')
+    .toSorted((a, b) => sharedFileSettings(context, b).size - sharedFileSettings(context, a).size)[0] ?? null;
+
+/** Checks that every environment file can be replaced by the one with the most settings, without losing or changing any. */
+export const noSettingLost = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
+    ids,
+    check('files-fit', 'No setting in the files gets lost', (context) => {
+      const from = hostWithMostSettings(context, ids);
+      const kept = from === null ? new Map() : sharedFileSettings(context, from);
+      return mergeIssues(
+        readableHosts(context, ids).map((id) =>
+          checkHostFacts(context, id, ({ file }) => {
+            const odd = [...sharedFileSettings(context, id)].filter(
+              ([name, value]) => kept.get(name) !== value,
+            );
+            return odd.length === 0
+              ? whyNotEditable(id, file)
+              : `${file.path} on ${id} sets ${odd.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
+          }),
+        ),
+      );
+    }),
+  );
+
+/**
+ * Returns a check that warns if PEERS on a readable host names a host outside `ids`, because the new list drops that
+ * entry.
+ */
+export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
+    ids,
+    check('strangers', 'PEERS names nobody else', (context) =>
+      mergeIssues(
+        readableHosts(context, ids).map((host) => {
+          const others = resolvePeerList(context, launchPeers(lookUpHost(context, host).facts) ?? []).filter(
+            (entry) => !ids.includes(entry),
+          );
+          return others.length === 0
+            ? null
+            : warn(
+                `PEERS on ${host} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
+              );
+        }),
+      ),
+    ),
+  );

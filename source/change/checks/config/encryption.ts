@@ -1,0 +1,103 @@
+import { mostCommon } from '../../../base/majority.ts';
+import { namesWithVerb } from '../../../base/text/formatting.ts';
+import { passwordInUseRule } from '../../../cluster/rules/password-rules.ts';
+import { failedResults } from '../../../cluster/rules/rule.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { analyzeStartup } from '../../../host/startup/startup.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  readsHosts,
+  warn,
+} from '../check.ts';
+import { lookUpHost, toRuleContext } from '../host-lookup.ts';
+import { answeringPeerReports } from '../reports.ts';
+
+/** Whether weave will encrypt after its next start; null if that is not known. */
+const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => {
+  const { facts } = lookUpHost(context, id);
+  const password =
+    facts?.file.state === 'missing' && !facts.setup ? null : facts && analyzeStartup(facts).password;
+  return password && password.value !== '';
+};
+
+/** Whether most of these peers encrypt their traffic now. Null if that is not known. */
+const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): boolean | null =>
+  mostCommon(answeringPeerReports(context, ids).map(({ report }) => report.encryption));
+
+/**
+ * Checks that the files of `from`, which all hosts get, leave encryption as the running peers have it. Turning it off
+ * blocks, and turning it on or another password warns. Peers that encrypt refuse those that don't.
+ */
+export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
+  readsHosts(
+    [from],
+    check('encryption-kept', 'The new settings fit the encryption of the running peers', (context) => {
+      const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
+      if (now && later) {
+        const isNew = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
+        return isNew
+          ? warn(
+              `All hosts get a WEAVE_PASSWORD that weave on ${from} doesn't use yet. Afterwards, run weave-console restart --together.`,
+            )
+          : null;
+      }
+      if (now === null || later === null || now === later) return null;
+      return now
+        ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: weave-console password --off.`
+        : warn(
+            'The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. Afterwards, run weave-console restart --together.',
+          );
+    }),
+  );
+
+/** Returns the password mismatch that would keep a weave with the files of `id` from linking with the others, if any. */
+const passwordIssue = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): CheckIssue => {
+  const [theirs, ours] = [majorityEncrypts(context, others), willEncrypt(context, id)];
+  if (others.length === 0) return null;
+  if (theirs === null) return inconclusive('Whether the other peers encrypt is not known.');
+  if (ours === null) return null;
+  const advice = 'Correct the file first. If all files are right, run weave-console restart --together.';
+  if (ours !== theirs)
+    return `The file on ${id} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
+  // Digests can only be compared if one salt made them: that of the session's polling.
+  const polled = (one: HostAddress) => {
+    const reading = lookUpHost(context, one).state?.reading;
+    return reading?.kind === 'facts' ? reading.facts : null;
+  };
+  const own = polled(id);
+  const file = (own && analyzeStartup(own).password?.digest) ?? null;
+  const apart = others.filter((other) => {
+    const running = polled(other)?.file.runningPasswordDigest ?? null;
+    return ours && file !== null && running !== null && running !== file;
+  });
+  return apart.length === 0
+    ? null
+    : `The file on ${id} has another password than ${namesWithVerb(apart, 'runs', 'run')} with. ${advice}`;
+};
+
+/** Checks that a peer that restarts alone comes back with the password that the other peers still run with. */
+export const restartsWithSamePassword = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  readsHosts(
+    [id],
+    check(`encrypts:${id}`, `${id} comes back with the password of the others`, (context) =>
+      passwordIssue(context, id, others),
+    ),
+  );
+
+/** Checks that a new host, which gets the files of `from`, gets the password that the members run with. */
+export const copyHasClusterPassword = (
+  from: (context: CheckContext) => HostAddress | null,
+  members: readonly HostAddress[],
+): Check =>
+  check('copy-encrypts', 'The new host gets the password that the peers run with', (context) => {
+    const source = from(context);
+    return source === null ? null : passwordIssue(context, source, members);
+  });

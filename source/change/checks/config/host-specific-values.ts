@@ -1,0 +1,130 @@
+import { clean } from '../../../base/text/clean.ts';
+import { ADMIN_UNIT_DIR, correspondingPath, findFile } from '../../../cluster/host-layout.ts';
+import {
+  isHostSpecific,
+  isHostSpecificListener,
+  type Setting,
+} from '../../../host/files/host-specific-settings.ts';
+import { redactSettingName } from '../../../host/files/redaction.ts';
+import { displayPath, formatLocation } from '../../../host/files/unit-directives.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { withEnvironmentFile, withSystemdFile, withUnitFile } from '../../../host/predicted-facts.ts';
+import { settingsInUnit } from '../../../host/startup/copy-unit.ts';
+import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
+import {
+  EXPOSE,
+  findVariableUse,
+  hostSpecificSettings,
+  settingsOfHost,
+} from '../../../host/startup/startup-settings.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  mergeIssues,
+  readsHosts,
+  warn,
+} from '../check.ts';
+import {
+  type ConfigCopy,
+  copiedEnvironmentText,
+  copiedUnitFileText,
+  prepareConfigCopy,
+} from './config-copy.ts';
+
+/** Returns the facts that the target will have once all of its new files are written. */
+const predictFactsAfterCopy = (copy: ConfigCopy, part: 'all' | 'launch'): HostFacts => {
+  const { to, ours } = copy;
+  const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
+  let facts = ours;
+  for (const path of [to.environmentFile, ...environmentFiles]) {
+    const text = copiedEnvironmentText(copy, path, null);
+    if (text !== null) facts = withEnvironmentFile(facts, findFile(ours, path)?.name ?? path, text);
+  }
+  const unit = copiedUnitFileText(copy, null, part);
+  if (unit !== null) facts = withUnitFile(facts, `${ADMIN_UNIT_DIR}/${to.unit}`, unit);
+  for (const path of unitFiles) {
+    const text = copiedUnitFileText(copy, path, part);
+    if (text !== null) facts = withSystemdFile(facts, findFile(ours, path)?.name ?? path, text);
+  }
+  return facts;
+};
+
+/** Returns the issue for a host-specific setting that the source has and the target lacks. Null if that is harmless. */
+const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => {
+  const { from, to, theirs } = copy;
+  const { variables, options } = analyzeStartup(theirs);
+  const name = clean(
+    redactSettingName(
+      setting.name,
+      passedVariables(theirs),
+      variables.get(setting.name)?.file?.content?.reveal(),
+    ),
+    80,
+  );
+  const holder = options.find(({ option }) => `--${option}` === setting.name)?.holder;
+  const file = variables.get(holder ?? setting.name)?.file;
+  const place = settingsInUnit(theirs).find((one) => one.name === setting.name)?.directive;
+  const isNeeded =
+    findVariableUse(theirs, setting.name) !== undefined ||
+    !(isHostSpecific(setting) || name.startsWith(EXPOSE));
+  const id = to.address;
+  if (file) {
+    const path = file === theirs.file ? to.environmentFile : correspondingPath(file.name, from, to);
+    const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
+    const line = name === setting.name ? written : `that line of ${from.address}`;
+    // `keepsOwnIdentity` warns of the settings that are not required.
+    return isNeeded
+      ? `${name} differs on every host, and ${id} has none. Write ${line} with its own value into ${displayPath(path)} on ${id}: this change keeps it.`
+      : null;
+  }
+  if (!place) return null;
+  const where = `${name} in ${formatLocation(place)} on ${from.address}`;
+  if (isNeeded)
+    return `${where} differs on every host, and ${id} has none. Copy that file to ${id} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
+  return name.startsWith(EXPOSE) || isHostSpecificListener(setting) || name === '--host'
+    ? warn(
+        `${where} has an address of that host, so ${id} gets the unit without it. If ${id} needs its own, add it there afterwards.`,
+      )
+    : null;
+};
+
+/**
+ * Checks that a host that gets the files of `from` has its own value for each host-specific setting, and loses none.
+ * `part` says how much of its unit must match the source's for the unit to be kept.
+ */
+export const hasHostSpecificValues = (
+  from: (context: CheckContext) => HostAddress | null,
+  to: HostConfig,
+  part: 'all' | 'launch',
+): Check =>
+  readsHosts(
+    [to.address],
+    check('own-values', `${to.address} has all values that differ from host to host`, (context) => {
+      const copy = prepareConfigCopy(context, from(context) ?? '', to);
+      if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
+      const { theirs, ours, rules } = copy;
+      const facts = predictFactsAfterCopy(copy, part);
+      const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
+      const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
+      // An option that takes its value from a variable is reported under the name of that variable.
+      const comesFromVariable = ({ name }: Setting) =>
+        analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
+      return mergeIssues([
+        ...hostSpecificSettings(theirs, rules.isOwn)
+          .filter((one) => !after.get(one.name) && !comesFromVariable(one))
+          .map((one) => missingSettingIssue(copy, one))
+          // A peer that does without it already needs no warning.
+          .filter(
+            (issue) =>
+              typeof issue === 'string' || part === 'launch' || !ours.unitFile.content || before.size === 0,
+          ),
+        ...lost.map(
+          ({ name, directive }) =>
+            `The copy would lose ${clean(redactSettingName(name, passedVariables(ours)), 80)} in ${formatLocation(directive)} on ${to.address}. Edit the unit there by hand.`,
+        ),
+      ]);
+    }),
+  );

@@ -1,0 +1,129 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import type { Secret } from '../../../base/text/secret.ts';
+import { containerLaunch } from '../../../cluster/adoption.ts';
+import { hostPart, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import {
+  assignPassword,
+  factsAfterEdit,
+  nextPassword,
+  passwordOptionVariable,
+} from '../../../host/startup/settings-edit.ts';
+import { launchOption } from '../../../host/startup/startup.ts';
+import type { Connection } from '../../../weave/peer-report.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  inconclusive,
+  mandatoryCheck,
+  mergeIssues,
+  readsHosts,
+  readsOn,
+  warn,
+  withReads,
+} from '../check.ts';
+import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+import { checkAllReports } from '../reports.ts';
+
+// Checks for a change of the password. They compare passwords in memory, and never put one into a result.
+
+/** Returns the password that all peers get: null for none, undefined if it is not known yet. */
+export type PasswordLookup = (context: CheckContext) => Secret | null | undefined;
+
+/** Checks that weave on every host would get exactly the wanted password, once its environment files are edited. */
+export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: PasswordLookup): Check =>
+  readsHosts(
+    ids,
+    mandatoryCheck('password-passed', 'Weave takes its password from an environment file', (context) => {
+      const password = wanted(context);
+      const stuck = ids.filter((id) => {
+        const { facts } = lookUpHost(context, id);
+        if (!facts || password === undefined) return false;
+        return nextPassword(factsAfterEdit(facts, assignPassword(password))) !== (password?.reveal() ?? '');
+      });
+      return stuck.length === 0
+        ? null
+        : `Weave on ${listNames(stuck)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
+    }),
+  );
+
+/** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */
+export const warnOfOpenNetwork = (ids: readonly HostAddress[]): Check =>
+  check('stays-closed', 'No peer loses its encryption', (context) =>
+    ids.some((id) => lookUpHost(context, id).report?.encryption)
+      ? warn(
+          'Without a password, anybody who reaches the port of weave can join the network and read its traffic.',
+        )
+      : null,
+  );
+
+/** Warns of units that show the password to other users, and of options that exempt links from encryption. */
+export const warnOfWeakEncryption = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
+    ids,
+    check('password-effective', 'The password stays secret, and covers all links', (context) => {
+      const where = (test: (facts: Parameters<typeof passwordOptionVariable>[0]) => unknown) =>
+        listNames(
+          ids.filter((id) => {
+            const { facts } = lookUpHost(context, id);
+            return facts && test(facts);
+          }),
+        );
+      const [shown, trusting] = [
+        where(passwordOptionVariable),
+        where((facts) => launchOption(facts, 'trusted-subnets')),
+      ];
+      return mergeIssues([
+        shown
+          ? warn(
+              `The unit on ${shown} passes the password by --password, so every user there can see it while weave starts.`,
+            )
+          : null,
+        trusting ? warn(`Links within --trusted-subnets stay unencrypted on ${trusting}.`) : null,
+      ]);
+    }),
+  );
+
+/** Checks that weave runs on every host with the password of its files, byte for byte. */
+export const passwordInUse = (ids: readonly HostAddress[]): Check =>
+  withReads(
+    readsOn(ids, 'launch'),
+    check('password-in-use', 'Weave runs with the password of its files', (context) =>
+      mergeIssues(
+        ids.map((id) =>
+          checkHostFacts(context, id, (facts) => {
+            const [running, next] = [containerLaunch(facts), nextPassword(facts)];
+            if (running === null || next === null)
+              return inconclusive(`The password that weave runs with on ${id} is not known.`);
+            return (running.environment.get('WEAVE_PASSWORD') ?? '') === next
+              ? null
+              : `Weave on ${id} runs with another password than its files have.`;
+          }),
+        ),
+      ),
+    ),
+  );
+
+/** Whether a link should be encrypted, and isn't. A `trusted` subnet that is not an IPv4 range may exempt any link. */
+const lacksEncryption = ({ state, info, address }: Connection, trusted: readonly string[]): boolean =>
+  state === 'established' &&
+  !info.startsWith('encrypted') &&
+  !trusted.some((subnet) => !isIpv4Range(subnet) || rangesOverlap(hostPart(address), subnet));
+
+/** Checks that encryption is on, or off, on all peers. If it is on, each link outside of --trusted-subnets must be encrypted. */
+export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Check =>
+  check('links-encrypted', isOn ? 'The links are encrypted' : 'Encryption is off', (context) =>
+    checkAllReports(context, ids, (reports) => {
+      const wrong = reports.filter(({ id, report }) => {
+        const trusted = launchOption(lookUpHost(context, id).facts, 'trusted-subnets')?.match(/[^,]+/g) ?? [];
+        return (
+          report.encryption !== isOn ||
+          (isOn && report.connections.some((one) => lacksEncryption(one, trusted)))
+        );
+      });
+      return wrong.length === 0
+        ? null
+        : `Weave on ${listNames(wrong)} ${isOn ? 'has links that are not encrypted' : 'still encrypts'}.`;
+    }),
+  );

@@ -1,0 +1,176 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import { containerLaunch } from '../../../cluster/adoption.ts';
+import { portSuffix } from '../../../host/address.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
+import { BY_SCRIPT, FROM_VARIABLE } from '../../../host/startup/container-launch.ts';
+import { pendingSettings } from '../../../host/startup/pending-settings.ts';
+import {
+  type Assignments,
+  assignVariables,
+  factsAfterEdit,
+  nextPassword,
+} from '../../../host/startup/settings-edit.ts';
+import { analyzeStartup, launchOption, launchPeers, passedVariables } from '../../../host/startup/startup.ts';
+import { nearestSetting, weaveSettings } from '../../../weave/settings.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  inconclusive,
+  mandatoryCheck,
+  mergeIssues,
+  readsHosts,
+  readsOn,
+  warn,
+  withReads,
+} from '../check.ts';
+import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+
+// Checks for a change of variables in the environment files.
+
+/** The launch options that must not change through a variable of the site, such as OPTIONS, each with what to do instead. */
+const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
+  'ipalloc-range': 'Weave would delete its address data. Create a new cluster instead.',
+  iprange: 'Weave would delete its address data. Create a new cluster instead.',
+  name: 'A peer under another name loses its addresses.',
+  nickname: 'Every peer needs a name of its own.',
+  ...Object.fromEntries(
+    Object.entries(FROM_VARIABLE).flatMap(([option, name]) =>
+      weaveSettings.get(name)?.rollout === 'restart'
+        ? []
+        : [[option, `That needs more than a restart. Set ${name} instead.`]],
+    ),
+  ),
+};
+
+const optionOf = (name: string) =>
+  Object.keys(FROM_VARIABLE).find((option) => FROM_VARIABLE[option] === name);
+
+/** Returns why these values can't be set on a host, as text that follows "On HOST, "; undefined if they can. */
+const findObstacle = (facts: HostFacts, values: Assignments): string | undefined => {
+  const [before, after] = [withSecretsRevealed(facts), factsAfterEdit(facts, assignVariables(values))];
+  if (after === null || facts.file.state !== 'there')
+    return "the environment file is missing or can't be read. Sync the config first.";
+  if (values.has(facts.file.variable) || `${launchPeers(before)}` !== `${launchPeers(after)}`)
+    return 'this changes the list of peers. Use weave-console add, remove or replace.';
+  if (nextPassword(before) !== nextPassword(after))
+    return 'this changes the password. Use weave-console password.';
+  const { variables, options } = analyzeStartup(after);
+  for (const [name, value] of values) {
+    if ((variables.get(name)?.value ?? null) !== value)
+      return `the unit sets ${name} itself. Take it out of the unit by hand first.`;
+    const own = options.findLast(({ option }) => option === optionOf(name));
+    if (own && own.valueFrom !== name)
+      return `weave is launched with --${own.option}, which wins over ${name}. Take that option out by hand first.`;
+  }
+  const changed = Object.keys(GUARDED_OPTIONS).find(
+    (option) =>
+      launchOption(before, option) !== launchOption(after, option) &&
+      !values.has(FROM_VARIABLE[option] ?? ''),
+  );
+  if (changed) return `this changes --${changed}. ${GUARDED_OPTIONS[changed]}`;
+  const port = values.has('WEAVE_PORT') ? `:${values.get('WEAVE_PORT') ?? BY_SCRIPT.port}` : null;
+  const fixed = port && launchPeers(after)?.find((entry) => ![port, ''].includes(portSuffix(entry)));
+  return fixed ? `PEERS names a port, as in ${fixed}. Take the ports out of PEERS by hand first.` : undefined;
+};
+
+/** Checks that the new values would reach weave on every host, and would change nothing that needs another kind of change. */
+export const valuesReachWeave = (ids: readonly HostAddress[], values: Assignments): Check =>
+  readsHosts(
+    ids,
+    mandatoryCheck('values-passed', 'The new values reach weave, and change nothing else', (context) => {
+      const byObstacle = Map.groupBy(ids, (id) => {
+        const { facts } = lookUpHost(context, id);
+        return facts && findObstacle(facts, values);
+      });
+      return mergeIssues(
+        [...byObstacle].map(([why, hosts]) => (why ? `On ${listNames(hosts)}, ${why}` : null)),
+      );
+    }),
+  );
+
+/** The largest MTU whose packets fit into jumbo frames of 9000 bytes, with the 84 bytes that fast datapath may add. */
+const JUMBO_MTU = 8916;
+
+/** Warns of variables that neither weave nor any unit reads, of a new port that a firewall may block, and of too large an MTU. */
+export const warnOfDoubtfulValues = (ids: readonly HostAddress[], values: Assignments): Check =>
+  readsHosts(
+    ids,
+    check('names-known', 'Weave or its unit reads these variables', (context) => {
+      const all = ids.flatMap((id) => lookUpHost(context, id).facts ?? []);
+      const isUsed = (name: string) =>
+        all.some(
+          (facts) =>
+            passedVariables(facts).names.includes(name) ||
+            (values.get(name) === null && analyzeStartup(facts).variables.has(name)),
+        );
+      const [port, mtu] = [Number(values.get('WEAVE_PORT')), Number(values.get('WEAVE_MTU'))];
+      return mergeIssues([
+        ...[...values.keys()].map((name) => {
+          if (weaveSettings.has(name) || isUsed(name)) return null;
+          const nearest = nearestSetting(name);
+          return warn(
+            `Neither weave nor its unit reads ${name}.${nearest ? ` Did you mean ${nearest}? Then cancel, and correct the name.` : ''}`,
+          );
+        }),
+        port
+          ? warn(`The firewalls between the hosts must let ${port}/tcp and ${port}-${port + 1}/udp through.`)
+          : null,
+        mtu > JUMBO_MTU
+          ? warn(
+              `An MTU of ${mtu} is too large even for jumbo frames, which allow ${JUMBO_MTU}. Weave would use sleeve, not its fast datapath.`,
+            )
+          : null,
+      ]);
+    }),
+  );
+
+/** Whether the running weave has this value; null if its container doesn't show that variable, or was not read. */
+const runsWith = (facts: HostFacts, name: string, value: string | null): boolean | null => {
+  const [running, { shownAs, takes } = { shownAs: undefined, takes: undefined }] = [
+    containerLaunch(facts),
+    weaveSettings.get(name),
+  ];
+  if (running === null || shownAs === undefined) return null;
+  const usual = BY_SCRIPT[optionOf(name) ?? ''] ?? '';
+  const own = (shownAs === 'variable' ? running.environment.get(name) : running.variables[name]) || usual;
+  return takes === 'switch' ? (own !== '') === (value !== null) : own === (value || usual);
+};
+
+/** Whether a host needs nothing: its files have the values, and its running weave is known to have them, too. */
+export const hasValuesInUse = (context: CheckContext, id: HostAddress, values: Assignments): boolean => {
+  const { facts, report } = lookUpHost(context, id);
+  if (!facts || !report) return false;
+  const { variables } = analyzeStartup(withSecretsRevealed(facts));
+  return [...values].every(
+    ([name, value]) => (variables.get(name)?.value ?? null) === value && runsWith(facts, name, value),
+  );
+};
+
+/**
+ * Checks that the running weave has the new values. A variable that its container doesn't show is proved by the launch options
+ * that the unit makes of it, if any.
+ */
+export const valuesInUse = (ids: readonly HostAddress[], values: Assignments): Check =>
+  withReads(
+    readsOn(ids, 'launch'),
+    check('values-in-use', `Weave on ${listNames(ids)} runs with the new settings`, (context) =>
+      mergeIssues(
+        ids.map((id) =>
+          checkHostFacts(context, id, (facts) => {
+            if (containerLaunch(facts) === null)
+              return inconclusive(`What weave runs with on ${id} is not known.`);
+            const old = [
+              ...[...values].flatMap(([name, value]) => (runsWith(facts, name, value) === false ? name : [])),
+              ...pendingSettings(facts).map(({ name }) => name),
+            ];
+            return old.length === 0
+              ? null
+              : `Weave on ${id} doesn't run with the ${listNames([...new Set(old)])} of its files.`;
+          }),
+        ),
+      ),
+    ),
+  );

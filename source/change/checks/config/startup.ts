@@ -1,0 +1,224 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import { containerLaunch } from '../../../cluster/adoption.ts';
+import { lastKnownRange } from '../../../cluster/cluster-view.ts';
+import { pathOnHost } from '../../../cluster/host-layout.ts';
+import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
+import { isSameRange } from '../../../host/address.ts';
+import { matchesFilePattern } from '../../../host/files/environment-paths.ts';
+import { displayPath, formatLocation } from '../../../host/files/unit-directives.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
+import {
+  adoptionObstacle,
+  manualFixObstacle,
+  NO_FULL_LIST,
+} from '../../../host/startup/peer-list-obstacles.ts';
+import { DEFAULT_RANGE } from '../../../host/startup/start-obstacles.ts';
+import {
+  analyzeStartup,
+  environmentFiles,
+  launchOption,
+  launchVariable,
+} from '../../../host/startup/startup.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mergeIssues,
+  predictable,
+  readsHosts,
+  readsOn,
+  warn,
+  withReads,
+} from '../check.ts';
+import { hostCheck, lookUpHost, readableHosts, toRuleContext } from '../host-lookup.ts';
+import { obstaclesToIssues } from '../service/start.ts';
+
+// Checks of the way in which a host starts weave.
+
+const factsOfReadableHosts = (context: CheckContext, ids: readonly HostAddress[]) =>
+  readableHosts(context, ids).flatMap((id) => {
+    const { facts } = lookUpHost(context, id);
+    return facts ? { id, facts } : [];
+  });
+
+/**
+ * Checks that each readable host takes its peers from an environment file, which changes that edit PEERS need. Unless
+ * `isComplete` is false, it also fails if no host lists all peers.
+ */
+export const peersComeFromFile = (ids: readonly HostAddress[], { isComplete = true } = {}): Check => ({
+  precedesLookAhead: true,
+  reads: readsOn(ids),
+  ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
+    const obstacles = factsOfReadableHosts(context, ids).map(
+      ({ id, facts }) => [id, manualFixObstacle(facts) ?? adoptionObstacle(facts)] as const,
+    );
+    const isShort =
+      isComplete &&
+      hasNoFullList(
+        toRuleContext(context),
+        context.view.peers.map(({ id }) => id),
+      );
+    return (
+      mergeIssues(obstaclesToIssues(obstacles)) ??
+      (isShort ? `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}` : null)
+    );
+  }),
+});
+
+/** Checks that no readable host starts weave in a way that this program can't analyse, and a person must fix first. */
+export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
+    ids,
+    check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
+      mergeIssues(
+        obstaclesToIssues(
+          factsOfReadableHosts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)]),
+        ),
+      ),
+    ),
+  );
+
+/** Checks that a restart by the unit is harmless. It warns if a unit runs `weave reset`, or if its peers are unclear. */
+export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
+    ids,
+    check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
+      const sentences = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
+        const { resets, list } = analyzeStartup(facts);
+        const reset = `${resets && formatLocation(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
+        const unclear =
+          list.kind === 'unclear' &&
+          `${formatLocation(list.place)} on HOSTS ${list.why}, so the next start can't be checked.`;
+        return [resets && reset, unclear].flatMap((text) => (text ? { id, text } : []));
+      });
+      return mergeIssues(
+        [...Map.groupBy(sentences, ({ text }) => text)].map(([text, same]) =>
+          warn(text.replace('HOSTS', () => listNames(same))),
+        ),
+      );
+    }),
+  );
+
+/** Returns why the unit would not get the peers from the host's environment file, or null if nothing prevents that. */
+const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): CheckIssue => {
+  const { list, files } = analyzeStartup(facts);
+  const { setup, file } = facts;
+  const missing = setup?.patterns.find(
+    ({ path, optional }) =>
+      !optional &&
+      !matchesFilePattern(path, file.name) &&
+      !environmentFiles(facts).some(
+        ({ name, state }) => state !== 'missing' && matchesFilePattern(path, name),
+      ),
+  );
+  if (missing)
+    return `The unit of ${id} needs ${displayPath(missing.path)}, which is not there. Correct it first.`;
+  if (list.kind !== 'file') return null;
+  if (list.file !== file)
+    return `The unit of ${id} takes ${list.variable} from ${displayPath(list.file.name)}, not ${displayPath(file.name)}. Correct it first.`;
+  return files.includes(file)
+    ? null
+    : `The unit of ${id} doesn't read ${displayPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
+};
+
+/**
+ * Checks that the host's unit reads its environment file, without which weave would start with no peers. The files on
+ * disk are checked, too, because they count after a reboot, whatever systemd has loaded now.
+ */
+export const unitReadsPeerList = (id: HostAddress): Check =>
+  predictable(
+    hostCheck(id, 'unit-reads-list', `The unit of ${id} reads its environment file`, (facts) => {
+      const { unit, unitFile, setup } = facts;
+      if (unit.known && unit.value.load === 'not-found') return null;
+      if (!setup?.directives && unitFile.content === null)
+        return inconclusive(`The unit file on ${id} can't be read.`);
+      const why = whyPeerListNotRead(id, facts);
+      if (!unitFile.unread) return why;
+      return typeof why === 'string'
+        ? `${why} Then run systemctl daemon-reload.`
+        : whyPeerListNotRead(id, withSecretsRevealed(facts));
+    }),
+  );
+
+/**
+ * Checks that the host `id` has the programs, files and units that the unit of `from` uses, because no change installs
+ * them. The paths for which `isReplaced` returns true are not required.
+ */
+export const hasUnitDependencies = (
+  from: (context: CheckContext) => HostAddress | null,
+  id: HostAddress,
+  isReplaced: (path: string) => boolean,
+): Check =>
+  hostCheck(id, 'unit-needs', `${id} has all that the unit runs`, ({ setup }, context) => {
+    const source = from(context);
+    const theirs = lookUpHost(context, source ?? '').facts?.setup;
+    const lacks = [...(theirs?.has ?? [])].flatMap(([name, isThere]) =>
+      isThere && setup?.has.get(name) === false && !isReplaced(pathOnHost(name, theirs?.root)) ? name : [],
+    );
+    return lacks.length === 0
+      ? null
+      : `The unit of ${source} needs ${lacks.join(' and ')}, which ${id} doesn't have. Install the same there first.`;
+  });
+
+/**
+ * Checks that the files of `from` give a new host the IP range that the peers run with. Otherwise it can't link with
+ * them.
+ */
+export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress | null): Check =>
+  check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (context) => {
+    const source = from(context);
+    const { facts } = lookUpHost(context, source ?? '');
+    const running = lastKnownRange(context.view);
+    if (!facts?.setup?.directives || running === null || analyzeStartup(facts).list.kind !== 'file')
+      return null;
+    const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
+    return isSameRange(next, running) || !/^[\d./]+$/.test(next)
+      ? null
+      : `The unit of ${source} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
+  });
+
+/** Returns the settings that decide a peer's identity and whether it can link with the others. */
+const essentialSettings = (
+  option: (name: string) => string | null | undefined,
+  port: string | null | undefined,
+  password = '',
+) => ({
+  'IP range': option('ipalloc-range') ?? DEFAULT_RANGE,
+  port: option('port') ?? port ?? '6783',
+  'peer name': option('name') ?? '',
+  password,
+});
+
+/** Checks that the unit would start weave with the IP range, port, peer name and password that it runs with now. */
+export const unitMatchesRunningWeave = (id: HostAddress): Check =>
+  withReads(
+    readsOn([id], 'launch'),
+    predictable(
+      hostCheck(id, 'same-launch', `The unit of ${id} starts weave as it runs now`, (read) => {
+        const [facts, running] = [withSecretsRevealed(read), containerLaunch(read)];
+        const { password, list } = analyzeStartup(facts);
+        if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
+          return null;
+        const next = essentialSettings(
+          (name) => launchOption(facts, name),
+          launchVariable(facts, 'WEAVE_PORT'),
+          password.value,
+        );
+        const now = essentialSettings(
+          (name) => running.options.findLast(({ option }) => option === name)?.value,
+          running.variables.WEAVE_PORT,
+          running.environment.get('WEAVE_PASSWORD'),
+        );
+        const others = Object.entries(next).flatMap(([name, value]) =>
+          now[name as keyof typeof now] === value ? [] : name,
+        );
+        return others.length === 0
+          ? null
+          : `Weave on ${id} runs with another ${others.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
+      }),
+    ),
+  );

@@ -1,0 +1,226 @@
+import { clean } from '../../../base/text/clean.ts';
+import { ADMIN_UNIT_DIR, pathOnHost } from '../../../cluster/host-layout.ts';
+import { unitRule } from '../../../cluster/rules/consistency-rules.ts';
+import { matchesFilePattern, parseEnvironmentPaths } from '../../../host/files/environment-paths.ts';
+import type { FileDiff } from '../../../host/files/file-diff.ts';
+import { redactSettingName } from '../../../host/files/redaction.ts';
+import { displayPath } from '../../../host/files/unit-directives.ts';
+import { redactUnit } from '../../../host/files/unit-redaction.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
+import { haveSameUnit, settingsInUnit } from '../../../host/startup/copy-unit.ts';
+import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
+import { mentions, settingsOfHost } from '../../../host/startup/startup-settings.ts';
+import { hasPlainUnitPaths, unitName, unitText } from '../../../remote/unit.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  combineChecks,
+  inconclusive,
+  mergeIssues,
+  predictable,
+  readsHosts,
+  warn,
+} from '../check.ts';
+import {
+  addressAndHostname,
+  checkHostFacts,
+  hostCheck,
+  lookUpHost,
+  readableHosts,
+  toRuleContext,
+  unreadableHostIssue,
+} from '../host-lookup.ts';
+import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service.ts';
+import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';
+import { unitReadsPeerList } from './startup.ts';
+
+/**
+ * Checks the weave units that the new `hosts` already have. A masked unit blocks. A unit that will be kept warns if it
+ * differs from the others. A unit that launches weave differently from the `members` passes, because it will be
+ * replaced.
+ */
+export const existingUnitsUsable = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  readsHosts(
+    [...members, ...hosts],
+    check('unit', 'The weave unit can be used as it is', (context) => {
+      const fresh = readableHosts(context, hosts);
+      if (fresh.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''));
+      const hasUnit = (id: HostAddress) =>
+        (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
+      const there = [...readableHosts(context, members), ...fresh].filter(hasUnit);
+      const results = unitRule.check(toRuleContext(context), there);
+      // Hosts that join a running cluster get the unit of its peers instead.
+      const someGetStandard = members.length === 0 && fresh.some((id) => !there.includes(id));
+      const [peer] = members.length > 0 ? membersExcept(context) : [];
+      return mergeIssues(
+        fresh.map((id) =>
+          checkUnitFacts(context, id, ({ load, enabled }) => {
+            if (load === 'not-found') return null;
+            if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
+            const { facts, state } = lookUpHost(context, id);
+            const isReplaced =
+              peer &&
+              facts &&
+              !state?.peer.siteUnit &&
+              !haveSameUnit(peer.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
+            const isStandard =
+              state !== null &&
+              !facts?.setup?.dropIns.length &&
+              facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
+            const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
+            const isAlone = there.length === 1 && members.length > 0;
+            return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
+              ? null
+              : warn(
+                  `The unit file on ${id} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
+                );
+          }),
+        ),
+      );
+    }),
+  );
+
+/**
+ * Checks that a copy can replace the host's unit: it is not masked, and has no drop-in that the source lacks, because
+ * a copy deletes none. A drop-in with only host-specific settings may stay.
+ */
+export const unitReplaceable = (
+  getCopy: (context: CheckContext) => ConfigCopy | null,
+  { address: id, layout }: HostConfig,
+): Check =>
+  predictable(
+    unitCheck(
+      id,
+      'unit-replaceable',
+      `The unit file on ${id} can be replaced`,
+      ({ load, enabled }, context) => {
+        const copy = getCopy(context);
+        if (load === 'masked' || enabled.startsWith('masked')) return maskedUnitMessage(id);
+        if (load === 'not-found' || copy === null) return null;
+        const { ours, rules, from } = copy;
+        if (ours.unitFile.content === null) return inconclusive(`The unit file on ${id} can't be read.`);
+        const extra = settingsInUnit(ours).find((one) => {
+          const path = pathOnHost(one.directive.path, ours.setup?.root);
+          return (
+            path.startsWith(`${ADMIN_UNIT_DIR}/`) &&
+            path.endsWith('.conf') &&
+            !layout?.unitFiles.includes(path) &&
+            !rules.isOwn(one)
+          );
+        });
+        return extra === undefined
+          ? null
+          : `${id} has the drop-in ${displayPath(extra.directive.path)}, and ${from.address} doesn't. Make these the same by hand.`;
+      },
+    ),
+  );
+
+/** Checks that the unit to be written for a host without one has valid paths and reads the environment file. */
+export const newUnitWorks = (host: HostConfig): Check =>
+  readsHosts(
+    [host.address],
+    check('plain-paths', `The unit works on ${host.address}`, (context) => {
+      if (!hasPlainUnitPaths(host))
+        return `A path in the config of ${host.address} can't stand in a unit file.`;
+      const text = unitText(host);
+      const files = parseEnvironmentPaths(
+        text,
+        unitName(host.unit),
+        lookUpHost(context, host.address).facts?.hostname ?? '',
+      );
+      return text.includes(host.environmentFile) ||
+        files.some(({ path }) => matchesFilePattern(path, host.environmentFile))
+        ? null
+        : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
+    }),
+  );
+
+/** Checks that the unit that each new host has, or will get, reads the environment file. The pre-check uses it. */
+export const unitsReadEnvironmentFile = (hosts: readonly HostConfig[]): Check =>
+  readsHosts(
+    hosts.map(({ address }) => address),
+    combineChecks('units-work', 'The weave unit reads the environment file', (context) =>
+      hosts.flatMap((host) => {
+        const load = lookUpHost(context, host.address).unit?.load;
+        return load === 'loaded'
+          ? unitReadsPeerList(host.address)
+          : load === 'not-found'
+            ? newUnitWorks(host)
+            : [];
+      }),
+    ),
+  );
+
+/** Checks that the unit copied to `id` doesn't name the source host, except in lines that other members have, too. */
+export const copiedUnitIsPortable = (
+  from: HostAddress,
+  id: HostAddress,
+  text: (context: CheckContext) => string | undefined,
+): Check =>
+  predictable(
+    hostCheck(from, 'unit-fits', `The unit file works on ${id}`, (_, context) => {
+      const others = membersExcept(context, from, id).map(({ facts }) => analyzeStartup(facts).directives);
+      const isShared = (line: string) =>
+        others.some((all) => all.some(({ value }) => value !== '' && line.trim().endsWith(value)));
+      const own = redactUnit(text(context) ?? '').find(
+        ({ text: line, sets }) =>
+          sets !== null &&
+          mentions(line, addressAndHostname(context, from)) &&
+          !mentions(line, addressAndHostname(context, id)) &&
+          !isShared(line),
+      );
+      return own === undefined
+        ? null
+        : `The unit of ${from} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${id} by hand.`;
+    }),
+  );
+
+/** Checks that the unit file on the host is as the diff showed it, and that systemd has loaded it. */
+export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => FileDiff | null): Check =>
+  predictable(
+    hostCheck(
+      id,
+      'unit-alike',
+      `The unit file on ${id} is as it was shown`,
+      ({ unit, unitFile }, context) => {
+        if (!unit.known || unit.value.load !== 'loaded')
+          return `${id} has no weave unit that systemd can load.`;
+        const left = diff(context)?.lines.length;
+        if (left === undefined) return inconclusive(`The unit file on ${id} can't be compared.`);
+        if (left > 0) return `The unit file on ${id} is not what it should be.`;
+        return unitFile.unread === false ? null : `systemd on ${id} has not read the new unit file yet.`;
+      },
+    ),
+  );
+
+/**
+ * Checks that the host gives weave the same options and variables as `from` does, except for host-specific ones and
+ * `--no-restart`.
+ */
+export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
+  predictable(
+    hostCheck(id, 'same-launch', `${id} launches weave as ${from} does`, (target, context) =>
+      checkHostFacts(context, from, (source) => {
+        const [theirs, ours] = [
+          settingsOfHost(withSecretsRevealed(source)),
+          settingsOfHost(withSecretsRevealed(target)),
+        ];
+        const passed = [source, target].flatMap((facts) => [
+          ...analyzeStartup(withSecretsRevealed(facts)).variables.keys(),
+        ]);
+        const isOwn = hostSpecificTestFor(context);
+        const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
+          (name) =>
+            (name.startsWith('--') || passed.includes(name)) &&
+            name !== '--no-restart' &&
+            theirs.get(name) !== ours.get(name) &&
+            ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
+        );
+        return others.length === 0
+          ? null
+          : `${id} would launch weave with another ${others.map((name) => clean(redactSettingName(name, passedVariables(source)), 80)).join(', ')} than ${from}. Correct its unit first.`;
+      }),
+    ),
+  );

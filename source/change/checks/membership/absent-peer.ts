@@ -1,0 +1,24 @@
+import { findMoves } from '../../../cluster/members/moves.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { unitName } from '../../../remote/unit.ts';
+import { block, type CheckContext, type CheckIssue, withCommands } from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
+
+// What a check advises about a peer that it needs, and that is not there.
+
+/** Returns the sentence that a host has moved, if it seems so. Nobody must then be told to remove it as dead. */
+export const describeMove = ({ view }: CheckContext, id: HostAddress): string | null => {
+  const move = findMoves(view).find(({ host }) => host === id);
+  return move ? `${id} can't be reached, and seems to have moved to ${move.to}.` : null;
+};
+
+/**
+ * Returns a result that blocks until a stopped weave is started, and says how. In a plan that is another change, with all its
+ * checks. Once this change holds the lock, it can only be done by hand.
+ */
+export const startFirst = (context: CheckContext, id: HostAddress, because: string): CheckIssue => {
+  const unit = lookUpHost(context, id).state?.peer.unit ?? 'weave.service';
+  return context.unlocked === undefined
+    ? `${because} Start it first: weave-console restart ${id}.`
+    : withCommands(block(`${because} Start it first.`), id, [`systemctl start ${unitName(unit)}`]);
+};

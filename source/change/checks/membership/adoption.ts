@@ -1,0 +1,219 @@
+import { mostCommon } from '../../../base/majority.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { clean } from '../../../base/text/clean.ts';
+import { type Adoption, type ByHand, planAdoption } from '../../../cluster/adoption.ts';
+import { ADMIN_UNIT_DIR } from '../../../cluster/host-layout.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../../../cluster/ipam/owners.ts';
+import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { hostPart, isIp } from '../../../host/address.ts';
+import { redactSettingName } from '../../../host/files/redaction.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import {
+  withEnvironmentFile,
+  withSecretsRevealed,
+  withSystemdFile,
+  withUnitFile,
+} from '../../../host/predicted-facts.ts';
+import { compareNumerically } from '../../../host/release.ts';
+import { analyzeStartup, launchOption, launchPeers } from '../../../host/startup/startup.ts';
+import { settingsOfHost } from '../../../host/startup/startup-settings.ts';
+import type { TakeOverOptions } from '../../../remote/take-over.ts';
+import { guideUnit, hasPlainUnitPaths } from '../../../remote/unit.ts';
+import { changeState } from '../../saved-state.ts';
+import { type Check, type CheckContext, check, mergeIssues, readsOn, withReads } from '../check.ts';
+import { hostCheck, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
+import { answeringPeerReports } from '../reports.ts';
+
+// Plans the files that `adopt` writes on each host, and checks whether it can write them.
+
+/** Returns a PEERS entry by which the other peers can reach a host: its usual entry, or else the address of its links. */
+const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
+  const { name } = lookUpHost(context, id);
+  const linked = answeringPeerReports(context, ids).flatMap(({ report }) =>
+    report.connections.flatMap(({ peer, address, state }) =>
+      peer?.name === name && state === 'established' ? hostPart(address) : [],
+    ),
+  );
+  return (isIp(id) && linked.includes(id)) || linked.length === 0
+    ? listEntryFor(context.view, id)
+    : (mostCommon(linked) ?? id);
+};
+
+/**
+ * Returns a sorted PEERS list that names every host once, spelled as in the existing lists. Entries of unknown hosts
+ * are kept, and those of removed hosts are dropped.
+ */
+export const completePeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
+  const entries = [...new Set(ids.flatMap((id) => launchPeers(lookUpHost(context, id).lastFacts) ?? []))];
+  const hosts = resolvePeerList(context, entries);
+  const isRemoved = (host: string) =>
+    !ids.includes(host) && context.view.removed.some(({ address }) => address === host);
+  const listed = entries.filter(
+    (_, at) => hosts.indexOf(hosts[at] ?? '') === at && !isRemoved(hosts[at] ?? ''),
+  );
+  return [
+    ...listed,
+    ...ids.flatMap((id) => (hosts.includes(id) ? [] : reachableEntry(context, id, ids))),
+  ].sort(compareNumerically);
+};
+
+/**
+ * Returns the PEERS list that `adopt` gives a host: the host's own list if that names every other peer and none twice,
+ * or else the complete list that the pre-check saved.
+ */
+export const adoptedPeerList = (context: CheckContext, id: HostAddress): readonly string[] => {
+  const [own, all] = [
+    launchPeers(lookUpHost(context, id).lastFacts) ?? [],
+    changeState.read(context.saved).peerList ?? [],
+  ];
+  const has = resolvePeerList(context, own);
+  const isComplete = resolvePeerList(context, all).every((host) => host === id || has.includes(host));
+  return isComplete && own.length > 0 && new Set(has).size === has.length ? own : all;
+};
+
+/** Returns the name of the variable that most hosts keep their list of peers in. */
+const mostCommonPeerVariable = memoize((context: CheckContext) =>
+  mostCommon(
+    [...context.readings.values()].map((reading) => {
+      const list = reading.kind === 'facts' ? analyzeStartup(reading.facts).list : null;
+      return list && 'variable' in list ? list.variable : null;
+    }),
+  ),
+);
+
+/** The files that `adopt` writes on one host. */
+export type HostAdoption = {
+  /** The new text of the environment file. */
+  readonly environment: string;
+  /** The systemd file to write, if any. `path` is null for the unit file itself. */
+  readonly unit: { readonly path: string | null; readonly text: string } | null;
+  /** The facts that the host will have with these files. */
+  readonly after: HostFacts;
+};
+
+/** Returns the systemd file that an adoption writes: the unit from Weave's guide, an edited file, or none. */
+const adoptedUnitFile = ({ unit }: Adoption, facts: HostFacts, host: HostConfig): HostAdoption['unit'] => {
+  if (unit === 'guide') return { path: null, text: guideUnit(host, facts.setup?.dockerPath ?? undefined) };
+  return unit && { path: unit.name === facts.unitFile.path ? null : unit.name, text: unit.text };
+};
+
+/**
+ * Returns a memoised function that plans the adoption of a host. That function returns the new files, or what must be
+ * done by hand, or null if the host or its environment file was not read.
+ */
+export const hostAdoptionPlanner = (host: HostConfig) =>
+  memoize((context: CheckContext): HostAdoption | ByHand | null => {
+    const read = lookUpHost(context, host.address).facts;
+    if (read === null || read.file.state === 'unreadable') return null;
+    const facts = withSecretsRevealed(read);
+    const adoption = planAdoption(
+      facts,
+      adoptedPeerList(context, host.address),
+      mostCommonPeerVariable(context),
+    );
+    if ('byHand' in adoption) return adoption;
+    if (adoption.unit === 'guide' && !hasPlainUnitPaths({ ...host, siteUnit: null }))
+      return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };
+    const unit = adoptedUnitFile(adoption, facts, host);
+    const withFile = withEnvironmentFile(facts, facts.file.name, adoption.environment);
+    const after = !unit
+      ? withFile
+      : unit.path === null
+        ? withUnitFile(withFile, `${ADMIN_UNIT_DIR}/${host.unit}`, unit.text)
+        : withSystemdFile(withFile, unit.path, unit.text);
+    return { environment: adoption.environment, unit, after };
+  });
+
+type AdoptionPlanner = ReturnType<typeof hostAdoptionPlanner>;
+
+/** Returns the planned files of an adoption, or null if the host was not read or must be changed by hand. */
+export const automaticAdoption = (adoption: ReturnType<AdoptionPlanner>): HostAdoption | null =>
+  adoption && 'after' in adoption ? adoption : null;
+
+/** Returns the options and variables that weave is launched with, except for its peers and `--no-restart`. */
+const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
+  const { variables } = analyzeStartup(facts);
+  const all = [...settingsOfHost(facts)];
+  return new Map(
+    all.filter(([name, value]) =>
+      name.startsWith('--') ? name !== '--no-restart' : variables.has(name) && !/PEER/.test(name) && value,
+    ),
+  );
+};
+
+const whyNotAdoptable = (context: CheckContext, id: HostAddress, planner: AdoptionPlanner): string | null => {
+  const [{ facts }, adoption] = [lookUpHost(context, id), planner(context)];
+  if (facts === null || adoption === null || analyzeStartup(facts).list.kind === 'unclear') return null;
+  if ('byHand' in adoption) return `On ${id}, ${adoption.byHand}.`;
+  const [starter] = facts.setup?.otherStarters ?? [];
+  if (starter !== undefined)
+    return `${starter} on ${id} launches weave, and would compete with a unit. Delete that line first.`;
+  if (analyzeStartup(facts).list.kind === 'no-unit')
+    return facts.scriptVersion.known
+      ? null
+      : `The weave script on ${id} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
+  const [before, after] = [launchSettings(withSecretsRevealed(facts)), launchSettings(adoption.after)];
+  const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
+  return changed.length === 0
+    ? null
+    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(redactSettingName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
+};
+
+/** Checks that each readable host's list of peers can be moved to an environment file without changing other settings. */
+export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlanner>): Check =>
+  withReads(
+    readsOn([...adoptions.keys()], 'launch'),
+    check('adoptable', 'The list of peers can be moved to an environment file', (now) => {
+      const ids = [...adoptions.keys()];
+      const context = { ...now, saved: changeState.write({ peerList: completePeerList(now, ids) }) };
+      return mergeIssues(
+        [...adoptions].map(([id, planner]) =>
+          readableHosts(now, ids).includes(id) ? whyNotAdoptable(context, id, planner) : null,
+        ),
+      );
+    }),
+  );
+
+/** Checks that every linked peer is in the config. Any other peer would be missing from the complete PEERS list. */
+export const allLinkedPeersInConfig = (ids: readonly HostAddress[]): Check =>
+  check('peers-known', 'Every linked peer is in the config', (context) => {
+    const reports = answeringPeerReports(context, ids).map(({ report }) => report);
+    const unknown = findUnknownPeers(reports, new Set(ids.map((id) => lookUpHost(context, id).name))).filter(
+      ({ address }) => address !== null && !ids.includes(address),
+    );
+    return unknown.length === 0
+      ? null
+      : `${unknown.map(describeUnknownPeer).join(', ')} is linked with the peers, and not in the config here. Add it there first.`;
+  });
+
+/**
+ * Returns what must still be done for the unit to manage weave, or null if nothing. `after` are the facts of the host
+ * with its new files.
+ */
+export const pendingTakeOver = (
+  context: CheckContext,
+  id: HostAddress,
+  after: HostFacts,
+): TakeOverOptions | null => {
+  const { unit, container } = lookUpHost(context, id);
+  const { mode } = analyzeStartup(after);
+  const endsDockerRestarts =
+    launchOption(after, 'no-restart') !== null && (container?.restartPolicy || 'no') !== 'no';
+  const start =
+    container?.status === 'running' && unit?.active !== 'active' && mode !== 'ended' ? mode : null;
+  const isEnabled =
+    unit?.enabled === 'enabled' || (after.unit.known && after.unit.value.enabled === 'static');
+  return isEnabled && !endsDockerRestarts && start === null ? null : { endsDockerRestarts, start };
+};
+
+/** Checks that after an adoption the unit runs weave on the host and starts it at boot. */
+export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Check =>
+  withReads(
+    readsOn([id], 'launch'),
+    hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>
+      pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null
+        ? null
+        : `The unit does not control weave on ${id} yet.`,
+    ),
+  );

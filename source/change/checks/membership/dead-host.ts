@@ -1,0 +1,225 @@
+import { namesWithVerb } from '../../../base/text/formatting.ts';
+import type { Millis } from '../../../base/time.ts';
+import { reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
+import { findOldNames } from '../../../cluster/members/old-names.ts';
+import { isIp } from '../../../host/address.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { assessLiveness, type Liveness } from '../../../host/peer-state.ts';
+import { isPeerName } from '../../../remote/weave.ts';
+import { removalState } from '../../saved-state.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mandatoryCheck,
+  readsHosts,
+  unreadResult,
+  warn,
+  wrongChange,
+} from '../check.ts';
+import { acceptedAbsentPeers, lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
+import {
+  findDeadPeerName,
+  findUnidentifiedOwners,
+  formatPeerRef,
+  nameToRemove,
+  peerNameUnused,
+} from './dead-peer-name.ts';
+
+// `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So nearly all of
+// these checks are mandatory.
+
+/** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
+const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: string): CheckIssue => {
+  if (life.state === 'unknown') return inconclusive(life.why);
+  if (life.state === 'unread') return unreadResult(`${id} was not checked yet.`);
+  return life.state === 'alive' ? ifAlive : null;
+};
+
+/** Returns the command with which a person stops and disables weave on the host. */
+const disableUnitCommand = (context: CheckContext, id: HostAddress): string =>
+  `systemctl disable --now ${lookUpHost(context, id).lastFacts?.setup?.unit ?? lookUpHost(context, id).state?.peer.unit ?? 'weave'}`;
+
+/** Whether rmpeer may have begun. Its executor records that in the tombstone first. */
+const mayHaveRunRmpeer = (context: CheckContext): boolean => {
+  const { peerName: name, executor: on = null } = removalState.read(context.saved);
+  if (on === null) return false;
+  const marks = lookUpHost(context, on).facts?.reclaimed;
+  return !marks?.known || marks.value.some((mark) => mark.name === name && mark.begun);
+};
+
+/** Returns what to do about a host that turns out to be alive. While our lock is held, no other change can start. */
+const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
+  if (context.unlocked === undefined) return `To remove a live peer: weave-console remove ${id}.`;
+  const goOn = `To go on, stop it there: ${disableUnitCommand(context, id)}.`;
+  return mayHaveRunRmpeer(context)
+    ? goOn
+    : `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
+};
+
+/** Checks that neither weave's report nor the host's facts show that weave runs there. */
+const hostShowsNoLife = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
+      const { report, silence, state } = lookUpHost(context, id);
+      const old = findOldNames(context.view).find(({ successor }) => successor === id);
+      if (old)
+        return `Weave on ${id} is running. To remove its old name: weave-console remove-dead ${old.name}.`;
+      const advice = adviceIfAlive(context, id);
+      if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
+        return wrongChange(`Weave on ${id} answers, so it is alive. ${advice}`);
+      if (silence === null) return noAnswerIssue(context, id);
+      return livenessIssue(
+        id,
+        assessLiveness(lookUpHost(context, id)),
+        `Weave still runs on ${id}. ${advice}`,
+      );
+    }),
+  );
+
+/** Whether the host refuses SSH connections. Unless a firewall does that, the host is on, and weave may run there. */
+export const refusesSsh = (context: CheckContext, id: HostAddress): boolean =>
+  lookUpHost(context, id).problem?.kind === 'refused';
+
+const onlyIfStopped = 'Accept only if you switched it off, or saw on its own screen that weave is stopped.';
+
+/** Checks that the supposedly dead host does not refuse SSH, which would suggest that it is switched on. */
+export const warnIfSshRefused = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    check('refused', `${id} does not refuse SSH`, (context) =>
+      refusesSsh(context, id)
+        ? warn(`${id} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`)
+        : null,
+    ),
+  );
+
+/**
+ * Returns a check that warns if the supposedly dead host refuses SSH now but did not at the pre-check, because somebody
+ * may have switched it on since.
+ */
+export const warnIfTurnedOn = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    check('turned-on', `${id} was not turned on since the first check`, (context) =>
+      refusesSsh(context, id) && !removalState.read(context.saved).refusedSsh?.includes(id)
+        ? warn(`${id} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
+        : null,
+    ),
+  );
+
+/** Checks that no other peer sees the supposedly dead host, or an unidentified peer that may be that host. */
+export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('unseen', `No other peer sees ${id}`, (context) =>
+    checkAvailableReports(context, others, (reports) => {
+      const found = findDeadPeerName(context, id, others);
+      // A peer without addresses is never a missing owner, so only an unidentified peer in the mesh shows that it lives.
+      // Links identify a host only by its IP.
+      const members = others.map((one) => weavePeerName(context, one));
+      const stranger = reports
+        .flatMap(({ report }) => report.peers)
+        .find(({ name }) => !members.includes(name));
+      if (stranger && !(found.kind === 'known' && (found.sure || isIp(id))))
+        return `The others see ${formatPeerRef(stranger)}, which may be ${id}. If so, it is alive: fix SSH first.`;
+      if (found.kind !== 'known') return null;
+      const { name } = found.ref;
+      const twin = reports.find(({ report }) => report.name === name);
+      if (twin) return `${twin.id} itself has the peer name ${name}, so it is alive.`;
+      const seeing = reportsSeeingPeer(reports, name);
+      return seeing.length === 0
+        ? null
+        : `${namesWithVerb(seeing, 'still sees', 'still see')} ${id}: it is alive, or has only just died. Wait a minute.`;
+    }),
+  );
+
+/** Checks that each other peer answers, with one check for each. One that doesn't must be as dead as the removed host. */
+const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
+  others.map((one) =>
+    readsHosts(
+      [one],
+      mandatoryCheck(`told:${one}`, `${one} answers`, (context) => {
+        if (lookUpHost(context, one).silence === null) return noAnswerIssue(context, one);
+        const reports = answeringPeerReports(context, [id, ...others]);
+        const name = weavePeerName(context, one);
+        const known = [id, ...others].map((member) => weavePeerName(context, member));
+        // If its name is unknown, any peer that is not a member here may be it.
+        const seeing =
+          name !== null
+            ? reportsSeeingPeer(reports, name)
+            : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
+        const life = livenessIssue(
+          one,
+          assessLiveness(lookUpHost(context, one), seeing.length > 0),
+          `${one} is alive but doesn't answer: it may still see ${id}. Fix it first.`,
+        );
+        return life !== null || acceptedAbsentPeers(context).includes(one)
+          ? life
+          : warn(
+              `${one} doesn't answer either. If it is alive and cut off together with ${id}, both hand out the same addresses. Accept only if it is stopped.`,
+            );
+      }),
+    ),
+  );
+
+/**
+ * Returns a check that warns if an unidentified owner of addresses is unreachable besides the dead peer `id`. That owner
+ * may be alive, and cut off together with `id`.
+ */
+export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
+    const dead = nameToRemove(context, id, others);
+    const missing = findUnidentifiedOwners(context, others, id).filter(({ name }) => name !== dead);
+    return missing.length === 0
+      ? null
+      : warn(
+          `${namesWithVerb(missing.map(formatPeerRef), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
+        );
+  });
+
+/** How long a person's confirmation that a host is dead stays valid. */
+const maxConfirmationAge: Millis = 30 * 60_000;
+
+/**
+ * Returns a check that warns unless a person confirmed the host's death at `step`, in this session and in the last 30
+ * minutes. It passes while the change is only planned, and if the host can be read over SSH, unless it `isReinstalled`: a
+ * new installation shows nothing of the former one.
+ */
+export const deathRecentlyConfirmed = (
+  step: { readonly id: string },
+  id: HostAddress,
+  isReinstalled = false,
+): Check =>
+  mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
+    const at = context.doneByHand?.get(step.id);
+    if (context.doneByHand === undefined || (!isReinstalled && lookUpHost(context, id).facts !== null))
+      return null;
+    return at !== undefined && context.now - at <= maxConfirmationAge
+      ? null
+      : warn(`Too much time has passed since somebody confirmed that ${id} is dead. Check it once more.`);
+  });
+
+/** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */
+export const deadHostNotBack = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    check('not-back', `Weave does not run on ${id}`, (context) => {
+      const { report, container } = lookUpHost(context, id);
+      return report !== null || container?.status === 'running'
+        ? `${id} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`
+        : null;
+    }),
+  );
+
+/**
+ * Returns the checks that neither the dead host nor any other peer shows that it lives, and that each other peer answers
+ * or seems dead, too. `id` is a host or an old peer name.
+ */
+export const noSignOfLife = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
+  isPeerName(id) ? peerNameUnused(id, others) : hostShowsNoLife(id),
+  noPeerSeesDeadHost(id, others),
+  ...othersAnswerOrAreDead(id, others),
+];

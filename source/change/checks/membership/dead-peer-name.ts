@@ -1,0 +1,132 @@
+import { findUnreachableOwners } from '../../../cluster/ipam/owners.ts';
+import { findOldNames } from '../../../cluster/members/old-names.ts';
+import { isIpv4 } from '../../../host/address.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { isPeerName } from '../../../remote/weave.ts';
+import { type PeerName, type PeerRef, ringEntries } from '../../../weave/peer-report.ts';
+import { removalState } from '../../saved-state.ts';
+import { type Check, type CheckContext, inconclusive, mandatoryCheck, readsHosts, warn } from '../check.ts';
+import { lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { answeringPeerReports, checkAvailableReports } from '../reports.ts';
+
+/**
+ * The result of looking for a dead host's peer name. `none` means that the host owns no addresses. `sure` is false if
+ * the name is a guess: that of the only missing owner.
+ */
+type DeadPeerName =
+  | { readonly kind: 'known'; readonly ref: PeerRef; readonly sure: boolean }
+  | { readonly kind: 'none' }
+  | { readonly kind: 'unknown'; readonly candidates: readonly PeerRef[] };
+
+/** Returns the unreachable owners of addresses whose peer name is not known to belong to `id` or one of `others`. */
+export const findUnidentifiedOwners = (
+  context: CheckContext,
+  others: readonly HostAddress[],
+  id: HostAddress,
+): readonly PeerRef[] => {
+  const members = [...others, id].map((one) => weavePeerName(context, one));
+  return findUnreachableOwners(answeringPeerReports(context, others)).filter(
+    ({ name }) => !members.includes(name),
+  );
+};
+
+/**
+ * Finds the peer name of a dead host, from the saved state or from earlier reports. If the host never answered this
+ * console, it takes the missing owner of addresses that has its host name, or else the only missing owner.
+ */
+export const findDeadPeerName = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): DeadPeerName => {
+  const { peerName: noted, nickname: notedNickname } = removalState.read(context.saved);
+  if (noted !== undefined)
+    return noted === null
+      ? { kind: 'none' }
+      : { kind: 'known', ref: { name: noted, nickname: notedNickname ?? '' }, sure: true };
+  const { nickname: own, state } = lookUpHost(context, id);
+  const name = isPeerName(id) ? id : weavePeerName(context, id);
+  if (name !== null) {
+    const entries = answeringPeerReports(context, others).flatMap(({ report }) => ringEntries(report));
+    const nickname = own || entries.find((entry) => entry.owner === name && entry.nickname)?.nickname || '';
+    return { kind: 'known', ref: { name, nickname }, sure: true };
+  }
+  const candidates = findUnidentifiedOwners(context, others, id);
+  const hostnames = [id, state?.peer.host ?? ''].map((word) =>
+    isIpv4(word) ? word : word.replace(/[.:].*$/, ''),
+  );
+  const [namesake, ...namesakes] = candidates.filter(({ nickname }) => hostnames.includes(nickname));
+  if (namesake !== undefined && namesakes.length === 0) return { kind: 'known', ref: namesake, sure: true };
+  const [only, ...more] = candidates;
+  if (more.length > 0 || others.some((one) => weavePeerName(context, one) === null))
+    return { kind: 'unknown', candidates };
+  return only === undefined ? { kind: 'none' } : { kind: 'known', ref: only, sure: false };
+};
+
+/** Returns the peer name to pass to rmpeer. Returns null if it is unknown, or if no owner of addresses is missing. */
+export const nameToRemove = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): PeerName | null => {
+  const found = findDeadPeerName(context, id, others);
+  return found.kind === 'known' ? found.ref.name : null;
+};
+
+/** Formats a peer name with its nickname: `82:93:65:46:db:ca (h5)`. */
+export const formatPeerRef = ({ name, nickname }: PeerRef): string =>
+  nickname === '' ? name : `${name} (${nickname})`;
+
+/**
+ * Checks that the dead host's peer name is known, because a wrong name may belong to a living peer. Also checks that
+ * no other peer has that name as its nickname, because rmpeer looks for nicknames first.
+ */
+export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('name', `The peer name of ${id} is known`, (context) =>
+    checkAvailableReports(context, others, (reports) => {
+      const found = findDeadPeerName(context, id, others);
+      if (found.kind === 'none')
+        return warn(`${id} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
+      if (found.kind === 'unknown') {
+        const which = found.candidates.map(formatPeerRef).join(', ');
+        return inconclusive(
+          `Which peer name ${id} has is not known${which === '' ? '' : `: one of ${which}`}. Bring back the other missing peers first.`,
+        );
+      }
+      const { ref, sure } = found;
+      if (!isPeerName(ref.name)) return `rmpeer can't take the peer name ${JSON.stringify(ref.name)}.`;
+      const namesake = reports
+        .flatMap(({ report }) => [
+          report,
+          ...report.peers,
+          ...ringEntries(report).map(({ owner, nickname }) => ({ name: owner, nickname })),
+        ])
+        .find(({ name, nickname }) => nickname === ref.name && name !== ref.name);
+      if (namesake)
+        return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. Give it another --nickname first.`;
+      return sure
+        ? null
+        : warn(
+            `${id} never answered this console, so its peer name is a guess: ${formatPeerRef(ref)} is the only missing peer. Accept if no other host of this cluster is off.`,
+          );
+    }),
+  );
+
+/** Checks that no host has this old peer name, not even a stopped one: it would come back with the name in its data. */
+export const peerNameUnused = (name: PeerName, members: readonly HostAddress[]): Check =>
+  readsHosts(
+    members,
+    mandatoryCheck('dead', `No host has the peer name ${name}`, (context) => {
+      if ((removalState.read(context.saved).peerName ?? name) !== name)
+        return `This change was started for a different peer name than ${name}.`;
+      if (!findOldNames(context.view).some((old) => old.name === name))
+        return `${name} is in use, or owns no addresses any more. See the findings.`;
+      const stopped = members.find((id) => {
+        const { name: own, facts } = lookUpHost(context, id);
+        return own === null && facts !== null && facts.leftovers.volume !== false;
+      });
+      return stopped === undefined
+        ? null
+        : inconclusive(`${name} may be ${stopped}. Start weave there, and check again.`);
+    }),
+  );

@@ -1,0 +1,132 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import { findUnreachableOwners, type HostReport } from '../../../cluster/ipam/owners.ts';
+import { selfConnectionAddresses } from '../../../cluster/members/entry-resolver.ts';
+import { isLive } from '../../../cluster/members/moves.ts';
+import { hostPart } from '../../../host/address.ts';
+import type { AddressChange, HostAddress } from '../../../host/inventory.ts';
+import { areLinked, type PeerName, type PeerRef, type PeerReport } from '../../../weave/peer-report.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  checkFactory,
+  inconclusive,
+  mandatory,
+  readsHosts,
+  warn,
+} from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
+import { hostsReachable } from '../hosts.ts';
+import { answeringPeerReports, checkAvailableReports, noAnswerIssue, peerCheck } from '../reports.ts';
+import { hostPeerList } from './peer-lists.ts';
+
+/** A peer that has moved: its entry in the config, its addresses, its former peer name if known, and the other peers. */
+export type MovedPeer = AddressChange & {
+  readonly host: HostAddress;
+  readonly name: PeerName | null;
+  readonly others: readonly HostAddress[];
+};
+
+const label = ({ name, nickname }: PeerRef): string => nickname || name;
+
+/** Returns the peers with which these reports show a link at an IP address. */
+const peersLinkedAt = (reports: readonly HostReport[], address: string): readonly PeerRef[] =>
+  reports.flatMap(({ report }) =>
+    report.connections.flatMap((row) =>
+      isLive(row) && row.peer && hostPart(row.address) === address ? row.peer : [],
+    ),
+  );
+
+/** Returns the random number that a weave got at its start, as a report has it. A clone has the same name, but not this. */
+const incarnation = ({ peers }: PeerReport, name: PeerName) => peers.find((peer) => peer.name === name)?.uid;
+
+/** Creates a check of the moved peer's report. All such checks give the same one reason if there is no report. */
+const movedPeerCheck = checkFactory<HostAddress, PeerReport>(
+  (context, id, run) => {
+    const { report } = lookUpHost(context, id);
+    const reached = hostsReachable([id]).run(context);
+    return reached.level !== 'pass' ? reached : report === null ? noAnswerIssue(context, id) : run(report);
+  },
+  (id) => [id],
+);
+
+/** Returns the doubt about a peer whose former name nobody knows. Its link to itself at the old address removes it. */
+const unknownNameIssue = (
+  context: CheckContext,
+  { host, from }: MovedPeer,
+  own: PeerReport,
+  reports: readonly HostReport[],
+): CheckIssue => {
+  const { state } = lookUpHost(context, host);
+  if (state && selfConnectionAddresses(state).map(hostPart).includes(from)) return null;
+  const lost = findUnreachableOwners(reports).filter(({ size }) => size > 0);
+  return warn(
+    lost.length > 0
+      ? `The old address ${from} may belong to ${listNames(lost.map(label))}, which can't be reached. Accept only if it was that of ${label(own)}.`
+      : `No peer remembers who had the old address ${from}. Accept only if it was ${label(own)}.`,
+  );
+};
+
+/** Checks that the weave at the new address is the peer that has moved, and the very one that the others are linked with. */
+export const isSamePeer = (moved: MovedPeer): Check => {
+  const { host, from, to, name, others } = moved;
+  const there = `The host at the new address ${to}`;
+  return mandatory(
+    movedPeerCheck(host, 'same-peer', 'The same peer answers at the new address', (own, context) => {
+      if (name !== null && own.name !== name)
+        return `${there} is ${label(own)} (${own.name}), and not the peer that has moved (${name}). Check the address.`;
+      if (others.length === 0) return null;
+      return checkAvailableReports(context, others, (reports) => {
+        const isKnown = reports.some(
+          ({ report }) =>
+            areLinked(own, report) && incarnation(report, own.name) === incarnation(own, own.name),
+        );
+        if (!isKnown)
+          return `${there} is ${label(own)}, with which no peer is linked. Check the address. A host that has just moved needs a minute.`;
+        const other = peersLinkedAt(reports, from).find((peer) => peer.name !== own.name);
+        if (other) return `The old address ${from} belongs to ${label(other)}, which is linked from there.`;
+        return name === null ? unknownNameIssue(context, moved, own, reports) : null;
+      });
+    }),
+  );
+};
+
+/** Checks that the new address leads to the peer. If SSH connects to another one, only the links of the others show that. */
+export const hasNewAddress = ({ host, to, others }: MovedPeer): Check =>
+  movedPeerCheck(host, 'new-address', 'The peer has the new address', (own, context) =>
+    lookUpHost(context, host).state?.peer.host === to ||
+    peersLinkedAt(answeringPeerReports(context, others), to).some(({ name }) => name === own.name)
+      ? null
+      : `No link of ${host} comes from the new address ${to}. Check the address.`,
+  );
+
+/** Returns the connection targets of weave on `on` that are the address `from`, with any port. */
+export const targetsAt = (context: CheckContext, on: HostAddress, from: string): readonly string[] =>
+  lookUpHost(context, on).report?.targets.filter((target) => hostPart(target) === from) ?? [];
+
+/** Checks that weave on `on` has the new address among its connection targets. */
+export const dialsNewAddress = (on: HostAddress, { to }: AddressChange): Check =>
+  peerCheck(inconclusive)(on, `dials-new:${on}`, `${on} dials the new address`, (_, context) =>
+    targetsAt(context, on, to).length > 0 ? null : `${on} doesn't dial the new address ${to} yet.`,
+  );
+
+/** Checks that weave on `on` no longer has the old address among its connection targets. */
+export const forgotOldAddress = (on: HostAddress, { from }: AddressChange): Check =>
+  peerCheck(inconclusive)(on, `forgot-old:${on}`, `${on} no longer dials the old address`, (_, context) =>
+    targetsAt(context, on, from).length === 0 ? null : `${on} still dials the old address ${from}.`,
+  );
+
+/** Warns of the peers on which PEERS has, or may have, the old address. */
+export const warnOfOldAddressLeft = (ids: readonly HostAddress[], { from, to }: AddressChange): Check =>
+  readsHosts(
+    ids,
+    check('left-to-do', 'No PEERS has the old address', (context) => {
+      const left = ids.filter((id) => hostPeerList(context, id)?.map(hostPart).includes(from) ?? true);
+      return left.length === 0
+        ? null
+        : warn(
+            `PEERS on ${listNames(left)} may still have the old address. Later, run again: weave-console move ${from} ${to}`,
+          );
+    }),
+  );

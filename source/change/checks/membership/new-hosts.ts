@@ -1,0 +1,195 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import {
+  configuredPeerName,
+  hostSpecificSettings,
+  NEW_MACHINE_ID_COMMANDS,
+} from '../../../host/startup/startup-settings.ts';
+import { isWeaveAddress } from '../../../remote/weave.ts';
+import { hasRing } from '../../../weave/peer-report.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  inconclusive,
+  mandatory,
+  mandatoryCheck,
+  onlyInPlan,
+  warn,
+  withCommands,
+  wrongChange,
+} from '../check.ts';
+import { existingUnitsUsable } from '../config/unit-files.ts';
+import { checkHostFacts, lookUpHost, readableHosts } from '../host-lookup.ts';
+import {
+  checkEachHost,
+  clocksInSync,
+  dockerRuns,
+  hasRootAndTools,
+  hostsReachable,
+  leftoversIssue,
+  titleSubject,
+} from '../hosts.ts';
+import type { PeerEntries } from '../network/network.ts';
+import { peerEntriesResolve, portsOpen } from '../network/network.ts';
+import { answeringPeerReports } from '../reports.ts';
+import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
+
+/** Checks that the new hosts have a weave version that the members run. In a new cluster, all must have the same one. */
+const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  checkEachHost(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
+    const running = answeringPeerReports(context, members).map(({ report }) => report.version);
+    if (members.length > 0 && running.length === 0) return inconclusive('No peer tells its version.');
+    return checkHostFacts(context, id, ({ scriptVersion: own }) => {
+      if (!own.known) return `Weave is not installed on ${id}: ${own.because}.`;
+      const installed = readableHosts(context, hosts).flatMap((one) => {
+        const version = lookUpHost(context, one).lastFacts?.scriptVersion;
+        return version?.known ? version.value : [];
+      });
+      const wanted = running.length > 0 ? running : installed.slice(0, 1);
+      return wanted.includes(own.value)
+        ? null
+        : `${id} has weave ${own.value}, others ${[...new Set(wanted)].join(' and ')}. Install the same version first.`;
+    });
+  });
+
+/** Returns advice about old weave data on a host. It never advises to reset a weave that runs. */
+const resetAdvice = (context: CheckContext, id: HostAddress): string =>
+  lookUpHost(context, id).report === null
+    ? 'If nobody needs it: weave reset --force there.'
+    : 'Weave runs there and uses it.';
+
+/** Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses with it. */
+const noLeftovers = (hosts: readonly HostAddress[]): Check =>
+  checkEachHost(hosts, 'clean', `${titleSubject(hosts)} has nothing of an earlier weave`, (context, id) =>
+    leftoversIssue(context, id, ` ${resetAdvice(context, id)}`),
+  );
+
+/**
+ * Checks that each new host has its own machine id, host-specific settings and host name. Weave derives the peer name
+ * from the machine id, unless it is given one.
+ */
+const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  checkEachHost(
+    hosts,
+    'unique-host',
+    `${titleSubject(hosts)} has a machine id and name of its own`,
+    (context, id) => {
+      const others = readableHosts(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
+      return checkHostFacts(context, id, (facts) => {
+        const { machineId: own, hostname } = facts;
+        for (const other of others) {
+          const theirs = lookUpHost(context, other).lastFacts;
+          const same = hostSpecificSettings(facts).find(
+            (one) =>
+              theirs &&
+              hostSpecificSettings(theirs).some(
+                ({ name, value }) => name === one.name && value === one.value,
+              ),
+          );
+          if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
+          if (configuredPeerName(facts) !== null) continue;
+          if (!own.known) return inconclusive(`The machine id of ${id} is not known: ${own.because}.`);
+          if (!theirs?.machineId.known) return inconclusive(`The machine id of ${other} is not known.`);
+          if (theirs.machineId.value === own.value)
+            return withCommands(
+              block(`${id} is a clone of ${other}: same machine id. Give ${id} a new one first.`),
+              id,
+              NEW_MACHINE_ID_COMMANDS,
+            );
+        }
+        const namesakes = others.filter((other) => {
+          const { report, lastFacts } = lookUpHost(context, other);
+          return (report?.nickname ?? lastFacts?.hostname) === hostname;
+        });
+        return namesakes.length > 0
+          ? warn(`${listNames([...namesakes, id])} have the same host name, ${hostname}.`)
+          : null;
+      });
+    },
+  );
+
+/** Checks that weave runs on none of the hosts yet. */
+export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
+  checkEachHost(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
+    const { report } = lookUpHost(context, id);
+    if (report !== null) {
+      const running = answeringPeerReports(context, ids);
+      return wrongChange(
+        running.some((one) => hasRing(one.report))
+          ? `Weave on ${listNames(running)} belongs to a cluster already. To add a peer to that cluster: weave-console add HOST.`
+          : `Weave runs on ${listNames(running)} already, and has no addresses yet. To finish that cluster: weave-console prime ${running[0]?.id}.`,
+      );
+    }
+    return checkHostFacts(context, id, ({ unit, container }) => {
+      if (!container.known)
+        return inconclusive(`Whether weave runs on ${id} is not known: ${container.because}.`);
+      const isActive = unit.known && ['active', 'activating'].includes(unit.value.active);
+      return container.value.status === 'running' || isActive
+        ? `Weave runs on ${id} already. Stop it first.`
+        : null;
+    });
+  });
+
+/**
+ * Checks that the hosts have no data volume (weavedb) of an earlier weave. With it, weave would start as its former
+ * peer, and the others would adopt its address allocations. A running weave without allocated addresses passes.
+ */
+export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check =>
+  checkEachHost(
+    hosts,
+    'no-ring-data',
+    `${titleSubject(hosts)} has no data of an earlier weave`,
+    (context, id) => {
+      const { report } = lookUpHost(context, id);
+      // A running weave that owns nothing has no old data.
+      if (report !== null && !report.ipam?.entries.length) return null;
+      return checkHostFacts(context, id, ({ leftovers: { volume } }) => {
+        if (volume === null) return inconclusive(`Whether ${id} has old weave data (weavedb) is not known.`);
+        return volume ? `${id} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
+      });
+    },
+  );
+
+/** Checks that each text is an address that weave accepts for a peer. */
+export const addressesValid = (texts: readonly string[]): Check =>
+  mandatoryCheck('plain-address', 'Weave can take the address', () => {
+    const strange = texts.find((text) => !isWeaveAddress(text));
+    return strange === undefined ? null : `Weave can't take the address ${JSON.stringify(strange)}.`;
+  });
+
+/**
+ * Returns a check that warns if the config has only one host, because a host that starts alone makes its own cluster at
+ * once.
+ */
+export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
+  check('alone', 'All peers are in the config', () =>
+    ids.length === 1
+      ? warn(`${listNames(ids)} is the only host in the config. Add the others first, if there are any.`)
+      : null,
+  );
+
+/**
+ * Returns the checks that the new `hosts` are ready for their first start of weave. `members` already run weave,
+ * `template` returns the host whose files are copied, and `entries` says how PEERS will name each host.
+ */
+export const readyForWeave = (
+  hosts: readonly HostAddress[],
+  template: CopySourceLookup,
+  members: readonly HostAddress[],
+  entries: PeerEntries,
+): readonly Check[] => [
+  // Nothing else can be checked without the new host. A new cluster can do without a minority of its hosts.
+  members.length > 0 ? mandatory(hostsReachable(hosts)) : hostsReachable(hosts),
+  onlyInPlan(hasRootAndTools(hosts)),
+  dockerRuns(...hosts),
+  sameVersionInstalled(hosts, members),
+  noLeftovers(hosts),
+  hasUniqueIdentity(hosts, members),
+  ...willStartWithCopy(hosts, template),
+  peerEntriesResolve(hosts, members, entries),
+  clocksInSync([...members, ...hosts]),
+  portsOpen(hosts, members, entries),
+  existingUnitsUsable(hosts, members),
+];

@@ -1,0 +1,233 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import { findFile } from '../../../cluster/host-layout.ts';
+import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import {
+  findUnconfiguredPeers,
+  hasNoFullList,
+  peerListRule,
+} from '../../../cluster/rules/peer-list-rules.ts';
+import { describeProblems, failedResults } from '../../../cluster/rules/rule.ts';
+import { isSameList } from '../../../host/files/environment-edit.ts';
+import type { FileState } from '../../../host/host-facts.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { NO_FULL_LIST } from '../../../host/startup/peer-list-obstacles.ts';
+import { analyzeStartup, launchPeers } from '../../../host/startup/startup.ts';
+import { changeState } from '../../saved-state.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mandatoryCheck,
+  mergeIssues,
+  predictable,
+  readsHosts,
+  warn,
+} from '../check.ts';
+import {
+  acceptedAbsentPeers,
+  checkHostFacts,
+  hostCheck,
+  lookUpHost,
+  presentPeers,
+  readableHosts,
+  resolvePeerList,
+  toRuleContext,
+  whyNotRead,
+} from '../host-lookup.ts';
+
+/** Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is unknown. */
+export const hostPeerList = (context: CheckContext, id: HostAddress): readonly string[] | null =>
+  launchPeers(lookUpHost(context, id).lastFacts);
+
+/**
+ * Returns the first non-empty PEERS list of the hosts `ids` that are not accepted as absent. Without one, returns `ids`.
+ */
+export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
+  presentPeers(context, ids)
+    .map((id) => hostPeerList(context, id))
+    .find((list) => list?.length) ?? ids;
+
+/** Returns the PEERS list for the remaining hosts `ids`: the current list without `removed`, plus any host that it omits. */
+export const peerListWithout = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  removed: HostAddress,
+): readonly string[] => {
+  const list = firstPeerList(context, ids);
+  const hosts = resolvePeerList(context, list);
+  // The list may omit the host that it was read from.
+  const missing = ids.flatMap((id) => (hosts.includes(id) ? [] : listEntryFor(context.view, id)));
+  return [...list.filter((_, at) => hosts[at] !== removed), ...missing];
+};
+
+/**
+ * Checks that PEERS on every member names all peers, and no host that the config lacks. `only` limits the check to one
+ * host. `leaving` is a host that is being removed, which PEERS may list or omit.
+ */
+export const peerListsComplete = (
+  members: readonly HostAddress[],
+  {
+    only = null,
+    leaving = null,
+  }: { readonly only?: HostAddress | null; readonly leaving?: HostAddress | null } = {},
+): Check =>
+  readsHosts(
+    only === null ? members : [only],
+    check(
+      only === null ? 'same-lists' : 'whole-list',
+      `PEERS${only === null ? '' : ` on ${only}`} names all peers`,
+      (context) => {
+        if (members.length === 1 && only !== null) return null;
+        const cluster = toRuleContext(context, leaving);
+        const asked = only === null ? readableHosts(context, members) : [only];
+        const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
+        if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
+        // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
+        if (hasNoFullList(toRuleContext(context), leaving === null ? members : [...members, leaving]))
+          return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+        if (failedResults(results).length > 0)
+          return `${describeProblems(peerListRule, results).join(' ')} ${peerListRule.action}`;
+        const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+        if (open.length > 0) return inconclusive(`PEERS on ${listNames(open)} is not known.`);
+        const { hosts, by } = findUnconfiguredPeers(cluster, members);
+        // A single peer needs no list.
+        if (by === 'peers') return null;
+        if (hosts.length > 0)
+          return `PEERS names ${listNames(hosts)}, which the config here doesn't have. Add it there first.`;
+        // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
+        const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
+        const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
+        return lacking.length === 0 || listed.includes(null)
+          ? null
+          : `PEERS on ${listNames(asked)} lacks ${listNames(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
+      },
+    ),
+  );
+
+/** Checks that PEERS on the host names another peer. Otherwise weave has a quorum of 1 and makes its own cluster at once. */
+export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  readsHosts(
+    [id],
+    predictable(
+      mandatoryCheck('own-list', `PEERS on ${id} names other peers`, (context) => {
+        if (others.length === 0) return null;
+        return checkHostFacts(context, id, (facts) => {
+          const { file } = facts;
+          const { peers, list } = analyzeStartup(facts);
+          // The plan already warns of an unclear list.
+          if (list.kind === 'unclear') return null;
+          if (peers === null) return inconclusive(`${file.path} on ${id} can't be read.`);
+          const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
+          return resolvePeerList(context, peers).some(isOther)
+            ? null
+            : `PEERS on ${id} names no other peer: weave would make a cluster of its own. Correct it first.`;
+        });
+      }),
+    ),
+  );
+
+/** Returns why a file can't be edited, or null if it can. */
+export const whyNotEditable = (
+  id: HostAddress,
+  { path, state, obstacle, writable }: FileState,
+): CheckIssue => {
+  if (state === 'unreadable')
+    return inconclusive(`${path} on ${id} can't be read: this account needs sudo, or it is not a text file.`);
+  if (obstacle !== null) return `${path} on ${id} ${obstacle}. Edit it by hand.`;
+  return writable ? null : `${path} on ${id} can't be written. Is its folder read-only?`;
+};
+
+/** Checks that the host's environment file can be edited, and that it sets PEERS unless the host is the only peer. */
+export const peerListEditable = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    predictable(
+      check(`file:${id}`, `PEERS on ${id} can be edited`, (context) => {
+        const host = lookUpHost(context, id);
+        if (host.facts === null) return `${id} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
+        const { file } = host.facts;
+        const isAlone = context.view.peers.length === 1;
+        return file.state !== 'unreadable' && file.peers === null && !isAlone
+          ? `${file.path} on ${id} sets no ${file.variable}. Sync the config first.`
+          : whyNotEditable(id, file);
+      }),
+    ),
+  );
+
+/**
+ * Checks that PEERS can be edited on all present hosts, for the pre-check. Other checks report the hosts that can't be
+ * read or have no PEERS.
+ */
+export const allPeerListsEditable = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
+    ids,
+    check('files-editable', 'PEERS can be edited on all peers', (context) =>
+      mergeIssues(
+        presentPeers(context, ids).map((id) => {
+          const file = lookUpHost(context, id).facts?.file;
+          return file?.peers ? whyNotEditable(id, file) : null;
+        }),
+      ),
+    ),
+  );
+
+/** Whether two lists name the same peers. It makes no difference to weave whether a list names its own host. */
+const samePeers = (
+  context: CheckContext,
+  id: HostAddress,
+  a: readonly string[],
+  b: readonly string[],
+): boolean => isSameList([id, ...resolvePeerList(context, a)], [id, ...resolvePeerList(context, b)]);
+
+/** Checks that PEERS in the host's environment file names the `wanted` peers, with no entry twice. */
+export const fileListsPeers = (
+  id: HostAddress,
+  wanted: (context: CheckContext) => readonly string[],
+): Check =>
+  predictable(
+    hostCheck(
+      id,
+      `listed:${id}`,
+      `PEERS on ${id} is as it should be`,
+      ({ file: { peers, variable } }, context) => {
+        const list = wanted(context);
+        return peers !== null && new Set(peers).size === peers.length && samePeers(context, id, peers, list)
+          ? null
+          : `${variable} on ${id} is ${peers?.join(' ') || 'not set'}. It should be ${list.join(' ')}.`;
+      },
+    ),
+  );
+
+/** Checks that the environment file of a removed host is no longer at `path`. */
+export const fileRetired = (id: HostAddress, path: string): Check =>
+  hostCheck(id, 'file-retired', `${id} has no PEERS any more`, (facts) => {
+    const state = findFile(facts, path)?.state ?? 'unreadable';
+    if (state === 'missing') return null;
+    return state === 'unreadable'
+      ? inconclusive(`${path} on ${id} can't be read.`)
+      : `${path} on ${id} is still there.`;
+  });
+
+/**
+ * Returns a check that warns if a peer accepted as absent is not known to have the new PEERS. A person must then correct
+ * its file by hand.
+ */
+export const warnOfOutdatedPeerLists = (): Check =>
+  predictable(
+    check('left-to-do', 'Nothing is left to do by hand', (context) => {
+      const open = acceptedAbsentPeers(context).filter(
+        (id) =>
+          !samePeers(
+            context,
+            id,
+            hostPeerList(context, id) ?? [],
+            changeState.read(context.saved).peerList ?? [],
+          ),
+      );
+      return open.length === 0
+        ? null
+        : warn(`Correct PEERS on ${listNames(open)} before weave starts there again.`);
+    }),
+  );

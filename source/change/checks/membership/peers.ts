@@ -1,0 +1,163 @@
+import { majorityOf } from '../../../base/majority.ts';
+import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import type { HostReport } from '../../../cluster/ipam/owners.ts';
+import { leastLinkedPeer } from '../../../cluster/missing-links.ts';
+import { rangeRule, versionRule } from '../../../cluster/rules/consistency-rules.ts';
+import { encryptionRule } from '../../../cluster/rules/password-rules.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { cloneAdvice } from '../../../host/startup/startup-settings.ts';
+import { hasFault, type PeerReport } from '../../../weave/peer-report.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  mandatoryCheck,
+  mergeIssues,
+  pass,
+  readsHosts,
+  warn,
+  withCommands,
+} from '../check.ts';
+import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from '../host-lookup.ts';
+import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from '../reports.ts';
+
+/**
+ * Returns one check per peer, which warns if weave there doesn't answer and its absence is not accepted yet. A person
+ * thus accepts each absence separately. `consequence` returns the sentence that ends the warning.
+ */
+export const warnOfAbsentPeers = (
+  ids: readonly HostAddress[],
+  consequence = (_: CheckContext) => 'Its PEERS must be updated before weave starts there again.',
+): readonly Check[] =>
+  ids.map((id) =>
+    check(`seen:${id}`, `${id} answers`, (context) =>
+      acceptedAbsentPeers(context).includes(id)
+        ? null
+        : noAnswerIssue(context, id, warn, ` ${consequence(context)}`),
+    ),
+  );
+
+/** Checks that weave answers on the host. */
+export const weaveAnswers = (id: HostAddress): Check =>
+  check(`answers:${id}`, `Weave on ${id} answers`, (context) => noAnswerIssue(context, id));
+
+/** Checks that weave answers on every host. Peers that were accepted as absent count only if `strictly` is set. */
+export const allPeersAnswer = (ids: readonly HostAddress[], { strictly = false } = {}): Check =>
+  check(strictly ? 'all-there' : 'all-report', 'Weave answers on every host', (context) =>
+    mergeIssues((strictly ? ids : presentPeers(context, ids)).map((id) => noAnswerIssue(context, id))),
+  );
+
+/**
+ * Returns the checks that the peers agree on the IP range, on encryption and, unless `version` is false, on the weave
+ * version. Different versions only warn.
+ */
+export const sameNetworkSettings = (
+  ids: readonly HostAddress[],
+  { version = true } = {},
+): readonly Check[] => [
+  ...(version ? [checkRule(versionRule, ids, { level: warn })] : []),
+  checkRule(rangeRule, ids),
+  checkRule(encryptionRule, ids),
+];
+
+/** Checks that no two peers share a peer name, which breaks the mesh. A shared host name is only a warning. */
+export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
+  check('names-unique', 'Every peer has a name of its own', (context) => {
+    const reports = answeringPeerReports(context, ids);
+    const twins = (field: 'name' | 'nickname'): readonly HostReport[] => {
+      const values = reports.map(({ report }) => report[field]);
+      const twice = values.find((value, at) => value !== '' && values.indexOf(value) < at);
+      return reports.filter(({ report }) => report[field] === twice);
+    };
+    const clones = twins('name');
+    if (clones.length > 1) {
+      const copy = leastLinkedPeer(
+        context.view,
+        clones.map(({ id }) => id),
+      );
+      const { advice, commands } = cloneAdvice(lookUpHost(context, copy).lastFacts, copy);
+      return withCommands(
+        block(`${listNames(clones)} have the same peer name: one is a clone. ${advice}`),
+        copy,
+        commands,
+      );
+    }
+    const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
+    if (refusing.length > 0)
+      return `${namesWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
+    const [first, ...more] = twins('nickname');
+    return first
+      ? warn(`${listNames([first, ...more])} have the same host name, ${first.report.nickname}.`)
+      : null;
+  });
+
+/** Whether a prime on this peer still waits for a quorum. */
+const waitsForQuorum = ({ ipam }: PeerReport): boolean => ipam?.paxos != null && ipam.entries.length === 0;
+
+/** Checks that no prime waits for a quorum, and warns if containers wait for an address. */
+export const noPendingAllocations = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'nothing-pending', 'Nobody waits for a quorum or for addresses', (reports) => {
+    const voting = reports.filter(({ report }) => waitsForQuorum(report));
+    if (voting.length > 0)
+      return `Prime on ${listNames(voting)} waits for a quorum. Start the missing peers first.`;
+    const waiting = reports.filter(
+      ({ report: { ipam } }) => (ipam?.pendingAllocates ?? 0) + (ipam?.pendingClaims ?? 0) > 0,
+    );
+    return waiting.length === 0 ? null : warn(`Containers on ${listNames(waiting)} wait for an address.`);
+  });
+
+/**
+ * Returns a check that warns if a prime waits for a quorum, because restarting `id` may end that prime. It passes if
+ * weave is stopped on `id`, which may be the missing peer. If no prime waits, it acts as `noPendingAllocations`.
+ */
+export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]): Check => {
+  const strict = noPendingAllocations(ids);
+  return readsHosts(
+    [id],
+    check(strict.id, strict.title, (context) => {
+      if (!answeringPeerReports(context, ids).some(({ report }) => waitsForQuorum(report)))
+        return strict.run(context);
+      return isWeaveStopped(context, id)
+        ? null
+        : warn(`A prime waits for peers. Restarting ${id} may end that prime. If so, run prime again.`);
+    }),
+  );
+};
+
+/**
+ * Checks that the other peers that answer are a majority of the cluster without `id`. It passes if weave is already
+ * stopped on `id`. With one or two peers no majority can remain, so it only warns, provided that any other peer answers.
+ */
+export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  readsHosts(
+    [id],
+    check('majority', `The others are a majority without ${id}`, (context) => {
+      const [there, all] = [answeringPeerReports(context, others).length, others.length + 1];
+      if (isWeaveStopped(context, id) || there >= majorityOf(all)) return null;
+      return all <= 2 && there === others.length
+        ? warn(`Without ${id} no majority is left: nothing can be changed until it is back.`)
+        : `${there} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
+    }),
+  );
+
+/** Returns the check, changed so that it passes if none of the other peers is present to report anything. */
+export const unlessOnlyPeer = (others: readonly HostAddress[], one: Check): Check => ({
+  ...one,
+  run: (context) => (presentPeers(context, others).length === 0 ? pass(one.title) : one.run(context)),
+});
+
+/** Checks that the host is not the last peer of the cluster. */
+export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('not-last', `${id} is not the last peer`, () =>
+    others.length > 0 ? null : `${id} is the last peer. To end the cluster, run weave reset there by hand.`,
+  );
+
+/** Checks that most of these peers answer. A host must not join a minority, which may be the cut-off part of a cluster. */
+export const majorityAnswers = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('most-answer', 'Most of the remaining peers answer', (context) => {
+    const { length } = answeringPeerReports(context, ids);
+    return length >= majorityOf(ids.length)
+      ? null
+      : `${length} of the ${ids.length} remaining peers answer, which is too few to add a host. Remove the dead peers first.`;
+  });

@@ -1,0 +1,198 @@
+import { majorityOf } from '../../../base/majority.ts';
+import { listNames } from '../../../base/text/formatting.ts';
+import { groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
+import { hasStaleRing, isProvenConflict } from '../../../cluster/ipam/ring-conflicts.ts';
+import { hasStaleData } from '../../../cluster/members/removed-peers.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { countOwnedAddresses, ringEntries } from '../../../weave/peer-report.ts';
+import { describeRingDisagreement, sameRing } from '../addresses/addresses.ts';
+import { maxReportedAddressCount } from '../addresses/addresses-at-restart.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mandatoryCheck,
+  warn,
+  wrongChange,
+} from '../check.ts';
+import { lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { noPartition } from '../network/links.ts';
+import { answeringPeerReports } from '../reports.ts';
+import { startFirst } from './absent-peer.ts';
+import { findUnidentifiedOwners } from './dead-peer-name.ts';
+import { tombstonedNames } from './tombstones.ts';
+
+/** The host whose stale weave data is to be reset. */
+export type ResetTarget = {
+  readonly id: HostAddress;
+  /** The members that stay as they are. */
+  readonly others: readonly HostAddress[];
+  /** Whether the host is a member, which rejoins the others after the reset. Any other host stays out. */
+  readonly member: boolean;
+};
+
+/** Counts the other peers that answer (`there`), and all peers of the cluster, including those that the config lacks. */
+const countResetPeers = (context: CheckContext, { others, member }: ResetTarget) => {
+  const notInConfig = context.view.missingInConfig.count;
+  return {
+    there: answeringPeerReports(context, others).length,
+    all: others.length + (member ? 1 : 0) + notInConfig,
+  };
+};
+
+/** Checks that the host is in no other cluster. It may have joined one while this change was paused. */
+export const inNoOtherCluster = ({ id }: ResetTarget): Check =>
+  mandatoryCheck('other-cluster', `${id} is in no other cluster`, ({ view }) =>
+    view.elsewhere.has(id) ? `${id} is in another cluster. Take it out of this config.` : null,
+  );
+
+/** Checks that the other peers that answer are at least half of the cluster, because the larger side's data must be kept. */
+export const notLargerSide = (stale: ResetTarget): Check =>
+  mandatoryCheck('larger-part', `${stale.id} is not the larger side`, (context) => {
+    const { there, all } = countResetPeers(context, stale);
+    if (there === 0) return `No other peer answers: ${stale.id} may have the only data that is left.`;
+    return 2 * there < all
+      ? `Only ${there} of ${all} other peers answer. Bring back the missing ones first.`
+      : null;
+  });
+
+/**
+ * Checks that the answering peers, without the host to reset, are a majority of the cluster. In a cluster of two this
+ * always fails: a person must know whose data is right, and override the check.
+ */
+export const othersAreMajority = (stale: ResetTarget): Check =>
+  check('majority', 'The others are a majority', (context) => {
+    const { there, all } = countResetPeers(context, stale);
+    return there >= majorityOf(all)
+      ? null
+      : `${there} of ${all} peers are not a majority. Override only if you know that ${stale.id} has the wrong data.`;
+  });
+
+/** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */
+const groupAgreeingPeers = (
+  context: CheckContext,
+  others: readonly HostAddress[],
+): readonly (readonly HostAddress[])[] =>
+  groupByOwnership(answeringPeerReports(context, others)).sides.map((group) => group.map(({ id }) => id));
+
+/** Checks that the other peers agree on who owns which addresses. Otherwise chance would decide whose data the host gets. */
+export const othersAgreeOnRing = (stale: ResetTarget): Check => {
+  const { id, others } = stale;
+  const same = sameRing(others, { byTokens: true });
+  return mandatoryCheck('others-agree', same.title, (context) => {
+    const result = same.run(context);
+    const [most = [], ...rest] = groupAgreeingPeers(context, others);
+    return result.level === 'block' &&
+      rest.length > 0 &&
+      most.length >= majorityOf(countResetPeers(context, stale).all)
+      ? `${result.because} If ${listNames(rest.flat())} is stale, too: stop weave there, and reset it after ${id}.`
+      : result;
+  });
+};
+
+/** Checks that the largest group of other peers that agree on the ring is not partitioned. */
+export const othersConnected = ({ others }: ResetTarget): Check => ({
+  ...noPartition(others),
+  run: (context) => noPartition(groupAgreeingPeers(context, others)[0] ?? others).run(context),
+});
+
+/** Whether the host's data differs permanently from that of the others, and not only because gossip is seconds behind. */
+const differsPermanently = (
+  context: CheckContext,
+  { id, others }: ResetTarget,
+  own: HostReport,
+  theirs: HostReport,
+): boolean => {
+  const refuses = (one: HostReport, other: HostReport) =>
+    one.report.connections.some(
+      ({ fault, peer, address }) =>
+        (fault === 'seeded-apart' || fault === 'ring-conflict') &&
+        (peer === null ? address.startsWith(`${other.id}:`) : peer.name === other.report.name),
+    );
+  return (
+    hasStaleRing(own.report, theirs.report) ||
+    answeringPeerReports(context, others).some((other) => refuses(own, other) || refuses(other, own)) ||
+    others.some((on) => tombstonedNames(context, on, id).includes(own.report.name)) ||
+    hasStaleData(context.view, id) ||
+    context.view.conflicts.some((conflict) => isProvenConflict(conflict) && conflict.peers.includes(id)) ||
+    context.view.faults.some(({ fault, from }) => fault === 'ring-conflict' && from === id)
+  );
+};
+
+/** Returns why a running peer should not be reset, by comparing its report with another peer's. Null if it may be reset. */
+const issueFromOwnReport = (
+  context: CheckContext,
+  stale: ResetTarget,
+  own: HostReport,
+  theirs: HostReport,
+): CheckIssue => {
+  const { id, member } = stale;
+  if (ringEntries(own.report).length === 0)
+    return member ? `${id} has no address data, so there is nothing to reset. See its links instead.` : null;
+  if (groupByOwnership([own, theirs]).sides.length > 1)
+    return differsPermanently(context, stale, own, theirs)
+      ? null
+      : `${describeRingDisagreement(own, theirs)}. That may be temporary: check again in a minute.`;
+  return member || countOwnedAddresses(theirs.report, own.report.name) > 0
+    ? wrongChange(
+        `${id} agrees with the other peers, so its data is not stale. To remove it: weave-console remove ${id}.`,
+      )
+    : null;
+};
+
+/**
+ * Returns how many addresses the others say the host owns. Null if its name is unknown and it may be an unidentified
+ * owner.
+ */
+const addressCountByOthers = (
+  context: CheckContext,
+  { id, others }: ResetTarget,
+  { report }: HostReport,
+): number | null => {
+  const name = weavePeerName(context, id) ?? others.flatMap((on) => tombstonedNames(context, on, id))[0];
+  if (name !== undefined) return countOwnedAddresses(report, name);
+  const share = maxReportedAddressCount(context, id, others);
+  return share === 0 && findUnidentifiedOwners(context, others, id).length > 0 ? null : share;
+};
+
+/** Returns the issue that the host may be one of the unidentified owners of addresses. */
+const possibleOwnerIssue = (context: CheckContext, { id, others, member }: ResetTarget): CheckIssue => {
+  const owners = findUnidentifiedOwners(context, others, id).map(({ name, nickname }) => nickname || name);
+  const words = `${id} may be ${owners.join(' or ')}, which owns addresses.`;
+  return member
+    ? inconclusive(`${words} Start weave there, and check again.`)
+    : warn(`${words} Accept only if it is not.`);
+};
+
+/**
+ * Checks that the host's weave data is stale, so that a reset deletes nothing that the other peers rely on. If weave
+ * there doesn't answer, the check passes only if the others say that the host owns no addresses.
+ */
+export const dataIsStale = (stale: ResetTarget): Check =>
+  mandatoryCheck('minority', `The data of ${stale.id} is stale`, (context) => {
+    const { id, others } = stale;
+    const [other] = answeringPeerReports(context, others);
+    if (other === undefined) return inconclusive('No other peer answers.');
+    const { report } = lookUpHost(context, id);
+    if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
+    const share = addressCountByOthers(context, stale, other);
+    if (share === null) return possibleOwnerIssue(context, stale);
+    return share > 0 ? startFirst(context, id, `${id} is down and owns ${share} addresses.`) : null;
+  });
+
+/**
+ * Checks that the reset leaves no addresses without an owner. A member gets its addresses back by its peer name, but a
+ * host that stays out must own none.
+ */
+export const noAddressesOrphaned = (stale: ResetTarget): Check =>
+  mandatoryCheck('orphans', 'No addresses get lost', (context) => {
+    const [other] = answeringPeerReports(context, stale.others);
+    if (other === undefined) return inconclusive('No other peer answers.');
+    const share = stale.member ? 0 : addressCountByOthers(context, stale, other);
+    if (share === 0) return null;
+    return share === null
+      ? possibleOwnerIssue(context, stale)
+      : `${stale.id} still owns ${share} addresses. Stop weave there, then: weave-console remove-dead ${stale.id}.`;
+  });

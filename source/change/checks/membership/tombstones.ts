@@ -1,0 +1,166 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import { hasRmpeerNeverStarted } from '../../../cluster/members/removed-peers.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import type { Tombstone } from '../../../host/tombstone.ts';
+import type { PeerName } from '../../../weave/peer-report.ts';
+import { removalState } from '../../saved-state.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mandatoryCheck,
+  readsHosts,
+  unreadResult,
+} from '../check.ts';
+import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+import { answeringPeerReports } from '../reports.ts';
+import { nameToRemove } from './dead-peer-name.ts';
+
+// Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back unnoticed.
+
+/** Returns the tombstones that a host keeps, or null if they are unknown. */
+const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
+  const marks = lookUpHost(context, on).facts?.reclaimed;
+  return marks?.known ? marks.value : null;
+};
+
+/** Returns the peer names in the tombstones that the host `on` keeps for this address. */
+export const tombstonedNames = (
+  context: CheckContext,
+  on: HostAddress,
+  address: HostAddress,
+): readonly PeerName[] => [
+  ...new Set(
+    (tombstonesOnHost(context, on) ?? []).flatMap((mark) => (mark.address === address ? mark.name : [])),
+  ),
+];
+
+/** Runs `run` on the tombstones of a host. Returns an unknown result if they can't be read. */
+const checkTombstones = (
+  context: CheckContext,
+  on: HostAddress,
+  run: (marks: readonly Tombstone[]) => CheckIssue,
+): CheckIssue =>
+  checkHostFacts(context, on, ({ reclaimed }) =>
+    reclaimed.known ? run(reclaimed.value) : inconclusive(`The marks on ${on} can't be read.`),
+  );
+
+/** Checks that the host `on` keeps no tombstone for this address. */
+export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
+  readsHosts(
+    [on],
+    check(`unmarked:${on}`, `${on} has no mark of ${address}`, (context) =>
+      checkTombstones(context, on, (marks) =>
+        marks.some((mark) => mark.address === address) ? `${on} still marks ${address} as removed.` : null,
+      ),
+    ),
+  );
+
+/** Checks that the host `on` keeps no tombstone for the peer name that this change has removed. */
+export const removedNameUnmarked = (on: HostAddress): Check =>
+  readsHosts(
+    [on],
+    check(`name-unmarked:${on}`, `${on} has no mark of the peer name`, (context) => {
+      const { peerName } = removalState.read(context.saved);
+      return checkTombstones(context, on, (marks) =>
+        marks.some(({ name }) => name === peerName) ? `${on} still marks ${peerName} as removed.` : null,
+      );
+    }),
+  );
+
+/** Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor of rmpeer. */
+export const tombstoneWritten = (on: HostAddress, run: string): Check =>
+  readsHosts(
+    [on],
+    check(`marked:${on}`, `The peer is marked as removed on ${on}`, (context) => {
+      const { peerName: name, executor = null } = removalState.read(context.saved);
+      if (name === undefined) return inconclusive('The peer name is not known.');
+      if (name === null) return null;
+      return checkTombstones(context, on, (marks) => {
+        const mine = marks.find((mark) => mark.name === name && mark.run === run);
+        if (mine === undefined) return `The peer is not marked as removed on ${on} yet.`;
+        return mine.executor === executor
+          ? null
+          : `According to the mark on ${on}, ${mine.executor ?? 'nobody'} runs rmpeer. It must not run on ${executor ?? 'another host'}.`;
+      });
+    }),
+  );
+
+/** Returns the dead peer's name, all tombstones by host, and the tombstones that other changes wrote for this peer. */
+const findEarlierTombstones = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+  run: string,
+) => {
+  const name = nameToRemove(context, id, others);
+  const marks = new Map(others.map((on) => [on, tombstonesOnHost(context, on) ?? []]));
+  const earlier = [...marks].flatMap(([on, all]) =>
+    all
+      .filter((mark) => mark.run !== run && (mark.name === name || mark.address === id))
+      .map((mark) => ({ on, mark })),
+  );
+  return { name, marks, earlier };
+};
+
+/**
+ * Checks that no other change has removed this peer, because a second rmpeer gives the same addresses to two peers. An
+ * earlier tombstone is harmless if its rmpeer certainly never began.
+ */
+export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
+  readsHosts(
+    others,
+    mandatoryCheck('not-before', `${id} was not removed before`, (context) => {
+      const { marks, earlier } = findEarlierTombstones(context, id, others, run);
+      const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
+      const [first] = begun;
+      if (first) {
+        const same = begun.filter(({ mark }) => mark.run === first.mark.run);
+        return `${listNames(same.map(({ on }) => on))} already marked ${id} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
+      }
+      const open = answeringPeerReports(context, others).filter(
+        (one) => tombstonesOnHost(context, one.id) === null,
+      );
+      const level = open.some((one) => context.readings.has(one.id)) ? inconclusive : unreadResult;
+      return open.length === 0
+        ? null
+        : level(`Whether ${id} was removed before is not known on ${listNames(open)}.`);
+    }),
+  );
+
+/**
+ * Checks that no `weave rmpeer` that an earlier change sent for this peer can still run. The proof is a tombstone of
+ * this change (`run`) on the host that was to run it: it is written under our lock, and only if that rmpeer never began.
+ */
+export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
+  readsHosts(
+    others,
+    mandatoryCheck('earlier-ended', 'No earlier rmpeer can still run', (context) => {
+      const { name, earlier } = findEarlierTombstones(context, id, others, run);
+      const open = earlier
+        .flatMap(({ mark }) => (mark.name === name ? (mark.executor ?? '') : []))
+        .filter(
+          (on) => !tombstonesOnHost(context, on)?.some((mark) => mark.name === name && mark.run === run),
+        );
+      return open.length === 0
+        ? null
+        : `An earlier rmpeer may still run on ${listNames([...new Set(open)])}. Mark the peer there first.`;
+    }),
+  );
+
+/**
+ * Checks that the host was not removed as dead, or has been reset since. With its old data it would take back
+ * addresses that belong to other peers now.
+ */
+export const notRemovedAsDead = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    check('not-reclaimed', `${id} was not removed`, (context) => {
+      const mark = context.view.removed.find(({ address }) => address === id);
+      return mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false
+        ? null
+        : `${id} was removed (${mark.run}), and its addresses belong to others now. Reset it first: weave-console reset ${id}.`;
+    }),
+  );

@@ -1,0 +1,130 @@
+import { formatCount, listNames, plural } from '../../../base/text/formatting.ts';
+import { Secret } from '../../../base/text/secret.ts';
+import type { Container } from '../../../host/containers.ts';
+import { countContainers } from '../../../host/containers.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  mergeIssues,
+  readsOn,
+  warn,
+  withReads,
+} from '../check.ts';
+import { checkHostFacts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
+
+/** How many containers a warning lists by name. */
+const NAMED_CONTAINERS = 5;
+
+const listSome = (names: readonly string[], separator = ' ', total = names.length): string =>
+  `${names.slice(0, NAMED_CONTAINERS).join(separator)}${total > NAMED_CONTAINERS ? ` and ${formatCount(total - NAMED_CONTAINERS)} more` : ''}`;
+
+/** Returns the containers on the weave network of a host; none if that is not known. */
+export const attachedContainers = (context: CheckContext, id: HostAddress): readonly Container[] => {
+  const containers = lookUpHost(context, id).facts?.containers;
+  return containers?.known ? containers.value.attached : [];
+};
+
+/** Returns why a container won't be on the weave network after a reboot of its host; null if it will. */
+const whyLostByReboot = ({ method, restartPolicy }: Container): string | null => {
+  if (method === 'attach') return 'attached by hand';
+  // Docker gives up on it before systemd starts weave, which is the plugin.
+  if (method === 'plugin') return 'on --net weave';
+  if (restartPolicy === null) return 'restart policy not known';
+  return restartPolicy === 'always' || restartPolicy === 'unless-stopped'
+    ? null
+    : `restart policy ${restartPolicy}`;
+};
+
+/** Creates the one warning about the containers of several hosts. `describe` gets at least one container. */
+const containerWarning = (
+  ids: readonly HostAddress[],
+  affected: (context: CheckContext) => readonly HostAddress[],
+  describe: (
+    containers: readonly Container[],
+    words: { loss: string; names: string },
+    hosts: number,
+  ) => string,
+): Check =>
+  withReads(
+    readsOn(ids, 'attached'),
+    check('containers', `No container on ${listNames(ids)} loses its network`, (context): CheckIssue => {
+      const hosts = affected(context);
+      const occupied = hosts.filter((id) => attachedContainers(context, id).length > 0);
+      const containers = occupied.flatMap((id) => attachedContainers(context, id));
+      const doubts = hosts.map((id) =>
+        checkHostFacts(context, id, ({ containers }) =>
+          containers?.known === false
+            ? warn(`Which containers on ${id} use weave is not known: ${containers.because}.`)
+            : null,
+        ),
+      );
+      const total = occupied.reduce((sum, id) => {
+        const known = lookUpHost(context, id).facts?.containers;
+        return sum + (known?.known ? countContainers(known.value) : 0);
+      }, 0);
+      const loss = `${plural(total, 'container')} on ${listNames(occupied)} will lose the weave network`;
+      const names = listSome(
+        containers.map(({ name }) => name),
+        ' ',
+        total,
+      );
+      const issue = mergeIssues([
+        containers.length > 0 ? warn(describe(containers, { loss, names }, occupied.length)) : null,
+        ...doubts,
+      ]);
+      // Containers come and go, and a person must not have to accept the warning again for each.
+      return issue?.level === 'warn'
+        ? { ...issue, about: new Secret(`containers of ${ids.join(' ')}`) }
+        : issue;
+    }),
+  );
+
+/**
+ * Warns of the containers that lose the weave network while weave restarts on these hosts. With `mayReboot` it also names those
+ * that a reboot would lose. `isTogether` says that all restart at once. `isSpared` leaves out a host that turns out to need no restart.
+ */
+export const warnOfContainerOutage = (
+  ids: readonly HostAddress[],
+  {
+    mayReboot,
+    isTogether,
+    isSpared,
+  }: {
+    readonly mayReboot: boolean;
+    readonly isTogether?: true;
+    readonly isSpared?: (context: CheckContext, id: HostAddress) => boolean;
+  },
+): Check =>
+  containerWarning(
+    ids,
+    (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
+    (containers, { loss, names }, hosts) => {
+      if (isTogether) return `${loss} until weave is back: ${names}.`;
+      const outage = `${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
+      if (!mayReboot) return outage;
+      const lost = containers.flatMap((one) =>
+        whyLostByReboot(one) ? `${one.name} (${whyLostByReboot(one)})` : [],
+      );
+      return lost.length === 0
+        ? `${outage} After a reboot all come back by themselves.`
+        : `${outage} After a reboot ${formatCount(lost.length)} won't come back without help: ${listSome(lost, ', ')}.`;
+    },
+  );
+
+/** Warns of the containers that lose the weave network when weave is reset on these hosts. */
+export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =>
+  containerWarning(
+    ids,
+    () => ids,
+    (containers, { loss, names }) => {
+      const proxied = containers.flatMap(({ name, method }) => (method === 'proxy' ? name : []));
+      const anew =
+        proxied.length > 0
+          ? ` What weave's proxy has started can't be restarted afterwards, and must be recreated: ${listSome(proxied)}.`
+          : '';
+      return `${loss}: ${names}. Move them first.${anew}`;
+    },
+  );

@@ -1,0 +1,148 @@
+import { listNames, plural } from '../../../base/text/formatting.ts';
+import { rangesOverlap } from '../../../host/address.ts';
+import {
+  type Container,
+  type HostContainers,
+  parseSavedContainer,
+  relinkCommands,
+} from '../../../host/containers.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { defineState, listField, numberField, type SavedState } from '../../saved-state.ts';
+import { type Check, type CheckContext, check, readsOn, warn, withCommands, withReads } from '../check.ts';
+import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+import { attachedContainers } from './containers.ts';
+
+/**
+ * The containers that a host must have again after weave's start. A `count` without a `list` means that the list is not known:
+ * Docker didn't answer at the stop, or the list was too long for the lock record.
+ */
+const containerState = defineState({ list: listField('attached'), count: numberField('attached-count') });
+
+const UNKNOWN_COUNT = -1;
+
+type SavedContainer = Pick<Container, 'id' | 'name' | 'method' | 'addresses'>;
+
+const save = (containers: readonly SavedContainer[], id: HostAddress): SavedState =>
+  containerState.write(
+    {
+      list: containers.map((one) => [one.id, one.name, one.method, one.addresses.join()].join(' ')),
+      count: containers.length,
+    },
+    id,
+  );
+
+/** Returns the containers that a host has now as saved state, to compare them after weave has started there again. */
+export const captureContainers = (context: CheckContext, id: HostAddress): SavedState => {
+  if (lookUpHost(context, id).facts?.containers?.known === false)
+    return containerState.write({ count: UNKNOWN_COUNT }, id);
+  const containers = attachedContainers(context, id);
+  return containers.length > 0 ? save(containers, id) : {};
+};
+
+/** Whether the change waits for containers on this host. */
+export const expectsContainers = (saved: SavedState, id: HostAddress): boolean =>
+  (containerState.read(saved, id).count ?? 0) !== 0;
+
+/** A container from before that is not on the weave network now. Without `commands` it must be recreated. */
+type LostContainer = SavedContainer & { readonly state: string; readonly commands: readonly string[] };
+
+/** Returns what became of a container and what brings it back; null if it is there. A new container of the same name replaces it. */
+const findLoss = (
+  before: SavedContainer,
+  now: HostContainers,
+  subnet: string,
+  wasReset: boolean,
+): LostContainer | null => {
+  const { id, name, method } = before;
+  const lost = (state: string, ...commands: readonly string[]) => ({ ...before, state, commands });
+  const same = now.attached.find((one) => one.id === id || one.name === name);
+  if (same?.brokenLink) return lost('is cut off from the bridge', ...relinkCommands(same));
+  if (same && same.addresses.length > 0) return null;
+  // Weave gives an address in its default subnet by itself.
+  const own = before.addresses.every(
+    (one) => one.split('/')[1] === subnet.split('/')[1] && rangesOverlap(one, subnet),
+  )
+    ? []
+    : before.addresses;
+  const attach = ['weave attach', ...own, name].join(' ');
+  const isRunning = same !== undefined || now.otherIds.includes(id);
+  if (!isRunning && !now.stoppedIds.includes(id)) return lost('no longer exists');
+  const state = isRunning ? 'runs without weave' : 'is not running';
+  if (method === 'proxy')
+    return wasReset
+      ? lost(`${state}, and must be recreated`)
+      : lost(state, `docker ${isRunning ? 'restart' : 'start'} ${name}`);
+  const start = isRunning ? [] : [`docker start ${name}`];
+  if (method === 'attach') return lost(state, ...start, attach);
+  return lost(state, ...(isRunning || wasReset ? [`docker network connect weave ${name}`] : []), ...start);
+};
+
+/** Returns the containers from before that a host lacks now; null if either list is not known. */
+const lostContainers = (
+  context: CheckContext,
+  id: HostAddress,
+  wasReset: boolean,
+): readonly LostContainer[] | null => {
+  const { facts, report } = lookUpHost(context, id);
+  const { list } = containerState.read(context.saved, id);
+  if (list === undefined || !facts?.containers?.known) return null;
+  const { value: now } = facts.containers;
+  return list
+    .flatMap(parseSavedContainer)
+    .flatMap((before) => findLoss(before, now, report?.ipam?.defaultSubnet ?? '', wasReset) ?? []);
+};
+
+/** Returns the saved state that keeps only the containers that are still lost, for the end of the change. */
+export const keepLostContainers = (context: CheckContext, id: HostAddress, wasReset: boolean): SavedState => {
+  const lost = expectsContainers(context.saved, id) ? lostContainers(context, id, wasReset) : null;
+  return lost === null ? {} : save(lost, id);
+};
+
+const headline = (lost: readonly LostContainer[], id: HostAddress): string =>
+  `${plural(lost.length, 'container')} on ${id} did not come back`;
+
+/** Returns a sentence if the containers of a host can't be compared with those from before; otherwise none. */
+export const describeUncomparedContainers = (context: CheckContext, id: HostAddress): readonly string[] =>
+  expectsContainers(context.saved, id) && lostContainers(context, id, false) === null
+    ? [`Whether the containers on ${id} came back is not known. Check with weave ps there.`]
+    : [];
+
+/** Returns a line for each lost container of a host. The commands that bring it back follow on indented lines. */
+export const describeLostContainers = (
+  context: CheckContext,
+  id: HostAddress,
+  wasReset: boolean,
+): readonly string[] => {
+  const lost = lostContainers(context, id, wasReset) ?? [];
+  const lines = lost.flatMap(({ name, state, commands }) => [
+    `${name} ${state}${commands.length > 0 ? `. On ${id}:` : '.'}`,
+    ...commands.map((command) => `  ${command}`),
+  ]);
+  return lost.length === 0 ? [] : [`${headline(lost, id)}.`, ...lines];
+};
+
+/** How many lost containers the warning describes. The end of the change lists all. */
+const DESCRIBED = 4;
+
+/** Warns if containers that a host had before the stop of weave are not on the weave network again. */
+export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: boolean): Check =>
+  withReads(
+    expectsContainers(saved, id) ? readsOn([id], 'attached') : [],
+    check('containers-back', `No container on ${id} is missing`, (context) => {
+      if (!expectsContainers(context.saved, id)) return null;
+      return checkHostFacts(context, id, () => {
+        const [doubt] = describeUncomparedContainers(context, id);
+        if (doubt !== undefined) return warn(doubt);
+        const lost = lostContainers(context, id, wasReset) ?? [];
+        if (lost.length === 0) return null;
+        const some = lost.slice(0, DESCRIBED);
+        const states = some.map(({ name, state }) => `${name} ${state}.`);
+        const commands = some.flatMap((one) => one.commands);
+        const rest =
+          lost.length > DESCRIBED
+            ? ` The end of the change also has the commands for ${listNames(lost.slice(DESCRIBED).map(({ name }) => name))}.`
+            : '';
+        return withCommands(warn(`${headline(lost, id)}. ${states.join(' ')}${rest}`), id, commands);
+      });
+    }),
+  );

@@ -1,0 +1,168 @@
+import { groupsBy } from '../../../base/majority.ts';
+import { listNames } from '../../../base/text/formatting.ts';
+import type { ClusterView } from '../../../cluster/cluster-view.ts';
+import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { findWeavePort, firewallPorts, portAfterCopy } from '../../../cluster/weave-port.ts';
+import { isIpv4, parseHostPort } from '../../../host/address.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { nameObstacle } from '../../../host/startup/start-obstacles.ts';
+import type { HostRead } from '../check.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mergeIssues,
+  withReads,
+} from '../check.ts';
+import { lookUpHost, readableHosts } from '../host-lookup.ts';
+import { obstaclesToIssues } from '../service/start.ts';
+
+/** The entries by which PEERS will name the hosts of a change. */
+export type PeerEntries = {
+  /** Returns the entry that was chosen for a host. */
+  readonly chosen: (context: CheckContext, host: HostAddress) => string;
+  /** Returns the entries that the host `on` must try so that they can be chosen and checked, with the port of each. */
+  readonly candidates: (on: HostAddress, view: ClusterView | undefined) => ReadonlyMap<string, number>;
+};
+
+/** Returns the reads that make each host resolve and connect to its candidate entries. */
+const entryReads = (hosts: readonly HostAddress[], { candidates }: PeerEntries): readonly HostRead[] =>
+  hosts.map((host) => ({ host, entries: (view) => candidates(host, view) }));
+
+/** Checks that the new hosts can resolve all entries of PEERS, and that the members can resolve the new entries. */
+export const peerEntriesResolve = (
+  hosts: readonly HostAddress[],
+  members: readonly HostAddress[],
+  peerEntries: PeerEntries,
+): Check =>
+  withReads(
+    entryReads([...members, ...hosts], peerEntries),
+    check('resolves', 'Every entry of PEERS resolves', (context) => {
+      const all = [...members, ...hosts];
+      const entries = (on: HostAddress, answer: false | null): readonly string[] =>
+        (hosts.includes(on) ? all : hosts)
+          .map((host) => peerEntries.chosen(context, host))
+          .filter(
+            (entry) =>
+              (lookUpHost(context, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
+          );
+      const asked = readableHosts(context, all);
+      const open = Map.groupBy(asked, (on) => listNames(entries(on, null)));
+      return mergeIssues([
+        ...obstaclesToIssues(asked.map((on) => [on, nameObstacle(entries(on, false))])),
+        ...[...open].map(([words, on]) =>
+          words === '' ? null : inconclusive(`Whether ${listNames(on)} can resolve ${words} is not known.`),
+        ),
+      ]);
+    }),
+  );
+
+/**
+ * One attempt of the host `on` to connect to a port of the host `to`. `reach` is the outcome, such as `open` or
+ * `refused`.
+ */
+type PortProbe = {
+  readonly on: HostAddress;
+  readonly to: HostAddress;
+  readonly port: number;
+  readonly reach: string;
+};
+
+/** Groups the probes that fail for the same reason, so that one sentence is true of all hosts in a group. */
+const groupProbesByFailure = (probes: readonly PortProbe[]): readonly (readonly PortProbe[])[] =>
+  groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly PortProbe[]>((same) => {
+    const byTarget = groupsBy(same, ({ to }) => to);
+    const { size } = new Set(same.flatMap(({ on, to }) => [on, to]));
+    if (size > 2 && same.length === size * (size - 1)) return [same];
+    return groupsBy(byTarget, (some) => some.map(({ on }) => on).join()).map((some) => some.flat());
+  });
+
+/** Returns the issue for a group of probes that fail for the same reason. */
+const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]): CheckIssue => {
+  const [first] = probes;
+  if (first === undefined) return null;
+  const { port, reach } = first;
+  const hostsAt = (end: 'on' | 'to') => listNames([...new Set(probes.map((probe) => probe[end]))]);
+  if (reach === 'open')
+    return `Something listens on port ${port} of ${hostsAt('to')} already.${probes.every(({ to }) => lookUpHost(context, to).report === null) ? ' Stop it first.' : ''}`;
+  const where = `port ${port} of ${probes.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
+  return reach === 'unknown'
+    ? inconclusive(`Whether ${hostsAt('on')} can reach ${where} is not known.`)
+    : `${hostsAt('on')} can't reach ${where} (${reach}).`;
+};
+
+/**
+ * Checks that weave's port can be reached in both directions between the new hosts and all others. Where weave doesn't
+ * listen yet, a refused connection is fine.
+ */
+export const portsOpen = (
+  hosts: readonly HostAddress[],
+  members: readonly HostAddress[],
+  peerEntries: PeerEntries,
+): Check =>
+  withReads(
+    entryReads([...members, ...hosts], peerEntries),
+    check('ports', "Weave's port is open between all hosts", (context) => {
+      const [fresh, old] = [readableHosts(context, hosts), readableHosts(context, members)];
+      const newPort = portAfterCopy(context.view, hosts, members);
+      const wrong = [...old, ...fresh].flatMap((to): readonly PortProbe[] => {
+        const [isNew, entry] = [fresh.includes(to), peerEntries.chosen(context, to)];
+        const { port } = parseHostPort(entry, isNew ? newPort : findWeavePort(context.view, to));
+        const fine = isNew
+          ? ['refused']
+          : lookUpHost(context, to).report === null
+            ? ['open', 'refused']
+            : ['open'];
+        return (isNew ? [...old, ...fresh] : fresh)
+          .map((on) => ({
+            on,
+            to,
+            port,
+            reach: lookUpHost(context, on).facts?.reaches.get(entry) ?? 'unknown',
+          }))
+          .filter(({ on, reach }) => on !== to && !fine.includes(reach));
+      });
+      const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
+      return mergeIssues([
+        ...groupProbesByFailure(wrong).map((probes) => failedProbesIssue(context, probes)),
+        ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
+      ]);
+    }),
+  );
+
+/**
+ * Checks that each of `hosts` can connect to weave's port on those of `peers` whose weave answers. `entryOf` returns the
+ * address to try for a peer, by default its entry in PEERS.
+ */
+export const reachesRunningPeers = (
+  hosts: readonly HostAddress[],
+  peers: readonly HostAddress[],
+  entryOf = (view: ClusterView | undefined, id: HostAddress) => (view ? listEntryFor(view, id) : id),
+): Check =>
+  withReads(
+    hosts.map((host) => ({
+      host,
+      entries: (view) => new Map(peers.map((id) => [entryOf(view, id), findWeavePort(view, id)])),
+    })),
+    check('ports', `Weave's port on ${listNames(peers)} can be reached`, (context) => {
+      const running = peers.filter((id) => lookUpHost(context, id).report !== null);
+      const failed = running.flatMap((to): readonly PortProbe[] => {
+        const entry = entryOf(context.view, to);
+        const { port } = parseHostPort(entry, findWeavePort(context.view, to));
+        return readableHosts(context, hosts)
+          .map((on) => ({
+            on,
+            to,
+            port,
+            reach: lookUpHost(context, on).facts?.reaches.get(entry) ?? 'unknown',
+          }))
+          .filter(({ reach }) => reach !== 'open');
+      });
+      return mergeIssues([
+        ...groupProbesByFailure(failed).map((probes) => failedProbesIssue(context, probes)),
+        ...failed.map(({ reach, port }) => (reach === 'unknown' ? null : `Open ${firewallPorts(port)}.`)),
+      ]);
+    }),
+  );

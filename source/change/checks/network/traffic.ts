@@ -1,0 +1,191 @@
+import { describeUntested } from '../../../cluster/traffic/describe.ts';
+import { diagnoseBridge, diagnoseFirewall } from '../../../cluster/traffic/diagnosis.ts';
+import {
+  cutOffContainersTitle,
+  cutOffTitle,
+  dnsFailureTitle,
+  failureTitle,
+  groupFailures,
+} from '../../../cluster/traffic/failures.ts';
+import { cutOffContainers, trafficPaths } from '../../../cluster/traffic/path-faults.ts';
+import {
+  isCutOff,
+  isDnsFailure,
+  isFailure,
+  type TestedHost,
+  type TestedPair,
+  type TrafficTest,
+  trafficVerdict,
+} from '../../../cluster/traffic/traffic-test.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { defineState, listField, type SavedState } from '../../saved-state.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  pass,
+  unreadResult,
+  warn,
+  withCommands,
+} from '../check.ts';
+
+/**
+ * The faults that the traffic had before the change, each as `HOST PARTNER RESULT`. The partner `*` means all other hosts,
+ * and the results `dns` and `unknown` are about the host itself.
+ */
+const baselineState = defineState({ faults: listField('traffic') });
+
+/** Groups the failed pairs between hosts that aren't cut off. A full conntrack table or another MTU counts only where packets were lost. */
+const failedPaths = (test: TrafficTest) => groupFailures({ ...test, hosts: test.hosts.filter(isCutOff) });
+
+/** Returns the faults of the test before a change as saved state. */
+export const captureBaseline = ({ traffic }: CheckContext): SavedState => {
+  if (!traffic) return {};
+  const { test } = traffic;
+  const ofHost = (host: TestedHost): readonly string[] => [
+    ...(isCutOff(host) ? ['none'] : []),
+    ...(isDnsFailure(host.dns) ? ['dns'] : []),
+    ...(isUnproved(host) ? ['unknown'] : []),
+  ];
+  const faults = [
+    ...test.hosts.flatMap((host) => ofHost(host).map((result) => `${host.id} * ${result}`)),
+    ...failedPaths(test).flatMap(({ hosts, partners, failure }) =>
+      hosts.flatMap((id) => (partners ?? ['*']).map((partner) => `${id} ${partner} ${failure}`)),
+    ),
+  ];
+  return baselineState.write({ faults: faults.length > 0 ? faults : undefined });
+};
+
+const isUnproved = (host: TestedHost): boolean =>
+  !isCutOff(host) && (host.notTested !== null || host.dns === 'unknown');
+
+/** Returns the test as if everything worked that had failed before the change, or could not be tested then. */
+const withoutOldFaults = (test: TrafficTest, saved: SavedState): TrafficTest => {
+  const old = new Set(baselineState.read(saved).faults);
+  const wasAsBad = ({ from, to, result }: TestedPair): boolean =>
+    [`${from} *`, `${to} *`, `${from} ${to}`, `${to} ${from}`].some((ends) =>
+      (result === 'none' ? ['none'] : ['none', 'lossy', result]).some((before) =>
+        old.has(`${ends} ${before}`),
+      ),
+    );
+  return {
+    ...test,
+    hosts: test.hosts.map((host) => ({
+      ...host,
+      ...(old.has(`${host.id} * unknown`) && isUnproved(host) && { notTested: null, dns: 'ok' }),
+      ...(old.has(`${host.id} * dns`) && { dns: 'ok' }),
+      ...(old.has(`${host.id} * none`) && isCutOff(host) && { faults: [], notTested: null, dns: 'ok' }),
+    })),
+    pairs: test.pairs.map((pair) =>
+      isFailure(pair.result) && wasAsBad(pair) ? { ...pair, result: 'ok' } : pair,
+    ),
+  };
+};
+
+/** Returns the test without the faults of single containers on some hosts. The comparison of containers reports those. */
+export const withoutContainerFaults = (
+  test: TrafficTest,
+  isCompared: (id: HostAddress) => boolean,
+): TrafficTest => ({
+  ...test,
+  hosts: test.hosts.map((host) =>
+    isCompared(host.id) ? { ...host, faults: host.faults.filter((fault) => fault !== 'containers') } : host,
+  ),
+});
+
+const MEND_IT = ' To mend it there:';
+
+/** Returns the hosts whose containers a test found cut off, each with the cause and the commands that mend it, if known. */
+const cutOffHosts = (test: TrafficTest, { view }: Pick<CheckContext, 'view'>) =>
+  test.hosts.filter(isCutOff).map(({ id, faults }) => {
+    const path = trafficPaths(view).find((one) => one.id === id);
+    const { because = '', commands = [] } =
+      (path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path)) ?? {};
+    return { id, because, commands };
+  });
+
+/** Returns lines that describe each fault that a test has found. Where a host shows the cause, indented commands mend it. */
+export const describeTrafficFaults = (
+  test: TrafficTest,
+  { view }: Pick<CheckContext, 'view'>,
+): readonly string[] => {
+  const ofHosts = cutOffHosts(test, { view }).flatMap(({ id, because, commands }) => [
+    `${cutOffTitle([id])}. ${because}`.trim() + (commands.length > 0 ? MEND_IT : ''),
+    ...commands.map((command) => `  ${command}`),
+  ]);
+  const ofContainers = test.hosts
+    .filter((host) => host.faults.includes('containers') && !isCutOff(host))
+    .map(({ id }) => {
+      const path = trafficPaths(view).find((one) => one.id === id);
+      return cutOffContainersTitle(path ? cutOffContainers(path.facts) : [], id);
+    });
+  const others = [
+    ...failedPaths(test).map(failureTitle),
+    ...test.hosts.flatMap(({ id, dns }) => (isDnsFailure(dns) ? dnsFailureTitle([id]) : [])),
+    ...ofContainers,
+  ];
+  return [
+    ...ofHosts,
+    ...(others.length > 0
+      ? [`${others.slice(0, 4).join('. ')}. For the cause, run: weave-console traffic`]
+      : []),
+  ];
+};
+
+/** Returns a result with these lines as its sentence, and under it the commands that mend the faults of `test`. */
+const faultResult = (
+  level: typeof warn,
+  lines: readonly string[],
+  test: TrafficTest,
+  context: CheckContext,
+) =>
+  cutOffHosts(test, context).reduce(
+    (result, { id, commands }) => withCommands(result, id, commands),
+    level(lines.flatMap((line) => (line.startsWith(' ') ? [] : line.replace(MEND_IT, ''))).join(' ')),
+  );
+
+/** Creates a check of the step's traffic test. */
+const trafficCheck = (
+  id: string,
+  title: string,
+  run: (test: TrafficTest, context: CheckContext) => CheckIssue,
+): Check =>
+  check(id, title, (context) =>
+    context.traffic ? run(context.traffic.test, context) : unreadResult('Traffic was not tested yet.'),
+  );
+
+/** Warns of faults that the traffic has before the change. They never block: the change may be what mends them. */
+export const warnOfOldTrafficFaults: Check = trafficCheck(
+  'traffic-before',
+  'Containers can reach other hosts',
+  (test, context) => {
+    if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
+    const [faults, untested] = [describeTrafficFaults(test, context), describeUntested(test)];
+    if (faults.length > 0)
+      return faultResult(
+        warn,
+        ['Traffic was already failing before this change.', ...faults, ...untested],
+        test,
+        context,
+      );
+    return untested.length === 0
+      ? null
+      : warn(["This change can't prove all traffic.", ...untested].join(' '));
+  },
+);
+
+/** Checks that the traffic has no fault that it didn't have before the change. */
+export const trafficAsBefore: Check = trafficCheck(
+  'traffic',
+  'Containers can reach other hosts',
+  (test, context) => {
+    const news = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
+    const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
+    if (faults.length > 0) return faultResult(block, faults, news, context);
+    if (untested.length > 0) return inconclusive(untested.join(' '));
+    return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
+  },
+);

@@ -1,0 +1,278 @@
+import { startsAtBoot, type UnitFacts } from '../../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { FORK_SINCE, isOlderVersion } from '../../../host/release.ts';
+import { ADOPT_COMMAND } from '../../../host/startup/peer-list-obstacles.ts';
+import { analyzeStartup, launchOption, launchVariable } from '../../../host/startup/startup.ts';
+import { unitStop } from '../../../remote/unit.ts';
+import type { SavedState } from '../../saved-state.ts';
+import { hostState } from '../../saved-state.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  checkFactory,
+  combineChecks,
+  inconclusive,
+  mandatory,
+  mandatoryCheck,
+  predictable,
+  readsHosts,
+  warn,
+  withCommands,
+} from '../check.ts';
+import { checkHostFacts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
+
+/** Runs `run` on what systemd reports about a host's weave unit. Returns an unknown result if that is not known. */
+export const checkUnitFacts = (
+  context: CheckContext,
+  id: HostAddress,
+  run: (unit: UnitFacts) => CheckIssue,
+): CheckIssue =>
+  checkHostFacts(context, id, ({ unit }) =>
+    unit.known ? run(unit.value) : inconclusive(`The unit of ${id} is not known: ${unit.because}.`),
+  );
+
+/** Creates a check of one host's weave unit. Its result is unknown if the state of the unit is. */
+export const unitCheck = checkFactory(checkUnitFacts, (id) => [id]);
+
+/** Creates a check of the states of a host's weave unit and weave container together. */
+const unitAndContainerCheck = checkFactory<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
+  (context, id, run) =>
+    checkHostFacts(context, id, ({ unit, container }) => {
+      if (!unit.known || !container.known) return inconclusive(`Whether weave runs on ${id} is not known.`);
+      const [active, enabled] = [unit.value.active || 'inactive', unit.value.enabled || 'not enabled'];
+      return run({ active, enabled, container: container.value.status });
+    }),
+  (id) => [id],
+);
+
+/** Returns the message that a host's unit is masked and must be unmasked first. */
+export const maskedUnitMessage = (id: HostAddress): string =>
+  `The unit of ${id} is masked. Run systemctl unmask there first.`;
+
+const whyNotLoaded = (id: HostAddress, { load }: UnitFacts): string | null => {
+  if (load === 'loaded') return null;
+  return load === 'masked' ? maskedUnitMessage(id) : `${id} has no weave unit (${load}).`;
+};
+
+/** Checks that the host has a weave unit that systemd has loaded. */
+export const unitLoaded = (id: HostAddress): Check =>
+  predictable(
+    unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit, context) => {
+      const { facts } = lookUpHost(context, id);
+      const why = whyNotLoaded(id, unit);
+      return why && facts && analyzeStartup(facts).list.kind === 'no-unit'
+        ? `${why} To give it one: ${ADOPT_COMMAND}.`
+        : why;
+    }),
+  );
+
+/** Checks that the host's unit is loaded and has an [Install] section, which `systemctl enable` needs. */
+export const unitCanBeEnabled = (id: HostAddress): Check =>
+  predictable(
+    unitCheck(id, 'can-be-enabled', `The unit of ${id} can be enabled`, (unit) =>
+      unit.enabled === 'static'
+        ? `The unit of ${id} has no [Install] section, so it can't be enabled. Add WantedBy=multi-user.target to it on the peers.`
+        : whyNotLoaded(id, unit),
+    ),
+  );
+
+/** Whether the host's unit exits once it has launched weave, so that it is inactive while weave runs. */
+export const endsAfterLaunch = (context: CheckContext, id: HostAddress): boolean => {
+  const { facts } = lookUpHost(context, id);
+  return facts !== null && analyzeStartup(facts).mode === 'ended';
+};
+
+/** Whether Docker brings weave back by itself, because the unit launches it without `--no-restart`. */
+const restartsByDocker = (context: CheckContext, id: HostAddress): boolean => {
+  const { facts, container } = lookUpHost(context, id);
+  return (container?.restartPolicy || 'no') !== 'no' && launchOption(facts, 'no-restart') === null;
+};
+
+/**
+ * Whether weave would keep running on the host after `systemctl stop` of its unit. False if the host's setup was not
+ * read.
+ */
+export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean => {
+  const { facts, unit } = lookUpHost(context, id);
+  if (facts === null || !facts.setup) return false;
+  return !analyzeStartup(facts).stops || endsAfterLaunch(context, id) || unit?.active !== 'active';
+};
+
+/** Checks that the unit and the container of weave run on the host and, unless `atBoot` is false, start at boot. */
+export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
+  unitAndContainerCheck(
+    id,
+    'unit-runs',
+    `Weave runs on ${id}${atBoot ? ' and starts at boot' : ''}`,
+    (state, context) => {
+      const { active, container, enabled } = state;
+      const isWell = active === 'active' || (active === 'inactive' && endsAfterLaunch(context, id));
+      return isWell && container === 'running' && (!atBoot || startsAtBoot(enabled))
+        ? null
+        : `On ${id} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
+    },
+  );
+
+/** Checks that neither the unit nor the container of weave runs on the host. */
+export const weaveStopped = (id: HostAddress): Check =>
+  unitAndContainerCheck(id, 'stopped', `Weave is stopped on ${id}`, ({ active, container }, context) =>
+    isWeaveStopped(context, id)
+      ? null
+      : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
+  );
+
+/** Checks that weave has stayed stopped since an earlier step stopped it. A reboot starts it again, and that step is over. */
+export const weaveStillStopped = (host: HostConfig): Check => {
+  const stopped = weaveStopped(host.address);
+  return mandatory({
+    ...stopped,
+    run: (context) => {
+      const result = stopped.run(context);
+      if (result.level !== 'block') return result;
+      const because = `${result.because} It has started again since this change stopped it.`;
+      return withCommands({ ...result, because }, host.address, [`${unitStop(host).says}`]);
+    },
+  });
+};
+
+/**
+ * Checks that a running weave was not started by hand, because `systemctl stop` would not stop it then. It blocks, too,
+ * while the unit or container is changing state. A host without a unit passes, as does a weave that Docker restarts.
+ */
+export const managedBySystemd = (id: HostAddress): Check =>
+  unitAndContainerCheck(
+    id,
+    'under-unit',
+    `The unit runs weave on ${id}`,
+    ({ active, container }, context) => {
+      if (isWeaveStopped(context, id) || active === 'active') return null;
+      if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
+        return `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
+      // Without a unit, another check says what to do.
+      const isFine =
+        endsAfterLaunch(context, id) ||
+        restartsByDocker(context, id) ||
+        lookUpHost(context, id).unit?.load === 'not-found';
+      return isFine
+        ? null
+        : withCommands(block(`Weave on ${id} was started by hand. Stop it first.`), id, ['weave stop']);
+    },
+  );
+
+/**
+ * Checks that weave starts at boot on the host. It only warns, and passes a host without a loaded unit. With `enabling`,
+ * which says that a step has just enabled the unit, it blocks in both cases.
+ */
+export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check =>
+  unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, `Weave starts at boot on ${id}`, (unit) => {
+    if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
+    const level = enabling ? block : warn;
+    return level(`Weave doesn't start at boot on ${id}: its unit is ${unit.enabled || 'not enabled'}.`);
+  });
+
+/**
+ * Checks that weave doesn't start at boot on the host. With `orAway` it passes for a host that SSH can't reach,
+ * because a person has vouched for that host.
+ */
+export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
+  readsHosts(
+    [id],
+    predictable(
+      check('disabled', `Weave doesn't start at boot on ${id}`, (context) => {
+        if (orAway && lookUpHost(context, id).problem !== null) return null;
+        return checkUnitFacts(context, id, ({ enabled, load }) => {
+          if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
+          const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
+          return `The unit of ${id} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
+        });
+      }),
+    ),
+  );
+
+/** Returns a check that warns if the host has no weave unit, because it is then unknown what might start weave again. */
+export const warnIfNoUnit = (id: HostAddress): Check =>
+  unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ load }) =>
+    load === 'not-found'
+      ? warn(`Weave on ${id} was started by hand. Make sure that nothing starts it again.`)
+      : null,
+  );
+
+/**
+ * Checks that this session holds the maintenance lock on the host, which otherwise refuses commands that change it. A
+ * reboot ends the lock there. The check always passes while the change is only planned.
+ */
+export const lockHeldOn = (id: HostAddress): Check =>
+  mandatoryCheck('locked', `The lock is held on ${id}`, ({ unlocked }) => {
+    const why = unlocked?.get(id);
+    return why === undefined
+      ? null
+      : `The lock is not held on ${id}: ${why}. The console is taking it again.`;
+  });
+
+/** Checks that this session holds the maintenance lock on all these hosts. */
+export const lockHeldOnAll = (ids: readonly HostAddress[]): Check =>
+  mandatory(combineChecks('locked', 'The lock is held on every host', ids.map(lockHeldOn)));
+
+/** Returns the host's boot id as saved state, so that `hasRebooted` can compare it later. */
+export const captureBootId = (context: CheckContext, id: HostAddress): SavedState => {
+  const boot = lookUpHost(context, id).facts?.bootId;
+  return boot?.known ? hostState.write({ bootId: boot.value }, id) : {};
+};
+
+/**
+ * Checks that the host's boot id differs from the saved one. It uses the newest reading, because polling may see the
+ * reboot before the change reads the host again.
+ */
+export const hasRebooted = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    check('rebooted', `${id} has rebooted`, (context) => {
+      const [read, polled] = [context.readings.get(id), lookUpHost(context, id).state?.lastReading];
+      const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
+      const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
+      const before = hostState.read(context.saved, id).bootId ?? undefined;
+      if (boot === undefined) return `${id} doesn't answer yet.`;
+      if (!boot.known || before === undefined)
+        return inconclusive(`${id} answers. Whether it has rebooted is not known.`);
+      return boot.value === before ? `${id} answers, and has not rebooted yet.` : null;
+    }),
+  );
+
+/**
+ * Returns a check that warns if weave still runs on a host that is to reboot, because the reboot would cut its links
+ * abruptly. It passes if the host can't be read or has rebooted already.
+ */
+export const stoppedBeforeReboot = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    check('down', `Weave is stopped on ${id}`, (context) =>
+      lookUpHost(context, id).facts === null ||
+      isWeaveStopped(context, id) ||
+      hasRebooted(id).run(context).level === 'pass'
+        ? null
+        : warn(`Weave still runs on ${id}: a reboot would cut its links at once.`),
+    ),
+  );
+
+/**
+ * Returns a check that warns if the installed weave script has another version than the running weave, so that a restart
+ * doesn't upgrade by accident. It blocks if that script would abort at the old container, whose image has another owner.
+ */
+export const restartsWithSameVersion = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    check(`version:${id}`, `${id} comes back with the same version`, (context) => {
+      const { report, facts } = lookUpHost(context, id);
+      const installed = facts?.scriptVersion;
+      if (!report || !facts || !installed?.known || report.version === installed.value) return null;
+      const isRenamed =
+        isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
+        !launchVariable(facts, 'DOCKERHUB_USER');
+      return isRenamed
+        ? `${id} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use weave-console upgrade --from ${id}.`
+        : warn(`${id} runs weave ${report.version} and comes back with ${installed.value}.`);
+    }),
+  );

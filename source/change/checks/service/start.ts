@@ -1,0 +1,268 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import type { Millis } from '../../../base/time.ts';
+import { lastKnownRange } from '../../../cluster/cluster-view.ts';
+import { isIp } from '../../../host/address.ts';
+import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import {
+  copiedApiObstacle,
+  describeDockerUpdate,
+  diskObstacle,
+  dockerObstacle,
+  fileObstacle,
+  groupObstacles,
+  imageObstacle,
+  iptablesObstacle,
+  nameObstacle,
+  nextVersion,
+  type Obstacle,
+  routeObstacle,
+  scriptObstacle,
+  withCopiedFiles,
+} from '../../../host/startup/start-obstacles.ts';
+import { launchPeers } from '../../../host/startup/startup.ts';
+import type { SavedState } from '../../saved-state.ts';
+import { changeState } from '../../saved-state.ts';
+import { wrongRangeReason } from '../addresses/range.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mandatory,
+  mergeIssues,
+  predictable,
+  readsOn,
+  warn,
+  warningsAs,
+  withReads,
+} from '../check.ts';
+import { type CheckedHost, lookUpHost, readableHosts, unreadableHostIssue } from '../host-lookup.ts';
+import { endsAfterLaunch } from './service.ts';
+
+/** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
+export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
+
+/** Turns the start obstacles of hosts into issues, one for hosts with the same obstacle. Fatal ones block, others warn. */
+export const obstaclesToIssues = (
+  found: readonly (readonly [HostAddress, Obstacle | null])[],
+): readonly CheckIssue[] =>
+  groupObstacles(found).map(({ because, remedy, weight }) =>
+    (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
+  );
+
+/** A function that returns a sentence about a fact that the host didn't report, or null if none is missing. */
+type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => string | null;
+
+/**
+ * Runs `obstacle` on each host to find what would keep weave from starting, and returns one merged issue, or null. A
+ * host that was not read, or for which `describeMissing` returns a sentence, gives an unknown result.
+ */
+export const checkObstacles = (
+  hosts: readonly CheckedHost[],
+  obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
+  describeMissing?: DescribeMissingFact,
+): CheckIssue =>
+  mergeIssues([
+    ...obstaclesToIssues(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
+    ...hosts.map((host) => {
+      if (host.facts === null) return unreadableHostIssue(host);
+      const open = describeMissing?.(host.facts, host.id);
+      return open ? inconclusive(open) : null;
+    }),
+  ]);
+
+/**
+ * Returns a function that creates a check for one kind of start obstacle. Given a `template`, the check judges each
+ * host as if it had the files of that source.
+ */
+const obstacleCheck =
+  (
+    id: string,
+    title: string,
+    obstacle: (facts: HostFacts, context: CheckContext, source?: HostFacts) => Obstacle | null,
+    describeMissing?: DescribeMissingFact,
+  ) =>
+  (ids: readonly HostAddress[], template?: CopySourceLookup): Check =>
+    withReads(
+      readsOn(ids, 'starts'),
+      check(id, title, (context) => {
+        const hosts = (ids.length === 1 ? ids : readableHosts(context, ids)).map((one) =>
+          lookUpHost(context, one),
+        );
+        const source = lookUpHost(context, template?.(context) ?? '').facts;
+        return checkObstacles(
+          hosts,
+          (own) => obstacle(source ? withCopiedFiles(own, source) : own, context, source ?? undefined),
+          describeMissing,
+        );
+      }),
+    );
+
+const FILE_READ_CHECK = ['file-read', 'systemd reads all of the environment file'] as const;
+
+/** The id and title of the iptables check, which first starts and upgrades share. */
+export const IPTABLES_CHECK = ['iptables', 'Weave will use the iptables of its host'] as const;
+const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as const;
+
+const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, (facts, _, source) =>
+  dockerObstacle(facts, source),
+);
+const usesHostIptables = obstacleCheck(...IPTABLES_CHECK, (facts) => iptablesObstacle(facts));
+const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
+const imagesPresent = obstacleCheck('images', 'The images of weave are there', imageObstacle);
+const hasDiskSpace = obstacleCheck('disk', 'Docker has free disk space', diskObstacle);
+const systemdReadsWholeFile = obstacleCheck(...FILE_READ_CHECK, fileObstacle);
+
+const noRouteOverlaps = obstacleCheck(
+  'range-free',
+  'No route overlaps the IP range',
+  (facts, { view }) => routeObstacle(facts, lastKnownRange(view)),
+  ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
+);
+
+const ownPeerListResolves = obstacleCheck(
+  'resolves',
+  'Every entry of PEERS resolves',
+  ({ file }) => nameObstacle(file.unresolved),
+  (facts, id) => {
+    const { resolved, unresolved } = facts.file;
+    const open = (launchPeers(facts) ?? []).filter(
+      (one) => !isIp(one) && !resolved[one] && !unresolved.includes(one),
+    );
+    return open.length === 0 ? null : `Whether ${id} resolves ${listNames(open)} is not known.`;
+  },
+);
+
+/** Checks that the host's Docker works with its weave version. `weave reset` needs that as much as a start does. */
+export const dockerCompatible = (id: HostAddress): Check => ({
+  ...dockerFitsWeave([id]),
+  reads: readsOn([id]),
+});
+
+/** Checks that nothing blocks a start of any weave version. `routeCheck` decides how much a doubtful route weighs. */
+const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
+  hasDiskSpace(ids),
+  ownPeerListResolves(ids),
+  predictable(routeCheck),
+  predictable(mandatory(systemdReadsWholeFile(ids))),
+];
+
+/** Checks that the installed weave version has its script and images, and works with the host's Docker. */
+const installedVersionStarts = (ids: readonly HostAddress[]): readonly Check[] => [
+  predictable(dockerFitsWeave(ids)),
+  predictable(scriptPresent(ids)),
+  imagesPresent(ids),
+];
+
+/** Checks that weave will start on these hosts with the files that they have. The pre-check uses it. */
+export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
+  ...installedVersionStarts(ids),
+  ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
+];
+
+/** Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start doesn't matter. */
+export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [
+  predictable(scriptPresent(ids)),
+  ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
+];
+
+/** Checks that weave will still start, just before a stop or start. Warnings pass, because the pre-check has settled them. */
+export const willStillStart = (id: HostAddress): readonly Check[] =>
+  [...installedVersionStarts([id]), ...hostAllowsStart([id], noRouteOverlaps([id]))].map((one) =>
+    warningsAs('pass', one),
+  );
+
+/**
+ * Checks that systemd on each target will read all of the copied environment file. A flaw is reported for the source
+ * host, where it must be corrected.
+ */
+export const systemdReadsCopiedFile = (ids: readonly HostAddress[], template: CopySourceLookup): Check =>
+  withReads(
+    readsOn(ids, 'starts'),
+    check(...FILE_READ_CHECK, (context) => {
+      const { id, facts: source } = lookUpHost(context, template(context) ?? '');
+      const obstacles = ids.flatMap((one) => {
+        const { facts } = lookUpHost(context, one);
+        return (facts && source && fileObstacle(withCopiedFiles(facts, source))) ?? [];
+      });
+      return mergeIssues(obstaclesToIssues([[id, obstacles[0] ?? null]]));
+    }),
+  );
+
+/** Checks that each host's Docker accepts the API version in the files that a sync copies. It skips unread hosts. */
+export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): Check =>
+  withReads(
+    readsOn(ids, 'starts'),
+    check(...DOCKER_FITS_CHECK, (context) => {
+      const source = lookUpHost(context, from).facts;
+      const found = ids.map((id) => {
+        const { facts } = lookUpHost(context, id);
+        const obstacle = facts && source && copiedApiObstacle(facts, source);
+        const because = (on: string) => `After the sync: ${obstacle?.because(on)}`;
+        return [id, obstacle && { ...obstacle, because }] as const;
+      });
+      return mergeIssues(obstaclesToIssues(found));
+    }),
+  );
+
+/** Checks that weave will start on new hosts with the copied files. Images are not checked: a first start pulls them. */
+export const willStartWithCopy = (
+  ids: readonly HostAddress[],
+  template: CopySourceLookup,
+): readonly Check[] => [
+  dockerFitsWeave(ids, template),
+  usesHostIptables(ids, template),
+  hasDiskSpace(ids),
+  warningsAs('block', noRouteOverlaps(ids, template)),
+  systemdReadsCopiedFile(ids, template),
+];
+
+/**
+ * Returns the hosts' notices about Docker updates as saved state. Each sentence is stored once, followed by its hosts,
+ * because the lock record has little room.
+ */
+const captureDockerUpdates = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
+  const hosts = Map.groupBy(ids, (id) => {
+    const { facts } = lookUpHost(context, id);
+    return facts && describeDockerUpdate(facts);
+  });
+  return Object.fromEntries(
+    [...hosts].flatMap(([words, same], index) => (words ? [[`update:${index}`, [words, ...same]]] : [])),
+  );
+};
+
+/** Returns the notice about a Docker update that was saved for the host, if any. */
+export const savedDockerUpdateNotice = (saved: SavedState, id: HostAddress): string | undefined =>
+  Object.entries(saved).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
+
+/** Returns, as saved state, the weave versions that the hosts will start next, and their notices about Docker updates. */
+export const captureVersions = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
+  const versions = ids
+    .flatMap((id) => lookUpHost(context, id).facts ?? [])
+    .flatMap((facts) => nextVersion(facts) ?? []);
+  return {
+    ...captureDockerUpdates(context, ids),
+    ...changeState.write({ nextVersions: [...new Set(versions)] }),
+  };
+};
+
+/**
+ * Returns a function that says why weave failed to start on the host `id`. That function returns null if the unit has
+ * not failed, or the host was not read since `since`. A unit that is down after `systemctl start` is not worth waiting
+ * for, nor is a weave with another IP range.
+ */
+export const startFailureReason =
+  (id: HostAddress) =>
+  (context: CheckContext, since: Millis): string | null => {
+    const { unit, facts, container } = lookUpHost(context, id);
+    const wrongRange = wrongRangeReason(context, id, since);
+    if (wrongRange !== null) return wrongRange;
+    if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
+    if (unit === null || (context.readings.get(id)?.at ?? 0) < since) return null;
+    return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'
+      ? `Weave did not start on ${id}. ${describeUnitFailure(unit, facts?.lastLine ?? null)}`
+      : null;
+  };

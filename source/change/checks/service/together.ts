@@ -1,0 +1,112 @@
+import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import { lastKnownRange } from '../../../cluster/cluster-view.ts';
+import { isIpv4, rangesOverlap } from '../../../host/address.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { defineState, listField, type SavedState } from '../../saved-state.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  mandatoryCheck,
+  mergeIssues,
+  pass,
+  readsHosts,
+  readsOn,
+  withReads,
+} from '../check.ts';
+import { checkHostFacts, lookUpHost, whyNotRead } from '../host-lookup.ts';
+import { describeMove } from '../membership/absent-peer.ts';
+
+// Checks for a restart of all peers at the same time.
+
+/** Checks that every peer of the cluster can be reached. `consequence` says what would become of one that is left out. */
+export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): Check =>
+  readsHosts(
+    ids,
+    mandatoryCheck('nobody-away', 'Every peer can be reached', (context) => {
+      const { missingInConfig, elsewhere } = context.view;
+      const unknown = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
+      return mergeIssues([
+        unknown.length === 0
+          ? null
+          : `${namesWithVerb(unknown, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
+        ...ids.map((id) => {
+          const host = lookUpHost(context, id);
+          if (host.problem === null) return checkHostFacts(context, id, () => null);
+          const isLinked = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
+          const advice = isLinked
+            ? 'Weave runs there, so fix SSH first.'
+            : `Bring it back first. If it is gone for good: weave-console remove-dead ${id}.`;
+          return describeMove(context, id) ?? `${id} is away: ${whyNotRead(host)} ${consequence} ${advice}`;
+        }),
+      ]);
+    }),
+  );
+
+/** Returns the check, changed so that it is silent while a host can't be reached. `noPeerIsAway` blocks then, and says it once. */
+export const unlessPeerIsAway = (ids: readonly HostAddress[], one: Check): Check => ({
+  ...one,
+  run: (context) =>
+    ids.some((id) => lookUpHost(context, id).problem !== null) ? pass(one.title) : one.run(context),
+});
+
+/**
+ * Checks that no SSH connection goes through the weave network, judged by its addresses and those of its jump hosts. If weave
+ * didn't come back, nobody could reach the host to repair it.
+ */
+export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
+  withReads(
+    readsOn(
+      hosts.map(({ address }) => address),
+      'ssh',
+    ),
+    mandatoryCheck('ssh-path', 'SSH reaches every host without the weave network', (context) => {
+      const range = lastKnownRange(context.view);
+      const found = hosts.flatMap(({ address, host, jump }) => {
+        const { ends = [], weaveRoutes = [] } = lookUpHost(context, address).facts?.sshPath ?? {};
+        const ranges = [...weaveRoutes, ...(range ? [range] : [])];
+        const over = [host, ...jump.map((one) => one.host), ...ends].find(
+          (one) => isIpv4(one) && ranges.some((each) => rangesOverlap(one, each)),
+        );
+        return over === undefined ? [] : { address, over };
+      });
+      return found.length === 0
+        ? null
+        : `SSH to ${listNames(found.map(({ address }) => address))} goes through the weave network, by ${found[0]?.over}. If weave didn't come back, nobody could repair it. Connect by an address outside of weave.`;
+    }),
+  );
+
+/**
+ * When weave's containers were started before the step with this id, so that a later start can be told from those. Docker
+ * gives nanoseconds, so the time alone identifies a start, and the lock record needs no room for the hosts.
+ */
+const startsState = (step: string) => defineState({ before: listField(`starts-before-${step}`) });
+
+const startOf = (context: CheckContext, id: HostAddress) => lookUpHost(context, id).container?.startedAt;
+
+/** Returns, as saved state, when weave was last started on these hosts. */
+export const captureStarts = (context: CheckContext, step: string, ids: readonly HostAddress[]): SavedState =>
+  startsState(step).write({ before: ids.flatMap((id) => startOf(context, id) ?? []) });
+
+/** Whether weave is known to have been started on this host since `captureStarts`. */
+export const wasStartedSince = (context: CheckContext, step: string, id: HostAddress): boolean => {
+  const [{ before }, start] = [startsState(step).read(context.saved), startOf(context, id)];
+  return Boolean(before && start && !before.includes(start));
+};
+
+/** Checks that weave was started on all these hosts since `captureStarts`. */
+export const allRestarted = (step: string, ids: readonly HostAddress[]): Check =>
+  readsHosts(
+    ids,
+    check('restarted', 'Weave was restarted on every host', (context) => {
+      const { before } = startsState(step).read(context.saved);
+      const old = ids.filter((id) => {
+        const start = startOf(context, id);
+        return lookUpHost(context, id).facts !== null && (!before || !start || before.includes(start));
+      });
+      return mergeIssues([
+        old.length === 0 ? null : `Weave was not restarted on ${listNames(old)} yet.`,
+        ...ids.map((id) => checkHostFacts(context, id, () => null)),
+      ]);
+    }),
+  );

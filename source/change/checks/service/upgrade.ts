@@ -1,0 +1,255 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { knownFact } from '../../../host/probe-fields.ts';
+import { FORK_SINCE, isOlderVersion, type Release, shortImageName } from '../../../host/release.ts';
+import {
+  dockerObstacle,
+  fatalObstacle,
+  iptablesObstacle,
+  type Obstacle,
+  possibleObstacle,
+} from '../../../host/startup/start-obstacles.ts';
+import { launchVariable } from '../../../host/startup/startup.ts';
+import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../../host/upgrade-facts.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  inconclusive,
+  mandatory,
+  readsHosts,
+  readsOn,
+  warn,
+  withReads,
+} from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
+import { peerCheck } from '../reports.ts';
+import { checkObstacles, IPTABLES_CHECK } from './start.ts';
+
+/** The release to install, and which script holds it on each host: `weave.new`, or `weave.old` for a rollback. */
+export type TargetRelease = Release & { readonly place: 'new' | 'old' };
+
+/** Returns what a host reported about its weave scripts and images, if that was read. */
+export const upgradeFactsOf = (context: CheckContext, id: HostAddress): UpgradeFacts | undefined =>
+  lookUpHost(context, id).facts?.upgrade;
+
+/**
+ * Returns which of a host's weave scripts is the target release: `installed`, or else `target.place` (`weave.new` or
+ * `weave.old`). Undefined if neither is. A rollback compares versions, not digests: each host gets its own old script
+ * back.
+ */
+export const findTargetScriptPlace = (
+  facts: UpgradeFacts | undefined,
+  target: TargetRelease,
+): ScriptPlace | undefined =>
+  scriptPlaces.find((place) => {
+    const field = target.place === 'old' ? 'version' : 'digest';
+    return ['installed', target.place].includes(place) && facts?.scripts[place]?.[field] === target[field];
+  });
+
+/**
+ * Returns the target release as the host's own copy of its weave script describes it, or `target` if the host
+ * has no such script.
+ */
+export const targetReleaseOnHost = (
+  context: CheckContext,
+  id: HostAddress,
+  target: TargetRelease,
+): Release => {
+  const own = upgradeFactsOf(context, id);
+  const place = findTargetScriptPlace(own, target);
+  return (place && own?.scripts[place]) ?? target;
+};
+
+/** Returns the names of the Docker images that a host needs to run a release. */
+export const requiredImages = (own: UpgradeFacts | undefined, release: Release): readonly string[] =>
+  [`weave:${release.version}`, `weaveexec:${release.version}`, 'weavedb:latest'].map((image) =>
+    shortImageName(`${own?.owner ?? release.owner}/${image}`),
+  );
+
+/**
+ * Returns the images that the host `user` needs and the host `holder` lacks for the architecture of `user`. Nothing
+ * runs in weavedb, so its architecture doesn't matter.
+ */
+export const findMissingImages = (
+  holder: UpgradeFacts | undefined,
+  user: UpgradeFacts,
+  release: Release,
+): readonly string[] =>
+  requiredImages(user, release).filter((image) =>
+    image.endsWith('/weavedb:latest')
+      ? !holder?.images?.has(image)
+      : holder?.images?.get(image) !== user.architecture,
+  );
+
+/** Whether Docker reported its images and its architecture. */
+const hasImageFacts = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
+
+/** Creates a check that looks for an obstacle to the upgrade on each host. `running` is the version that it has now. */
+const upgradeObstacleCheck = (
+  id: string,
+  title: string,
+  ids: readonly HostAddress[],
+  obstacle: (own: UpgradeFacts, facts: HostFacts, running: string | undefined) => Obstacle | null,
+): Check =>
+  withReads(
+    readsOn(ids, 'starts', 'upgrade'),
+    check(id, title, (context) =>
+      checkObstacles(
+        ids.map((one) => lookUpHost(context, one)),
+        (facts, { report }) =>
+          hasImageFacts(facts.upgrade)
+            ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
+            : null,
+        ({ upgrade }, on) => (hasImageFacts(upgrade) ? null : `Docker on ${on} doesn't list its images.`),
+      ),
+    ),
+  );
+
+/** Checks that every host has the target release's script, either installed or beside it as `weave.new` or `weave.old`. */
+export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetRelease): Check => {
+  const { version, place } = target;
+  const missing =
+    place === 'old'
+      ? fatalObstacle(
+          (on) => `No weave.old of ${version} is on ${on}.`,
+          'Upgrade to the old script instead: weave-console upgrade --from FILE.',
+        )
+      : fatalObstacle((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
+  const title = `The script of ${version} is there`;
+  return mandatory(
+    upgradeObstacleCheck('next-script', title, ids, (own) =>
+      findTargetScriptPlace(own, target) ? null : missing,
+    ),
+  );
+};
+
+/** Checks that the host's installed weave script is that of the target release. */
+export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): Check =>
+  upgradeObstacleCheck('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
+    findTargetScriptPlace(own, target) === 'installed'
+      ? null
+      : fatalObstacle((on) => `${on} still has another weave script.`, ''),
+  );
+
+/** Checks that the stopped weave container has been removed from the host. */
+export const weaveContainerRemoved = (id: HostAddress): Check =>
+  readsHosts(
+    [id],
+    check('container-gone', `The stopped container is gone on ${id}`, (context) => {
+      const { container } = lookUpHost(context, id);
+      if (container === null)
+        return inconclusive(`Whether the container weave is still on ${id} is not known.`);
+      return container.status === 'absent'
+        ? null
+        : `The container weave is still on ${id}. Run docker rm weave there to see why.`;
+    }),
+  );
+
+/** Checks that every host has the Docker images of the target release, for its own architecture. */
+export const targetImagesPresent = (ids: readonly HostAddress[], target: TargetRelease): Check =>
+  mandatory(
+    upgradeObstacleCheck('next-images', `The images of ${target.version} are there`, ids, (own) => {
+      const missing = findMissingImages(own, own, target);
+      return missing.length === 0
+        ? null
+        : fatalObstacle((on) => `Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`, '');
+    }),
+  );
+
+/** Checks that weave answers on the host with the version of this release. */
+export const runsVersion = (id: HostAddress, { version }: Release): Check =>
+  peerCheck(block)(id, `runs:${id}`, `${id} runs weave ${version}`, (report) =>
+    report.version === version ? null : `${id} runs weave ${report.version}, not ${version}.`,
+  );
+
+/** The free disk space that loading the images needs. Docker unpacks an archive first, so they need their size twice. */
+const ROOM_MIB = 512;
+
+/** Checks that every host that lacks images of the target release has the disk space to load them. */
+export const hasRoomForImages = (ids: readonly HostAddress[], target: TargetRelease): Check =>
+  upgradeObstacleCheck('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
+    disk === null || disk.freeKib >= ROOM_MIB * 1024 || findMissingImages(own, own, target).length === 0
+      ? null
+      : fatalObstacle(
+          (on) => `The disk of ${disk.folder} on ${on} is too full for the images.`,
+          `Free ${ROOM_MIB} MiB there first.`,
+        ),
+  );
+
+/** Checks that the target release works with each host's Docker, and that each unit will really launch that release. */
+export const targetReleaseWillStart = (
+  ids: readonly HostAddress[],
+  { version }: Release,
+): readonly Check[] => [
+  upgradeObstacleCheck('docker-fits', `Docker and weave ${version} fit together`, ids, (_, facts) =>
+    dockerObstacle({ ...facts, scriptVersion: knownFact(version) }),
+  ),
+  upgradeObstacleCheck(
+    'unit-follows',
+    `The unit will start weave ${version}`,
+    ids,
+    ({ owner, otherScript }, facts) => {
+      const unset = 'Remove that setting first.';
+      const pinned = launchVariable(facts, 'WEAVE_VERSION') ?? version;
+      if (pinned !== version)
+        return fatalObstacle((on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
+      if (owner === 'weaveworks' && !isOlderVersion(version, FORK_SINCE))
+        return fatalObstacle(
+          (on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
+          unset,
+        );
+      return otherScript === null
+        ? null
+        : fatalObstacle(
+            (on) => `The unit on ${on} launches ${otherScript}.`,
+            'Set "weave" in the config to that path.',
+          );
+    },
+  ),
+];
+
+/**
+ * Checks that the target release may follow the running version and fits each host's iptables. It warns of a downgrade
+ * and of mixed architectures. Only the plan runs these checks.
+ */
+export const targetReleaseCompatible = (
+  ids: readonly HostAddress[],
+  { version, place }: TargetRelease,
+): readonly Check[] => [
+  mandatory(
+    upgradeObstacleCheck(
+      'version-step',
+      `Weave ${version} may follow what runs`,
+      ids,
+      (_, __, running = version) => {
+        const [from, to] = [Number.parseInt(running, 10), Number.parseInt(version, 10)];
+        if (Math.abs(to - from) > 1)
+          return fatalObstacle(
+            (on) =>
+              `Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
+            `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
+          );
+        return place === 'new' && isOlderVersion(version, running)
+          ? possibleObstacle(
+              (on) => `Weave ${version} is older than ${running} on ${on}.`,
+              'Accept only if you want a downgrade.',
+            )
+          : null;
+      },
+    ),
+  ),
+  upgradeObstacleCheck(...IPTABLES_CHECK, ids, (_, facts) => iptablesObstacle(facts, version)),
+  check('architectures', 'All hosts have the same architecture', (context) => {
+    const kinds = [...Map.groupBy(ids, (id) => upgradeFactsOf(context, id)?.architecture)].flatMap(
+      ([kind, hosts]) => (kind ? `${kind} on ${listNames(hosts)}` : []),
+    );
+    return kinds.length < 2
+      ? null
+      : warn(
+          `The architectures differ: ${kinds.join(', ')}. Each needs a host that has the images or can pull them.`,
+        );
+  }),
+];

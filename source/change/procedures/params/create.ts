@@ -1,0 +1,104 @@
+import { UsageProblem } from '../../../base/text/usage-problem.ts';
+import { ipv4Range, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
+import { BY_SCRIPT } from '../../../host/startup/container-launch.ts';
+import type { Arguments, ParamsSpec, Prompt } from '../../params.ts';
+import { defineState, textField } from '../../saved-state.ts';
+import { type NewPassword, passwordParams } from './password.ts';
+
+/** What a person sets for a new cluster. What is missing comes from the files on the hosts, or is weave's default. */
+export type NetworkChoice = { readonly range?: string; readonly password?: NewPassword };
+
+const createState = defineState({ range: textField('range') });
+
+/** Addresses that no container can have: this network, loopback, link-local, multicast and reserved. */
+const SPECIAL_RANGES = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
+
+/** Returns the IP range if weave accepts it. Otherwise throws UsageProblem. */
+const requireRange = (range: string): string => {
+  const refuse = (why: string) => new UsageProblem(`The IP range ${why}. Nothing was changed.`);
+  const [first = 0, last = 0] = (/^[\d./]+$/.test(range) && isIpv4Range(range) && ipv4Range(range)) || [];
+  const start = [24, 16, 8, 0].map((shift) => (first >>> shift) & 255).join('.');
+  if (last === 0) throw refuse('must be an IPv4 network such as 10.32.0.0/12');
+  if (last - first < 3) throw refuse(`${range} is too small: weave needs at least a /30`);
+  if (!range.startsWith(`${start}/`))
+    throw refuse(`must begin with the first address of its network, as in ${start}/${range.split('/')[1]}`);
+  if (SPECIAL_RANGES.some((one) => rangesOverlap(one, range)))
+    throw refuse(`${range} has addresses that no container can use`);
+  return range;
+};
+
+const rangeOf = ({ range }: Arguments) => (typeof range === 'string' ? requireRange(range) : undefined);
+const wantsPassword = (args: Arguments): boolean =>
+  Boolean(args.encrypt || args.askPassword || args.typed) || args.passwordFile !== undefined;
+
+/** Whether these arguments set the range or the encryption. */
+export const choosesNetwork = (args: Arguments): boolean => args.range !== undefined || wantsPassword(args);
+
+const ENCRYPTION_ANSWERS: Readonly<Record<string, Arguments>> = {
+  no: {},
+  yes: { encrypt: true },
+  own: { askPassword: true },
+};
+
+/** Returns the questions that the plan's choice opens: for the range, for encryption, and perhaps for the password. */
+const networkQuestion = (args: Arguments): Prompt | undefined => {
+  if (args.ask === 'range')
+    return {
+      about: () => [
+        'Which addresses do containers get? No host may have a route into this range.',
+        `Leave it empty to use the range in the hosts' files, or else ${BY_SCRIPT['ipalloc-range']}.`,
+      ],
+      label: 'IP range',
+      toArguments: (range) => ({ ask: 'encryption', range: range || undefined }),
+    };
+  if (args.ask !== 'encryption') return passwordParams.openQuestion(args);
+  return {
+    about: () => [
+      'Encrypt the traffic between the hosts?',
+      'yes: with a generated password. own: with a password that you type. no: off, unless the files on the hosts have a password.',
+    ],
+    label: 'Encrypt (yes, own, no)',
+    toArguments: (answer) => {
+      const [, chosen] =
+        Object.entries(ENCRYPTION_ANSWERS).find(([word]) => answer !== '' && word.startsWith(answer)) ?? [];
+      if (!chosen) throw new UsageProblem('Type yes, own or no.');
+      return { range: args.range, ...chosen };
+    },
+  };
+};
+
+/** The parameters of `create`. Earlier releases saved none. */
+export const createParams: ParamsSpec<NetworkChoice> = {
+  args: {
+    range: {
+      syntax: '--range <CIDR>',
+      description: `the addresses for containers (default: ${BY_SCRIPT['ipalloc-range']})`,
+    },
+    encrypt: {
+      syntax: '--encrypt',
+      description: 'encrypt the traffic, with a generated password unless you give one',
+    },
+    ...passwordParams.args,
+  },
+  example: {},
+  validate: (args, scripts, passwords) => {
+    rangeOf(args);
+    passwordParams.validate(args, scripts, passwords);
+  },
+  resolve: (args, lookups) => {
+    const password = wantsPassword(args) ? passwordParams.resolve(args, lookups) : undefined;
+    return { ...password, saved: { ...password?.saved, ...createState.write({ range: rangeOf(args) }) } };
+  },
+  restore: (stored) => {
+    const { range } = createState.read(stored.saved);
+    const isValid = range === undefined || (range !== null && /^[\d./]+$/.test(range) && isIpv4Range(range));
+    return isValid ? { range: range ?? undefined, password: passwordParams.restore(stored) } : undefined;
+  },
+  toArguments: (saved) => ({
+    range: createState.read(saved).range ?? undefined,
+    encrypt: passwordParams.restore({ saved }) !== undefined,
+    ...passwordParams.toArguments(saved),
+  }),
+  openQuestion: networkQuestion,
+  substituteFrom: { encrypt: true },
+};

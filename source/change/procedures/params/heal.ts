@@ -1,0 +1,85 @@
+import { UsageProblem } from '../../../base/text/usage-problem.ts';
+import type { ClusterView } from '../../../cluster/cluster-view.ts';
+import { hostDisplayName, withHostNames } from '../../../cluster/describe/peer-status.ts';
+import { findLargestSide, findSides, formatSides } from '../../../cluster/ipam/sides.ts';
+import { detectPartition } from '../../../cluster/link-states.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import type { ParamsSpec, StoredParams } from '../../params.ts';
+import { defineState, numberField, textField } from '../../saved-state.ts';
+
+/** The sides of a split, as they were when the change was planned. A stopped or reset peer no longer shows its side. */
+export type HealParams = {
+  /** A peer of the side that is kept. */
+  readonly keep: HostAddress;
+  /** The peers of all other sides. */
+  readonly reset: readonly HostAddress[];
+};
+
+const sidesState = defineState({ keep: textField('keep'), count: numberField('reset-count') });
+/** Each peer to reset has a key of its own, because a full lock record drops its longest values first. */
+const resetState = defineState({ peer: textField('reset') });
+
+/** Returns the parameters of a heal in their stored form. */
+export const storeSides = ({ keep, reset }: HealParams): StoredParams => ({
+  saved: Object.assign(
+    sidesState.write({ keep, count: reset.length }),
+    ...reset.map((peer, at) => resetState.write({ peer }, String(at))),
+  ),
+});
+
+const restoreSides = ({ saved }: StoredParams): HealParams | undefined => {
+  const { keep, count = 0 } = sidesState.read(saved);
+  const length = Math.min(count, Object.keys(saved).length);
+  const reset = Array.from({ length }, (_, at) => resetState.read(saved, String(at)).peer ?? []).flat();
+  return keep && count > 0 && reset.length === count && !reset.includes(keep) ? { keep, reset } : undefined;
+};
+
+/** Says why a cluster without known sides can't be healed. */
+const describeNoSplit = ({ cluster, quorum, reports }: ClusterView): string => {
+  if (quorum.ipam.phase === 'split')
+    return 'Only one side of the split answers. Make SSH and weave work on the other side first.';
+  const { state, parts } = detectPartition(reports);
+  return state === 'split'
+    ? `The peers are one cluster, but can't reach each other: ${formatSides(parts.map((part) => part.map(({ id }) => id)))}. Do not reset any peer. They rejoin once the cause is fixed; weave-console status shows it.`
+    : `There is nothing to heal: the peers of ${cluster} that answer are all in one cluster.`;
+};
+
+/** Returns the commands that keep one side or another, for a split in which none is the largest. */
+export const keepCommands = (view: ClusterView): readonly string[] =>
+  findSides(view).map(([first]) => `weave-console heal --keep ${first}`);
+
+/** Chooses the side of the peer `keep`, or else the largest one. Throws UsageProblem. */
+const chooseSides = (view: ClusterView, keep?: HostAddress): StoredParams => {
+  const refuse = (text: string) => new UsageProblem(withHostNames(view, text));
+  const sides = findSides(view);
+  if (sides.length === 0) throw refuse(describeNoSplit(view));
+  const kept = keep === undefined ? findLargestSide(view) : sides.find((side) => side.includes(keep));
+  if (!kept?.[0])
+    throw refuse(
+      `${keep === undefined ? 'No side is clearly the largest' : `${keep} is on no known side`}: ${formatSides(sides)}. Name a peer of the side to keep: ${keepCommands(view).join(', or ')}`,
+    );
+  return storeSides({ keep: keep ?? kept[0], reset: sides.filter((side) => side !== kept).flat() });
+};
+
+/** The argument of `heal`, and how the sides are found and saved. */
+export const healParams: ParamsSpec<HealParams> = {
+  args: {
+    keep: { syntax: '--keep <PEER>', description: 'keep the side of this peer, and not the largest one' },
+  },
+  usage: 'heal takes no host. To name the side to keep: heal --keep PEER.',
+  example: {},
+  resolve: ({ keep }, { view, findHost }) =>
+    chooseSides(view, typeof keep === 'string' ? findHost(keep).address : undefined),
+  resolveFromView: (_, view) => chooseSides(view),
+  restore: restoreSides,
+  toArguments: (saved) => ({ keep: sidesState.read(saved).keep ?? undefined }),
+  prompt: {
+    isNeeded: (view) => findSides(view).length > 0 && findLargestSide(view) === null,
+    about: (view) => [
+      `No side is clearly the largest: ${formatSides(findSides(view).map((side) => side.map((id) => hostDisplayName(view, id))))}.`,
+      'Name a peer of the side to keep. All other sides are reset.',
+    ],
+    label: 'Keep the side of',
+    toArguments: (answer) => ({ keep: answer.trim() || undefined }),
+  },
+};

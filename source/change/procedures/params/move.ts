@@ -1,0 +1,126 @@
+import { UsageProblem } from '../../../base/text/usage-problem.ts';
+import { allHosts, type ClusterView } from '../../../cluster/cluster-view.ts';
+import { hostDisplayName } from '../../../cluster/describe/peer-status.ts';
+import { createEntryResolver } from '../../../cluster/members/entry-resolver.ts';
+import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { findMoves, isListed, listedAddresses } from '../../../cluster/members/moves.ts';
+import { hostPart, isIp, isLoopback } from '../../../host/address.ts';
+import { currentReport } from '../../../host/host-state.ts';
+import type { AddressChange, HostAddress } from '../../../host/inventory.ts';
+import { isPeerName, isWeaveAddress } from '../../../remote/weave.ts';
+import type { PeerName } from '../../../weave/peer-report.ts';
+import type { Arguments, ParamsSpec, StoredParams } from '../../params.ts';
+import { defineState, textField } from '../../saved-state.ts';
+
+/** A peer's change of address. */
+export type MoveParams = AddressChange & {
+  /** Its entry in the config afterwards: the new address, unless the config has a name for it. */
+  readonly host: HostAddress;
+  /** The peer name that it had at the old address; null if nobody knows that any more. */
+  readonly name: PeerName | null;
+};
+
+const moveState = defineState({
+  from: textField('moved-from'),
+  to: textField('moved-to'),
+  host: textField('moved-host'),
+  name: textField('moved-name'),
+});
+
+/** Returns the parameters of a move in their stored form. */
+export const storeMove = (move: MoveParams): StoredParams => ({ saved: moveState.write(move) });
+
+/** Whether a word is the IPv4 address of a single host, written in the one way that weave reports it. */
+const isHostIp = (word: string): boolean =>
+  /^[1-9]\d*(?:\.(?:0|[1-9]\d*)){3}$/.test(word) &&
+  word.split('.').every((part, at) => Number(part) < (at === 0 ? 224 : 256)) &&
+  !isLoopback(word);
+
+const restoreMove = ({ saved }: StoredParams): MoveParams | undefined => {
+  const { from, to, host, name } = moveState.read(saved);
+  if (!from || !to || !host || name === undefined) return undefined;
+  const isValid =
+    [from, to].every(isHostIp) && from !== to && isWeaveAddress(host) && (!name || isPeerName(name));
+  return isValid ? { from, to, host, name } : undefined;
+};
+
+const readArguments = ({ host, address }: Arguments): readonly [word: string, to: string] => {
+  if (typeof host !== 'string' || typeof address !== 'string')
+    throw new UsageProblem('Name the host and its new address, as in: move h5 10.0.0.18');
+  if (!isHostIp(address))
+    throw new UsageProblem(
+      `${JSON.stringify(address)} is not the IPv4 address of a host, such as 10.0.0.18.`,
+    );
+  if (host === address) throw new UsageProblem(`${address} is named twice. Name the old address first.`);
+  return [host, address];
+};
+
+/** Returns the old address of the host that `word` names, which is its entry in PEERS. Throws UsageProblem. */
+const findOldAddress = (word: string, view: ClusterView, findHost: (word: string) => HostAddress): string => {
+  const isInUse = view.peers.some(({ host }) =>
+    [...listedAddresses(host), ...(currentReport(host)?.targets ?? []).map(hostPart)].includes(word),
+  );
+  const entry = isInUse && isIp(word) ? word : hostPart(listEntryFor(view, findHost(word)));
+  if (isHostIp(entry)) return entry;
+  throw new UsageProblem(
+    `PEERS has ${word} as ${entry}, which is no IPv4 address. If that is a name, correct it in DNS or /etc/hosts instead.`,
+  );
+};
+
+/** Finds out which peer has moved from where. Throws UsageProblem. */
+const resolveMove = (
+  args: Arguments,
+  view: ClusterView,
+  findHost: (word: string) => HostAddress,
+): StoredParams => {
+  const [word, to] = readArguments(args);
+  const seen = findMoves(view).find(({ from, host, nickname, name }) =>
+    [from, host, nickname, name].includes(word),
+  );
+  const from = seen?.from ?? findOldAddress(word, view, findHost);
+  if (from === to)
+    throw new UsageProblem(
+      `${word} is known at ${to} already. If a peer still has its old address, name that.`,
+    );
+  const hostOf = createEntryResolver(allHosts(view));
+  const [before, there] = [seen?.host ?? hostOf(from), hostOf(to)];
+  const nameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
+  const name = seen && (seen.isSure || word !== from) ? seen.name : nameOf(before);
+  const isSame = there === before || (name !== null && nameOf(there) === name);
+  if (isListed(view, from, to) && !isSame)
+    throw new UsageProblem(
+      `${to} is the address of another peer${there === null ? '' : `, ${hostDisplayName(view, there)}`}. Check the new address of ${word}.`,
+    );
+  const host = before !== null && before !== from ? before : to;
+  const entry = allHosts(view).find(({ peer }) => peer.address === host || peer.address === from)?.peer;
+  if (entry === undefined)
+    throw new UsageProblem(
+      `The config has neither ${from} nor ${to}. Add ${to} first: weave-console config edit`,
+    );
+  if (entry.address !== from && entry.host === from)
+    throw new UsageProblem(
+      `SSH reaches ${host} at its old address ${from}. Correct that first, in your ssh_config or with: weave-console config edit`,
+    );
+  return storeMove({ from, to, host, name: name !== null && isPeerName(name) ? name : null });
+};
+
+/** The arguments of `move`, and how the peer and its old address are found. */
+export const moveParams: ParamsSpec<MoveParams> = {
+  args: {
+    host: { syntax: '<HOST>', description: 'the peer that has moved: its name, or its old address' },
+    address: { syntax: '<ADDRESS>', description: 'the IP address that it has now' },
+  },
+  example: { host: '127.77.0.15', address: '127.78.0.15' },
+  validate: readArguments,
+  resolve: (args, { view, findHost }) => resolveMove(args, view, (word) => findHost(word).address),
+  resolveFromView: (args, view) => resolveMove(args, view, String),
+  restore: restoreMove,
+  addressChange: (stored) => {
+    const move = restoreMove(stored);
+    return move?.host === move?.to ? move : undefined;
+  },
+  toArguments: (saved) => {
+    const { from, to } = moveState.read(saved);
+    return { host: from ?? undefined, address: to ?? undefined };
+  },
+};

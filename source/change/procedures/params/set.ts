@@ -1,0 +1,124 @@
+import { redactLabelledSecrets } from '../../../base/text/secret.ts';
+import { UsageProblem } from '../../../base/text/usage-problem.ts';
+import { isHostSpecific } from '../../../host/files/host-specific-settings.ts';
+import type { Assignments } from '../../../host/startup/settings-edit.ts';
+import { SECRET_NAME } from '../../../weave/harmless-patterns.ts';
+import { type Rollout, refusedSettings, weaveSettings } from '../../../weave/settings.ts';
+import { defineParams, type ParamsSpec } from '../../params.ts';
+
+/** The variables that `set` changes, and what applies them all. */
+export type SettingsChange = { readonly values: Assignments; readonly rollout: Rollout };
+
+const refuse = (why: string) => new UsageProblem(`${why} Nothing was changed.`);
+
+const MOST_VARIABLES = 16;
+
+/** Returns why a variable can't have this value, or can't be removed if that is null; undefined if it can. */
+const whyRefused = (name: string, value: string | null): string | undefined => {
+  if (new RegExp(SECRET_NAME, 'i').test(name) || redactLabelledSecrets(value ?? '') !== (value ?? ''))
+    return `${name} may hold a secret, and set writes its values into the log and the lock. For the password of weave, use weave-console password${value === null ? ' --off' : ''}. For any other secret, edit one host and use weave-console sync.`;
+  const refusal = refusedSettings.find(([pattern]) => pattern.test(name.toUpperCase()));
+  if (refusal) return `set doesn't change ${name}. ${refusal[1]}`;
+  if (value === null) return undefined;
+  if (isHostSpecific({ name, value }))
+    return `${name}=${value} fits one host only, and set gives all hosts the same value.`;
+  const takes = weaveSettings.get(name)?.takes;
+  if (takes === 'switch' && /\s/.test(value)) return `Weave takes ${name} as a switch, as in ${name}=1.`;
+  if (takes === 'switch')
+    return /^(?:0|false|no|off|)$/i.test(value)
+      ? `Weave takes ${name} as a switch. To turn it off, use --unset ${name}.`
+      : undefined;
+  return takes && !(/^[1-9]\d*$/.test(value) && Number(value) >= takes[0] && Number(value) <= takes[1])
+    ? `${name} must be a whole number from ${takes[0]} to ${takes[1]}.`
+    : undefined;
+};
+
+/** Parses `NAME=VALUE`, or with `mayBeBare` also `NAME` for a variable to remove. The error repeats no word: it may be a secret. */
+const parseAssignment = (word: string, mayBeBare: boolean): readonly [string, string | null] => {
+  const [, name, value = null] = /^([A-Za-z_]\w*)(?:=(.*))?$/.exec(word) ?? [];
+  if (name === undefined || (value === null && !mayBeBare))
+    throw refuse(
+      'A setting has the form NAME=VALUE, as in WEAVE_MTU=1376. Put a value with blanks in quotes.',
+    );
+  const why = whyRefused(name, value);
+  if (why) throw refuse(why);
+  return [name, value];
+};
+
+/** Returns what applies all these variables. One that weave doesn't read gets a restart, since the unit may use it. */
+const chooseRollout = (names: readonly string[]): Rollout => {
+  const needs = (rollout: Rollout) => names.find((name) => weaveSettings.get(name)?.rollout === rollout);
+  const [reboot, together] = [needs('reboot'), needs('mtu') ?? needs('together')];
+  if (reboot && together)
+    throw refuse(
+      `${reboot} needs one host at a time, and ${together} all peers together. Set them one after the other.`,
+    );
+  return (['reboot', 'mtu', 'together'] as const).find(needs) ?? 'restart';
+};
+
+const declared = defineParams({
+  args: {
+    settings: {
+      syntax: '[NAME=VALUE...]',
+      description: 'a variable and its new value, such as WEAVE_MTU=1376',
+    },
+    unset: { syntax: '--unset <NAME...>', description: 'remove these variables' },
+  },
+  example: { settings: ['CHECKPOINT_DISABLE=1'] },
+  parse: ({ settings, unset }): SettingsChange => {
+    // --unset takes all words after it, and so also the assignments among them.
+    const all = [
+      ...settings.map((word) => parseAssignment(word, false)),
+      ...unset.map((word) => parseAssignment(word, true)),
+    ];
+    const names = all.map(([name]) => name);
+    const twice = names.find((name, at) => names.indexOf(name) !== at);
+    if (all.length === 0) throw refuse('Name a setting, as in: weave-console set WEAVE_MTU=1376.');
+    if (all.length > MOST_VARIABLES)
+      throw refuse(`set changes at most ${MOST_VARIABLES} variables at a time.`);
+    if (twice) throw refuse(`${twice} is named twice.`);
+    return { values: new Map(all), rollout: chooseRollout(names) };
+  },
+});
+
+/** Matches one `NAME=VALUE` of a typed line. The value is wholly in quotes, or has no blank. */
+const TYPED_SETTING = /\s*([A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(\S*))(?=\s|$)/gy;
+
+/**
+ * Splits a typed line into settings. Only the quotes around a whole value are dropped. If a word is not NAME=VALUE, or
+ * follows an option as in `WEAVE_DOCKER_ARGS=-e A=1`, the whole line is one setting. Throws UsageProblem for what is likely
+ * a typo: an open quote, a comma between settings, or a value that would swallow `--unset` or another setting of weave.
+ */
+const splitTypedSettings = (line: string): readonly string[] => {
+  const unclear = (advice: string) => refuse(`It is not clear where a value ends. ${advice}`);
+  const found = [...line.matchAll(TYPED_SETTING)];
+  const bareValues = found.map(([, , , , bare = '']) => bare);
+  if (bareValues.some((value) => /^["']/.test(value)))
+    throw unclear('A value that begins with a quote must end with the same quote.');
+  const allButLast = bareValues.slice(0, -1);
+  if (found.map(([text]) => text).join('') === line && !allButLast.some((value) => value.startsWith('-'))) {
+    if (allButLast.some((value) => /[,;]$/.test(value)))
+      throw unclear('Put only a blank between two settings.');
+    return found.map(([, name, double, single, bare]) => `${name}=${double ?? single ?? bare}`);
+  }
+  const [, ...later] = line.split(/\s+/).map((word) => word.replace(/=.*/, ''));
+  if (later.some((word) => word === '--unset' || weaveSettings.has(word)))
+    throw unclear('Put a value with blanks in quotes, and give --unset a change of its own.');
+  return [line];
+};
+
+/** The parameters of `set`. */
+export const setParams: ParamsSpec<SettingsChange> = {
+  ...declared,
+  prompt: {
+    about: () => [
+      'Change settings of weave on all peers. Type NAME=VALUE for each, or --unset NAME.',
+      `Weave reads ${[...weaveSettings.keys()].join(', ')}.`,
+    ],
+    label: 'Setting',
+    toArguments: (answer) =>
+      answer.startsWith('--unset ')
+        ? { unset: answer.split(/\s+/).slice(1) }
+        : { settings: splitTypedSettings(answer.trim()) },
+  },
+};

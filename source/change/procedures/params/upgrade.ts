@@ -1,0 +1,309 @@
+import { majorityOf, mostCommon } from '../../../base/majority.ts';
+import { errorMessage } from '../../../base/text/formatting.ts';
+import type { Secret } from '../../../base/text/secret.ts';
+import { UsageProblem } from '../../../base/text/usage-problem.ts';
+import type { ClusterView } from '../../../cluster/cluster-view.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import {
+  compareNumerically,
+  downloadUrl,
+  isOlderVersion,
+  isVersion,
+  NEWEST_VERSION,
+  parseRelease,
+  type Release,
+  upgradeProgress,
+} from '../../../host/release.ts';
+import type { UpgradeFacts } from '../../../host/upgrade-facts.ts';
+import { previewDownload } from '../../../remote/upgrade.ts';
+import type { Arguments, Lookups, ParamsSpec, StoredParams } from '../../params.ts';
+import { defineState, listField, textField } from '../../saved-state.ts';
+
+/**
+ * The release that an upgrade or rollback installs, and where its script comes from. The lock record stores all but
+ * `text`.
+ */
+export type UpgradeTarget = {
+  readonly release: Release;
+  readonly source: 'file' | 'host' | 'download';
+  /** The path of the file, or the address of the host. Empty for a download. */
+  readonly from: string;
+  /** The text of the script. Only the console that read the file has it, and others copy the script from a peer. */
+  readonly text?: Secret;
+  /** The peers that are out of service. They get the release first. */
+  readonly down: readonly HostAddress[];
+  /** The one peer to roll back, if not all. */
+  readonly only?: HostAddress;
+};
+
+/** The fields of the saved state that hold an `UpgradeTarget`. */
+const targetState = defineState({
+  release: listField('release'),
+  source: listField('source'),
+  down: listField('down'),
+  only: textField('only'),
+});
+
+/** Returns the stored form of an upgrade's target. */
+export const storeUpgradeTarget = ({
+  release,
+  source,
+  from,
+  down,
+  only,
+  text,
+}: UpgradeTarget): StoredParams => ({
+  saved: targetState.write({
+    release: [release.version, release.digest, release.owner],
+    source: [source, from],
+    down,
+    only: only ?? null,
+  }),
+  secret: text,
+});
+
+/** Reads an upgrade's target from its stored form. Returns undefined if that is incomplete or invalid. */
+const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefined => {
+  const { release: words = [], source: [kind = '', from = ''] = [], down, only } = targetState.read(saved);
+  const release = parseRelease(words);
+  const source = (['file', 'host', 'download'] as const).find((one) => one === kind);
+  return release && source && down && only !== undefined
+    ? { release, source, from, down, only: only ?? undefined, text: secret }
+    : undefined;
+};
+
+/** The releases of the weave scripts on one host: the installed one, `weave.new` and `weave.old`. */
+type Scripts = UpgradeFacts['scripts'];
+
+/**
+ * Returns the release that the hosts are being upgraded to, judged by each host's `weave.new` or else its installed
+ * script. Undefined unless a majority has that release, so that one peer can't choose what root runs on all. Also
+ * undefined if no host has it as `weave.new` and some host has a newer release.
+ */
+export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
+  const all = hosts.flatMap((one) => one.new ?? one.installed ?? []);
+  const next = mostCommonRelease(all);
+  if (!next || all.filter(({ digest }) => digest === next.digest).length < majorityOf(hosts.length))
+    return undefined;
+  const isWaiting = hosts.some((one) => one.new?.digest === next.digest);
+  return isWaiting || !all.some(({ version }) => isOlderVersion(next.version, version)) ? next : undefined;
+};
+
+/**
+ * Returns the release that most hosts had before the upgrade, or undefined. If some hosts still have a `weave.new`,
+ * their installed scripts decide, because their `weave.old` is from an earlier upgrade. Otherwise `weave.old` decides.
+ */
+export const formerRelease = (hosts: readonly Scripts[]): Release | undefined =>
+  mostCommonRelease(hosts.flatMap((one) => (one.new && one.installed) ?? [])) ??
+  mostCommonRelease(hosts.flatMap((one) => one.old ?? []));
+
+/** Returns the release whose digest occurs most often. */
+const mostCommonRelease = (releases: readonly Release[]): Release | undefined => {
+  const digest = mostCommon(releases.map((one) => one.digest));
+  return releases.find((one) => one.digest === digest);
+};
+
+/** An upgrade's target before the peers that are down are added. */
+type ReleaseSource = Omit<UpgradeTarget, 'down'>;
+
+const textArgument = (value: Arguments[string]): string | undefined =>
+  typeof value === 'string' ? value : undefined;
+
+/** Returns the version without a leading `v`. Throws a UsageProblem if the word is no version. */
+const parseVersion = (word: string): string => {
+  const version = word.replace(/^v/, '');
+  if (!isVersion(version))
+    throw new UsageProblem(`--download: "${word}" is not a version. Give one such as 2.9.0.`);
+  return version;
+};
+
+const neitherFileNorHost = (word: string, error: unknown) =>
+  new UsageProblem(`There is no file "${word}", and ${errorMessage(error)}`);
+
+/**
+ * Resolves `--download`. Releases have no checksum, so one peer downloads the script first, and all must get the same
+ * bytes.
+ */
+const fromDownload = async (
+  version: string,
+  { view, fetchScript, scripts }: Lookups,
+): Promise<ReleaseSource> => {
+  const address = downloadUrl(version);
+  const peer = view.peers.find(({ host }) => host.reading?.kind === 'facts') ?? view.peers[0];
+  if (peer === undefined) throw new UsageProblem(`${view.cluster} has no peers.`);
+  const answer = await fetchScript(peer.id, previewDownload(address));
+  if ('problem' in answer)
+    throw new UsageProblem(
+      `${peer.id} can't download ${address}: ${answer.problem} Check the version, or use a file.`,
+    );
+  const release = scripts.identify(answer.text, address);
+  if (release.version !== version)
+    throw new UsageProblem(`${address} has weave ${release.version}. Nothing was changed.`);
+  return { release, source: 'download', from: '' };
+};
+
+/** Returns the release that `choose` picks from the scripts on these hosts, and one host that has it. */
+const fromHosts = async (
+  hosts: readonly HostConfig[],
+  choose: typeof nextRelease,
+  { readHost }: Lookups,
+): Promise<ReleaseSource | undefined> => {
+  const scripts = await Promise.all(
+    hosts.map(async (peer) => {
+      const reading = await readHost(peer, { upgrade: true });
+      if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
+      return (reading.kind === 'facts' && reading.facts.upgrade?.scripts) || {};
+    }),
+  );
+  const release = choose(scripts);
+  const holder = release && hosts[scripts.findIndex((own) => Object.values(own).includes(release))];
+  return release && { release, source: 'host', from: holder?.address ?? '' };
+};
+
+/** Resolves `--from`: a script file on this machine if there is one, otherwise the script on the host of that name. */
+const fromFileOrHost = async (word: string, lookups: Lookups): Promise<ReleaseSource> => {
+  const file = lookups.scripts.readFile(word);
+  if (file && lookups.inventory.copy)
+    throw new UsageProblem(
+      'In a rehearsal this script would run on this machine. Name its version: the download is simulated.',
+    );
+  if (file) return { release: file.release, source: 'file', from: file.path, text: file.text };
+  let host: HostConfig;
+  try {
+    host = lookups.findHost(word);
+  } catch (error) {
+    throw neitherFileNorHost(word, error);
+  }
+  const source = await fromHosts([host], nextRelease, lookups);
+  if (!source) throw new UsageProblem(`${word} has no script of a weave release at ${host.weave}.`);
+  return source;
+};
+
+/** Returns the version that all peers run, if a newer one is known. */
+const outdatedVersion = ({ peers }: ClusterView): string | null => {
+  const [running, other] = new Set(peers.flatMap(({ version }) => version || []));
+  return running && !other && isOlderVersion(running, NEWEST_VERSION) ? running : null;
+};
+
+/**
+ * Resolves `upgrade` without arguments: the release that a paused upgrade left on the peers. If there is none, `orNewest`
+ * takes the newest known release, as the console's question has offered it.
+ */
+const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<ReleaseSource> => {
+  const { peers } = lookups.view;
+  const source = await fromHosts(
+    peers.map(({ host }) => host.peer),
+    nextRelease,
+    lookups,
+  );
+  if (source && peers.some(({ version }) => version !== source.release.version)) return source;
+  if (orNewest && outdatedVersion(lookups.view) !== null) return fromDownload(NEWEST_VERSION, lookups);
+  const newest = peers
+    .map(({ version }) => version)
+    .filter(isVersion)
+    .sort(compareNumerically)
+    .at(-1);
+  if (newest && upgradeProgress(peers) !== null)
+    throw new UsageProblem(
+      `The peers have no new script. Continue with weave-console upgrade --download ${newest}.`,
+    );
+  throw new UsageProblem(
+    orNewest
+      ? 'No upgrade is paused. Press U again, and type a version, file or host.'
+      : 'No upgrade is paused. Say where to get the new weave: --from FILE, --from HOST or --download VERSION.',
+  );
+};
+
+/** Adds the peers that are down to the source, and returns the stored form of that target. */
+const storeSource = (source: ReleaseSource, { peers }: ClusterView): StoredParams => {
+  // The peer that is rolled back may run, and still be of no use.
+  const down = peers.filter(
+    ({ id, state }) => state === 'stopped' || (id === source.only && state !== 'ready'),
+  );
+  return storeUpgradeTarget({ ...source, down: down.map(({ id }) => id) });
+};
+
+const usage = 'upgrade takes --from FILE, --from HOST, --download VERSION or --back [PEER].';
+
+/** The arguments of `upgrade`. Without any, it continues with the script that waits on the peers. */
+export const upgradeParams: ParamsSpec<UpgradeTarget> = {
+  args: {
+    from: {
+      syntax: '--from <FILE|HOST>',
+      description: 'upgrade to the weave script in this file, or on this host',
+      conflicts: ['download'],
+    },
+    download: {
+      syntax: '--download <VERSION>',
+      description: 'upgrade to this release: each host downloads it',
+    },
+  },
+  usage,
+  example: { download: '2.9.0' },
+  validate: ({ from, download }, scripts) => {
+    if (typeof from === 'string') scripts?.readFile(from);
+    if (typeof download === 'string') parseVersion(download);
+  },
+  checkHostNames: async ({ from }, scripts, findHost) => {
+    if (typeof from === 'string' && !scripts.readFile(from))
+      await findHost(from).catch((error: unknown) => Promise.reject(neitherFileNorHost(from, error)));
+  },
+  resolve: async (args, lookups) => {
+    const [from, download] = [textArgument(args.from), textArgument(args.download)];
+    if (download !== undefined)
+      return storeSource(await fromDownload(parseVersion(download), lookups), lookups.view);
+    return storeSource(
+      await (from === undefined
+        ? fromPausedUpgrade(lookups, args.orNewest === true)
+        : fromFileOrHost(from, lookups)),
+      lookups.view,
+    );
+  },
+  restore: restoreTarget,
+  toArguments: (saved) => {
+    const target = restoreTarget({ saved });
+    return target?.source === 'download' ? { download: target.release.version } : { from: target?.from };
+  },
+  prompt: {
+    about: (view) => {
+      const [progress, outdated] = [upgradeProgress(view.peers), outdatedVersion(view)];
+      const running = [...new Set(view.peers.flatMap(({ version }) => version || []))].join(' and ');
+      return [
+        `Upgrade to which weave?${running && ` The peers run ${running}.`}`,
+        outdated === null
+          ? `Enter alone goes on with a paused upgrade${progress === null ? '' : `: ${progress}`}.`
+          : `Enter alone plans the upgrade from ${outdated} to ${NEWEST_VERSION}, or goes on with a paused one.`,
+        'Or type a version to download, a file on this machine, or a host that has the script.',
+      ];
+    },
+    label: 'Version, file or host',
+    toArguments: (word) =>
+      isVersion(word.replace(/^v/, '')) && !/^\d+(?:\.\d+){3}$/.test(word)
+        ? { download: word }
+        : word === ''
+          ? { orNewest: true }
+          : { from: word },
+  },
+};
+
+/** The arguments of `upgrade --back`. */
+export const rollbackParams: ParamsSpec<UpgradeTarget> = {
+  args: { peer: { syntax: '[PEER]', description: 'with --back: only this peer' } },
+  usage,
+  example: {},
+  checkHostNames: async ({ peer }, _, findHost) => {
+    if (typeof peer === 'string') await findHost(peer);
+  },
+  resolve: async (args, lookups) => {
+    const { view, findHost } = lookups;
+    const word = textArgument(args.peer);
+    const only = word && findHost(word).address;
+    const peers = view.peers.filter(({ id }) => id === (only ?? id)).map(({ host }) => host.peer);
+    if (only && peers.length === 0) throw new UsageProblem(`${only} is not a peer of ${view.cluster}.`);
+    const source = await fromHosts(peers, formerRelease, lookups);
+    if (!source) throw new UsageProblem('There is no upgrade to roll back: no weave.old was found.');
+    return storeSource({ ...source, only }, view);
+  },
+  restore: restoreTarget,
+  toArguments: (saved) => ({ peer: restoreTarget({ saved })?.only }),
+};

@@ -1,0 +1,138 @@
+import { type Command, Option } from 'commander';
+import { listNames } from '../../base/text/formatting.ts';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import type { ArgumentSpec, Arguments } from '../../change/params.ts';
+import { assignWords, formatArguments, optionSpecs, positionalSpecs } from '../../change/params.ts';
+import { takesNewHosts } from '../../change/procedure.ts';
+import type { ChangeKind } from '../../change/procedures/index.ts';
+import { changeKinds, procedures } from '../../change/procedures/index.ts';
+import { passwordSource } from '../../disk/password.ts';
+import type { Inventory } from '../../host/inventory.ts';
+import { splitClusterWord } from '../cluster/cluster-argument.ts';
+import type { CommonOptions } from '../options.ts';
+import { scriptReader } from './resolve-params.ts';
+
+/** A change as it was typed on the command line. */
+export type TypedChange = {
+  readonly kind: ChangeKind;
+  /** The words that name its target, or the hosts of a new cluster. */
+  readonly hosts: readonly string[];
+  readonly args: Arguments;
+};
+
+/** The procedures that have a command of their own. The others are selected by a flag of one of these, or by its hosts. */
+export const commandKinds = changeKinds.filter(
+  (kind) => !procedures[kind].variant && !procedures[kind].isChosen,
+);
+
+/** Returns all kinds of change that have the same CLI command as `kind`, including `kind` itself. */
+export const kindsOfCommand = (kind: ChangeKind): readonly ChangeKind[] =>
+  changeKinds.filter((other) => procedures[other].command === procedures[kind].command);
+
+/** Returns the options that these procedures declare, by their keys, with the flags that select variants. */
+export const declaredOptions = (kinds: readonly ChangeKind[]): ReadonlyMap<string, ArgumentSpec> =>
+  new Map(
+    kinds.flatMap((kind) => {
+      const { variant, params } = procedures[kind];
+      return [
+        ...(variant ? [[variant.flag, { ...variant, syntax: `--${variant.flag}` }] as const] : []),
+        ...optionSpecs(params?.args),
+      ];
+    }),
+  );
+
+/** Adds the options of these procedures to a command. */
+export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[]): Command => {
+  for (const { syntax, description, conflicts = [] } of declaredOptions(kinds).values())
+    command.addOption(new Option(syntax, description).conflicts([...conflicts]));
+  return command;
+};
+
+/** Returns the variant of `verb` that a flag among the options selects, or else `verb`. */
+const selectedKind = (verb: ChangeKind, options: object): ChangeKind =>
+  kindsOfCommand(verb).find((one) => (options as Arguments)[procedures[one].variant?.flag ?? '']) ?? verb;
+
+/** Splits the positional words of a change's command into the cluster, if the first one names it, and the rest. */
+export const splitClusterFromChange = <Options extends CommonOptions>(
+  verb: ChangeKind,
+  words: readonly string[],
+  options: Options,
+) => {
+  const spec = procedures[selectedKind(verb, options)];
+  // An optional peer counts as needed: `upgrade --back PEER` must never become a rollback of all peers.
+  const single = positionalSpecs(spec.params?.args).filter(([, { syntax }]) => !syntax.includes('...'));
+  const needed = (spec.scope === 'cluster' ? 0 : 1) + single.length;
+  return splitClusterWord(words, options, { needed, takesHosts: needed > 0 || spec.members === 'new' });
+};
+
+/**
+ * Parses the positional words and options of a change's command. A flag may select a variant of `verb` as the kind.
+ * Throws UsageProblem for the mistakes that can be found without connecting to a host.
+ */
+export const parseChange = (verb: ChangeKind, words: readonly string[], options: object): TypedChange => {
+  const given = options as Arguments;
+  const kind = selectedKind(verb, options);
+  const { scope, params, command, members } = procedures[kind];
+  if (params === undefined) return { kind, hosts: words, args: {} };
+  const hosts = members === 'new' ? words : scope === 'cluster' ? [] : words.slice(0, 1);
+  const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
+  if (rest.length > 0)
+    throw new UsageProblem(
+      `${params.usage ?? `${command} takes no further argument.`}${params.hidesWords ? '' : ` Leave out ${rest.join(' ')}.`}`,
+    );
+  const forms = positionalSpecs(params.args).map(([, { syntax }]) => syntax);
+  const required = forms.filter((form) => form.startsWith('<')).length;
+  if (required > 0 && words.length < (scope === 'cluster' ? 0 : 1) + required)
+    throw new UsageProblem(
+      `An argument is missing. Usage: ${[command, ...(scope === 'cluster' ? [] : ['<PEER>']), ...forms].join(' ')}`,
+    );
+  const args = {
+    ...positional,
+    ...Object.fromEntries(optionSpecs(params.args).map(([key]) => [key, given[key]])),
+  };
+  params.validate?.(args, scriptReader, passwordSource);
+  return { kind, hosts, args };
+};
+
+/**
+ * Returns the words that name the target of a change and its new hosts; none for a change of the whole cluster. Throws
+ * UsageProblem if a needed host is missing, or if too many hosts were typed.
+ */
+export const hostWords = (
+  { kind, hosts }: TypedChange,
+  { hosts: known }: Pick<Inventory, 'hosts'>,
+): readonly string[] => {
+  const spec = procedures[kind];
+  const { command } = spec;
+  const [host = null, ...more] = spec.members === 'new' ? [] : hosts;
+  if (spec.scope !== 'cluster' && host === null) {
+    const forAll = kindsOfCommand(kind)
+      .map((one) => procedures[one])
+      .find(({ scope }) => scope === 'cluster');
+    throw new UsageProblem(
+      `${command}: ${spec.targetQuestion ?? 'which host?'}${forAll?.variant ? ` Or add --${forAll.variant.flag}.` : ''}` +
+        ` The config has ${listNames(known.map(({ address }) => address))}.` +
+        (spec.scope === 'spare' ? ' Any other host that SSH reaches can be added, too.' : ''),
+    );
+  }
+  if (spec.scope === 'cluster' && host !== null)
+    throw new UsageProblem(`${command} is for all peers. Leave out ${host}.`);
+  if (kindsOfCommand(kind).some((one) => takesNewHosts(procedures[one], more.length)))
+    return host === null ? [] : [host, ...more];
+  throw new UsageProblem(
+    takesNewHosts(spec, 1)
+      ? `${command} takes two hosts, the old and the new one: weave-console ${command} OLD NEW`
+      : `${command}: one host at a time. Leave out ${more.join(' ')}.`,
+  );
+};
+
+/** Returns the command-line words that start this change, without `weave-console`: command, hosts and arguments. */
+export const typedWords = ({ kind, hosts, args }: TypedChange): readonly string[] => {
+  const { command, variant, params } = procedures[kind];
+  return [
+    command,
+    ...(variant ? [`--${variant.flag}`] : []),
+    ...hosts,
+    ...formatArguments(params?.args, args),
+  ];
+};

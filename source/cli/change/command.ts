@@ -1,0 +1,131 @@
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { positionalSpecs } from '../../change/params.ts';
+import { takesNewHosts } from '../../change/procedure.ts';
+import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
+import { primePeer } from '../../change/procedures/prime.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
+import type { Opening } from '../../ui/ui-state.ts';
+import { clusterForChange, loadCluster, refuseReadOnly } from '../cluster/choose-cluster.ts';
+import { isClusterName, splitClusterWord } from '../cluster/cluster-argument.ts';
+import { openCluster } from '../console/default-command.ts';
+import { detectTerminal, requireTerminal } from '../console/terminal.ts';
+import { findHostsForConsole, findTarget, findTargetForConsole } from '../find/find-host.ts';
+import {
+  addCommonOptions,
+  allowClusterWord,
+  type CommandLine,
+  type CommonOptions,
+  formatCommandLine,
+  parseList,
+  resumeCommand,
+} from '../options.ts';
+import {
+  addDeclaredOptions,
+  commandKinds,
+  hostWords,
+  kindsOfCommand,
+  parseChange,
+  splitClusterFromChange,
+  typedWords,
+} from './arguments.ts';
+import { primeWithoutTerminal } from './prime.ts';
+import { scriptReader } from './resolve-params.ts';
+
+/** Adds a command for each kind of change, and `resume`, to the command line. */
+export const changeCommands = ({ program, start }: CommandLine): void => {
+  for (const verb of commandKinds) {
+    const { command: name, alias, description, scope, members } = procedures[verb];
+    const command = addCommonOptions(program.command(name))
+      .description(description)
+      .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', '');
+    if (alias !== undefined) command.alias(alias);
+    if (members === 'new') command.argument('[HOSTS...]', 'only these hosts of the config');
+    else if (scope === 'spare') command.argument('[ADDRESS...]', 'addresses or names');
+    else if (takesNewHosts(procedures[verb], 1))
+      command
+        .argument('[OLD]', 'the peer: address or name')
+        .argument('[NEW]', 'the host that takes its place');
+    else if (scope !== 'cluster') command.argument('[PEER]', 'address or name');
+    addDeclaredOptions(command, kindsOfCommand(verb));
+    // Commander must take them as optional, because a variant or `plan` may need others. `parseChange` reports a missing one.
+    for (const [, { syntax, description }] of kindsOfCommand(verb).flatMap((kind) =>
+      positionalSpecs(procedures[kind].params?.args),
+    ))
+      command.argument(`[${syntax.slice(1, -1)}]`, description);
+    if (verb === primePeer.kind)
+      command.option(
+        '--absent <LIST>',
+        'without a terminal: accept that these peers are down; comma-separated',
+        parseList,
+      );
+    allowClusterWord(command).action(() =>
+      start(runChangeCommand, { ...command.opts<{ reason: string }>(), verb, hosts: command.args }),
+    );
+  }
+  addCommonOptions(program.command('resume'))
+    .description('resume an unfinished change')
+    .argument('[CLUSTER]', 'a cluster of the config file; a host is not needed, because the lock knows it')
+    .action((word: string | undefined, options: CommonOptions) =>
+      start((all) => runResumeCommand(splitClusterWord([word ?? []].flat(), all).options), options),
+    );
+};
+
+type ChangeOptions = CommonOptions & {
+  readonly verb: ChangeKind;
+  readonly hosts: readonly string[];
+  readonly reason: string;
+};
+
+/** Runs the command of a change: opens the console, usually at its plan. Only `prime` also runs without a terminal. */
+const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
+  const { verb, reason } = given;
+  const { options, words: ownWords } = splitClusterFromChange(verb, given.hosts, given);
+  const { command, yieldsToCluster } = procedures[verb];
+  if (yieldsToCluster && reason === '' && isClusterName(command, options))
+    return openCluster({ ...options, cluster: command });
+  const typed = parseChange(verb, ownWords, options);
+  const { kind, hosts, args } = typed;
+  if (kind === primePeer.kind && hosts.length > 1)
+    throw new UsageProblem(`prime: one host at a time. Leave out ${hosts.slice(1).join(' ')}.`);
+  if (kind === primePeer.kind && !detectTerminal(process, options).interactive)
+    return primeWithoutTerminal(options, hosts[0] ?? null);
+  const plan = formatCommandLine(['plan', ...typedWords(typed)], options);
+  const terminal = requireTerminal(options, command, `To print the plan: ${plan}`);
+  const cluster = await clusterForChange(kind, hosts, await loadCluster(options));
+  const { inventory } = cluster;
+  const open = async (opening: Opening) => {
+    const { openConsole } = await import('../console/open-console.tsx');
+    return openConsole(cluster, terminal, { opening, resume: resumeCommand(options) });
+  };
+  // Without a host, `prime` only shows what a prime waits for.
+  if (kind === primePeer.kind && (hosts.length === 0 || inventory.readOnly))
+    return open({
+      screen: 'prime',
+      id: hosts[0] === undefined ? null : await findTarget(kind, hosts[0], inventory),
+    });
+  // Without a host, `sync` shows how the hosts differ, and a person chooses the right one there.
+  const isChoice = kind === syncConfig.kind && hosts.length === 0;
+  const words = isChoice ? [] : hostWords(typed, inventory);
+  refuseReadOnly(cluster, options);
+  if (isChoice) return open({ screen: 'config' });
+  const findHost = (name: string) => findTargetForConsole(kind, name, inventory);
+  await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
+  const named = await findHostsForConsole(kind, words, inventory);
+  return open({ screen: 'change', request: { kind, ...named, reason, args } });
+};
+
+/** Runs `resume`: opens the console at the lock screen, which offers to resume the unfinished change. */
+const runResumeCommand = async (options: CommonOptions): Promise<number> => {
+  const terminal = requireTerminal(
+    options,
+    'resume',
+    `To print the unfinished change: ${formatCommandLine(['lock'], options)}`,
+  );
+  const cluster = await loadCluster(options);
+  refuseReadOnly(cluster, options);
+  const { openConsole } = await import('../console/open-console.tsx');
+  return openConsole(cluster, terminal, {
+    opening: { screen: 'lock' },
+    resume: resumeCommand(options),
+  });
+};

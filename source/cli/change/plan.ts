@@ -1,0 +1,206 @@
+import { Argument, Option } from 'commander';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import type { Clock } from '../../base/time.ts';
+import type { CheckContext } from '../../change/checks/check.ts';
+import { isPlanBlocked, planPage, planScripts } from '../../change/describe/plan.ts';
+import type { Arguments, StoredParams } from '../../change/params.ts';
+import { planChange } from '../../change/planning.ts';
+import type { Procedure } from '../../change/procedure.ts';
+import { type ChangeKind, changeKinds, chooseKind, procedures } from '../../change/procedures/index.ts';
+import { restartAllPeers } from '../../change/procedures/restart-all.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
+import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
+import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { systemClock } from '../../disk/clock.ts';
+import { loadSnapshot } from '../../disk/snapshot-file.ts';
+import { describeLikelyCause } from '../../findings/likely-cause.ts';
+import type { HostAddress, Inventory } from '../../host/inventory.ts';
+import type { RemoteShell } from '../../ports.ts';
+import { addressChangeOf, withAddressChange } from '../../session/change/address-change.ts';
+import { isLocked, lockLine } from '../../session/change/lock-view.ts';
+import { createHostReader } from '../../session/read-host.ts';
+import { clusterForChange, loadCluster } from '../cluster/choose-cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { splitClusterWord } from '../cluster/cluster-argument.ts';
+import { withPoll } from '../cluster/connect.ts';
+import { print } from '../console/terminal.ts';
+import { exitCode } from '../exit-code.ts';
+import { resolveHosts } from '../find/find-host.ts';
+import { readLock, refuseNewerLock } from '../lock.ts';
+import { addCommonOptions, type CommandLine, type CommonOptions, formatCommandLine } from '../options.ts';
+import { differencesSince } from '../snapshot/differences.ts';
+import {
+  addDeclaredOptions,
+  commandKinds,
+  declaredOptions,
+  hostWords,
+  kindsOfCommand,
+  parseChange,
+  splitClusterFromChange,
+  typedWords,
+} from './arguments.ts';
+import { resolveParams } from './resolve-params.ts';
+
+const changeCommandNames = commandKinds.map((kind) => procedures[kind].command);
+
+/** Maps the command name of each change, and its former name, to its kind. */
+export const changeKindsByCommand = new Map(
+  commandKinds.flatMap((kind) => {
+    const { command, alias = command } = procedures[kind];
+    return [command, alias].map((word) => [word, kind] as const);
+  }),
+);
+
+type Options = CommonOptions & { readonly commands?: boolean; readonly since?: string };
+
+/** Adds the `plan` command, which prints what a change would do and changes nothing. */
+export const planCommand = ({ program, start }: CommandLine): void => {
+  const change = new Argument('<CHANGE>', 'which change');
+  // Only for completion: former names are accepted, too.
+  change.argChoices = changeCommandNames;
+  addDeclaredOptions(addCommonOptions(program.command('plan')), changeKinds)
+    .description('print what a change would do; changes nothing')
+    .usage('[options] <CHANGE> [CLUSTER] [HOST...]')
+    .addArgument(change)
+    .argument('[HOST...]', 'address or name, or the arguments of that change')
+    .option('--commands', 'print the scripts exactly as they are sent')
+    .addOption(
+      new Option('--since <FILE>', 'also print what has changed since this snapshot').conflicts('commands'),
+    )
+    .addHelpText('after', '\nExit code 3: a check blocks the change now. 6: the cluster is locked.')
+    .action((word: string, hosts: string[], options: Options) =>
+      start(runPlanCommand, { ...options, word, hosts }),
+    );
+};
+
+/** Throws UsageProblem for an option of another change. Earlier releases ignored `--all` there, so that still works. */
+const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
+  const own = declaredOptions(kindsOfCommand(verb));
+  for (const kind of changeKinds.filter((one) => one !== restartAllPeers.kind))
+    for (const [key, { syntax }] of declaredOptions([kind]))
+      if (key in options && !own.has(key))
+        throw new UsageProblem(`${syntax.split(' ')[0]} is only for ${procedures[kind].command}.`);
+};
+
+type PlanOptions = Options & { readonly word: string; readonly hosts: readonly string[] };
+
+/** Returns the change that the words of `plan` name, and its own words. A cluster may stand before or after the change. */
+const readPlanWords = (given: PlanOptions) => {
+  const all = [given.word, ...given.hosts];
+  const first = changeKindsByCommand.has(given.word)
+    ? { options: given, words: all }
+    : splitClusterWord(all, given);
+  const [word = given.word, ...rest] = first.words;
+  const verb = changeKindsByCommand.get(word);
+  if (verb === undefined)
+    throw new UsageProblem(
+      `There is no change "${word}". The changes are: ${changeCommandNames.join(', ')}.`,
+    );
+  return { word, verb, ...splitClusterFromChange(verb, rest, first.options) };
+};
+
+/** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
+const runPlanCommand = async (given: PlanOptions): Promise<number> => {
+  const { word, verb, options, words: ownWords } = readPlanWords(given);
+  const { commands } = options;
+  refuseForeignOptions(verb, options);
+  const parsed = parseChange(verb, ownWords, options);
+  const since = options.since === undefined ? null : loadSnapshot(options.since);
+  const known = await loadCluster(options);
+  const hosts =
+    word === syncConfig.alias && ownWords.length === 0
+      ? await withPoll(known.inventory, findMostTypicalPeer)
+      : parsed.hosts;
+  const typed = { ...parsed, hosts };
+  const { kind, args } = typed;
+  const words = hostWords(typed, known.inventory);
+  const { inventory, params } = await followMovedHost(kind, args, await clusterForChange(kind, hosts, known));
+  const printPlan = async (view: ClusterView, read: PlanParts['read']) => {
+    if (since) print(...(await differencesSince(since, view)), '');
+    const lock = refuseNewerLock(await readLock(inventory, view, read));
+    const parts = { kind, words, args, params, read, clock: systemClock };
+    const { procedure, context } = await preparePlan(inventory, view, parts);
+    const blocked = isPlanBlocked(procedure, context);
+    const advice = blocked
+      ? 'The change is blocked. Once that is fixed, run:'
+      : 'You confirm each step when you run it:';
+    const [next, line] = isLocked(lock)
+      ? [
+          `This can't start now (see ${formatCommandLine(['lock'], options)}):`,
+          lockLine(lock, (id) => hostDisplayName(view, id)),
+        ]
+      : [advice, [formatCommandLine(typedWords(typed), {}), inventory.naming ?? []].flat().join(' ')];
+    if (commands) print(...planScripts(procedure, context));
+    else
+      print(
+        ...planPage(procedure, context, describeLikelyCause(view, procedure)),
+        '',
+        `Nothing was changed. ${next}`,
+        `  ${line}`,
+      );
+    if (isLocked(lock)) return exitCode.locked;
+    return blocked ? exitCode.degraded : exitCode.done;
+  };
+  return withPoll(inventory, printPlan, ...words);
+};
+
+/** For a move, returns its parameters and the inventory with the host at its new address, where the plan must read it. */
+const followMovedHost = async (kind: ChangeKind, args: Arguments, { inventory, movedHost }: Cluster) => {
+  if (!procedures[kind].params?.addressChange) return { inventory };
+  const params = await withPoll(inventory, (view, read) =>
+    resolveParams(kind, args, { inventory, view, read }),
+  );
+  const change = addressChangeOf(kind, params);
+  return { params, inventory: change ? await withAddressChange(inventory, change, movedHost) : inventory };
+};
+
+/** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */
+const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => {
+  const distance = ({ host, drift }: PeerView) =>
+    host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
+  return peers
+    .toSorted((a, b) => distance(a) - distance(b))
+    .slice(0, 1)
+    .map(({ id }) => id);
+};
+
+type PlanParts = {
+  readonly kind: ChangeKind;
+  /** The target and the new hosts as they were typed. */
+  readonly words: readonly string[];
+  readonly args?: Arguments;
+  /** The parameters, if the arguments are resolved already. */
+  readonly params?: StoredParams;
+  readonly read: (host: HostAddress) => RemoteShell;
+  readonly clock: Clock;
+};
+
+/**
+ * Builds the procedure of a change and reads its hosts once, for the context of its checks. Changes nothing. Throws
+ * UsageProblem if the change isn't possible.
+ */
+export const preparePlan = async (
+  inventory: Inventory,
+  view: ClusterView,
+  { kind, words, args, params: given, read, clock }: PlanParts,
+): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
+  const hosts = resolveHosts(kind, words, inventory, view);
+  const params = given ?? (await resolveParams(kind, args, { inventory, view, read }));
+  const procedure = planChange(
+    chooseKind(kind, hosts, view),
+    hosts.target,
+    { inventory, view },
+    params,
+    hosts.newHosts,
+  );
+  if (typeof procedure === 'string') throw new UsageProblem(procedure);
+  const readOne = createHostReader(procedure, read, clock);
+  const readings = new Map(
+    await Promise.all(
+      procedure.hosts.map(async ({ address }) => [address, await readOne(address, { view })] as const),
+    ),
+  );
+  // Each host is polled once. The wait for a slow one must not make the reports of the others too old.
+  const now = Math.min(clock.now(), ...allHosts(view).flatMap(({ poll }) => poll?.at ?? []));
+  return { procedure, context: { now, view, readings, saved: procedure.initialState } };
+};

@@ -1,0 +1,131 @@
+import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { primePeer } from '../../change/procedures/prime.ts';
+import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { describeElection } from '../../cluster/describe/prime-progress.ts';
+import {
+  type Election,
+  findPrimingPeer,
+  isPrimeWaiting,
+  mayStillBePriming,
+  readElection,
+} from '../../cluster/ipam/election.ts';
+import { systemClock } from '../../disk/clock.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ChangeService } from '../../session/change/model.ts';
+import { waitUntil } from '../../session/emitter.ts';
+import { createFirstReadCheck } from '../../session/first-read.ts';
+import type { Session } from '../../session/model.ts';
+import { loadCluster } from '../cluster/choose-cluster.ts';
+import { createChangeService, withSession } from '../cluster/session.ts';
+import { print, untilStopped } from '../console/terminal.ts';
+import { exitCode } from '../exit-code.ts';
+import { resolveHost } from '../find/find-host.ts';
+import { lockPage, refuseNewerLock } from '../lock.ts';
+import { type CommonOptions, formatCommandLine } from '../options.ts';
+import { runUnattended } from './unattended.ts';
+
+/** Returns the exit code for the state of a prime, or null while it is still waiting or its state is unknown. */
+const primeExitCode = (election: Election | null): number | null => {
+  if (election === null || election.split) return exitCode.failed;
+  if (election.done) return exitCode.done;
+  if (election.allocated.agree.length > 0) return null;
+  const isKnown = election.answers || election.stopped;
+  return isKnown && !isPrimeWaiting(election) ? exitCode.noQuorum : null;
+};
+
+type Options = CommonOptions & { readonly reason: string; readonly absent?: readonly string[] };
+
+/**
+ * Creates a function that prints what prime waits for, with the time (UTC), and returns the election. It leaves out the
+ * lines that were there at the previous call.
+ */
+const createElectionPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
+  let last = new Set<string>();
+  const withoutNextTry = (line: string) => line.replace(/, next try \S+$/, '');
+  return () => {
+    const { view } = session.snapshot();
+    const election = readElection(view, peer);
+    const lines =
+      election === null
+        ? [`${peer} is not a peer of this cluster`]
+        : describeElection(view, election).map(({ text }) => text);
+    const time = new Date(systemClock.wall()).toISOString();
+    for (const line of lines) if (!last.has(withoutNextTry(line))) print(`${time} ${line}`);
+    last = new Set(lines.map(withoutNextTry));
+    return election;
+  };
+};
+
+/** Prints the progress of a prime on `peer` until it has a result or `stop` resolves. Returns the exit code. */
+const watchPrime = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
+  const printNews = createElectionPrinter(session, peer);
+  const code = await waitUntil(session, () => primeExitCode(printNews()), stop);
+  const { view } = session.snapshot();
+  if (code === exitCode.unfinished && mayStillBePriming(view, peer))
+    print(
+      addClusterOptions(
+        `weave prime keeps waiting on ${displayName(view, peer)}. To watch it: weave-console prime`,
+        view.naming,
+      ),
+    );
+  return code;
+};
+
+/** Takes the lock and runs weave prime on `target` unattended, printing its progress. Returns the exit code. */
+const runPrime = async (
+  session: Session,
+  service: ChangeService,
+  target: HostAddress,
+  options: Options,
+  stop: Promise<number>,
+): Promise<number> => {
+  const { inventory, view } = session.snapshot();
+  const { reason } = options;
+  const absent = (options.absent ?? []).map((word) => resolveHost(word, inventory, view).address);
+  const begun = await service.begin({ kind: primePeer.kind, target, reason });
+  if (!begun.ok) {
+    const page =
+      begun.lock && lockPage(refuseNewerLock(begun.lock), (id) => hostDisplayName(view, id), options);
+    print(`${begun.why} Nothing was changed.`, ...(page ?? []));
+    return page === null ? exitCode.failed : exitCode.locked;
+  }
+  const change = begun.maintenance;
+  const printNews = createElectionPrinter(session, target);
+  change.subscribe(() => {
+    const { sent, ended } = change.snapshot().run;
+    if (sent.size > 0 || ended?.how === 'finished') printNews();
+  });
+  const naming = (ids: readonly HostAddress[]) =>
+    formatCommandLine(
+      ['prime', target, '--absent', ids.join(','), ...(reason ? ['--reason', reason] : [])],
+      options,
+    );
+  return runUnattended(change, { absent, naming }, stop);
+};
+
+/**
+ * Runs `prime` without a terminal: prints what weave prime waits for, until addresses are allocated. With a
+ * host, it first runs weave prime there without a confirmation, unless the cluster is read-only or all peers
+ * already agree on the allocation. Returns the exit code.
+ */
+export const primeWithoutTerminal = async (options: Options, host: string | null): Promise<number> => {
+  const cluster = await loadCluster(options);
+  return withSession(cluster.inventory, async (session, connections) => {
+    session.pollFast();
+    const isRead = createFirstReadCheck();
+    const stop = untilStopped();
+    const isReady = () => (isRead(session.snapshot().view, session.snapshot().now) ? true : null);
+    if ((await waitUntil<true | number>(session, isReady, stop)) !== true) return exitCode.unfinished;
+    const { inventory, view } = session.snapshot();
+    const { peers, space } = view;
+    const target = host === null ? null : resolveHost(host, inventory, view).address;
+    const peer = target ?? findPrimingPeer({ peers }) ?? space.rings[0]?.observers[0] ?? peers[0]?.id;
+    if (peer === undefined || !peers.some((one) => one.host.poll?.kind === 'report')) {
+      print('No peer answers.');
+      return exitCode.noAnswer;
+    }
+    return target === null || inventory.readOnly || readElection(view, peer)?.done
+      ? watchPrime(session, peer, stop)
+      : runPrime(session, createChangeService(connections, session, cluster), target, options, stop);
+  });
+};

@@ -1,0 +1,63 @@
+import { existsSync } from 'node:fs';
+import { decodeLossless } from '../../base/text/bytes.ts';
+import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import type { Arguments, ScriptReader, StoredParams } from '../../change/params.ts';
+import type { ChangeKind } from '../../change/procedures/index.ts';
+import { procedures } from '../../change/procedures/index.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { systemClock } from '../../disk/clock.ts';
+import { expandHome } from '../../disk/files.ts';
+import { passwordSource } from '../../disk/password.ts';
+import { parseScriptRelease, readWeaveScript, SCRIPT_BYTES } from '../../disk/weave-script.ts';
+import type { HostAddress, Inventory } from '../../host/inventory.ts';
+import type { RemoteShell } from '../../ports.ts';
+import { readHostCommand } from '../../remote/read-host.ts';
+import { readHostAsRoot } from '../../session/read-host.ts';
+import { receiveBytes } from '../../session/transfer.ts';
+import { resolveHost } from '../find/find-host.ts';
+
+/** Reads the weave scripts that arguments name. A word without a slash is a path only if that file exists. */
+export const scriptReader: ScriptReader = {
+  readFile: (word) => (word.includes('/') || existsSync(word) ? readWeaveScript(expandHome(word)) : null),
+  identify: parseScriptRelease,
+};
+
+type ReadableCluster = {
+  readonly inventory: Inventory;
+  readonly view: ClusterView;
+  readonly read: (host: HostAddress) => RemoteShell;
+};
+
+/**
+ * Turns the typed arguments of a change into its parameters; undefined if this kind of change has none. It may read
+ * from the hosts, but changes nothing. Throws UsageProblem if the arguments are wrong.
+ */
+export const resolveParams: typeof resolveArguments = (kind, args, cluster) =>
+  resolveArguments(kind, args, cluster).catch((error: unknown) => {
+    if (!(error instanceof UsageProblem)) throw error;
+    throw new UsageProblem(addClusterOptions(error.message, cluster.view.naming));
+  });
+
+const resolveArguments = async (
+  kind: ChangeKind,
+  args: Arguments | undefined,
+  { inventory, view, read }: ReadableCluster,
+): Promise<StoredParams | undefined> =>
+  procedures[kind].params?.resolve(args ?? {}, {
+    inventory,
+    view,
+    scripts: scriptReader,
+    passwords: passwordSource,
+    findHost: (word) => resolveHost(word, inventory, view),
+    readHost: (host, options) =>
+      readHostAsRoot(read(host.address), host, readHostCommand(host, '', options), systemClock),
+    fetchScript: async (host, command) => {
+      let bytes = Buffer.alloc(0);
+      const problem = await receiveBytes(read(host), command, (more) => {
+        bytes = Buffer.concat([bytes, more]);
+        return bytes.length <= SCRIPT_BYTES;
+      });
+      return problem === null ? { text: decodeLossless(bytes) } : { problem };
+    },
+  });

@@ -1,0 +1,99 @@
+import type { CheckRecord } from '../../change/checks/check.ts';
+import { formatForDisplay } from '../../change/describe/titles.ts';
+import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
+import { waitUntil } from '../../session/emitter.ts';
+import { buildExitSummary } from '../console/exit-summary.ts';
+import { print } from '../console/terminal.ts';
+import { exitCode } from '../exit-code.ts';
+
+type UnattendedOptions = {
+  /** Peers that the command line names as away. No other warning is accepted. */
+  readonly absent: readonly HostAddress[];
+  /** Formats the command line that names these peers as away. */
+  readonly naming: (absent: readonly HostAddress[]) => string;
+};
+
+type Exit = { readonly code: number; readonly lines?: readonly string[] };
+
+/** How long a state that needs a person may take to pass by itself, in ms. */
+const graceTimes = { absent: 2_000, blocked: 10_000, uncertain: 30_000 };
+
+/** Returns the peer that this check warns of as not answering, if it is such a warning. */
+const absentPeer = ({ check, level }: CheckRecord): HostAddress | undefined =>
+  level === 'warn' ? /^seen:(.*)/.exec(check)?.[1] : undefined;
+
+/** Decides what to do next: send an event, exit, or wait (null). Nothing is overridden, skipped, typed or repeated. */
+const nextMove = (
+  { run, now }: ChangeState,
+  { absent, naming }: UnattendedOptions,
+): HumanEvent | Exit | null => {
+  const phase = run.phases[run.at];
+  if (run.ended !== null)
+    return { code: run.ended.how === 'finished' ? exitCode.done : exitCode.resultUnknown };
+  switch (phase?.phase) {
+    case 'ready':
+      return { kind: 'confirmed', confirmationId: phase.confirmationId };
+    case 'failed':
+      return { code: exitCode.failed };
+    case 'uncertain':
+      return now - phase.since > graceTimes.uncertain ? { code: exitCode.resultUnknown } : null;
+    case 'blocked': {
+      const checks = currentUnresolvedChecks(run);
+      const named = checks.find((one) => absent.includes(absentPeer(one) ?? ''));
+      if (named !== undefined) return { kind: 'acknowledged', check: named.check };
+      const away = checks.flatMap((one) => absentPeer(one) ?? []);
+      const isAbsence = away.length === checks.length;
+      if (checks.length === 0 || now - phase.since < (isAbsence ? graceTimes.absent : graceTimes.blocked))
+        return null;
+      const advice = isAbsence
+        ? ['If you know that they are away, name them:', `  ${naming([...absent, ...away])}`]
+        : ['This needs your decision. Run the same command in a terminal.'];
+      return {
+        code: exitCode.failed,
+        lines: [
+          ...checks
+            .flatMap(({ because, details = [] }) => [because, ...details])
+            .map((text) => (text.startsWith(' ') ? text : formatForDisplay(run, text))),
+          ...advice,
+        ],
+      };
+    }
+    default:
+      return null;
+  }
+};
+
+/**
+ * Runs a started change without a person: confirms each step that is ready, and accepts only the warnings about the
+ * `absent` peers. Pauses the change if it fails, needs a person, or `stop` resolves. Prints a summary and returns the
+ * exit code.
+ */
+export const runUnattended = async (
+  change: ActiveChange,
+  given: UnattendedOptions,
+  stop: Promise<number>,
+): Promise<number> => {
+  let answered: ChangeState['run'] | null = null;
+  const act = (): Exit | null => {
+    const model = change.snapshot();
+    const move = nextMove(model, given);
+    if (move === null || 'code' in move) return move;
+    // An answer that is refused leaves the run as it is. It is given again when there is news.
+    if (answered !== model.run) queueMicrotask(() => change.send(move));
+    answered = model.run;
+    return null;
+  };
+  const stopped = stop.then((code): Exit => ({ code }));
+  const { code, lines = [] } = await waitUntil(change, act, stopped);
+  const isSettled = () => {
+    const { run } = change.snapshot();
+    return run.ended !== null || run.phases[run.at]?.phase !== 'running' || null;
+  };
+  await waitUntil(change, isSettled);
+  change.send({ kind: 'pause' });
+  await change.ended;
+  print(...buildExitSummary({ model: change.snapshot(), isLocking: false }, null).lines, ...lines);
+  return code;
+};

@@ -1,0 +1,197 @@
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { clean } from '../../base/text/clean.ts';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
+import { type ConfigEntries, type ConfigEntry, loadConfigEntries, noSuchCluster } from '../../disk/config.ts';
+import { isAddress } from '../../disk/config-schema.ts';
+import type { Overrides } from '../../disk/inventory.ts';
+import { pollHostOnce } from '../../session/polling/poll-once.ts';
+import { isHostName } from '../find/find-host.ts';
+import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
+import { type Cluster, clusterFromPeers, configuredCluster } from './cluster.ts';
+import { configuredEntries, typedOptions, withNamedTarget } from './cluster-argument.ts';
+import { connect, printWaitNotice } from './connect.ts';
+
+/** The cluster that was asked for, or the config with the clusters to choose from. `--peers` needs no config. */
+type Choice =
+  | { readonly kind: 'one'; readonly cluster: Cluster; readonly config?: ConfigEntries }
+  | { readonly kind: 'several'; readonly config: ConfigEntries };
+
+/** Returns the options of the command line that override settings of the config. */
+const configOverrides = (options: CommonOptions): Overrides => {
+  const { user, port, jump, identity, interval, readOnly } = options;
+  const naming = options.isDemo ? undefined : formatClusterOptions(options) || undefined;
+  const given = Object.entries({ user, port, jump, identity, interval, readOnly, naming });
+  return Object.fromEntries(given.filter(([, value]) => value !== undefined));
+};
+
+/** Loads the clusters of the config file. Throws UsageProblem if there is none. */
+export const requireClusters = ({ config }: Pick<CommonOptions, 'config'>): ConfigEntries => {
+  const loaded = loadConfigEntries(config);
+  if (loaded === null)
+    throw new UsageProblem(
+      'No cluster is configured yet.\n' +
+        '  weave-console demo                                    try a simulated cluster\n' +
+        '  weave-console [USER@]HOST                             open its cluster\n' +
+        '  weave-console --peers 10.0.0.11,...                   open these peers\n' +
+        '  weave-console config add NAME --hosts 10.0.0.11,...   save them as a cluster',
+    );
+  if (loaded.entries.length === 0)
+    throw new UsageProblem(
+      `${loaded.path}: there is no cluster in it yet. To add one: weave-console config add`,
+    );
+  return loaded;
+};
+
+/** Builds the `Cluster` for an entry of the config file at `path`. Throws UsageProblem if it or ssh_config is wrong. */
+export const clusterFromEntry = async (
+  path: string,
+  entry: ConfigEntry,
+  options: CommonOptions,
+): Promise<Cluster> => {
+  if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
+  const { name, config, spares } = entry;
+  // Printed commands must get past a cluster that has the name of a command.
+  const isHidden =
+    ['traffic', 'find'].includes(name) ||
+    Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
+  const over = configOverrides(isHidden ? { ...options, cluster: name } : options);
+  return { ...(await configuredCluster(path, name, config, over)), spares };
+};
+
+/**
+ * Finds the cluster by `--peers`, `--config` and `--cluster`. If the config has several clusters and none is named,
+ * returns them to choose from. Throws UsageProblem if there is no such cluster.
+ */
+export const chooseCluster = async (options: CommonOptions): Promise<Choice> => {
+  const { peers, cluster: name } = options;
+  if (peers !== undefined)
+    return { kind: 'one', cluster: await clusterFromPeers(peers, options, configOverrides(options)) };
+  const config = requireClusters(options);
+  const { path, entries } = config;
+  if (name === undefined && entries.length > 1) return { kind: 'several', config };
+  const entry = entries.find((one) => name === undefined || one.name === name);
+  if (entry !== undefined)
+    return { kind: 'one', cluster: await clusterFromEntry(path, entry, options), config };
+  const origin = options.isClusterFromEnvironment ? ' The name comes from WEAVE_CONSOLE_CLUSTER.' : '';
+  throw new UsageProblem(
+    noSuchCluster(
+      path,
+      name ?? '',
+      entries.map((one) => one.name),
+    ) + origin,
+  );
+};
+
+/** Whether the name of the first host resolves. Behind a jump host or proxy it is assumed to, since only that one can tell. */
+export const canResolveHost = async (options: CommonOptions): Promise<boolean> => {
+  const choice = await chooseCluster(options);
+  const [host] = choice.kind === 'one' ? choice.cluster.inventory.hosts : [];
+  if (host === undefined || host.jump.length > 0 || host.ssh?.hasProxyCommand || host.unresolved) return true;
+  return lookup(host.host).then(Boolean, () => false);
+};
+
+/**
+ * Returns the options of a command with its argument `target` added: a cluster of the config, or any peer. Throws
+ * UsageProblem if it is neither, so that a mistyped name isn't reported as a cluster that doesn't answer.
+ */
+export const withClusterArgument = async <Options extends CommonOptions & { readonly target?: string }>(
+  options: Options,
+): Promise<Options> => {
+  const { target, cluster } = typedOptions(options);
+  if (target === undefined || target === cluster) return options;
+  const word = JSON.stringify(clean(target, 100));
+  if (cluster !== undefined) throw new UsageProblem(`Name either ${word} or --cluster, not both.`);
+  const named = withNamedTarget(target, options);
+  if (named.peers === undefined || (named.peers.every(isAddress) && (await canResolveHost(named))))
+    return named;
+  const names = clean(
+    configuredEntries(options)
+      .map(({ name }) => name)
+      .join(', '),
+  );
+  throw new UsageProblem(
+    `${word} is neither a cluster of the config nor a host that can be found.${names && ` The config has: ${names}.`}`,
+  );
+};
+
+/**
+ * Loads the one cluster that the options name, and waits until ssh_config is read. If `--peers` names a single host,
+ * asks that host for its peers over SSH. Throws UsageProblem if the options name no cluster, or leave a choice.
+ */
+export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
+  const choice = await chooseCluster(options);
+  if (choice.kind === 'several')
+    throw new UsageProblem(
+      `Which cluster? Add --cluster NAME: ${clean(choice.config.entries.map(({ name }) => name).join(', '))}. ` +
+        `To see the state of all: ${formatCommandLine(['status', '--all'], options)}`,
+    );
+  if (choice.cluster.late.length > 0) printWaitNotice('Still reading ssh_config.');
+  const cluster = { ...choice.cluster, inventory: await choice.cluster.whole(), late: [] };
+  const [host] = cluster.inventory.hosts;
+  if (cluster.discover === undefined || host === undefined) return cluster;
+  const { parts } = await connect(cluster.inventory);
+  const state = await pollHostOnce(host, parts.pollerOf(host)).finally(parts.close);
+  const found = await cluster.discover(state);
+  // Discovering the peers once more would drop the host that a change adds to the inventory.
+  return found === null ? cluster : { ...cluster, inventory: found, discover: undefined };
+};
+
+const withHost = async (cluster: Cluster, address: string): Promise<Cluster> => {
+  const { inventory } = cluster;
+  if (inventory.hosts.some((host) => host.address === address)) return cluster;
+  const hosts = [...inventory.hosts, await cluster.hostAt(address)];
+  return { ...cluster, inventory: { ...inventory, hosts } };
+};
+
+/** Adds the host that `word` names, unless the cluster has it: a host must not count twice, by its address and by its name. */
+const withNewHost = async (cluster: Cluster, word: string): Promise<Cluster> => {
+  const wider = await withHost(cluster, word);
+  const isKnown = wider !== cluster && isIP(word) === 0 && (await isHostName(word, cluster.inventory));
+  return isKnown ? cluster : wider;
+};
+
+const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({
+  ...cluster,
+  inventory: { ...inventory, hosts: inventory.hosts.filter(({ address }) => isKept(address)) },
+});
+
+/**
+ * Returns the cluster with the hosts that a change needs: also the hosts to add; for a new cluster, only the named hosts.
+ */
+export const clusterForChange = async (
+  kind: ChangeKind,
+  addresses: readonly string[],
+  cluster: Cluster,
+): Promise<Cluster> => {
+  const { scope, members } = procedures[kind];
+  const [first] = addresses;
+  if (first === undefined)
+    return members === 'new'
+      ? filterHosts(cluster, (address) => !cluster.spares?.includes(address))
+      : cluster;
+  let whole = cluster;
+  if (members !== 'new') {
+    const added = addresses.slice(scope === 'spare' ? 0 : 1);
+    // Addresses come first, so that a name can be found among them.
+    for (const word of added.toSorted((a, b) => isIP(b) - isIP(a))) whole = await withNewHost(whole, word);
+    return whole;
+  }
+  for (const address of addresses) whole = await withHost(whole, address);
+  return filterHosts(whole, (address) => addresses.includes(address));
+};
+
+/** Throws UsageProblem if the config or `--read-only` forbids changes. */
+export const refuseReadOnly = (
+  { inventory }: Cluster,
+  { readOnly }: Pick<CommonOptions, 'readOnly'>,
+): void => {
+  if (!inventory.readOnly) return;
+  const advice = readOnly
+    ? 'leave out --read-only'
+    : 'remove "readOnly" from this cluster in the config. To find that file: weave-console config path';
+  throw new UsageProblem(
+    `${inventory.cluster} is read-only here. Nothing was changed. To allow changes, ${advice}.`,
+  );
+};

@@ -1,0 +1,78 @@
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { type ConfigEntry, loadConfigEntries } from '../../disk/config.ts';
+import type { CommonOptions } from '../options.ts';
+
+type Selection = Pick<CommonOptions, 'cluster' | 'config' | 'peers' | 'isClusterFromEnvironment'>;
+
+/** Returns the options with the cluster that WEAVE_CONSOLE_CLUSTER names, unless they name a cluster or peers. */
+export const withClusterFromEnvironment = <Options extends Selection>(
+  options: Options,
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): Options =>
+  env.WEAVE_CONSOLE_CLUSTER && options.cluster === undefined && options.peers === undefined
+    ? { ...options, cluster: env.WEAVE_CONSOLE_CLUSTER, isClusterFromEnvironment: true }
+    : options;
+
+/** Returns the options as they were typed, without a cluster that only the environment names. */
+export const typedOptions = <Options extends Selection>(options: Options): Options =>
+  options.isClusterFromEnvironment
+    ? { ...options, cluster: undefined, isClusterFromEnvironment: undefined }
+    : options;
+
+/** Returns the clusters of the config; none if there is no config. */
+export const configuredEntries = ({ config }: Selection): readonly ConfigEntry[] =>
+  loadConfigEntries(config)?.entries ?? [];
+
+/**
+ * Whether `word` is the name of a cluster in the config, while no option chooses a cluster. `weave-console WORD` can
+ * then open that cluster, although a command has the same name.
+ */
+export const isClusterName = (word: string, options: Selection): boolean =>
+  options.cluster === undefined &&
+  options.peers === undefined &&
+  configuredEntries(options).some(({ name }) => name === word);
+
+/**
+ * Returns the options with a positional word added: as `cluster` if the config has a cluster of that name and
+ * `--cluster` isn't given, otherwise as a `[USER@]HOST` in `peers`. Throws UsageProblem if `--peers` is given, too.
+ */
+export const withNamedTarget = <Options extends CommonOptions>(
+  word: string | undefined,
+  given: Options,
+): Options => {
+  if (word === undefined) return given;
+  const options = typedOptions(given);
+  if (options.peers !== undefined) throw new UsageProblem(`Name either ${word} or --peers, not both.`);
+  if (isClusterName(word, options)) return { ...options, cluster: word };
+  const [, user = options.user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
+  return { ...options, peers: [host], user };
+};
+
+const hasHost = (entry: ConfigEntry | undefined, word: string): boolean =>
+  entry !== undefined &&
+  entry.problem === undefined &&
+  entry.config.hosts.some(({ address, host }) => word === address || word === host);
+
+/** How many words a command needs for itself, and whether the first may be a host. */
+type OwnWords = { readonly needed?: number; readonly takesHosts?: boolean };
+
+/**
+ * Splits the arguments of a command into the cluster, if the first one names it, and the command's own `words`.
+ *
+ * A cluster that was saved from one host has the name of that host. So where the command has a cluster without the word,
+ * a host of that cluster stays a host, and so does a word that the command can't do without.
+ */
+export const splitClusterWord = <Options extends Selection>(
+  words: readonly string[],
+  options: Options,
+  { needed = 0, takesHosts = false }: OwnWords = {},
+): { readonly options: Options; readonly words: readonly string[] } => {
+  const [first, ...rest] = words;
+  const typed = typedOptions(options);
+  if (first === undefined || !isClusterName(first, typed)) return { options, words };
+  const entries = configuredEntries(options);
+  const isOnlyCluster = entries.length === 1;
+  const implied = isOnlyCluster ? entries[0] : entries.find(({ name }) => name === options.cluster);
+  const isOwnWord = (takesHosts && hasHost(implied, first)) || (isOnlyCluster && rest.length < needed);
+  return isOwnWord ? { options, words } : { options: { ...typed, cluster: first }, words: rest };
+};

@@ -1,0 +1,72 @@
+import { randomBytes } from 'node:crypto';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { systemClock } from '../../disk/clock.ts';
+import type { HostAddress, Inventory } from '../../host/inventory.ts';
+import type { ChangingShell, RemoteShell } from '../../ports.ts';
+import { createHostPoller } from '../../session/polling/host-poller.ts';
+import { pollOnce } from '../../session/polling/poll-once.ts';
+import type { SessionParts } from '../../session/session.ts';
+import type { Questions } from '../../ssh/login/questions.ts';
+
+/**
+ * The connections to the hosts of a cluster: the parts for polling, and separate shells for reading and for
+ * changing a host.
+ */
+export type Connections = {
+  /** All that `openSession` needs to poll the hosts. */
+  readonly parts: SessionParts;
+  readonly read: (id: HostAddress) => RemoteShell;
+  readonly change: (id: HostAddress) => ChangingShell;
+};
+
+/** Prints to stderr why a command takes long, but only in a terminal: scripts get nothing. */
+export const printWaitNotice = (text: string): void => {
+  if (process.stderr.isTTY) process.stderr.write(`${text}\n`);
+};
+
+/**
+ * Creates the SSH connections to the hosts of an inventory. Each logs in when it is first used, and the caller must end
+ * them with `parts.close`. `questions` asks a person for passwords and host keys; without it nobody is asked.
+ */
+export const connect = async (inventory: Inventory, questions?: Questions): Promise<Connections> => {
+  // Loaded late, because `--help` needs no ssh2.
+  const { createFleet } = await import('../../ssh/fleet.ts');
+  const agent = process.env.SSH_AUTH_SOCK;
+  const fleet = createFleet(inventory, {
+    clock: systemClock,
+    agent,
+    questions,
+    onSlow: questions ? undefined : ({ text }) => printWaitNotice(text),
+  });
+  // The salt is made on first use, and is the same for all hosts.
+  let made: string | undefined;
+  const salt = () => (made ??= randomBytes(16).toString('hex'));
+  return {
+    parts: {
+      inventory,
+      clock: systemClock,
+      pollerOf: (peer, raw) => createHostPoller(fleet.reach(peer), peer, systemClock, salt, raw),
+      retryNow: fleet.retryNow,
+      close: fleet.close,
+    },
+    read: (id) => fleet.peer(id).shell,
+    change: fleet.changing,
+  };
+};
+
+/**
+ * Polls every host once, runs `work` on the result, and closes the connections. `wanted`: hosts to wait for, even if
+ * they are spares.
+ */
+export const withPoll = async <T>(
+  hosts: Inventory | Connections,
+  work: (view: ClusterView, read: Connections['read']) => T | Promise<T>,
+  ...wanted: readonly string[]
+): Promise<T> => {
+  const { parts, read } = 'parts' in hosts ? hosts : await connect(hosts);
+  try {
+    return await work(await pollOnce(parts.inventory, parts.pollerOf, parts.clock, wanted), read);
+  } finally {
+    await parts.close();
+  }
+};

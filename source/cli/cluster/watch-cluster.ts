@@ -1,0 +1,172 @@
+import { buildChangeRecord } from '../../change/history/record.ts';
+import { journalFolder, lastJournal } from '../../disk/journal.ts';
+import { loadLastTraffic } from '../../disk/last-traffic.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import type { Faults } from '../../ports.ts';
+import { followLock } from '../../session/change/lock-view.ts';
+import type { OverviewSource } from '../../session/overview/overview.ts';
+import { createHistoryReader } from '../../session/polling/history.ts';
+import { pollHostOnce } from '../../session/polling/poll-once.ts';
+import type { HostPoller } from '../../session/polling/polling.ts';
+import { openSession } from '../../session/session.ts';
+import type { TrafficTester } from '../../session/traffic/test-traffic.ts';
+import { createTrafficTester } from '../../session/traffic/test-traffic.ts';
+import { createQuestions } from '../../ssh/login/questions.ts';
+import type { ClusterProps } from '../../ui/run.tsx';
+import { buildExitSummary, trackLastChange } from '../console/exit-summary.ts';
+import type { Terminal } from '../console/terminal.ts';
+import { exitCode } from '../exit-code.ts';
+import { resolveTargetInConsole } from '../find/find-host.ts';
+import { readLock } from '../lock.ts';
+import type { Cluster } from './cluster.ts';
+import { type Connections, connect } from './connect.ts';
+import { createChangeService, createTrafficKeeper } from './session.ts';
+
+/** How a cluster is reached, and what a console offers for it. */
+export type WatchOptions = {
+  readonly faults?: Faults;
+  /** The access to the hosts. The default is SSH. */
+  readonly connections?: Connections;
+  /** The command that resumes an unfinished change; null if the cluster ends with the console. */
+  readonly resume: string | null;
+};
+
+/** A cluster that is being polled. Its connections and passwords last until `session.stop`, however often it is opened. */
+export type WatchedCluster = OverviewSource & {
+  /** Returns the props for a console on this cluster. `shell` opens a shell on a real host. */
+  readonly consoleProps: (terminal: Terminal, shell: ClusterProps['shell']) => ClusterProps;
+  /** Returns the lines that say how its last change ended, and the exit code for that. */
+  readonly exitSummary: () => ReturnType<typeof buildExitSummary>;
+};
+
+/**
+ * Wraps the pollers of a cluster of which one host was named. As soon as that host answers, `adopt` gets its whole
+ * cluster.
+ */
+const withDiscovery = (
+  pollerOf: (peer: HostConfig) => HostPoller,
+  discover: NonNullable<Cluster['discover']>,
+  adopt: (inventory: Parameters<typeof connect>[0]) => void,
+) => {
+  let isDone = false;
+  return (peer: HostConfig): HostPoller => {
+    const poller = pollerOf(peer);
+    if (isDone) return poller;
+    return {
+      ...poller,
+      poll: async (onlyWatching) => {
+        const result = await poller.poll(onlyWatching);
+        if (isDone || (result.kind === 'silent' && result.why.layer === 'ssh')) return result;
+        isDone = true;
+        const host = await pollHostOnce(peer, { ...poller, poll: async () => result });
+        try {
+          const inventory = await discover(host);
+          if (inventory !== null) adopt(inventory);
+          return result;
+        } catch (error) {
+          const why = { kind: 'protocol', layer: 'ssh', text: (error as Error).message } as const;
+          return { kind: 'silent', at: result.at, why };
+        }
+      },
+    };
+  };
+};
+
+/**
+ * Copies a text by OSC 52, which also works through ssh and tmux, and returns a notice. The terminal doesn't confirm it.
+ */
+const copyToClipboard = (text: string): string => {
+  process.stdout.write(`\u001b]52;c;${Buffer.from(text, 'utf8').toString('base64')}\u0007`);
+  return 'sent to the clipboard of your terminal, if it allows that (OSC 52)';
+};
+
+/** Connects to a cluster and starts to poll it. The caller must stop its session. */
+export const watchCluster = async (
+  cluster: Cluster,
+  { faults, resume, connections: given }: WatchOptions,
+): Promise<WatchedCluster> => {
+  const { inventory, discover, save } = cluster;
+  const questions = createQuestions();
+  const connections = given ?? (await connect(inventory, questions));
+  // The traffic of a demo or a rehearsal says nothing about a real cluster, and a snapshot has its own test.
+  const isReal = resume !== null;
+  // The overview shows no timeline, and a snapshot has its own.
+  let needsHistory = false;
+  const parts = {
+    ...connections.parts,
+    ...(isReal && { lastTraffic: loadLastTraffic(inventory) }),
+    history: {
+      read: createHistoryReader(connections.read, connections.parts.clock),
+      isWanted: () => needsHistory,
+    },
+  };
+  const session = openSession(
+    discover === undefined
+      ? parts
+      : {
+          ...parts,
+          pollerOf: withDiscovery(parts.pollerOf, discover, (found) => session.setInventory(found)),
+        },
+  );
+  for (const coming of cluster.late)
+    void coming.then((peer) => {
+      const now = session.snapshot().inventory;
+      session.setInventory({
+        ...now,
+        hosts: now.hosts.map((one) => (one.address === peer.address ? peer : one)),
+      });
+    });
+  const keepTraffic = isReal ? createTrafficKeeper(session) : () => {};
+  const tester = inventory.readOnly
+    ? null
+    : createTrafficTester(session, { ...connections, clock: parts.clock }, keepTraffic);
+  const testTraffic: TrafficTester | null =
+    tester &&
+    ((request) => {
+      questions.allowSudo();
+      return tester(request);
+    });
+  const work = inventory.readOnly
+    ? null
+    : trackLastChange(
+        createChangeService(connections, session, cluster, resume ?? 'u on the dashboard', keepTraffic),
+      );
+  const watchLock = async () => {
+    const now = session.snapshot();
+    return followLock(session, await readLock(now.inventory, now.view, connections.read));
+  };
+  const readCurrentLock = work?.service.lock ?? watchLock;
+  return {
+    session,
+    readLock: readCurrentLock,
+    isAsking: () => questions.current() !== null,
+    consoleProps: (terminal, shell) => {
+      needsHistory = inventory.copy?.kind !== 'snapshot';
+      return {
+        session,
+        faults: faults ?? null,
+        service: work?.service ?? null,
+        readLock: readCurrentLock,
+        // The logs of a demo are about earlier demos.
+        lastRecord:
+          resume === null ? null : buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
+        readLastRecord: () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
+        bell: terminal.bell && inventory.bell !== false,
+        findTarget: (kind, word) => resolveTargetInConsole(kind, word, session.snapshot()),
+        options: terminal,
+        save: save ?? null,
+        questions,
+        shell: async (peer) => {
+          if (inventory.copy) return `A ${inventory.copy.kind} has no shell.`;
+          return faults ? 'The demo has no shell.' : shell(peer);
+        },
+        // In a ticket, a rehearsal must not pass for the real change.
+        copy: (text) => copyToClipboard(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),
+        testTraffic,
+        wall: parts.clock.wall,
+      };
+    },
+    exitSummary: () =>
+      work === null ? { lines: [], code: exitCode.done } : buildExitSummary(work.left(), resume),
+  };
+};

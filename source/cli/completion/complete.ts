@@ -1,0 +1,121 @@
+import type { Command, Option } from 'commander';
+import { takesNewHosts } from '../../change/procedure.ts';
+import { procedures } from '../../change/procedures/index.ts';
+import type { ConfigEntry } from '../../disk/config.ts';
+import type { JournalHeading } from '../../disk/journal.ts';
+import { changeKindsByCommand } from '../change/plan.ts';
+import { LAST_CHANGE, selectLogs } from '../history.ts';
+
+/** The local files from which completion takes names. It never contacts a host. */
+export type LocalNames = {
+  /** Returns the clusters of this config file, by default of the user's own. */
+  readonly clusters: (config: string | undefined) => readonly ConfigEntry[];
+  readonly logs: () => readonly JournalHeading[];
+};
+
+/** The words before the cursor, as far as they can be read. */
+type Typed = {
+  readonly command: Command;
+  readonly args: readonly string[];
+  /** The options by their long flags. One that takes no value has the empty text. */
+  readonly options: ReadonlyMap<string, string>;
+  /** The option whose value comes next. */
+  readonly open: Option | undefined;
+};
+
+/** How many words are offered for a change: `last`, and the ids of the newest changes. */
+const MOST_IDS = 21;
+
+const readWords = (program: Command, words: readonly string[]): Typed => {
+  let command = program;
+  let open: Option | undefined;
+  const [args, options] = [[] as string[], new Map<string, string>()];
+  // bash passes `--cluster=prod` as three words, and the other shells as one.
+  for (const word of words.flatMap((one) =>
+    one === '=' ? [] : (/^(--[\w-]+)=(.*)$/.exec(one)?.slice(1) ?? one),
+  )) {
+    const option = command.options.find(({ short, long }) => [short, long].includes(word));
+    const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+    if (open) options.set(open.long ?? '', word);
+    else if (option) options.set(option.long ?? '', '');
+    else if (next && args.length === 0) command = next;
+    else args.push(word);
+    open = !open && option?.required ? option : undefined;
+  }
+  return { command, args, options, open };
+};
+
+/** Returns how many hosts the command of a change takes. */
+const countHostWords = (word: string, { options }: Typed): number => {
+  const kind = changeKindsByCommand.get(word);
+  if (kind === undefined || options.has('--all') || options.has('--together')) return 0;
+  const { scope, members } = procedures[kind];
+  if (members === 'new' || scope === 'spare') return Number.POSITIVE_INFINITY;
+  if (scope === 'cluster') return 0;
+  return takesNewHosts(procedures[kind], 1) ? 2 : 1;
+};
+
+/** Returns the names that may be the next argument or value: of clusters, hosts or changes. */
+const offerNames = (
+  typed: Typed,
+  local: LocalNames,
+  defaultCluster: string | undefined,
+): readonly string[] => {
+  const { command, options, open } = typed;
+  const entries = local.clusters(options.get('--config'));
+  const names = entries.map(({ name }) => name);
+  if (open !== undefined) return open.long === '--cluster' ? names : [];
+  const isPlan = command.name() === 'plan';
+  if (isPlan && typed.args.length === 0) return [];
+  const parent = command.parent?.name();
+  if (parent === 'config') return command.name() === 'remove' && typed.args.length === 0 ? names : [];
+  if (!command.options.some(({ long }) => long === '--cluster')) return [];
+
+  const [verb = '', ...args] = isPlan ? typed.args : [command.name(), ...typed.args];
+  const canName = !options.has('--cluster') && !options.has('--peers');
+  const named = canName && names.includes(args[0] ?? '') ? args.shift() : undefined;
+  const cluster = named ?? options.get('--cluster') ?? defaultCluster;
+  const isAll = verb === 'status' && options.has('--all');
+  const clusters = canName && named === undefined && args.length === 0 && !isAll ? names : [];
+  if (parent === 'history') {
+    const logs = selectLogs(local.logs(), { cluster, demo: options.has('--demo') });
+    return args.length === 0 && logs.length > 0 ? [LAST_CHANGE, ...logs.map(({ run }) => run)] : [];
+  }
+  if (args.length >= countHostWords(verb, typed)) return clusters;
+  const entry = entries.find(({ name }) => (cluster === undefined ? entries.length === 1 : name === cluster));
+  const hosts =
+    options.get('--peers')?.split(',') ??
+    (entry && entry.problem === undefined ? entry.config.hosts.map(({ address }) => address) : null);
+  return hosts?.filter((host) => !args.includes(host)) ?? clusters;
+};
+
+/** Whether a shell takes this name as it is. Others aren't offered, since each shell would need them quoted in its own way. */
+const isPlainWord = (name: string): boolean => /^[\p{L}\p{N}_][\p{L}\p{N}_.-]*$/u.test(name);
+
+/**
+ * Returns the completions for the last of `words`, which may be incomplete. `defaultCluster` is the cluster that the
+ * environment names. Options are offered only after a hyphen.
+ */
+export const complete = (
+  program: Command,
+  words: readonly string[],
+  local: LocalNames,
+  defaultCluster?: string,
+): readonly string[] => {
+  const typed = readWords(program, words.slice(0, -1));
+  const { command, args, open } = typed;
+  const start = words.at(-1) ?? '';
+  const matching = (all: readonly string[]) => all.filter((word) => word.startsWith(start));
+  const help = command.createHelp();
+  if (open === undefined && start.startsWith('-'))
+    return matching(help.visibleOptions(command).map(({ long }) => long ?? ''));
+  const fixed = open
+    ? (open.argChoices ?? [])
+    : [
+        ...(args.length === 0 ? help.visibleCommands(command).map((one) => one.name()) : []),
+        ...(command.registeredArguments[args.length]?.argChoices ?? []),
+      ];
+  const names = matching(offerNames(typed, local, defaultCluster).filter(isPlainWord));
+  const most = command.parent?.name() === 'history' ? MOST_IDS : undefined;
+  return [...new Set([...matching(fixed), ...names.slice(0, most)])];
+};

@@ -1,0 +1,149 @@
+import { endSentence } from '../../base/text/formatting.ts';
+import { managedFilesAdvice } from '../../change/describe/record.ts';
+import { formatForDisplay, fullTitle } from '../../change/describe/titles.ts';
+import type { Run } from '../../change/engine/run.ts';
+import { hasChangedNothing, needsNoResume } from '../../change/engine/run-steps.ts';
+import { buildStages, currentStage, hostCount, stagePosition } from '../../change/engine/stages.ts';
+import { summarizeProgress } from '../../change/history/handover.ts';
+import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../../change/history/record.ts';
+import type { Step } from '../../change/steps/step.ts';
+import { formatStepPosition } from '../../lock/record.ts';
+import type { ActiveChange, ChangeService, ChangeState } from '../../session/change/model.ts';
+import { exitCode } from '../exit-code.ts';
+
+/** The state of the last change and of the lock when a console exits. */
+type ExitState = {
+  /** The console's last change; null if it started none, or broke a lock afterwards. */
+  readonly model: ChangeState | null;
+  /** Whether the lock was still being taken or released. */
+  readonly isLocking: boolean;
+  /** The lock as it was last read since that change began. */
+  readonly lock?: ObservedLock;
+};
+
+/**
+ * Wraps a change service to track its last change and the lock. Returns the wrapped `service`, and `left`, which
+ * returns the current state of both for `buildExitSummary`.
+ */
+export const trackLastChange = (
+  service: ChangeService,
+): { readonly service: ChangeService; readonly left: () => ExitState } => {
+  let last: ActiveChange | null = null;
+  let lock: ObservedLock | undefined;
+  let pending = 0;
+  const track = async <T>(work: Promise<T>): Promise<T> => {
+    pending += 1;
+    return work.finally(() => {
+      pending -= 1;
+    });
+  };
+  const start = async (answer: ReturnType<ChangeService['begin']>) => {
+    const started = await track(answer);
+    if (started.ok) {
+      last = started.maintenance;
+      lock = undefined;
+      void track(last.ended);
+    }
+    return started;
+  };
+  return {
+    service: {
+      ...service,
+      lock: async () => {
+        const during = last;
+        const view = await service.lock();
+        if (last === during) lock = view;
+        return view;
+      },
+      begin: (...args) => start(service.begin(...args)),
+      resume: (...args) => start(service.resume(...args)),
+      breakLock: async (...args) => {
+        const answer = await track(service.breakLock(...args));
+        // Without a lock there is nothing to resume.
+        if (answer.ok) last = null;
+        return answer;
+      },
+    },
+    left: () => {
+      const model = last?.snapshot() ?? null;
+      const isRunning = model !== null && model.run.ended === null;
+      return { model, lock, isLocking: pending > (isRunning ? 1 : 0) };
+    },
+  };
+};
+
+/** Says how far the current step got. `isUnknown`: its command may have taken effect, but that wasn't verified. */
+const describeInterruptedStep = (
+  run: Run,
+  step: Step,
+): { readonly text: string; readonly isUnknown?: boolean } => {
+  const phase = run.phases[run.at];
+  const unknown = (text: string) => ({ text: `Result unknown: ${text}`, isUnknown: true });
+  if (phase?.phase === 'running') return unknown(`its command may still run on ${step.on ?? 'the host'}.`);
+  if (phase?.phase === 'uncertain') return unknown(endSentence(phase.why));
+  if (phase?.phase === 'failed') return { text: `Failed: ${endSentence(phase.why)}` };
+  if (phase?.phase !== 'verifying')
+    return {
+      text: run.sent.has(step.id) ? 'It ran before, and was not started again.' : 'It was not started.',
+    };
+  return step.action.kind === 'command' && step.continues === undefined
+    ? unknown('its command ended, and its result was not fully checked. Resuming checks it.')
+    : { text: 'It was started, and is not done yet.' };
+};
+
+/**
+ * Returns the lines to print when the console exits, and its exit code. `resume`: the command that resumes the change;
+ * null on a demo cluster.
+ */
+export const buildExitSummary = (
+  { model, isLocking, lock = null }: ExitState,
+  resume: string | null,
+): { readonly lines: readonly string[]; readonly code: number } => {
+  const checkLock = `To see whether the lock is free: ${resume?.replace(' resume', ' lock') ?? 'weave-console lock'}`;
+  const asking = isLocking ? [`The peers were still being asked. ${checkLock}`] : [];
+  if (model === null) return { lines: asking, code: isLocking ? exitCode.unfinished : exitCode.done };
+  const { run, steps } = model;
+  const logged = buildChangeRecord(model.log);
+  const seeLog = `The log: weave-console history show ${run.id}`;
+  if (run.ended?.how === 'finished') {
+    const remember = logged?.remember ? [`Remember: ${logged.remember}`] : [];
+    return {
+      lines: [
+        `${fullTitle(run)}: ${logged?.problems ? logged.result : 'done'}.`,
+        ...(logged?.problems?.lines ?? []),
+        ...remember,
+        seeLog,
+        ...asking,
+        ...(logged ? managedFilesAdvice(logged) : []),
+      ],
+      // Traffic that can't be tested is no fault, and a person has accepted that.
+      code: logged?.problems && logged.problems.kind !== 'untested' ? exitCode.degraded : exitCode.done,
+    };
+  }
+  const record = logged && reconcileWithLock(logged, lock);
+  if (record?.end === 'moved-on')
+    return { lines: [`${record.title}: ${record.result}.`, seeLog], code: exitCode.unfinished };
+  const step = steps[run.at];
+  const state = step && describeInterruptedStep(run, step);
+  const stages = buildStages(run);
+  const { done, notDone } = summarizeProgress(run);
+  const place = formatStepPosition(stagePosition(stages, run.at));
+  const stillRuns = (run.context && step?.continues?.(run.context)) ?? null;
+
+  const lines = [`${fullTitle(run)}: not finished.`];
+  const add = (line: string) => lines.push(formatForDisplay(run, line));
+  if (done.length > 0) add(`  done: ${done.join(', ')}`);
+  const stage = currentStage(run);
+  const title = stage && hostCount(stage.steps) === 1 ? stage.title : step?.title;
+  if (state) add(`  ${place}${place && ', '}${title}: ${state.text}`);
+  if (stillRuns !== null) add(`  ${stillRuns}`);
+  if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
+  add(hasChangedNothing(run) ? 'Nothing was changed.' : seeLog);
+  const isLost = run.ended?.how === 'lost-lock';
+  if (isLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');
+  else if (run.ended?.how === 'paused' && needsNoResume(run))
+    add(isLocking ? checkLock : 'The lock is free.');
+  else if (resume === null) add('The demo is over, so there is nothing to resume.');
+  else lines.push('Nobody can start another change before this one is resumed:', `  ${resume}`);
+  return { lines, code: isLost || state?.isUnknown ? exitCode.resultUnknown : exitCode.unfinished };
+};

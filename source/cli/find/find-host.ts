@@ -1,0 +1,165 @@
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { impossibleReason } from '../../change/planning.ts';
+import type { NamedHosts } from '../../change/procedure.ts';
+import { type ChangeKind, chooseKind, targetsOldName } from '../../change/procedures/index.ts';
+import { hostAddresses } from '../../change/steps/step.ts';
+import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { findOldNames } from '../../cluster/members/old-names.ts';
+import type { HostConfig, Inventory } from '../../host/inventory.ts';
+import type { Model } from '../../session/model.ts';
+import { withPoll } from '../cluster/connect.ts';
+
+/** Returns the owners in the ring with this peer name or nickname. The ring still names a host that is down. */
+const ownersNamed = (word: string, view: ClusterView) =>
+  view.space.rings.flatMap(({ shares }) =>
+    shares.filter(({ name, nickname }) => name === word || nickname === word),
+  );
+
+/** Returns all hosts that `word` can mean: by address, SSH host, nickname, peer name or host name. */
+const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): readonly HostConfig[] => {
+  const owners = ownersNamed(word, view);
+  const isOwner = ({ name, nickname }: PeerView) =>
+    owners.some((owner) => (name === null ? owner.nickname === nickname : owner.name === name));
+  const peers = view.peers.filter(
+    (peer) =>
+      [peer.id, peer.nickname, peer.name].includes(word) ||
+      isOwner(peer) ||
+      // A peer that never ran has no nickname yet. It would be its hostname.
+      (peer.nickname === null && peer.host.lastReading?.facts.hostname === word),
+  );
+  const spares = view.outside.filter(({ lastReading }) => lastReading?.facts.hostname === word);
+  const ids = [...peers.map(({ id }) => id), ...spares.map(({ peer }) => peer.address)];
+  const listed = createEntryResolver(allHosts(view))(word);
+  if (listed !== null) ids.push(listed);
+  return hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
+};
+
+/**
+ * Whether the SSH login to any host failed at authentication or at the host key check. The name of such a host may be
+ * unknown until a person answers the login's question.
+ */
+export const needsLogin = (view: ClusterView): boolean =>
+  allHosts(view).some(({ poll }) => poll?.kind === 'silent' && ['auth', 'host-key'].includes(poll.why.kind));
+
+/** Finds a host by its address, nickname or peer name. Throws UsageProblem if there is none, or several. */
+export const resolveHost = (word: string, inventory: Inventory, view: ClusterView): HostConfig => {
+  const { hosts } = inventory;
+  const quoted = JSON.stringify(word);
+  const found = hostsNamed(word, inventory, view);
+  const [only] = found;
+  const nameless = view.peers.filter(({ nickname }) => nickname === null).map(({ id }) => id);
+  if (only === undefined && ownersNamed(word, view).length > 0 && nameless.length > 0)
+    throw new UsageProblem(
+      `${quoted} is unreachable. It may be any of ${nameless.join(', ')}. Use the address.`,
+    );
+  if (only === undefined && needsLogin(view))
+    throw new UsageProblem(
+      `No host that could be read has the name ${quoted}. Use its address: ${hostAddresses(hosts).join(', ')}.`,
+    );
+  if (only === undefined)
+    throw new UsageProblem(
+      `${inventory.cluster} has no host ${quoted}. It has: ${hostAddresses(hosts).join(', ')}.`,
+    );
+  if (found.length > 1)
+    throw new UsageProblem(
+      `${quoted} is more than one host: ${hostAddresses(found).join(', ')}. Use the address.`,
+    );
+  return only;
+};
+
+/**
+ * Returns the address of the host that `word` names as the target of a change. For `remove-dead` it may also return an
+ * old peer name, given as such or by a nickname that no host has. Throws UsageProblem.
+ */
+export const resolveTarget = (
+  kind: ChangeKind,
+  word: string,
+  inventory: Inventory,
+  view: ClusterView,
+): string => {
+  const old = findOldNames(view).filter(
+    ({ name, nickname, isSure }) =>
+      targetsOldName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
+  );
+  const [only, ...more] =
+    old.some(({ name, isSure }) => isSure && name === word) || hostsNamed(word, inventory, view).length === 0
+      ? old
+      : [];
+  if (more.length > 0)
+    throw new UsageProblem(
+      `${JSON.stringify(word)} had several peer names: ${old.map(({ name }) => name).join(', ')}. Use one of them.`,
+    );
+  return only?.name ?? resolveHost(word, inventory, view).address;
+};
+
+/** Returns the target and the new hosts that these words name. Throws UsageProblem. */
+export const resolveHosts = (
+  kind: ChangeKind,
+  words: readonly string[],
+  inventory: Inventory,
+  view: ClusterView,
+): NamedHosts => {
+  const [target = null, ...newHosts] = words.map((word) => resolveTarget(kind, word, inventory, view));
+  return { target, newHosts };
+};
+
+const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
+  hosts.some(({ address }) => address === word);
+
+/**
+ * Resolves the target of a change, and polls the cluster for that unless `word` is a configured address. Throws
+ * UsageProblem.
+ */
+export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> =>
+  isConfiguredAddress(word, inventory)
+    ? word
+    : withPoll(inventory, (view) => resolveTarget(kind, word, inventory, view), word);
+
+/**
+ * Resolves the target of a change like `findTarget`, but returns `word` unresolved if the login to any host failed at
+ * authentication or at the host key. The console then asks the login questions and calls `resolveTargetInConsole`.
+ */
+export const findTargetForConsole: typeof findTarget = async (kind, word, inventory) =>
+  isConfiguredAddress(word, inventory)
+    ? word
+    : withPoll(
+        inventory,
+        (view) => (needsLogin(view) ? word : resolveTarget(kind, word, inventory, view)),
+        word,
+      );
+
+/**
+ * Resolves the target and the new hosts of a change like `findTargetForConsole`. Throws UsageProblem also if the change is
+ * impossible for them, as for a host that is named twice.
+ */
+export const findHostsForConsole = async (
+  kind: ChangeKind,
+  words: readonly string[],
+  inventory: Inventory,
+): Promise<NamedHosts> => {
+  const [first, ...more] = words;
+  if (first === undefined) return { target: null };
+  if (more.length === 0) return { target: await findTargetForConsole(kind, first, inventory) };
+  const resolveAll = (view: ClusterView): NamedHosts => {
+    if (needsLogin(view)) return { target: first, newHosts: more };
+    const hosts = resolveHosts(kind, words, inventory, view);
+    const why = impossibleReason(
+      chooseKind(kind, hosts, view),
+      hosts.target,
+      { inventory, view },
+      hosts.newHosts,
+    );
+    if (why !== null) throw new UsageProblem(why);
+    return hosts;
+  };
+  return withPoll(inventory, resolveAll, ...words);
+};
+
+/** Resolves a target that `findTargetForConsole` has left open, from the model of the console. Throws UsageProblem. */
+export const resolveTargetInConsole = (kind: ChangeKind, word: string, { inventory, view }: Model): string =>
+  isConfiguredAddress(word, inventory) ? word : resolveTarget(kind, word, inventory, view);
+
+/** Whether any host of the cluster has this name. Polls the cluster. */
+export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>
+  withPoll(inventory, (view) => hostsNamed(word, inventory, view).length > 0, word);

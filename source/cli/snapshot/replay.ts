@@ -1,0 +1,58 @@
+import { Option } from 'commander';
+import { systemClock } from '../../disk/clock.ts';
+import { buildInventory } from '../../disk/inventory.ts';
+import { restoreLockOutcome, restorePoll, restoreReading } from '../../snapshot/answers.ts';
+import { formatSnapshotTime, type Snapshot } from '../../snapshot/format.ts';
+import type { Connections } from '../cluster/connect.ts';
+
+/**
+ * Throws a RangeError that says that a snapshot is read-only. It replaces every function that would change
+ * the cluster.
+ */
+export const refuseChange = (): never => {
+  throw new RangeError('a snapshot is read-only');
+};
+
+/** Creates the option by which a command reads a snapshot in place of the hosts. */
+export const snapshotOption = (): Option =>
+  new Option('--snapshot <FILE>', 'read this snapshot instead of the hosts').conflicts([
+    'watch',
+    'peers',
+    'cluster',
+  ]);
+
+/** Returns connections whose hosts answer from a snapshot, while time stands still. There is no SSH behind them. */
+export const replaySnapshot = (snapshot: Snapshot): Connections => {
+  const storedHost = (id: string) => {
+    const host = snapshot.hosts.find(({ address }) => address === id);
+    if (host === undefined) throw new RangeError(`${id} is not in the snapshot`);
+    return host;
+  };
+  const hosts = snapshot.hosts.map(({ address, settings }) => ({
+    address,
+    ...Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)),
+  }));
+  return {
+    parts: {
+      inventory: {
+        ...buildInventory(snapshot.cluster, { hosts, readOnly: true, color: 'cyan' }),
+        copy: { kind: 'snapshot', takenAt: formatSnapshotTime(snapshot), events: snapshot.events },
+      },
+      clock: { ...systemClock, now: () => 0, wall: () => Date.parse(snapshot.at) },
+      pollerOf: ({ address }) => {
+        const [poll, reading] = [restorePoll(storedHost(address)), restoreReading(storedHost(address))];
+        return {
+          poll: async () => poll,
+          read: async () => reading,
+          log: async () => ({ kind: 'failed', why: 'A snapshot has no logs.' }),
+        };
+      },
+      lastTraffic: snapshot.traffic,
+      retryNow: () => {},
+      close: async () => {},
+    },
+    // Besides its polls, a read-only console reads only the lock.
+    read: (id) => ({ read: async () => restoreLockOutcome(storedHost(id)) }),
+    change: refuseChange,
+  };
+};

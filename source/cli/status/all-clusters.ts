@@ -1,0 +1,126 @@
+import { clean } from '../../base/text/clean.ts';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { systemClock } from '../../disk/clock.ts';
+import type { ConfigEntry } from '../../disk/config.ts';
+import type { StatusAllDocument } from '../../findings/json/status-all-schema.ts';
+import { formatMetrics } from '../../findings/metrics.ts';
+import { isKnownVerdict, type Verdict } from '../../findings/verdict.ts';
+import {
+  type ClusterSummary,
+  summarizeCluster,
+  summarizeProblem,
+  worstFirst,
+} from '../../session/overview/summary.ts';
+import { clusterFromEntry, requireClusters } from '../cluster/choose-cluster.ts';
+import { connect, printWaitNotice } from '../cluster/connect.ts';
+import { print } from '../console/terminal.ts';
+import { verdictExitCodes } from '../exit-code.ts';
+import { type CommonOptions, formatCommandLine } from '../options.ts';
+import { formatTable } from '../text-table.ts';
+import { readStatus, type Status, toDocument, toMeasured } from './read-status.ts';
+
+/** One cluster after its check. `status` is null if its entry or its ssh_config is wrong. */
+type Checked = { readonly summary: ClusterSummary; readonly status: Status | null };
+
+/** After this time a person in a terminal is told which clusters are still being checked, in ms. */
+const noticeTime = 3000;
+
+const verdictOf = ({ summary }: Checked): Verdict => summary.verdict ?? 'no-answer';
+
+const checkCluster = async (path: string, entry: ConfigEntry, options: CommonOptions): Promise<Checked> => {
+  try {
+    const cluster = await clusterFromEntry(path, entry, { ...options, cluster: entry.name });
+    const status = await readStatus(await connect(await cluster.whole()));
+    return { summary: summarizeCluster(status), status };
+  } catch (error) {
+    if (!(error instanceof UsageProblem)) throw error;
+    return { summary: summarizeProblem(entry.name, error.message), status: null };
+  }
+};
+
+/**
+ * Checks all clusters of the config at the same time, and returns them worst first. Nobody is asked for a password. If one
+ * is slow, a person in a terminal gets the results of the others as they come.
+ */
+const checkAllClusters = async (options: CommonOptions): Promise<readonly Checked[]> => {
+  const { path, entries } = requireClusters(options);
+  const open = new Set(entries.map(({ name }) => name));
+  const checks = entries.map((entry) =>
+    checkCluster(path, entry, options).finally(() => open.delete(entry.name)),
+  );
+  const tell = ({ summary: { name, headline } }: Checked) => {
+    if (open.size > 0) printWaitNotice(`  ${clean(name, 100)}: ${headline.text}`);
+  };
+  const cancel = systemClock.after(noticeTime, () => {
+    printWaitNotice(`Still checking ${clean([...open].join(', '))}.`);
+    for (const check of checks) check.then(tell, () => {});
+  });
+  return (await Promise.all(checks).finally(cancel)).sort((a, b) => worstFirst(a.summary, b.summary));
+};
+
+/** Returns the lines that say why nothing is known of a cluster; none if its peers answered. */
+const problemLines = (one: Checked): readonly string[] =>
+  isKnownVerdict(verdictOf(one)) ? [] : one.summary.details.map(({ text }) => text);
+
+const problemReport = (all: readonly Checked[]): readonly string[] =>
+  all.flatMap((one) => {
+    const lines = problemLines(one).map((text) => `  ${text}`);
+    return lines.length > 0 ? [`${clean(one.summary.name, 100)}:`, ...lines] : [];
+  });
+
+const overviewPage = (all: readonly Checked[], options: CommonOptions): readonly string[] => {
+  const problems = problemReport(all);
+  const worst = all.find((one) => isKnownVerdict(verdictOf(one)) && one.summary.headline.tone !== 'good');
+  return [
+    ...formatTable([
+      ['CLUSTER', 'READY', 'LOCK', 'STATE'],
+      ...all.map(({ summary: { name, ready, lock, headline } }) => [
+        clean(name, 100),
+        ready,
+        lock.text,
+        headline.text,
+      ]),
+    ]),
+    ...(problems.length > 0 ? ['', ...problems] : []),
+    ...(worst
+      ? [
+          '',
+          `For the details: ${formatCommandLine(['status', '--once'], { ...options, cluster: worst.summary.name })}`,
+        ]
+      : []),
+  ];
+};
+
+const allDocument = (all: readonly Checked[], exitCode: number): StatusAllDocument => ({
+  schema: 1,
+  at: new Date(systemClock.wall()).toISOString(),
+  exitCode,
+  clusters: all.map((one) => ({
+    cluster: one.status?.view.cluster ?? clean(one.summary.name, 100),
+    verdict: verdictOf(one),
+    exitCode: verdictExitCodes[verdictOf(one)],
+    summary: one.summary.headline.text,
+    problem: problemLines(one).join('\n') || null,
+    status: one.status && toDocument(one.status),
+  })),
+});
+
+/** Runs `status --all`: prints every cluster of the config, worst first. Returns the exit code of the worst. */
+export const printAllClusters = async (
+  options: CommonOptions,
+  format: 'text' | 'json' | 'prometheus',
+): Promise<number> => {
+  const all = await checkAllClusters(options);
+  const code = verdictExitCodes[all.map(verdictOf)[0] ?? 'bad-config'];
+  if (format === 'text') print(...overviewPage(all, options));
+  else if (format === 'json') print(JSON.stringify(allDocument(all, code), null, 2));
+  else {
+    const measured = all.map(({ summary: { name }, status }) =>
+      status ? toMeasured(status) : { name, wall: systemClock.wall(), reading: null },
+    );
+    print(formatMetrics(measured).join('\n'));
+    // The metrics have no place for a reason.
+    for (const line of problemReport(all)) process.stderr.write(`${line}\n`);
+  }
+  return code;
+};

@@ -1,0 +1,150 @@
+import { Option } from 'commander';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
+import { systemClock } from '../../disk/clock.ts';
+import { loadLastTraffic } from '../../disk/last-traffic.ts';
+import { loadSnapshot } from '../../disk/snapshot-file.ts';
+import { formatMetrics } from '../../findings/metrics.ts';
+import { type LockView, lockDocument, lockLine } from '../../session/change/lock-view.ts';
+import { createFirstReadCheck } from '../../session/first-read.ts';
+import type { ClusterEvent, Session } from '../../session/model.ts';
+import { loadCluster, withClusterArgument } from '../cluster/choose-cluster.ts';
+import { typedOptions } from '../cluster/cluster-argument.ts';
+import { type Connections, connect } from '../cluster/connect.ts';
+import { withSession } from '../cluster/session.ts';
+import { print, untilStopped } from '../console/terminal.ts';
+import { statusExitCode } from '../exit-code.ts';
+import { readLock } from '../lock.ts';
+import {
+  addClusterArgument,
+  addCommonOptions,
+  type CommandLine,
+  type CommonOptions,
+  formatCommandLine,
+} from '../options.ts';
+import { replaySnapshot, snapshotOption } from '../snapshot/replay.ts';
+import { printAllClusters } from './all-clusters.ts';
+import { statusPage } from './page.ts';
+import { readStatus, runningAdd, toDocument, toMeasured } from './read-status.ts';
+
+const formats = ['text', 'json', 'prometheus'] as const;
+
+type Options = CommonOptions & {
+  readonly target?: string;
+  readonly all?: boolean;
+  readonly once?: boolean;
+  readonly watch?: boolean;
+  readonly json?: boolean;
+  readonly format?: (typeof formats)[number];
+  readonly snapshot?: string;
+};
+
+/** Registers `status`, which prints the state of one cluster or of all, as text, JSON or metrics. */
+export const statusCommand = ({ program, start }: CommandLine): void => {
+  addClusterArgument(addCommonOptions(program.command('status')))
+    .description('print the state of the cluster')
+    .option('--all', 'print one line for each cluster of the config, worst first')
+    .addOption(new Option('--once', 'check once (default without a terminal)').conflicts('watch'))
+    .option('--watch', 'keep running, and print what changes')
+    .addOption(
+      new Option('--format <FORMAT>', 'the output format').choices(formats).conflicts(['json', 'plain']),
+    )
+    .addOption(new Option('--json', 'as JSON (schema/status.schema.json)').conflicts('plain'))
+    .option('--plain', 'as text (default)')
+    .addOption(snapshotOption())
+    .action((target: string | undefined, options: Options) => start(runStatus, { ...options, target }));
+};
+
+/** Throws UsageProblem for options that contradict each other. Commander can't: some may stand before the command. */
+const refuseContradictions = (options: Options): void => {
+  const { all, watch, format, target, cluster, peers, snapshot } = typedOptions(options);
+  if (all && (target ?? cluster ?? peers ?? snapshot) !== undefined)
+    throw new UsageProblem(
+      '--all is for all clusters of the config. Name either one cluster or --all, not both.',
+    );
+  if (all && watch)
+    throw new UsageProblem(
+      `--all checks once. To watch all clusters, open the overview: ${formatCommandLine([], typedOptions(options))}`,
+    );
+  if (watch && format === 'prometheus')
+    throw new UsageProblem(
+      '--format prometheus checks once. Leave out --watch, and run it from cron or a timer.',
+    );
+  if (target !== undefined && snapshot !== undefined)
+    throw new UsageProblem('Name either a cluster or --snapshot, not both.');
+};
+
+/** What `status` says first if it keeps running only because it has a terminal. Without it, it seems to hang. */
+const WATCHING = 'Watching for changes until you press Ctrl-C. To check only once, add --once.\n';
+
+const runStatus = async (given: Options): Promise<number> => {
+  refuseContradictions(given);
+  const { once = false, format = given.json ? 'json' : 'text', snapshot } = given;
+  if (given.all) return printAllClusters(typedOptions(given), format);
+  if (snapshot !== undefined) return printStatus(replaySnapshot(loadSnapshot(snapshot)), format);
+  const { inventory } = await loadCluster(await withClusterArgument(given));
+  const isWatch = given.watch ?? (!once && format === 'text' && process.stdout.isTTY === true);
+  if (!isWatch) return printStatus(await connect(inventory), format);
+  if (given.watch === undefined) process.stderr.write(WATCHING);
+  const stopped = untilStopped();
+  return withSession(inventory, (session, { read }) =>
+    stopped.finally(watchStatus(session, read, format === 'json')),
+  );
+};
+
+const printStatus = async (connections: Connections, format: Options['format']): Promise<number> => {
+  const { copy } = connections.parts.inventory;
+  const status = await readStatus(connections);
+  if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
+  else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
+  else print(...(copy?.kind === 'snapshot' ? [`Snapshot of ${copy.takenAt}`] : []), ...statusPage(status));
+  return statusExitCode(status.view, lockDocument(status.lock).state);
+};
+
+/** Formats an event: `2026-11-22T12:00:00.000Z 10.0.0.11: ...` */
+const eventText = ({ wall, peer, text }: ClusterEvent): string =>
+  `${new Date(wall).toISOString()} ${peer ?? 'cluster'}: ${text}`;
+
+/** How often `status --watch` reads the lock and the last traffic test, in ms. */
+const lockInterval = 10_000;
+
+/**
+ * Prints a line of JSON for each interval; or the state once, and then a line for each event. Returns a function that
+ * stops it.
+ */
+const watchStatus = (session: Session, read: Connections['read'], asJson: boolean): (() => void) => {
+  const isRead = createFirstReadCheck();
+  let lock: LockView | null = null;
+  let lockReadAt = Number.NEGATIVE_INFINITY;
+  let lastTraffic: TrafficTest | null = null;
+  let printedAt: number | null = null;
+  let lastEvent = 0;
+  const describeLock = (view: LockView) =>
+    lockLine(view, (id) => hostDisplayName(session.snapshot().view, id));
+  const update = (): void => {
+    const { inventory, view, events, now } = session.snapshot();
+    if (printedAt === null && !isRead(view, now)) return;
+    if (now - lockReadAt >= lockInterval) {
+      lockReadAt = now;
+      if (asJson || printedAt === null) lastTraffic = loadLastTraffic(inventory);
+      void readLock(inventory, view, read).then((next) => {
+        if (lock !== null && !asJson && describeLock(next) !== describeLock(lock)) print(describeLock(next));
+        lock = next;
+        session.setChange(runningAdd(next));
+        update();
+      });
+    }
+    if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
+    const status = { view: { ...view, change: runningAdd(lock) }, lock, lastTraffic, clock: systemClock };
+    if (asJson) print(JSON.stringify(toDocument(status)));
+    else if (printedAt === null) print(...statusPage(status));
+    else {
+      const fresh = events.filter(({ at }) => at > lastEvent);
+      print(...fresh.reverse().map(eventText));
+    }
+    printedAt = now;
+    lastEvent = events[0]?.at ?? lastEvent;
+  };
+  return session.subscribe(update);
+};

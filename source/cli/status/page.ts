@@ -1,0 +1,74 @@
+import { upperFirst } from '../../base/text/formatting.ts';
+import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { healSplit } from '../../change/procedures/heal.ts';
+import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import { resetPeer } from '../../change/procedures/reset.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
+import {
+  describeQuorum,
+  describeRow,
+  hostDisplayName,
+  withHostNames,
+} from '../../cluster/describe/peer-status.ts';
+import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
+import { describeLastTest, describeUnchecked } from '../../cluster/traffic/describe.ts';
+import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
+import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import type { Fix } from '../../findings/finding.ts';
+import { type Finding, fixCommand, remedyLines } from '../../findings/finding.ts';
+import { describeHealth, findingsInWorkOrder } from '../../findings/index.ts';
+import { adviceGivenLock, isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
+import { formatTable } from '../text-table.ts';
+import type { Status } from './read-status.ts';
+
+/** The labels of the commands that can't be undone. Such a command must not look like an ordinary `fix`. */
+const fixLabels: Partial<Record<Fix['kind'], string>> = {
+  [removeDeadPeer.kind]: 'only if gone for good',
+  [resetPeer.kind]: "fix, which can't be undone",
+  [healSplit.kind]: "fix, which can't be undone",
+};
+
+/** Returns the lines of a finding as `status` prints it, after an empty one. */
+export const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
+  const { severity, title, because, fix, blocked } = finding;
+  const remedy = adviceGivenLock(lock, finding, (id) => hostDisplayName(view, id), {
+    see: 'weave-console lock',
+    resume: 'weave-console resume',
+  });
+  return [
+    '',
+    `${severity === 'info' ? 'note' : severity}: ${title}`,
+    `  ${because}`,
+    ...remedyLines(finding, remedy).map((text) => `  ${text}`),
+    ...(fix && !isLocked(lock) ? [`  ${fixLabels[fix.kind] ?? 'fix'}: ${fixCommand(fix)}`] : []),
+    ...(blocked && !isLocked(lock) ? [`  blocked now: ${blocked}`] : []),
+  ].map((line) => addClusterOptions(line, view.naming));
+};
+
+const hasFailed = (test: TrafficTest | null): boolean => test !== null && trafficVerdict(test) === 'failed';
+
+/** Returns the lines that `status` prints for one cluster. */
+export const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly string[] => [
+  `${view.cluster}: ${describeHealth(view).text}${describeHealth(view).tone === 'good' && hasFailed(lastTraffic) ? ', but the last traffic test failed' : ''}`,
+  describeQuorum(view).text,
+  addClusterOptions(
+    lockLine(lock, (id) => hostDisplayName(view, id)),
+    view.naming,
+  ),
+  '',
+  ...formatTable([
+    ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION', 'CONTAINERS', 'USED', 'FREE'],
+    ...view.peers.map((peer) => {
+      const { name, address, state, links, share, files } = describeRow(view, peer);
+      const { used, free } = peerAddressUse(view, peer);
+      const counts = [currentContainerCount(peer.host), used, free].map(formatKnownCount);
+      return [name, address, state.text, links, share, files.text, peer.version ?? '-', ...counts];
+    }),
+  ]),
+  '',
+  ...describeAddressUse(view),
+  `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.${hasFailed(lastTraffic) ? addClusterOptions(' To test again: weave-console traffic', view.naming) : ''}`,
+  ...describeUnchecked(view).flatMap((text) => ['', withHostNames(view, text)]),
+  ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock)),
+];

@@ -1,0 +1,96 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { resetPeer } from '../../change/procedures/reset.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import { groupByOwnership } from '../../cluster/ipam/owners.ts';
+import { isProvenConflict, type RingConflict } from '../../cluster/ipam/ring-conflicts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { excerpt, type FindingContext, inConfigOrder, type RawFinding, suggestChange } from '../finding.ts';
+
+/** Returns the peers that name another owner of a range than the majority does; none if no majority agrees. */
+const minorityAbout = (context: FindingContext, token: string): readonly HostAddress[] => {
+  const [most = [], ...others] = groupByOwnership(context.reports, token).sides;
+  const minority = others.flat().map(({ id }) => id);
+  return most.length >= context.quorum.mesh.majority ? inConfigOrder(context, minority) : [];
+};
+
+/**
+ * Whether the minority only has the new owner of a range sooner than the others: gossip takes its time. Then the old owner
+ * will be the minority.
+ */
+const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] }: RingConflict): boolean => {
+  const minority = minorityAbout(context, token);
+  const linked = context.quorum.mesh.cliques.find((group) => group.includes(old)) ?? [];
+  return !lasts && !minority.includes(old) && minority.some((id) => linked.includes(id));
+};
+
+/**
+ * Reports that the peers disagree on who owns addresses, so that two containers may get the same one. If gossip only fails
+ * to update some peers, the finding is a warning about old address data.
+ */
+export const reportAddressConflicts = (context: FindingContext): RawFinding | [] => {
+  const { conflicts, faults } = context;
+  const refusals = faults.filter(({ fault }) => fault === 'ring-conflict');
+  const [first] = conflicts;
+  const [refusal] = refusals;
+  const because = first
+    ? conflictText(context, first)
+    : refusal && `${refusal.from} says: ${excerpt(refusal.info)}.`;
+  if (because === undefined) return [];
+  const isCertain = refusals.length > 0 || conflicts.some(isProvenConflict);
+  const peers = inConfigOrder(context, [
+    ...conflicts.flatMap((conflict) => conflict.peers),
+    ...refusals.map(({ from }) => from),
+  ]);
+  const wrong = conflicts.flatMap(({ kind, token, peers: owners }) => {
+    // Here the majority may be wrong: only the owner has the newest data at first.
+    if (kind === 'stuck') return owners;
+    const minority = minorityAbout(context, token);
+    if (minority.length > 0) return minority;
+    return kind === 'two-owners'
+      ? context.space.rings.flatMap(({ observers }) => observers)
+      : owners.slice(0, 1);
+  });
+  const isOnlyOld = refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck');
+  // Gossip stops at a cut network before weave notices it. The missing links are the finding then.
+  if (isOnlyOld && context.missingLinks.some(({ ends }) => ends.some((id) => peers.includes(id)))) return [];
+  if (isOnlyOld)
+    return {
+      id: 'ring-divergence',
+      severity: 'warning',
+      peers,
+      title: `Old address data: ${listNames(peers)}`,
+      because: `${because} Updates from the other peers don't arrive there.`,
+      remedy: `Do not reset any peer. Restart weave on ${listNames(peers)}, one after the other: each gets the new data when it connects.`,
+      suggestedChange: suggestChange(restartPeer.kind, peers[0]),
+    };
+  const mustWait = first !== undefined && isSpreading(context, first);
+  return {
+    id: 'ring-divergence',
+    severity: isCertain ? 'critical' : 'warning',
+    peers,
+    culprits: conflicts.length === 0 ? peers : wrong,
+    title: `${isCertain ? 'Address conflict' : 'Possible address conflict'}: ${listNames(peers)}`,
+    because: `${because} Two containers can get the same address.`,
+    remedy: !isCertain
+      ? 'Check again in a minute: a running change looks the same. Make no other change until this is gone.'
+      : mustWait
+        ? 'Make no other change. Check again in a minute: the other peers may not know the new owner yet.'
+        : 'Make no other change. Reset weave on the smaller side only. Its containers lose the network.',
+    suggestedChange:
+      isCertain && first && !mustWait
+        ? suggestChange(resetPeer.kind, minorityAbout(context, first.token)[0])
+        : undefined,
+  };
+};
+
+const conflictText = (context: FindingContext, { kind, token, peers, owners }: RingConflict): string => {
+  const [ours, theirs] = owners.map((name) => context.directory.byRef({ name, nickname: '' }) ?? name);
+  switch (kind) {
+    case 'two-owners':
+      return `${ours} and ${theirs} both own ${token}.`;
+    case 'claimed':
+      return `${ours} says that it owns ${token}, others say that ${theirs} does.`;
+    case 'stuck':
+      return `${listNames(inConfigOrder(context, peers))} ${peers.length === 1 ? 'has' : 'have'} old data about the owner of ${token}.`;
+  }
+};

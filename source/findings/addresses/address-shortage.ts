@@ -1,0 +1,33 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { addressUse } from '../../cluster/ipam/address-use.ts';
+import { type FindingContext, findingAbout, membersWhere, type RawFinding } from '../finding.ts';
+
+/** The share of the range from which it counts as nearly full. */
+const NEARLY_FULL = 0.9;
+
+const FREE_SOME =
+  'Remove containers that are no longer needed. A larger --ipalloc-range needs a reset of all peers.';
+
+/**
+ * Reports that containers wait for an address, or that the range is nearly full. The count of used addresses is a lower
+ * limit, since peers that don't answer use some, too.
+ */
+export const reportAddressShortage = (context: FindingContext): readonly RawFinding[] => {
+  const { space } = context;
+  const waiting = membersWhere(context, ({ ipam }) => ipam.phase === 'waiting-for-space');
+  const { used = 0, usable = 0 } = addressUse(context) ?? {};
+  const isFull = usable > 0 && used >= usable * NEARLY_FULL;
+  const count = `${used} of ${usable} addresses in ${space.range} are in use.`;
+  if (waiting.length > 0)
+    return findingAbout(waiting, {
+      id: 'address-wait',
+      title: `Containers on ${listNames(waiting)} wait for an address`,
+      because: isFull ? count : 'Weave has no free address there, and no other peer has given it one yet.',
+      remedy: isFull
+        ? FREE_SOME
+        : 'If this stays, their subnet is full, or the peers with free addresses are unreachable: weave status ipam.',
+    });
+  if (!isFull) return [];
+  const title = `The address range is ${used < usable ? 'nearly ' : ''}full`;
+  return [{ id: 'range-full', severity: 'warning', peers: [], title, because: count, remedy: FREE_SOME }];
+};

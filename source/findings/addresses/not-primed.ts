@@ -1,0 +1,102 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { primePeer } from '../../change/procedures/prime.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
+import { configuredConsensus, findWrongQuorum, type WrongQuorum } from '../../cluster/ipam/election.ts';
+import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
+import { adviseEditByHand } from '../config/peer-list-advice.ts';
+import {
+  type FindingContext,
+  findingAbout,
+  findMember,
+  type Member,
+  membersWhere,
+  type RawFinding,
+  ruleFailsOn,
+  suggestChange,
+} from '../finding.ts';
+
+/** Returns the advice for a peer with a wrong quorum. A restart helps only once its PEERS is right. */
+const adviseOnQuorum = (
+  context: FindingContext,
+  { id, facts }: Member,
+  { remedy }: WrongQuorum,
+): Pick<RawFinding, 'remedy' | 'suggestedChange'> => {
+  const results = context.results.get(peerListRule.id) ?? [];
+  const rightLists = results.flatMap(({ host, state }) => (state === 'ok' ? host : []));
+  const [source] = rightLists;
+  const then = 'Then restart weave there, and prime again.';
+  if (source === undefined || !ruleFailsOn(context, peerListRule, [id]))
+    return {
+      remedy:
+        rightLists.includes(id) && configuredConsensus(facts) === null
+          ? `PEERS on ${id} is right now. Restart weave there, and prime again.`
+          : remedy,
+      suggestedChange: suggestChange(restartPeer.kind, id),
+    };
+  const byHand = adviseEditByHand(context, [id]);
+  return byHand
+    ? { remedy: `${byHand} ${then}` }
+    : {
+        remedy: `Sync the config to correct PEERS on ${id}. ${then}`,
+        suggestedChange: suggestChange(syncConfig.kind, source),
+      };
+};
+
+/** Reports that prime on this peer needs the wrong number of peers. */
+const reportWrongQuorum = (context: FindingContext, peer: Member): readonly RawFinding[] => {
+  const { id, report, facts } = peer;
+  const { configured, majority } = context.quorum.mesh;
+  const wrong = report && findWrongQuorum(report, id, id, configured, configuredConsensus(facts));
+  if (!wrong) return [];
+  return findingAbout([id], {
+    id: wrong.isSmall ? 'quorum-too-small' : 'quorum-too-big',
+    title: `Wrong quorum on ${id}: ${wrong.quorum}, not ${majority}`,
+    because: `Prime counts wrong: ${wrong.because}.${wrong.isSmall ? ' A minority could make a cluster of its own.' : ''}`,
+    ...adviseOnQuorum(context, peer, wrong),
+  });
+};
+
+/** Reports that no addresses are allocated: nobody ran prime, prime waits for peers, or it has the wrong quorum. */
+export const reportNotPrimed = (context: FindingContext): readonly RawFinding[] => {
+  const { peers } = context;
+  const { phase, quorum, known } = context.quorum.ipam;
+  const { configured } = context.quorum.mesh;
+  const electors = peers.filter(({ ipam }) => ipam.phase === 'awaiting-consensus');
+  const waiting = electors.map(({ id }) => id);
+  const idle = phase === 'idle' ? membersWhere(context, ({ report }) => report !== null) : [];
+  const isShort = phase === 'awaiting-consensus' && quorum !== null && known !== null && known < quorum;
+  const absent = membersWhere(context, ({ id }) => !electors.some(({ reported }) => reported?.sees.has(id)));
+  const stopped = absent.find((id) => findMember(context, id)?.state === 'stopped');
+  const wrongQuorums = electors.flatMap((peer) => reportWrongQuorum(context, peer));
+  const waitsForever = isShort && quorum > configured && wrongQuorums.length > 0;
+  return [
+    ...findingAbout(idle, {
+      id: 'not-primed',
+      title: 'Not primed yet',
+      because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
+      remedy: 'When all peers are up, run weave prime on one of them.',
+      // Prime on a peer outside the largest group may wait forever.
+      suggestedChange: suggestChange(
+        'prime',
+        idle.find((id) => context.quorum.mesh.cliques[0]?.includes(id)) ?? idle[0],
+      ),
+    }),
+    ...findingAbout(isShort ? waiting : [], {
+      id: 'awaiting-consensus',
+      title: `Prime is waiting: ${known} of ${quorum} needed peers up`,
+      because:
+        absent.length > 0
+          ? `${listNames(waiting)} can't see ${listNames(absent)}.`
+          : `${listNames(waiting)} sees all peers, and still counts ${known}.`,
+      ...(waitsForever
+        ? { remedy: `Correct the quorum first: the cluster has only ${configured} peers.`, isEffect: true }
+        : {
+            remedy: `Start or reconnect ${absent.length > 0 ? listNames(absent) : 'the missing peers'}. The prime then finishes by itself.`,
+            suggestedChange:
+              suggestChange(restartPeer.kind, stopped) ?? suggestChange(primePeer.kind, waiting[0]),
+          }),
+    }),
+    ...wrongQuorums,
+  ];
+};

@@ -1,0 +1,90 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { healSplit } from '../../change/procedures/heal.ts';
+import { keepCommands } from '../../change/procedures/params/heal.ts';
+import { findLargestSide, findSides } from '../../cluster/ipam/sides.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { PeerRef } from '../../weave/peer-report.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  inConfigOrder,
+  type RawFinding,
+  STARTED_APART,
+  suggestChange,
+} from '../finding.ts';
+
+/** One of the clusters that were seeded apart. `text` names its peers, also those that the config lacks. */
+type NamedSide = { readonly peers: readonly HostAddress[]; readonly text: string };
+
+/**
+ * Returns the peers that held the other cluster's first election: the `received` list in weave's error
+ * `IP allocation was seeded by different peers`. Returns null for any other text.
+ */
+export function readSeeds(info: string): readonly PeerRef[] | null {
+  const list = /\(received: \[([^\]]*)\], ours: /.exec(info)?.[1];
+  if (list === undefined) return null;
+  return [...list.matchAll(/([^\s()]+)\(([^()]*)\)/g)].map(([, name = '', nickname = '']) => ({
+    name,
+    nickname,
+  }));
+}
+
+/** Finds both sides if only one of them reports: weave names the other side when it refuses a link. */
+const sidesByRefusal = (context: FindingContext): readonly NamedSide[] => {
+  const { directory, faults } = context;
+  const refusals = faults.filter(({ fault }) => fault === 'seeded-apart');
+  const from = refusals[0]?.from;
+  if (from === undefined) return [];
+  const own = refusals.filter((one) => one.from === from);
+  const seeds = own.map(({ info }) => readSeeds(info)).find((found) => found !== null) ?? [];
+  const others = [...seeds.map(directory.byRef), ...own.map(({ to }) => to)];
+  const peers = inConfigOrder(context, others).filter((id) => id !== from);
+  const linked = context.quorum.mesh.cliques.find((group) => group.includes(from)) ?? [from];
+  const side = linked.filter((id) => !peers.includes(id));
+  const text =
+    peers.length > 0 ? listNames(peers) : seeds.map(({ name, nickname }) => nickname || name).join(' ');
+  return [
+    { peers: side, text: listNames(side) },
+    { peers, text },
+  ];
+};
+
+/** Returns what to do about a split. `others` names the peers that are not on the largest side. */
+const adviseOnSplit = (
+  context: FindingContext,
+  others: string,
+): Pick<RawFinding, 'remedy' | 'steps' | 'suggestedChange'> => {
+  const heal = suggestChange(healSplit.kind, null);
+  if (context.change?.kind === healSplit.kind)
+    return { remedy: 'Make no other change: the split is being healed.', suggestedChange: heal };
+  if (findSides(context).length === 0)
+    return {
+      remedy:
+        'Only one side answers here. Make SSH and weave work on the other side, with its hosts in the config. Then heal the split.',
+    };
+  const kept = findLargestSide(context);
+  return kept === null
+    ? adviceWithCommands(
+        'No side is clearly the largest. Choose the one to keep; the rest is reset and joins it:',
+        keepCommands(context),
+      )
+    : { remedy: `Heal the split: keep ${listNames(kept)}, reset ${others}.`, suggestedChange: heal };
+};
+
+/** Reports that there are several clusters, because peers were started with a wrong PEERS and made one of their own. */
+export const reportSeededApart = (context: FindingContext): RawFinding | [] => {
+  const known = findSides(context).map((peers) => ({ peers, text: listNames(peers) }));
+  const sides = known.length > 0 ? known : sidesByRefusal(context);
+  const [largest, ...others] = sides.toSorted((a, b) => b.peers.length - a.peers.length);
+  if (largest === undefined || others.length === 0) return [];
+  const culprits = others.flatMap(({ peers }) => peers);
+  return {
+    id: 'seeded-apart',
+    severity: 'critical',
+    peers: [...largest.peers, ...culprits],
+    culprits,
+    title: `${sides.length} clusters: ${[largest, ...others].map(({ text }) => text).join(' | ')}`,
+    because: STARTED_APART,
+    ...adviseOnSplit(context, listNames(culprits)),
+  };
+};

@@ -1,0 +1,208 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import {
+  findUnreachableOwners,
+  reportsSeeingPeer,
+  type UnreachableOwner,
+} from '../../cluster/ipam/owners.ts';
+import { detectPartition, type LinkState } from '../../cluster/link-states.ts';
+import { findOldNames, type OldName } from '../../cluster/members/old-names.ts';
+import type { RemovedPeer } from '../../cluster/members/removed-peers.ts';
+import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  findingAbout,
+  findMember,
+  inConfigOrder,
+  membersWhere,
+  type RawFinding,
+  suggestChange,
+} from '../finding.ts';
+import { peersWithSharedName } from '../membership/name-collisions.ts';
+import { isRefused } from '../network/broken-links.ts';
+
+const describeShare = ({ space }: FindingContext, owners: readonly UnreachableOwner[]): string => {
+  const size = owners.reduce((sum, owner) => sum + owner.size, 0);
+  const range = space.rangeSize;
+  return range ? `${Math.max(1, Math.round((size / range) * 100))}% of the addresses` : `${size} addresses`;
+};
+
+/**
+ * Whether a part may only be about to join the others. After a start or a repair, reports of different age look like a
+ * partition for some seconds.
+ */
+const isJoining = (
+  { peers }: FindingContext,
+  part: readonly HostAddress[],
+  main: readonly HostAddress[],
+): boolean => {
+  const across = (from: readonly HostAddress[], to: readonly HostAddress[]) =>
+    peers.flatMap(({ id, reported }) =>
+      reported && from.includes(id) ? to.map((end) => ({ reported, end })) : [],
+    );
+  const [out, back] = [across(part, main), across(main, part)];
+  const isIn = (links: typeof out, states: readonly LinkState[]) =>
+    links.some(({ reported, end }) => states.includes(reported.states.get(end) ?? 'none'));
+  const sees = (links: typeof out) => links.some(({ reported, end }) => reported.sees.has(end));
+  if (sees(out)) return true;
+  // Across a cut, dials hang or fail. A peer that has just started has only made its first ones.
+  if (isIn(out, ['retrying'])) return false;
+  // A dial is refused while the other weave has not started. If that sees this peer by now, the error is old.
+  if (isIn(out, ['failed']))
+    return (
+      sees(back) &&
+      out.every(({ reported, end }) =>
+        reported.faults.every(({ to, fault }) => to !== end || fault === 'refused'),
+      )
+    );
+  return sees(back) || (isIn(out, ['connecting']) && !isIn(back, ['connecting']));
+};
+
+/** Reports that the network is cut between peers that run. */
+const reportPartition = (
+  context: FindingContext,
+  cut: readonly UnreachableOwner[],
+): readonly RawFinding[] => {
+  const involved = new Set(cut.flatMap((owner) => [context.directory.byRef(owner), ...owner.by]));
+  // Weave mixes up peers with the same name, which looks like a partition.
+  const clones = peersWithSharedName(context);
+  const [main = [], ...rest] = context.quorum.mesh.cliques.filter((part) =>
+    part.some((id) => involved.has(id)),
+  );
+  const isCut = (part: readonly HostAddress[]) =>
+    !part.every((id) => clones.has(id)) && !isRefused(context, part, main) && !isJoining(context, part, main);
+  const parts = [main, ...rest.filter(isCut)];
+  const ids = parts.flat();
+  if (detectPartition(context.reports.filter(({ id }) => ids.includes(id))).state !== 'split') return [];
+  const port = findWeavePort(context, ...ids);
+  return findingAbout(parts.slice(1).flat(), {
+    id: 'owner-unreachable',
+    severity: 'critical',
+    title: `SPLIT: ${parts.map(listNames).join(' | ')}`,
+    because: 'The network between them is down. Each part keeps handing out its own addresses.',
+    remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
+  });
+};
+
+/** Whether a finding reports a network partition. Only its severity tells it from the finding for a peer that is down. */
+export const isPartition = ({ id, severity }: Pick<RawFinding, 'id' | 'severity'>): boolean =>
+  id === 'owner-unreachable' && severity === 'critical';
+
+const alreadyRemovedAdvice = ({ run }: RemovedPeer): string =>
+  `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
+
+/** Reports owners of addresses that no peer can reach. */
+const reportDownOwners = (
+  context: FindingContext,
+  owners: readonly UnreachableOwner[],
+): readonly RawFinding[] => {
+  const { directory, peers } = context;
+  const known = inConfigOrder(context, owners.map(directory.byOwner));
+  // `reportStoppedPeers` covers this already.
+  if (known.length === owners.length && known.every((id) => findMember(context, id)?.state === 'stopped'))
+    return [];
+  // An unknown owner may be a member that never answered.
+  const unknown = owners.filter((owner) => directory.byOwner(owner) === null);
+  const silent = membersWhere(
+    context,
+    ({ nickname, host }) => unknown.length > 0 && nickname === null && host.lastReading === null,
+  );
+  const called = unknown.map(({ name, nickname }) => nickname || name);
+  const isMatch = silent.length === unknown.length;
+  const who = listNames([...known, ...(isMatch ? silent : called)]);
+  const [it, is, owns] = owners.length === 1 ? ['it', 'is', 'It owns'] : ['them', 'are', 'They own'];
+  const alias = isMatch && called.length > 0 ? ` Weave calls ${it} ${listNames(called)}.` : '';
+  const poll = owners.length === 1 ? findMember(context, known[0])?.host.poll : null;
+  const refuses = poll?.kind === 'silent' && poll.why.kind === 'refused';
+  // rmpeer must not run twice for a name.
+  const marked = context.removed.find((one) => owners.some(({ name }) => name === one.name));
+  const [other] = [...known, ...silent];
+  const { majorityState, cliques } = context.quorum.mesh;
+  const isOnlyOne =
+    owners.length === 1 && majorityState === 'held' && cliques[0]?.length === peers.length - 1;
+  const isLastOfTwo = peers.length === 2 && owners.length === 1 && other !== undefined;
+  return [
+    {
+      id: 'owner-unreachable',
+      severity: 'warning',
+      peers: [...known, ...silent],
+      title: `${who} ${is} down`,
+      because: `No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${refuses ? ` ${who} refuses SSH, so it may still be powered on.` : ''}`,
+      remedy: marked
+        ? alreadyRemovedAdvice(marked)
+        : isLastOfTwo
+          ? `Check the host itself: it may only be cut off. If it is dead for good: weave-console remove-dead ${other}.`
+          : 'Fix the host or its network. If it is dead for good, remove or replace it.',
+      // Several missing peers may be a partition, and so may one of two.
+      suggestedChange: suggestChange(removeDeadPeer.kind, !marked && isOnlyOne ? known[0] : undefined),
+    },
+  ];
+};
+
+/** Reports a peer name that still owns addresses, although no host has it any more. */
+const reportOldName = (context: FindingContext, old: OldName): RawFinding => {
+  const { name, nickname, successor } = old;
+  const { removed, quorum } = context;
+  const marked = context.changing.includes(name) ? undefined : removed.find((one) => one.name === name);
+  const isWhole = quorum.mesh.answering === quorum.mesh.configured && quorum.mesh.cliques.length === 1;
+  const why =
+    successor === null
+      ? 'No peer in PEERS has this name, and none sees it.'
+      : `${successor} has a new peer name, probably because it was reinstalled.`;
+  return {
+    id: 'owner-unreachable',
+    severity: 'warning',
+    peers: [],
+    title:
+      successor === null
+        ? `Former peer ${nickname || name} owns addresses`
+        : `An old name of ${successor} owns addresses`,
+    because: `${name} owns ${describeShare(context, [old])}. ${why}`,
+    remedy: marked
+      ? alreadyRemovedAdvice(marked)
+      : `If no machine uses this name any more: weave-console remove-dead ${name}.`,
+    // Without a successor it may be a peer outside PEERS that is only cut off.
+    suggestedChange:
+      successor !== null && isWhole && !marked ? suggestChange(removeDeadPeer.kind, name) : undefined,
+  };
+};
+
+/** Reports owners of addresses that are cut off by a partition, down, or gone. Nobody can hand out their addresses. */
+export const reportUnreachableOwners = (context: FindingContext): readonly RawFinding[] => {
+  const { directory, reports } = context;
+  const [main = [], ...parts] = context.quorum.mesh.cliques;
+  const up = new Set([main, ...parts].flat());
+  const old = findOldNames(context).filter(({ isSure }) => isSure);
+  // An owner that is no member, and that some peers still see, is not down.
+  const lost = findUnreachableOwners(reports).filter(
+    (owner) =>
+      !old.some(({ name }) => name === owner.name) &&
+      (directory.byOwner(owner) !== null || reportsSeeingPeer(reports, owner.name).length === 0),
+  );
+  const isUp = (owner: UnreachableOwner) => up.has(directory.byRef(owner) ?? '');
+  const [cutOff, dead] = [lost.filter(isUp), lost.filter((owner) => !isUp(owner))];
+  const gone = [...dead, ...old];
+  const alone = membersWhere(context, ({ ipam }) => ipam.phase === 'owners-unreachable');
+  const isCutOff = parts.length > 0 && !alone.some((id) => main.includes(id));
+  return [
+    ...(cutOff.length > 0 ? reportPartition(context, cutOff) : []),
+    ...(dead.length > 0 ? reportDownOwners(context, dead) : []),
+    ...old.map((one) => reportOldName(context, one)),
+    ...findingAbout(alone, {
+      id: 'all-owners-unreachable',
+      severity: isCutOff ? 'warning' : 'critical',
+      title: `${listNames(alone)} can't get any addresses`,
+      because: isCutOff
+        ? `It is cut off from ${listNames(main)} and owns none.`
+        : 'All owners of addresses are gone.',
+      ...(isCutOff || gone.length === 0
+        ? { remedy: 'Fix the network, and wait.' }
+        : adviceWithCommands(
+            'If the old owners are dead for good, remove each:',
+            gone.map((owner) => `weave-console remove-dead ${directory.byOwner(owner) ?? owner.name}`),
+          )),
+    }),
+  ];
+};

@@ -1,0 +1,167 @@
+import { memoize } from '../../base/memoize.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { adoptCluster } from '../../change/procedures/adopt.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
+import { allHosts } from '../../cluster/cluster-view.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
+import { createRuleContext } from '../../cluster/rules/rule.ts';
+import { formatLocation } from '../../host/files/unit-directives.ts';
+import { isRunning } from '../../host/peer-state.ts';
+import {
+  adoptionObstacle,
+  describeUnsupportedPlatform,
+  manualFixObstacle,
+  NO_FULL_LIST,
+} from '../../host/startup/peer-list-obstacles.ts';
+import { groupObstacles } from '../../host/startup/start-obstacles.ts';
+import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
+import { unitName } from '../../remote/unit.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  findingAbout,
+  findMember,
+  type Member,
+  membersWhere,
+  type RawFinding,
+  suggestChange,
+} from '../finding.ts';
+
+// Findings about the way in which the peers start weave.
+
+/** Reports peers that this program can only watch, such as those where Kubernetes runs weave. */
+export const reportUnsupportedPlatforms = ({ peers }: FindingContext): readonly RawFinding[] =>
+  [...Map.groupBy(peers, ({ facts }) => facts?.setup?.platform)].flatMap(([platform, same]) =>
+    platform
+      ? findingAbout(same, {
+          id: 'unsupported-setup',
+          severity: 'info',
+          title: `Changes are not supported on ${listNames(same)}`,
+          because: describeUnsupportedPlatform(platform, listNames(same)),
+          remedy: 'Change it with the tool that runs weave there.',
+        })
+      : [],
+  );
+
+/**
+ * Whether an existing cluster has no host whose PEERS names all running peers. Weave then finds the rest by discovery, so
+ * differences between the lists are no fault. It is false unless PEERS is known on most members.
+ */
+export const lacksFullList = memoize((context: FindingContext): boolean => {
+  const { peers, directory, changing, isFresh } = context;
+  const cluster = createRuleContext(
+    peers.map(({ host }) => host),
+    createEntryResolver(allHosts(context)),
+    changing,
+  );
+  return !isFresh && peers.some(({ facts }) => facts?.setup) && hasNoFullList(cluster, directory.ids);
+});
+
+/** Reports peers whose list of peers a change can't edit, and clusters that must be adopted first. */
+export const reportUneditableLists = (context: FindingContext): readonly RawFinding[] => {
+  const { peers } = context;
+  const unclear = groupObstacles(peers.map(({ id, facts }) => [id, facts && manualFixObstacle(facts)]));
+  const movable = groupObstacles(peers.map(({ id, facts }) => [id, facts && adoptionObstacle(facts)]));
+  const isOpen =
+    movable.length + unclear.length === 0 &&
+    peers.every(({ facts }) => !facts?.setup?.platform) &&
+    lacksFullList(context);
+  const [first] = isOpen ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }] : movable;
+  return [
+    ...unclear.flatMap(({ hosts, because, remedy }) =>
+      findingAbout(hosts, {
+        id: 'setup-unclear',
+        severity: 'info',
+        title: `Changes can't edit the list of peers on ${listNames(hosts)}`,
+        because,
+        remedy,
+      }),
+    ),
+    ...findingAbout(isOpen ? peers : movable.flatMap(({ hosts }) => hosts), {
+      id: 'not-uniform',
+      severity: 'info',
+      title: 'Adopt this cluster before you add or remove a peer',
+      because: isOpen
+        ? NO_FULL_LIST.because
+        : movable
+            .slice(0, 3)
+            .map(({ because }) => because)
+            .join(' '),
+      remedy: first?.remedy ?? '',
+      suggestedChange: suggestChange(adoptCluster.kind, null),
+    }),
+  ];
+};
+
+const hasUnit = ({ unit }: Member): boolean => unit?.load === 'loaded';
+const restartsByDocker = ({ container }: Member): boolean => (container?.restartPolicy || 'no') !== 'no';
+/** Whether the unit itself lets Docker restart weave. */
+const allowsRestarts = ({ facts }: Member): boolean =>
+  facts !== null && launchOption(facts, 'no-restart') === null;
+
+/** Reports peers where weave was started by hand, where Docker restarts it, or whose unit has `Restart=` unlike others. */
+export const reportLaunchOutsideUnit = (context: FindingContext): readonly RawFinding[] => {
+  const byHand = membersWhere(context, (peer) => {
+    const { unit, facts } = peer;
+    const isOff = unit?.active === 'inactive' || unit?.active === 'failed';
+    const isExpected =
+      facts && (analyzeStartup(facts).mode === 'ended' || analyzeStartup(facts).list.kind === 'no-unit');
+    return isOff && isRunning(peer) && !isExpected && !(restartsByDocker(peer) && allowsRestarts(peer));
+  });
+  const restarting = membersWhere(context, (peer) => hasUnit(peer) && (peer.unit?.restart || 'no') !== 'no');
+  const docker = membersWhere(context, (peer) => hasUnit(peer) && restartsByDocker(peer));
+  // `adopt` adds the option where it edits the unit.
+  const byUnit = membersWhere(
+    context,
+    (peer) =>
+      docker.includes(peer.id) && allowsRestarts(peer) && !(peer.facts && adoptionObstacle(peer.facts)),
+  );
+  const byLaunch = membersWhere(
+    context,
+    (peer) => docker.includes(peer.id) && !allowsRestarts(peer) && !byHand.includes(peer.id),
+  );
+  const facts = findMember(context, byUnit[0])?.facts;
+  const launch = facts && analyzeStartup(facts).launch?.directive;
+  const restarts = { id: 'restart-policy', severity: 'info' } as const;
+  const isOff = findMember(context, byHand[0])?.unit?.enabled !== 'enabled';
+  return [
+    ...findingAbout(byHand, {
+      id: 'launched-by-hand',
+      // If no host has the unit, this is on purpose.
+      severity: context.peers.some(hasUnit) ? 'warning' : 'info',
+      title: `Weave was started by hand on ${listNames(byHand)}`,
+      because: `Its unit is not active, so ${isOff ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
+      ...adviceWithCommands('At a good moment, stop it and start it by its unit, on one host at a time:', [
+        'weave stop',
+        `systemctl start ${unitName(findMember(context, byHand[0])?.host.peer.unit ?? 'weave.service')}`,
+      ]),
+      suggestedChange: suggestChange(restartPeer.kind, context.peers.some(hasUnit) ? byHand[0] : undefined),
+    }),
+    // If all units are the same, this is on purpose.
+    ...findingAbout(restarting.length < context.peers.filter(hasUnit).length ? restarting : [], {
+      ...restarts,
+      title: `Automatic restarts of weave on ${listNames(restarting)}`,
+      because: 'The unit has Restart=, unlike the others.',
+      remedy: 'Set Restart=no in the unit.',
+      suggestedChange: suggestChange(syncConfig.kind, null),
+    }),
+    ...findingAbout(byUnit, {
+      ...restarts,
+      title: `Docker restarts weave on ${listNames(byUnit)}`,
+      because: `${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch.`,
+      ...adviceWithCommands(
+        'Add --no-restart after weave launch there by hand. Weave needs a restart afterwards. First run:',
+        ['systemctl daemon-reload'],
+      ),
+    }),
+    ...findingAbout(byLaunch, {
+      ...restarts,
+      title: `Docker restarts weave on ${listNames(byLaunch)}`,
+      because: 'Its container was launched without --no-restart.',
+      remedy: 'At a good moment restart weave by its unit.',
+      suggestedChange: suggestChange(restartPeer.kind, byLaunch[0]),
+    }),
+  ];
+};

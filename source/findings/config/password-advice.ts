@@ -1,0 +1,56 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
+import { findNewcomers } from '../../cluster/members/newcomers.ts';
+import { passwordRule } from '../../cluster/rules/password-rules.ts';
+import { failedResults } from '../../cluster/rules/rule.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { adoptionObstacle } from '../../host/startup/peer-list-obstacles.ts';
+import { unitName } from '../../remote/unit.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  findMember,
+  type RawFinding,
+  suggestChange,
+} from '../finding.ts';
+
+/**
+ * Returns what to do about peers that another password has cut off: sync their files if these differ, or else restart them.
+ * If the units have the list of peers, it takes a hand: a sync asks for `adopt` first, and that needs all links.
+ * Returns null if it isn't certain that these peers are the ones that are wrong.
+ */
+export const adviseOnLockedOutPeers = (
+  context: FindingContext,
+  peers: readonly HostAddress[],
+): Pick<RawFinding, 'remedy' | 'steps' | 'suggestedChange'> | null => {
+  const files = context.results.get(passwordRule.id) ?? [];
+  const isKnown = files.length > 0 && files.every(({ state }) => state !== 'unknown');
+  const isMinority = peers.length * 2 < context.peers.length;
+  // A sync goes by the majority, which may be hosts that have not joined yet.
+  const hasNewcomers = findNewcomers(context.reports).some((id) => !peers.includes(id));
+  if (!isKnown || !isMinority || hasNewcomers) return null;
+  const odd = failedResults(files).map(({ host }) => host);
+  const unit = unitName(findMember(context, peers[0])?.host.peer.unit ?? 'weave.service');
+  // A restart is refused while the cluster is partitioned, and a stopped peer is no partition.
+  if (odd.length === 0)
+    return {
+      ...adviceWithCommands(
+        `All files have the same password. Stop weave on ${listNames(peers)}, then start it from this console. Run there:`,
+        [`systemctl stop ${unit}`],
+      ),
+      suggestedChange: undefined,
+    };
+  const others = context.peers.filter(({ id, facts }) => facts && !odd.includes(id));
+  if (others.some(({ facts }) => facts && adoptionObstacle(facts) === null))
+    return {
+      remedy: `Sync the config, so that all files have the same password. Then restart weave on ${listNames(peers)}.`,
+      suggestedChange: suggestChange(syncConfig.kind, null),
+    };
+  return {
+    ...adviceWithCommands(
+      `The console cannot repair this. Edit the unit or the environment file on ${listNames(odd)} by hand, so that it has the password of the other peers. Then run there:`,
+      ['systemctl daemon-reload', `systemctl stop ${unit}`, `systemctl start ${unit}`],
+    ),
+    suggestedChange: undefined,
+  };
+};

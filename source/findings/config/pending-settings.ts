@@ -1,0 +1,98 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import {
+  describeRangeChange,
+  findRangeChange,
+  restoreRangeAdvice,
+  usualRange,
+} from '../../cluster/range-change.ts';
+import { passwordInUseRule } from '../../cluster/rules/password-rules.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { type PendingSetting, pendingSettings, pendingVersion } from '../../host/startup/pending-settings.ts';
+import {
+  type FindingContext,
+  findingAbout,
+  type Member,
+  type RawFinding,
+  ruleFailsOn,
+  suggestChange,
+} from '../finding.ts';
+
+// Findings about files that say something else than what weave runs with.
+
+/** Groups the peers for which `find` returns the same, so that one edit on many hosts gives one finding. */
+const groupPeers = <T>(
+  peers: readonly Member[],
+  find: (peer: Member) => T | null,
+): readonly { readonly found: T; readonly ids: readonly HostAddress[] }[] => {
+  const all = peers.flatMap((peer) => {
+    const found = find(peer);
+    return found === null ? [] : { found, id: peer.id };
+  });
+  return [...Map.groupBy(all, ({ found }) => JSON.stringify(found)).values()].flatMap((same) =>
+    same.slice(0, 1).map(({ found }) => ({ found, ids: same.map(({ id }) => id) })),
+  );
+};
+
+/** Reports peers whose files have another IP range than the one in use. It offers no change: a start does the harm. */
+export const reportPendingRange = ({ peers }: FindingContext): readonly RawFinding[] => {
+  const inUse = usualRange(peers);
+  return groupPeers(peers, (peer) => findRangeChange(peer, inUse)).flatMap(({ found, ids }) =>
+    findingAbout(ids, {
+      id: 'range-pending',
+      title: `Another IP range is set on ${listNames(ids)}`,
+      because: `${describeRangeChange(found, listNames(ids))} That takes effect at the next start, also after a reboot: weave then loses its addresses.`,
+      remedy: restoreRangeAdvice(found),
+    }),
+  );
+};
+
+/** The settings that a restart of one peer must not apply, with the advice for each. The first that fits counts. */
+const CAUTIONS: readonly { readonly keys: readonly string[]; readonly remedy: string }[] = [
+  { keys: ['name'], remedy: 'Undo the edit: under another name, the peer loses its addresses.' },
+  {
+    keys: ['port'],
+    remedy:
+      'Undo the edit: the others dial the old port. To move all peers to another: weave-console set WEAVE_PORT=PORT.',
+  },
+  {
+    keys: ['no-fastdp', 'no-bridged-fastdp'],
+    remedy:
+      "Undo the edit, or reboot the host to apply it: weave can't change the type of an existing bridge.",
+  },
+  {
+    keys: ['mtu'],
+    remedy: 'Undo the edit, or give all hosts the default now: weave-console set --unset WEAVE_MTU.',
+  },
+  { keys: ['WEAVE_VERSION'], remedy: 'Undo the edit, and change the version with weave-console upgrade.' },
+];
+
+const settingsOf = ({ facts, report }: Member): readonly PendingSetting[] | null => {
+  const all = facts && report ? [...pendingSettings(facts), ...pendingVersion(facts, report.version)] : [];
+  return all.length === 0 ? null : all;
+};
+
+/** Whether a start would give one of these peers another IP range or password. */
+const wouldBeCutOff = (context: FindingContext, ids: readonly HostAddress[]): boolean =>
+  ruleFailsOn(context, passwordInUseRule, ids) ||
+  reportPendingRange(context).some(({ peers }) => peers.some((id) => ids.includes(id)));
+
+/** Reports running peers whose launch options or variables are different in their files. */
+export const reportPendingSettings = (context: FindingContext): readonly RawFinding[] =>
+  groupPeers(context.peers, settingsOf).flatMap(({ found, ids }) => {
+    const caution =
+      CAUTIONS.find(({ keys }) => found.some(({ key }) => keys.includes(key)))?.remedy ??
+      (wouldBeCutOff(context, ids)
+        ? 'First correct the IP range or the password there: a start would apply that, too.'
+        : null);
+    const values = found.map(
+      ({ name, running, next }) => `${name} is ${running} in the running weave, and will be ${next}.`,
+    );
+    return findingAbout(ids, {
+      id: 'settings-pending',
+      title: `Settings are not in use yet on ${listNames(ids)}`,
+      because: `${values.join(' ')} The edit takes effect at the next start.`,
+      remedy: caution ?? 'Restart weave there to apply the files, or undo the edit.',
+      suggestedChange: caution ? undefined : suggestChange(restartPeer.kind, ids[0]),
+    });
+  });

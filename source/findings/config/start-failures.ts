@@ -1,0 +1,137 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
+import { lastKnownRange } from '../../cluster/cluster-view.ts';
+import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
+import { hasByteOrderMark, leftoverNames } from '../../host/host-facts.ts';
+import { isRunning } from '../../host/peer-state.ts';
+import {
+  dockerObstacle,
+  fatalObstacle,
+  fileObstacle,
+  groupObstacles,
+  nameObstacle,
+  type Obstacle,
+  possibleObstacle,
+  routeObstacle,
+} from '../../host/startup/start-obstacles.ts';
+import {
+  adviceWithCommands,
+  excerpt,
+  type FindingContext,
+  findingAbout,
+  type Member,
+  membersWhere,
+  type RawFinding,
+  ruleFailsOn,
+  type Spare,
+  suggestChange,
+} from '../finding.ts';
+
+type AnyHost = Member | Spare;
+
+const isOff = (host: AnyHost): boolean => !host.report && !isRunning(host);
+const ifFatal = (obstacle: Obstacle | null): Obstacle | null =>
+  obstacle?.weight === 'fatal' ? obstacle : null;
+
+/** The most obstacles that one finding explains. */
+const MAX_EXPLAINED = 3;
+
+/** Reports the hosts that have an obstacle: in a warning for the members, and in a note for the spares. */
+const reportObstacles = (
+  { peers, spares }: FindingContext,
+  id: string,
+  title: (hosts: string) => string,
+  obstacleOn: (host: AnyHost) => Obstacle | null,
+): readonly RawFinding[] =>
+  [peers, spares].flatMap((hosts) => {
+    const all = groupObstacles(hosts.map((host) => [host.id, obstacleOn(host)]));
+    const explained = all.slice(0, MAX_EXPLAINED);
+    const found = hosts.filter((host) => all.some((one) => one.hosts.includes(host.id)));
+    return findingAbout(found, {
+      id,
+      severity: hosts === peers ? 'warning' : 'info',
+      title: title(listNames(found)),
+      because: explained.map(({ because }) => because).join(' '),
+      remedy: [...new Set(explained.map(({ remedy }) => remedy || 'Install Docker there.'))].join(' '),
+    });
+  });
+
+const routeOverlapObstacle = (host: AnyHost, range: string | null): Obstacle | null => {
+  const obstacle = host.facts && routeObstacle(host.facts, range);
+  if (!isOff(host)) return ifFatal(obstacle);
+  const error = host.facts?.fatalLogLines.find((words) => /overlaps with existing route/.test(words));
+  // The log also has failures that are long fixed.
+  if (error === undefined || host.facts?.routes.known) return obstacle;
+  return fatalObstacle(() => `Last line of its log: ${excerpt(error)}.`, 'Delete the route.');
+};
+
+/** Returns an obstacle if a stopped host has old weave data. A member with a unit is meant to keep its data. */
+const leftoverObstacle = (host: AnyHost): Obstacle | null => {
+  const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, true);
+  if (parts.length === 0 || !isOff(host) || ('state' in host && host.unit?.load !== 'not-found')) return null;
+  return possibleObstacle(
+    () => `It still has ${parts.join(', ')}, and with it the old name and addresses.`,
+    'If nobody needs it, run there before weave starts:',
+  );
+};
+
+const reportUnresolvableNames = (context: FindingContext): readonly RawFinding[] => {
+  const refusals = context.faults.filter(({ fault }) => fault === 'unresolvable');
+  const [first] = groupObstacles(
+    context.peers.map(({ id, facts }) => [id, nameObstacle(facts?.file.unresolved ?? [])]),
+  );
+  const peers = membersWhere(
+    context,
+    ({ id, facts, container }) =>
+      refusals.some(({ from }) => from === id) ||
+      (facts?.file.unresolved.length ?? 0) > 0 ||
+      (container?.status !== 'running' &&
+        facts?.fatalLogLines.some((words) => / lookup /.test(words)) === true),
+  );
+  return findingAbout(peers, {
+    id: 'list-unresolvable',
+    title: `A name in PEERS doesn't resolve on ${listNames(peers)}`,
+    because: `${refusals[0] ? `Weave says: ${excerpt(refusals[0].info)}. ` : ''}${first?.because ?? 'Weave dies at its next start there.'}`,
+    remedy: 'Use addresses in PEERS, or fix name resolution there.',
+    suggestedChange: ruleFailsOn(context, peerListRule, peers)
+      ? suggestChange(syncConfig.kind, null)
+      : undefined,
+  });
+};
+
+/** Reports what would stop weave from starting on a host, or make it start wrongly. */
+export const reportStartObstacles = (context: FindingContext): readonly RawFinding[] => {
+  const range = context.space.range ?? lastKnownRange(context);
+  const marked = membersWhere(context, ({ facts }) => facts !== null && hasByteOrderMark(facts.file));
+  return [
+    ...reportObstacles(
+      context,
+      'docker-mismatch',
+      (who) => `Weave won't start again on ${who}`,
+      ({ facts }) => facts && ifFatal(dockerObstacle(facts)),
+    ),
+    ...reportObstacles(
+      context,
+      'file-misread',
+      (who) => `systemd misreads the config file on ${who}`,
+      ({ facts }) => facts && fileObstacle(facts),
+    ).map((found) =>
+      marked.includes(found.peers[0] ?? '')
+        ? { ...found, suggestedChange: suggestChange(syncConfig.kind, null) }
+        : found,
+    ),
+    ...reportUnresolvableNames(context),
+    ...reportObstacles(
+      context,
+      'range-overlap',
+      (who) => `A route on ${who} overlaps the IP range`,
+      (host) => routeOverlapObstacle(host, range),
+    ),
+    ...reportObstacles(context, 'leftover', (who) => `${who} has old weave data`, leftoverObstacle).map(
+      (found) => ({
+        ...found,
+        ...adviceWithCommands(found.remedy, ['weave reset --force']),
+      }),
+    ),
+  ];
+};

@@ -1,0 +1,53 @@
+import * as z from 'zod';
+import { clean } from '../../base/text/clean.ts';
+import type { ChangeRecord } from '../../change/history/record.ts';
+
+const change = z.object({
+  id: z.string().describe('As `history show` takes it'),
+  cluster: z.string(),
+  procedure: z.string().describe('The kind of change, such as add-peer'),
+  target: z.string().nullable().describe('The host that it is about; null for the whole cluster'),
+  title: z.string(),
+  end: z
+    .string()
+    .describe(
+      'How this log ends: finished, paused, untouched, resting, unwatched, lost-lock or open. Another machine may have finished the change',
+    ),
+  problems: z
+    .enum(['traffic', 'containers', 'untested'])
+    .nullable()
+    .describe('What was still wrong or not proved after the last step'),
+  result: z.string().describe('The same for people'),
+  startedAt: z.iso.datetime(),
+  lastEntryAt: z.iso.datetime(),
+  people: z.array(z.string()).describe('Who started and resumed it, as USER@HOST'),
+  reason: z.string(),
+});
+
+/** The schema of `history --json`, and the source of schema/history.schema.json. Fields may be added, but never removed. */
+export const historySchema = z
+  .object({
+    schema: z.literal(1),
+    changes: z.array(change).describe('Newest first'),
+    unreadable: z.array(z.string()).describe("The ids of logs that can't be read"),
+  })
+  .meta({ title: 'weave-console history', description: 'What `weave-console history --json` prints' });
+
+/** The output of `history --json`. */
+export type HistoryDocument = z.infer<typeof historySchema>;
+
+/** Returns a change as `history --json` lists it. */
+export const changeDocument = (id: string, record: ChangeRecord): HistoryDocument['changes'][number] => ({
+  id,
+  cluster: clean(record.opened.cluster),
+  procedure: clean(record.opened.procedure),
+  target: record.opened.target && clean(record.opened.target),
+  title: clean(record.title),
+  end: record.end,
+  problems: record.problems?.kind ?? null,
+  result: record.result,
+  startedAt: record.opened.at,
+  lastEntryAt: record.endedAt,
+  people: record.people.map((person) => clean(person)),
+  reason: clean(record.opened.reason),
+});

@@ -1,0 +1,89 @@
+import type { Millis } from '../../base/time.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { currentContainerCount } from '../../cluster/containers.ts';
+import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
+import { uncheckedPeers } from '../../cluster/traffic/path-faults.ts';
+import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { currentHost } from '../../host/host-state.ts';
+import type { Finding } from '../finding.ts';
+import { collectFindings } from '../index.ts';
+import type { StatusDocument } from './status-schema.ts';
+
+/** `at` is the current time in ISO 8601, and `now` the monotonic time from which ages are counted. */
+type StatusOptions = {
+  readonly at: string;
+  readonly now: Millis;
+  readonly lock: StatusDocument['lock'];
+  readonly lastTraffic?: TrafficTest | null;
+};
+
+/** Makes the output of `status --json`. It has only what is known now, nothing from older reports. */
+export function statusDocument(
+  view: ClusterView,
+  { at, now, lock, lastTraffic }: StatusOptions,
+): StatusDocument {
+  const { ipam, mesh } = view.quorum;
+  const { configured, connected, majority, cliques } = mesh;
+  const use = addressUse(view);
+  return {
+    schema: 1,
+    cluster: view.cluster,
+    at,
+    peers: view.peers.map((peer) => peerDocument(view, peer, now)),
+    quorum: {
+      ipam,
+      mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
+    },
+    lock,
+    notChecked: uncheckedPeers(view).map(({ id, because }) => ({ address: id, because })),
+    findings: collectFindings(view).map(findingDocument),
+    ...(use && { addresses: { range: use.range, used: use.used, free: use.free, complete: use.isComplete } }),
+    ...(lastTraffic && {
+      traffic: {
+        at: new Date(lastTraffic.wall).toISOString(),
+        verdict: trafficVerdict(lastTraffic),
+        sample: lastTraffic.isSample,
+      },
+    }),
+  };
+}
+
+/** Returns a finding as the JSON output has it. */
+export const findingDocument = ({
+  suggestedChange: _,
+  steps: _steps,
+  subject: _subject,
+  isEffect: _isEffect,
+  fix,
+  ...finding
+}: Finding): StatusDocument['findings'][number] => {
+  const change = fix && { kind: fix.kind, target: fix.target, ...(fix.args && { args: [...fix.args] }) };
+  return { ...finding, peers: [...finding.peers], ...(change && { fix: change, mend: change }) };
+};
+
+function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDocument['peers'][number] {
+  const { poll, reading } = peer.host;
+  const { facts, container, unit } = currentHost(peer.host);
+  return {
+    address: peer.id,
+    nickname: peer.nickname,
+    name: peer.name,
+    state: peer.state,
+    hostname: facts?.hostname || null,
+    reach: poll?.kind ?? 'silent',
+    facts: facts ? 'read' : reading?.kind === 'none' && reading.why.kind === 'no-shell' ? 'no-shell' : 'none',
+    trouble:
+      poll?.kind === 'silent' ? { kind: poll.why.kind, text: poll.why.text, layer: poll.why.layer } : null,
+    via: poll && poll.kind !== 'silent' ? poll.via : 'none',
+    ageMs: poll ? Math.max(0, Math.round(now - poll.at)) : null,
+    version: peer.version,
+    unit: unit && { active: unit.active, enabled: unit.enabled },
+    container: container?.status ?? null,
+    links: peer.links,
+    ipam: peer.ipam,
+    drift: [...peer.drift],
+    seenBy: [...peer.seenBy],
+    containers: currentContainerCount(peer.host),
+    addresses: peerAddressUse(view, peer),
+  };
+}

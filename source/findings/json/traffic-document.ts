@@ -1,0 +1,69 @@
+import * as z from 'zod';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import {
+  dnsResults,
+  pairResults,
+  type TrafficTest,
+  trafficVerdict,
+} from '../../cluster/traffic/traffic-test.ts';
+import type { Finding } from '../finding.ts';
+import { collectFindings } from '../index.ts';
+import { findingDocument } from './status-document.ts';
+import { findingSchema } from './status-schema.ts';
+
+/** Returns the findings that bear on the traffic of containers, given this test. */
+export const trafficFindings = (view: ClusterView, traffic: TrafficTest): readonly Finding[] =>
+  collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter(({ id }) =>
+    /^(?:traffic|container|dns)-|^(?:bridge-broken|forward-blocked|conntrack-full|mtu-differs|udp-blocked)$/.test(
+      id,
+    ),
+  );
+
+/** The schema of `traffic --json`, and the source of schema/traffic.schema.json. Fields may be added, but never removed. */
+export const trafficSchema = z
+  .object({
+    schema: z.literal(1),
+    cluster: z.string(),
+    at: z.iso.datetime(),
+    tookMs: z.int().nonnegative(),
+    verdict: z.enum(['ok', 'failed', 'unknown']),
+    sample: z.boolean().describe('Whether only some pairs were tested'),
+    tcp: z.boolean().describe('Whether TCP was tested, too'),
+    hosts: z.array(
+      z.object({
+        address: z.string(),
+        nickname: z.string().nullable(),
+        notTested: z.string().nullable().describe('Why its end of the test did not run; null if it ran'),
+        dns: z.enum(dnsResults),
+      }),
+    ),
+    pairs: z.array(
+      z.object({
+        from: z.string(),
+        to: z.string(),
+        result: z.enum(pairResults),
+        rttMs: z.number().nullable(),
+      }),
+    ),
+    findings: z.array(findingSchema),
+  })
+  .meta({ title: 'weave-console traffic', description: 'What `weave-console traffic --json` prints' });
+
+/** Makes the output of `traffic --json`. */
+export const trafficDocument = (view: ClusterView, test: TrafficTest): z.infer<typeof trafficSchema> => ({
+  schema: 1,
+  cluster: view.cluster,
+  at: new Date(test.wall).toISOString(),
+  tookMs: test.tookMs,
+  verdict: trafficVerdict(test),
+  sample: test.isSample,
+  tcp: test.withTcp,
+  hosts: test.hosts.map(({ id, notTested, dns }) => ({
+    address: id,
+    nickname: view.peers.find((peer) => peer.id === id)?.nickname ?? null,
+    notTested,
+    dns,
+  })),
+  pairs: [...test.pairs],
+  findings: trafficFindings(view, test).map(findingDocument),
+});

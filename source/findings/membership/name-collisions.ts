@@ -1,0 +1,75 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { leastLinkedPeer } from '../../cluster/missing-links.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { cloneAdvice } from '../../host/startup/startup-settings.ts';
+import type { PeerName } from '../../weave/peer-report.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  findMember,
+  inConfigOrder,
+  type RawFinding,
+} from '../finding.ts';
+
+/** Finds the peer names that several hosts have, by their own reports or by a refused link. */
+const findCollisions = (context: FindingContext): ReadonlyMap<PeerName, readonly HostAddress[]> => {
+  const { directory, faults, brokenLinks } = context;
+  const found = new Map<PeerName, (HostAddress | null)[]>(
+    [...directory.shared].map(([name, ids]) => [name, [...ids]]),
+  );
+  const add = (name: PeerName, ...ids: (HostAddress | null)[]) =>
+    found.set(name, [...(found.get(name) ?? []), ...ids]);
+  for (const { to, info } of brokenLinks) {
+    // At the start this happens once with the peer itself, if both ends connect at the same time.
+    const [, name, nickname] = /Multiple connections to ([^\s(]+)\(([^)]*)\)/.exec(info) ?? [];
+    const other = name && nickname !== undefined ? directory.byRef({ name, nickname }) : null;
+    if (name && other !== null && other !== to) add(name, other, to);
+  }
+  const refused = new Set<PeerName>();
+  for (const { fault, from, to } of faults) {
+    const name = directory.refs.get(from)?.name;
+    if (fault !== 'name-collision' || name === undefined) continue;
+    add(name, from, to);
+    refused.add(name);
+  }
+  return new Map(
+    [...found]
+      .map(([name, ids]) => [name, inConfigOrder(context, ids)] as const)
+      .filter(([name, ids]) => ids.length > (refused.has(name) ? 0 : 1)),
+  );
+};
+
+/** Returns the peers whose peer name another host has, too. */
+export const peersWithSharedName = (context: FindingContext): ReadonlySet<HostAddress> =>
+  new Set([...findCollisions(context).values()].flat());
+
+/** Reports each peer name that several hosts have, as happens when a machine is cloned. */
+export const reportNameCollisions = (context: FindingContext): readonly RawFinding[] =>
+  [...findCollisions(context)].map(([name, peers]) => {
+    const machines = peers.map((id) => findMember(context, id)?.facts?.machineId);
+    const [first] = machines;
+    const isClone =
+      peers.length > 1 && first?.known && machines.every((one) => one?.known && one.value === first.value);
+    const copy = leastLinkedPeer(context, peers);
+    const { facts } = findMember(context, copy) ?? {};
+    const { advice, commands } = cloneAdvice(facts, peers.length > 1 ? copy : 'the newer host');
+    return {
+      id: 'name-collision',
+      severity: 'critical',
+      peers,
+      title: `Same peer name: ${peers.length > 1 ? listNames(peers) : `${listNames(peers)} and another host`}`,
+      because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave treats them as one peer (${name}).`,
+      ...adviceWithCommands(`${advice} Run there:`, commands),
+    };
+  });
+
+/** Reports hosts of the config that lead to the same machine. That is a mistake in the config, not on the hosts. */
+export const reportDuplicateHosts = ({ duplicates }: FindingContext): readonly RawFinding[] =>
+  duplicates.map((peers) => ({
+    id: 'name-collision',
+    severity: 'warning',
+    peers,
+    title: `${peers.join(' and ')} are the same machine`,
+    because: 'Their SSH connections lead to the same machine.',
+    remedy: 'Correct their host and port in the config here. Reset nothing.',
+  }));

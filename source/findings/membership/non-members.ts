@@ -1,0 +1,204 @@
+import { groupsBy } from '../../base/majority.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { resetPeer } from '../../change/procedures/reset.ts';
+import { addedHosts, allHosts } from '../../cluster/cluster-view.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { findMoves } from '../../cluster/members/moves.ts';
+import {
+  lastRemovalPerPeer,
+  NO_HOST,
+  type RemovedPeer,
+  type ReturnedPeer,
+} from '../../cluster/members/removed-peers.ts';
+import { weaveEndpoint } from '../../host/address.ts';
+import { startsAtBoot } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { runsWeave } from '../../host/peer-state.ts';
+import { ADOPT_COMMAND } from '../../host/startup/peer-list-obstacles.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+import { hasRing } from '../../weave/peer-report.ts';
+import {
+  type FindingContext,
+  findingAbout,
+  type Member,
+  membersWhere,
+  type RawFinding,
+  type Spare,
+  STARTED_APART,
+  suggestChange,
+} from '../finding.ts';
+
+/**
+ * Reports peers that were removed as dead and run again, or would at their next boot. Their old data makes them use
+ * addresses that belong to others now.
+ */
+export const reportStalePeers = (context: FindingContext): readonly RawFinding[] => {
+  const hosts = new Map([...context.peers, ...context.spares].map((host) => [host.id, host]));
+  return lastRemovalPerPeer(context.removed).flatMap((mark) => {
+    const back = context.returned.find(({ name }) => name === mark.name);
+    return back
+      ? reportReturnedPeer(back, (id) => hosts.has(id))
+      : reportStartAtBoot(mark, hosts.get(mark.address));
+  });
+};
+
+/** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
+const reportStartAtBoot = (
+  { address, nickname }: RemovedPeer,
+  host: Member | Spare | undefined,
+): readonly RawFinding[] =>
+  findingAbout(
+    host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume ? [address] : [],
+    {
+      id: 'removed-came-back',
+      title: `${nickname || address} can start again with stale data`,
+      because: 'It was removed, but still has its old data, and weave starts at boot there.',
+      remedy: `Reset ${address} before weave starts there.`,
+      suggestedChange: suggestChange(resetPeer.kind, address),
+    },
+  );
+
+const reportReturnedPeer = (back: ReturnedPeer, isHost: (id: HostAddress) => boolean): RawFinding => {
+  const { name, nickname, address, at, run, marked, seenBy } = back;
+  const who = back.isMember ? address : address === NO_HOST ? name : nickname || address;
+  const peers = [...new Set([address, ...seenBy])].filter(isHost);
+  const finding = { id: 'removed-came-back', peers, culprits: [address] };
+  if (!back.isStale)
+    return {
+      ...finding,
+      severity: 'warning',
+      title: `${who} is marked as removed`,
+      because: `The mark is out of date: ${who} agrees with all other peers (${run}).`,
+      remedy: `Delete the line of ${name} in the file "reclaimed" on ${listNames(marked)}.`,
+    };
+  const day = at === null ? '' : ` on ${new Date(at).toISOString().slice(0, 10)}`;
+  const byHand =
+    address === NO_HOST
+      ? 'Find its machine by weave status peers, and stop weave there.'
+      : `Reset ${address}: weave-console reset ${address}.`;
+  return {
+    ...finding,
+    severity: 'critical',
+    title: `${who} is back with stale data`,
+    because: `It was removed${day}, and its addresses belong to others now.`,
+    remedy: isHost(address) ? `Reset ${address} before any other change.` : `Make no other change. ${byHand}`,
+    suggestedChange: suggestChange(resetPeer.kind, isHost(address) ? address : undefined),
+  };
+};
+
+/** Reports that a host that is being added made a cluster of its own instead of joining. */
+export const reportFailedJoin = ({ spares, changing }: FindingContext): readonly RawFinding[] =>
+  changing.flatMap((host) =>
+    findingAbout(
+      spares.filter(({ id }) => id === host),
+      {
+        id: 'not-in-peers',
+        severity: 'critical',
+        title: `${host} made a cluster of its own`,
+        because: STARTED_APART,
+        remedy: `Stop weave on ${host} now. Then correct PEERS there, and delete its data: weave reset --force.`,
+      },
+    ),
+  );
+
+/** Reports hosts of the config on which weave runs although no PEERS names them. */
+export const reportUnlistedHosts = (context: FindingContext): readonly RawFinding[] => {
+  const { spares, removed, peers, changing } = context;
+  // `reportStalePeers` covers the removed hosts, and `reportFailedJoin` the one that is being added.
+  const running = spares.filter(
+    ({ id, host }) =>
+      !changing.includes(id) &&
+      runsWeave(host) &&
+      !removed.some(({ address }) => address === id) &&
+      !findMoves(context).some((move) => move.host === id),
+  );
+  if (running.length === 0) return [];
+  const nicknames = running.flatMap(({ host: { lastReport, lastReading } }) => [
+    lastReport?.report.nickname,
+    lastReading?.facts.hostname,
+  ]);
+  const isLinked = peers.some(({ report }) =>
+    report?.peers.some(({ nickname }) => nicknames.includes(nickname)),
+  );
+  const [first] = running;
+  return findingAbout(running, {
+    id: 'not-in-peers',
+    severity: 'critical',
+    title: `Weave runs on ${listNames(running)}, which is no peer`,
+    because: 'It is not listed in PEERS on any host. It can hand out addresses that belong to others.',
+    remedy: isLinked
+      ? `Remove it, so that the others get its addresses: weave-console remove ${first?.id}. To keep it as a peer: ${ADOPT_COMMAND}.`
+      : `Stop weave there and disable its unit. To make it a peer: weave-console add ${first?.id}.`,
+  });
+};
+
+/** Reports live peers in the mesh that the config of this console doesn't have. */
+export const reportUnknownPeers = (context: FindingContext): RawFinding | [] => {
+  const { directory, removed, outside, peers, missingInConfig, change } = context;
+  const { hosts: listed, by } = missingInConfig;
+  const hasNameless = peers.some(({ name }) => name === null);
+  const unreadSpareOf = createEntryResolver(outside.filter(({ lastReading }) => lastReading === null));
+  const found = findUnknownPeers(
+    peers.flatMap(({ report }) => report ?? []),
+    new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
+  ).filter(({ name, nickname, address }) => {
+    if (addedHosts(change).some((id) => id === address || id === nickname)) return false;
+    if (findMoves(context).some((move) => move.name === name)) return false;
+    // Without an address, it may be a member whose name is not known or was another one.
+    const isMember =
+      address === null
+        ? hasNameless || peers.some((peer) => peer.nickname === nickname)
+        : directory.byEndpoint(weaveEndpoint(address)) !== null;
+    const isSpare = outside.some(
+      ({ peer, lastReport, lastReading }) =>
+        peer.address === address ||
+        lastReport?.report.name === name ||
+        lastReading?.facts.hostname === nickname,
+    );
+    const isUnreadSpare = (unreadSpareOf(address ?? '') ?? unreadSpareOf(nickname)) !== null;
+    // `reportUnconfiguredPeers` covers those that are in PEERS.
+    return (
+      !isMember && !isSpare && !isUnreadSpare && !listed.includes(address ?? '') && !listed.includes(nickname)
+    );
+  });
+  if (found.length === 0) return [];
+  // Hosts that have not joined may outvote the PEERS of the only real peer in the config.
+  const named = new Set(
+    peers.flatMap(({ facts, report }) => (report && hasRing(report) && launchPeers(facts)) || []),
+  );
+  const isNamed = found.every(({ address, nickname }) => named.has(address ?? '') || named.has(nickname));
+  return {
+    id: 'not-in-config',
+    severity: by === 'files' && listed.length === 0 && !hasNameless && !isNamed ? 'critical' : 'warning',
+    peers: [],
+    title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
+    because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
+    remedy: isNamed
+      ? 'Add it to the config before any change: a running peer lists it in PEERS.'
+      : 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
+  };
+};
+
+/**
+ * Reports hosts of the config that are in another cluster. No fix is offered: a reset or a sync would destroy a healthy
+ * peer.
+ */
+export const reportOtherClusters = (context: FindingContext): readonly RawFinding[] => {
+  const clusters = groupsBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
+  return clusters.map((hosts) => {
+    const ids = hosts.map(([id]) => id);
+    const hostOf = createEntryResolver(allHosts(context));
+    const listing = membersWhere(context, ({ facts }) =>
+      (launchPeers(facts) ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
+    );
+    return {
+      id: 'other-cluster',
+      severity: 'warning',
+      peers: ids,
+      title: `${ids[0]} is in another cluster, with ${listNames(hosts[0][1])}`,
+      because: 'Its PEERS names no peer of this cluster. This console changes nothing there.',
+      remedy: `Take ${ids.length === 1 ? 'it' : listNames(ids)} out of this config${listing.length === 0 ? '' : `, and out of PEERS on ${listNames(listing)}`}.`,
+    };
+  });
+};

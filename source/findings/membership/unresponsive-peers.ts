@@ -1,0 +1,190 @@
+import { groupsBy, largestFirst } from '../../base/majority.ts';
+import { clean } from '../../base/text/clean.ts';
+import { endSentence, listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { createCluster } from '../../change/procedures/create.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import { appearsDown } from '../../cluster/describe/peer-status.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { linkedHosts } from '../../cluster/members/members.ts';
+import { type ConnectionProblemKind, withoutRetry } from '../../host/connection-problem.ts';
+import { describeUnitFailure, isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
+import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isInstalled, isRunning } from '../../host/peer-state.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  findingAbout,
+  findMember,
+  type Member,
+  membersWhere,
+  type RawFinding,
+  type Spare,
+  suggestChange,
+} from '../finding.ts';
+
+const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
+  'host-key': 'Compare its host key with the host itself before you accept it.',
+  auth: 'Check "user" and "identity" in the config, and authorized_keys on the host.',
+  dns: 'Check "host" in the config, and that the name resolves on this machine.',
+  refused: 'Check "host" and "port" in the config, and that sshd runs there.',
+  timeout: 'Check that the host is up, and the firewalls on the way.',
+  unreachable: 'Check the routes and the VPN on this machine, and "host" in the config.',
+  'no-shell': 'Allow this account a shell there, or to forward the status port (permitopen).',
+  closed: 'Read the log of sshd there.',
+  protocol: 'Check that "host" and "port" in the config lead to sshd.',
+  garbled: 'Check what listens on the status port there, and statusAddress in the config.',
+};
+
+/** Returns the advice for failed polls, that for the most frequent problem first. */
+function helpFor(polls: readonly (PollResult | null)[]): string {
+  const helps = polls.flatMap((poll) => {
+    if (poll?.kind === 'silent') return poll.why.help ?? HELP[poll.why.kind];
+    return poll?.kind === 'garbled' ? HELP.garbled : [];
+  });
+  return [...new Set(groupsBy(helps, String).sort(largestFirst).flat())].join(' ');
+}
+
+const pollErrorText = (context: FindingContext, id: HostAddress | undefined): string => {
+  const poll = findMember(context, id)?.host.poll;
+  const text =
+    poll?.kind === 'silent' ? withoutRetry(poll.why.text) : poll?.kind === 'garbled' ? poll.why : '';
+  return endSentence(clean(text, 1000));
+};
+
+/** Reports that the cluster is still to be created. */
+export const reportNoCluster = (context: FindingContext): readonly RawFinding[] =>
+  findingAbout(context.isFresh ? membersWhere(context, ({ facts }) => facts !== null) : [], {
+    id: 'not-primed',
+    title: 'There is no cluster yet',
+    because: 'Weave never ran on any of these hosts.',
+    remedy: 'Create the cluster.',
+    suggestedChange: suggestChange(createCluster.kind, null),
+  });
+
+/** Reports peers on which weave runs, but doesn't answer. */
+export const reportHungPeers = (context: FindingContext): readonly RawFinding[] => {
+  const peers = membersWhere(context, ({ state }) => state === 'hung');
+  return findingAbout(peers, {
+    id: 'weaver-hangs',
+    severity: 'critical',
+    title: `Weave on ${listNames(peers)} doesn't respond`,
+    because: `SSH works, but weave doesn't: ${pollErrorText(context, peers[0])}`,
+    remedy: 'Check load and memory there, then restart weave.',
+    suggestedChange: suggestChange(restartPeer.kind, peers[0]),
+  });
+};
+
+/** Whether weave's unit has failed and weave is still down. A report that is newer than the reading shows that it is back. */
+const hasUnitFailed = (peer: Member): boolean => {
+  const { poll, reading } = peer.host;
+  const isBack = poll?.kind === 'report' && poll.at > (reading?.at ?? 0);
+  return peer.unit?.active === 'failed' && !isBack && !isRunning(peer);
+};
+
+/**
+ * Whether Docker is stopped on a peer, and weave with it. The console can't restart weave there, because it must first ask
+ * Docker whether weave's data volume still exists.
+ */
+const lacksDocker = ({ state, facts }: Member): boolean =>
+  state === 'stopped' && facts !== null && isDockerDown(facts);
+
+/** Reports peers on which Docker is stopped, or weave has failed, was stopped, or is not installed. */
+export const reportStoppedPeers = (context: FindingContext): readonly RawFinding[] => {
+  const noDocker = membersWhere(context, lacksDocker);
+  const failed = membersWhere(context, (peer) => hasUnitFailed(peer) && !lacksDocker(peer));
+  const first = findMember(context, failed[0]);
+  // Only the first reading of the host tells whether weave failed, was stopped or is not installed.
+  const isDown = (peer: Member) =>
+    peer.state === 'stopped' &&
+    peer.host.reading !== null &&
+    peer.unit?.active !== 'failed' &&
+    !lacksDocker(peer);
+  const halted = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) !== false);
+  const bare = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) === false);
+  const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
+  return [
+    ...findingAbout(noDocker, {
+      ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: 'tcp-refused' }),
+      title: `Docker is stopped on ${listNames(noDocker)}`,
+      because: 'SSH works, but neither Docker nor weave answers.',
+      ...adviceWithCommands('Start Docker first, and weave afterwards. Run there:', [START_DOCKER]),
+    }),
+    ...findingAbout(failed, {
+      id: 'unit-failed',
+      severity: 'critical',
+      title: `Weave failed on ${listNames(failed)}`,
+      because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
+      remedy: "Read the unit's log there and fix the cause, then start it.",
+      suggestedChange: suggestChange(restartPeer.kind, failed[0]),
+    }),
+    ...findingAbout(halted, {
+      id: 'tcp-refused',
+      title: `Weave is stopped on ${listNames(halted)}`,
+      because: 'SSH works, but weave does not answer.',
+      remedy: 'Start it, unless somebody stopped it on purpose.',
+      suggestedChange: suggestChange(restartPeer.kind, halted[0]),
+    }),
+    ...findingAbout(bare, {
+      id: 'tcp-refused',
+      title: `Weave is not installed on ${listNames(bare)}`,
+      because: 'There is neither a weave unit nor a container.',
+      remedy: findMember(context, bare[0])?.ipam.owned
+        ? `Its old name still owns addresses. If it was reinstalled: weave-console remove-dead ${bare[0]}, then add it.`
+        : `Take it out of the config here, or add it: weave-console add ${bare[0]}.`,
+    }),
+  ];
+};
+
+/**
+ * Reports peers that SSH doesn't reach, whose answer can't be read, or whose login is still waiting. A peer
+ * is called down only if no other peer sees it.
+ */
+export const reportSilentPeers = (context: FindingContext): readonly RawFinding[] => {
+  const { duplicates, brokenLinks, peers: all } = context;
+  const waiting = membersWhere(context, ({ host }) => loginWaitsFor(host.poll) !== undefined);
+  const isSilent = ({ id, state }: Member) =>
+    !waiting.includes(id) &&
+    (state === 'silent' || state === 'garbled') &&
+    !duplicates.some((group) => group.includes(id));
+  const isDown = (peer: Member) => appearsDown(peer, context);
+  // `reportTcpFailures` and `reportBlockedUdp` explain such a peer.
+  const hasBrokenLink = (id: HostAddress) =>
+    brokenLinks.some(({ to }) => to === id) ||
+    all.some(({ reported }) => reported?.states.get(id) === 'pending');
+  const finding = (peers: readonly HostAddress[], title: string): readonly RawFinding[] => {
+    const members = peers.flatMap((id) => findMember(context, id) ?? []);
+    const seen = members.some(({ seenBy }) => seenBy.length > 0) ? ' Other peers still see it.' : '';
+    return findingAbout(peers, {
+      id: 'unseen',
+      title,
+      because: `${pollErrorText(context, peers[0])}${seen}`,
+      remedy: helpFor(members.map(({ host }) => host.poll)),
+    });
+  };
+  const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
+  const silent = membersWhere(context, (peer) => isSilent(peer) && !isDown(peer));
+  return [
+    ...finding(down, `${namesWithVerb(down, 'is', 'are')} down`),
+    ...finding(silent, `No answer from ${listNames(silent)}`),
+    ...finding(waiting, `Still logging in to ${listNames(waiting)}`),
+  ];
+};
+
+/**
+ * Reports spares that SSH doesn't reach, but that a peer is linked with. Weave runs there, and whether it should can't be
+ * told without the host's own PEERS. Any other spare may be switched off.
+ */
+export const reportSilentLinkedSpares = (context: FindingContext): readonly RawFinding[] => {
+  const hosts = [...context.peers, ...context.spares].map(({ host }) => host);
+  const isSilent = ({ host: { poll } }: Spare) => poll?.kind === 'silent' && poll.why.layer === 'ssh';
+  if (!context.spares.some(isSilent)) return [];
+  const linked = linkedHosts(hosts, createEntryResolver(hosts), new Set(context.directory.ids));
+  const silent = context.spares.filter((spare) => isSilent(spare) && linked.has(spare.id));
+  return findingAbout(silent, {
+    id: 'unseen',
+    title: `No answer from ${listNames(silent)}`,
+    because: 'Weave runs there and is linked with the peers, but no PEERS that could be read lists it.',
+    remedy: helpFor(silent.map(({ host }) => host.poll)),
+  });
+};

@@ -1,0 +1,179 @@
+import { listNames, namesWithVerb, plural } from '../../base/text/formatting.ts';
+import type { MissingLink } from '../../cluster/missing-links.ts';
+import { findWeavePort, firewallPorts } from '../../cluster/weave-port.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ConnectionFault } from '../../weave/peer-report.ts';
+import {
+  type BrokenLink,
+  type FindingContext,
+  findingAbout,
+  findMember,
+  inConfigOrder,
+  likelyCause,
+  linkErrorText,
+  peersAtFault,
+  type RawFinding,
+  toMissingLink,
+} from '../finding.ts';
+
+const TCP = ['tcp-refused', 'tcp-timeout', 'tcp-no-route'] as const;
+
+/** The ids of the findings that give the cause of a missing link. */
+export const LINK_FINDING_IDS: readonly string[] = [...TCP, 'udp-blocked', 'link-refused'];
+
+const FINDING_BY_FAULT: Readonly<Partial<Record<ConnectionFault, (typeof TCP)[number]>>> = {
+  refused: 'tcp-refused',
+  reset: 'tcp-refused',
+  timeout: 'tcp-timeout',
+  'no-route': 'tcp-no-route',
+};
+
+/** The errors with which weave itself refuses a link. After one of them it also reports that the connection was reset. */
+const REFUSALS: readonly ConnectionFault[] = [
+  'seeded-apart',
+  'range-mismatch',
+  'ring-conflict',
+  'name-collision',
+  'password',
+  'version',
+  'clock',
+];
+
+/** The advice for each error of weave that no rule about the hosts explains. */
+const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => string>> = {
+  limit: ({ from }) => `Raise --conn-limit on ${from} above the number of peers, then restart weave there.`,
+  'not-weave': ({ to }) => `Another program answers on weave's port of ${to}. Find it there: ss -ltnp.`,
+  flavour: () => 'These are different builds of weave. Install the same release on both.',
+  'too-large': () =>
+    'Check that both run the same release, and that no proxy changes the traffic between them.',
+  other: ({ from, to }) => `Read the log of weave on ${from} and ${to}: docker logs weave.`,
+};
+
+/** How many links a title names. */
+const MAX_NAMED_LINKS = 3;
+
+const formatPairs = ({ directory }: FindingContext, links: readonly MissingLink[]): readonly string[] => {
+  const place = new Map(directory.ids.map((id, index) => [id, index]));
+  const placeOf = (id: HostAddress) => place.get(id) ?? 0;
+  return [...new Set(links.map(({ ends }) => ends.toSorted((a, b) => placeOf(a) - placeOf(b)).join(' to ')))];
+};
+
+/** Lists links by their ends, as in `h1 to h3, h2 to h4`. After the third it says only how many more there are. */
+export const listLinks = (context: FindingContext, links: readonly MissingLink[]): string => {
+  const pairs = formatPairs(context, links);
+  return `${pairs.slice(0, MAX_NAMED_LINKS).join(', ')}${pairs.length > MAX_NAMED_LINKS ? ` and ${pairs.length - MAX_NAMED_LINKS} more` : ''}`;
+};
+
+/**
+ * Returns a title for missing links: `No link between h1 and h3`, `h5 has no link to h1 h2`, or `2 links are missing: h1 to
+ * h3, h2 to h4`.
+ */
+export const describeMissingLinks = (context: FindingContext, links: readonly MissingLink[]): string => {
+  const causes = inConfigOrder(
+    context,
+    links.flatMap(({ atFault }) => atFault),
+  );
+  const others = inConfigOrder(
+    context,
+    links.flatMap(({ ends }) => ends),
+  ).filter((id) => !causes.includes(id));
+  const { length: count } = formatPairs(context, links);
+  if (count === 1 && others.length === 0) return `No link between ${causes.join(' and ')}`;
+  if (causes.length === 1 || count === causes.length * others.length)
+    return `${namesWithVerb(causes, 'has', 'have')} no link to ${listNames(others)}`;
+  return `${plural(count, 'link is', 'links are')} missing: ${listLinks(context, links)}`;
+};
+
+/** Returns a title that names all missing links of the peers at fault: weave has an error for only some of them at a time. */
+const describeBrokenLinks = (context: FindingContext, links: readonly BrokenLink[]): string => {
+  const causes = peersAtFault(context, links);
+  const alike = context.missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
+  return describeMissingLinks(context, [...alike, ...links.map((link) => toMissingLink(context, link))]);
+};
+
+/** Whether both peers are known to run with different passwords. Weave may report only a reset connection then. */
+export const differInPassword = (context: FindingContext, a: HostAddress, b: HostAddress): boolean => {
+  const [one, other] = [findMember(context, a), findMember(context, b)];
+  const differ = <T>(ours: T | null | undefined, theirs: T | null | undefined) =>
+    ours != null && theirs != null && ours !== theirs;
+  return (
+    differ(one?.report?.encryption, other?.report?.encryption) ||
+    differ(one?.facts?.file.runningPasswordDigest, other?.facts?.file.runningPasswordDigest)
+  );
+};
+
+/**
+ * Whether weave itself refuses at least one link between two groups of peers, as for a different password or version. The
+ * network is not the cause then.
+ */
+export const isRefused = (
+  context: FindingContext,
+  ours: readonly HostAddress[],
+  theirs: readonly HostAddress[],
+): boolean => {
+  const crosses = (a: HostAddress, b: HostAddress) => ours.includes(a) && theirs.includes(b);
+  return (
+    context.brokenLinks.some(
+      ({ fault, from, to }) => REFUSALS.includes(fault) && (crosses(from, to) || crosses(to, from)),
+    ) || ours.some((a) => theirs.some((b) => differInPassword(context, a, b)))
+  );
+};
+
+/** Returns a test of whether a link has an end in common with a link that has any of these faults. */
+const sharesEndWithFault = ({ brokenLinks }: FindingContext, faults: readonly string[]) => {
+  const ends = new Set(
+    brokenLinks.flatMap(({ fault, from, to }) => (faults.includes(fault) ? [from, to] : [])),
+  );
+  return ({ from, to }: BrokenLink): boolean => ends.has(from) || ends.has(to);
+};
+
+/** Reports links that fail for another reason than the network, such as weave's connection limit. */
+export const reportRefusedLinks = (context: FindingContext): readonly RawFinding[] => {
+  const isExplained = sharesEndWithFault(context, REFUSALS);
+  return Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
+    const links = context.brokenLinks.filter(
+      (link) => link.fault === fault && !(fault === 'other' && isExplained(link)),
+    );
+    const [example] = links;
+    if (example === undefined) return [];
+    return findingAbout(peersAtFault(context, links), {
+      id: 'link-refused',
+      title: describeBrokenLinks(context, links),
+      because: `${linkErrorText(example)}.`,
+      remedy: remedy(example),
+    });
+  });
+};
+
+/** Reports links whose TCP connection fails: it is refused, times out, or has no route. */
+export const reportTcpFailures = (context: FindingContext): readonly RawFinding[] => {
+  const { peers, brokenLinks } = context;
+  const isExplained = sharesEndWithFault(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
+  const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
+  const isStopped = (id: HostAddress): boolean =>
+    peers.some((peer) => peer.id === id && peer.state === 'stopped');
+  const reported = new Set<HostAddress>();
+  return TCP.flatMap((id) => {
+    const links = brokenLinks.filter(
+      (link) =>
+        FINDING_BY_FAULT[link.fault] === id && !isNoise(link) && !isStopped(likelyCause(context, link)),
+    );
+    const [example] = links;
+    if (example === undefined) return [];
+    const causes = peersAtFault(context, links);
+    // If weave answers us, the fault is between the hosts.
+    const isUp = peers.every((peer) => peer.report !== null || !causes.includes(peer.id));
+    // Each peer may say it in other words: one finding is enough.
+    if (causes.every((peer) => reported.has(peer))) return [];
+    for (const peer of causes) reported.add(peer);
+    const port = findWeavePort(context, example.from, example.to);
+    return findingAbout(causes, {
+      id,
+      title: isUp ? describeBrokenLinks(context, links) : `${namesWithVerb(causes, 'is', 'are')} down`,
+      because: `${linkErrorText(example)}.`,
+      remedy: isUp
+        ? `Open ${firewallPorts(port)} between these hosts. Links come back by themselves.`
+        : `Check that the host is up, and that ${port}/tcp is open.`,
+    });
+  });
+};

@@ -1,0 +1,78 @@
+import { memoize } from '../../base/memoize.ts';
+import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { cutOffContainersTitle } from '../../cluster/traffic/failures.ts';
+import { type TrafficPath, trafficPaths } from '../../cluster/traffic/path-faults.ts';
+import type { Container, HostContainers } from '../../host/containers.ts';
+import { relinkCommands } from '../../host/containers.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { quote } from '../../remote/quote.ts';
+import { adviceWithCommands, type FindingContext, findingAbout, type RawFinding } from '../finding.ts';
+
+type Host = Pick<TrafficPath, 'id' | 'bridge'>;
+
+const names = (containers: readonly Pick<Container, 'name'>[]): readonly string[] =>
+  containers.map(({ name }) => name);
+
+/** Reports containers whose link is down or not on the bridge. While the bridge itself is gone, that is the finding. */
+const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers): readonly RawFinding[] => {
+  const broken = attached.filter(({ brokenLink }) => brokenLink !== null);
+  if (broken.length === 0 || !bridge.known || bridge.value.state === 'missing') return [];
+  return findingAbout([id], {
+    id: 'container-off-bridge',
+    severity: 'critical',
+    title: cutOffContainersTitle(names(broken), id),
+    because: broken.some(({ brokenLink }) => brokenLink?.fault === 'off-bridge')
+      ? `The container's link is not on the bridge "weave". That happens when the bridge is recreated.`
+      : "The host's end of the container's link is down.",
+    ...adviceWithCommands('To mend that, run there:', broken.flatMap(relinkCommands)),
+  });
+};
+
+const reportDetached = ({ id }: Host, { detached }: HostContainers): readonly RawFinding[] =>
+  findingAbout(detached.length > 0 ? [id] : [], {
+    id: 'container-detached',
+    title: `${listNames(names(detached))} on ${id} ${detached.length === 1 ? 'runs' : 'run'} without weave`,
+    because:
+      'Weave still has an address for the container, but its link is gone. Docker does not attach a container again when it restarts it.',
+    ...adviceWithCommands(
+      'To mend that, run there:',
+      detached.map(({ name, addresses }) => ['weave attach', ...addresses, name].join(' ')),
+    ),
+  });
+
+/** Notes containers whose last name was removed. That may be meant, as when one is taken out of a load-balanced name. */
+const reportLostNames = ({ id }: Host, { attached }: HostContainers): readonly RawFinding[] => {
+  const nameless = attached.filter(
+    ({ dnsNames, removedDnsNames }) => dnsNames?.length === 0 && removedDnsNames.length > 0,
+  );
+  return findingAbout(nameless.length > 0 ? [id] : [], {
+    id: 'container-name-lost',
+    severity: 'info',
+    title: `${listNames(names(nameless))} on ${id} ${nameless.length === 1 ? 'has' : 'have'} no name in weaveDNS`,
+    because: `${namesWithVerb(
+      nameless.flatMap(({ removedDnsNames }) => removedDnsNames),
+      'was',
+      'were',
+    )} removed. The addresses still work.`,
+    ...adviceWithCommands(
+      'If that was not meant, run there:',
+      nameless.flatMap(({ name, removedDnsNames }) =>
+        removedDnsNames.map((dns) => `weave dns-add ${name} -h ${quote(dns)}`),
+      ),
+    ),
+  });
+};
+
+/** Returns the findings about the containers of one host. There may be hundreds, so they are looked at once for each reading. */
+const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress): readonly RawFinding[] =>
+  path && containers?.known
+    ? [reportBrokenLinks, reportDetached, reportLostNames].flatMap((report) =>
+        report({ ...path, id }, containers.value),
+      )
+    : [],
+);
+
+/** Reports running containers that have lost their link, their address or their name. */
+export const reportContainerFaults = (context: FindingContext): readonly RawFinding[] =>
+  trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id));

@@ -1,0 +1,116 @@
+import { groupsBy } from '../../base/majority.ts';
+import { formatCount, listNames } from '../../base/text/formatting.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import type { Diagnosis } from '../../cluster/traffic/diagnosis.ts';
+import { diagnoseBridge, diagnoseFirewall } from '../../cluster/traffic/diagnosis.ts';
+import { cutOffTitle, dnsFailureTitle } from '../../cluster/traffic/failures.ts';
+import {
+  bridgeMtu,
+  groupByMtu,
+  hostsWithFault,
+  type TrafficPath,
+  trafficPaths,
+} from '../../cluster/traffic/path-faults.ts';
+import { configuredMtu } from '../../host/startup/next-launch.ts';
+import {
+  adviceWithCommands,
+  type FindingContext,
+  findingAbout,
+  type RawFinding,
+  suggestChange,
+} from '../finding.ts';
+
+/** Returns one critical finding for each diagnosis, about all hosts that share it. */
+const reportCutOff = (
+  id: string,
+  paths: readonly TrafficPath[],
+  diagnose: (path: TrafficPath) => Diagnosis,
+): readonly RawFinding[] =>
+  groupsBy(paths, (path) => JSON.stringify(diagnose(path))).flatMap((same) => {
+    const { because, advice, commands = [], needsRestart } = diagnose(same[0]);
+    return findingAbout(same, {
+      id,
+      severity: 'critical',
+      title: cutOffTitle(same),
+      because,
+      ...adviceWithCommands(advice, commands),
+      suggestedChange: suggestChange(restartPeer.kind, needsRestart && same[0].id),
+    });
+  });
+
+const reportDroppedLookups = (paths: readonly TrafficPath[]): readonly RawFinding[] =>
+  groupsBy(paths, ({ droppedLookups }) => JSON.stringify(droppedLookups)).flatMap((same) => {
+    const { link, port } = same[0].droppedLookups ?? {};
+    return findingAbout(same, {
+      id: 'dns-blocked',
+      severity: 'critical',
+      title: dnsFailureTitle(same),
+      because: `The iptables chain INPUT drops what they send to weaveDNS over ${link}.`,
+      ...adviceWithCommands(
+        'Let it pass there:',
+        ['udp', 'tcp'].map(
+          (protocol) => `iptables -I INPUT -i ${link} -p ${protocol} --dport ${port} -j ACCEPT`,
+        ),
+      ),
+    });
+  });
+
+const reportFullConntrack = (paths: readonly TrafficPath[]): readonly RawFinding[] => {
+  const tables = paths.flatMap(({ conntrack }) => conntrack ?? []);
+  const [fullest] = tables.toSorted((a, b) => b.count / b.max - a.count / a.max);
+  if (fullest === undefined) return [];
+  const isFull = fullest.count >= fullest.max * 0.99;
+  return findingAbout(paths, {
+    id: 'conntrack-full',
+    severity: isFull ? 'critical' : 'warning',
+    title: `The conntrack table on ${listNames(paths)} is ${isFull ? '' : 'nearly '}full`,
+    because: `${formatCount(fullest.count)} of ${formatCount(fullest.max)} entries are in use. A full table drops new connections and lookups.`,
+    ...adviceWithCommands('Raise the limit there, and then look for what opens so many connections:', [
+      `sysctl -w net.netfilter.nf_conntrack_max=${Math.max(...tables.map(({ max }) => max)) * 2}`,
+    ]),
+  });
+};
+
+const wantedMtu = ({ facts }: TrafficPath): number | null => configuredMtu(facts);
+
+const NEEDS_NEW_BRIDGE = 'Weave sets the MTU only when it makes the bridge, so a restart does not apply it.';
+
+/** Reports bridges whose MTU differs from that of the other hosts. */
+const reportDifferentMtus = (context: FindingContext): readonly RawFinding[] => {
+  const odd = hostsWithFault(context, 'mtu');
+  const groups = groupByMtu(context);
+  const paths = groups.flat();
+  const wanted = new Set(paths.map(wantedMtu));
+  const [asked = null] = wanted.size === 1 ? wanted : [];
+  return findingAbout(odd, {
+    id: 'mtu-differs',
+    title: `The bridge on ${listNames(odd)} has another MTU`,
+    because: `The MTU is ${groups.map((same) => `${bridgeMtu(same[0])} on ${listNames(same)}`).join(', and ')}. Large packets between these hosts can get lost.`,
+    remedy: `Give all hosts the same MTU: weave-console set WEAVE_MTU=${asked ?? Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []))}.`,
+  });
+};
+
+/** Reports that the files ask for another MTU than the bridges have, unless the bridges differ already. */
+export const reportPendingMtu = (context: FindingContext): readonly RawFinding[] => {
+  if (groupByMtu(context).length !== 1) return [];
+  const pending = trafficPaths(context).filter(
+    (path) => bridgeMtu(path) !== null && (wantedMtu(path) || bridgeMtu(path)) !== bridgeMtu(path),
+  );
+  return groupsBy(pending, wantedMtu).flatMap((same) =>
+    findingAbout(same, {
+      id: 'mtu-pending',
+      title: `A new MTU takes effect at the next boot of ${listNames(same)}`,
+      because: `The files ask for ${wantedMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
+      remedy: `Undo the edit, or apply it on all hosts now: weave-console set WEAVE_MTU=${wantedMtu(same[0])}.`,
+    }),
+  );
+};
+
+/** Reports what cuts containers off on a host itself: its bridge, its firewall, its connection tracking or its MTU. */
+export const reportPathFaults = (context: FindingContext): readonly RawFinding[] => [
+  ...reportCutOff('bridge-broken', hostsWithFault(context, 'bridge'), diagnoseBridge),
+  ...reportCutOff('forward-blocked', hostsWithFault(context, 'firewall'), diagnoseFirewall),
+  ...reportDroppedLookups(hostsWithFault(context, 'lookups')),
+  ...reportFullConntrack(hostsWithFault(context, 'conntrack')),
+  ...reportDifferentMtus(context),
+];

@@ -1,0 +1,70 @@
+import { listNames } from '../../base/text/formatting.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
+import type { Container, HostContainers } from '../../host/containers.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { collectFindings } from '../index.ts';
+
+/** A running container, and the addresses or DNS names that it has lost. */
+type Loss = { readonly name: string; readonly lost: readonly string[] };
+
+/** Says what containers have lost: `db lost its address 10.32.0.7/12`, or `db web lost their addresses`. */
+const describeLosses = (losses: readonly Loss[], one: string, many: string): readonly string[] => {
+  const [first] = losses;
+  if (first === undefined) return [];
+  return losses.length === 1
+    ? [`${first.name} lost its ${first.lost.length === 1 ? one : many} ${listNames(first.lost)}`]
+    : [`${listNames(losses.map(({ name }) => name))} lost their ${many}`];
+};
+
+/** Compares two readings of a host. `isNewFinding` says whether a finding with this id makes the event already. */
+const compareContainers = (
+  before: HostContainers,
+  now: HostContainers,
+  isNewFinding: (id: string) => boolean,
+): readonly string[] => {
+  const attached = new Map(now.attached.map((one) => [one.id, one]));
+  const lostAddresses = ({ id, addresses }: Container): readonly string[] => {
+    const left = attached.get(id)?.addresses;
+    // One that has another address was started again in between.
+    if (left !== undefined)
+      return left.every((one) => addresses.includes(one))
+        ? addresses.filter((one) => !left.includes(one))
+        : [];
+    if (now.detached.some((one) => one.id === id)) return isNewFinding('container-detached') ? [] : addresses;
+    return now.otherIds.includes(id) && !now.stoppingIds?.includes(id) ? addresses : [];
+  };
+  const lostNames = ({ id, dnsNames }: Container): readonly string[] => {
+    const container = attached.get(id);
+    if (!dnsNames?.length || container?.dnsNames?.length !== 0) return [];
+    return container.removedDnsNames.length > 0 && isNewFinding('container-name-lost') ? [] : dnsNames;
+  };
+  const losses = (lostBy: (container: Container) => readonly string[]): readonly Loss[] =>
+    before.attached
+      .map((container) => ({ name: container.name, lost: lostBy(container) }))
+      .filter(({ lost }) => lost.length > 0);
+  return [
+    ...describeLosses(losses(lostAddresses), 'address', 'addresses'),
+    ...describeLosses(losses(lostNames), 'DNS name', 'DNS names'),
+  ];
+};
+
+/**
+ * Returns a text for the running containers of each peer that have lost an address or their last DNS name between two
+ * views. Only hosts with a new reading are compared, and only while their weave runs.
+ */
+export const containerLosses = (
+  previous: ClusterView,
+  next: ClusterView,
+): readonly { readonly id: HostAddress; readonly text: string }[] => {
+  const earlier = new Map(previous.peers.map(({ id, host }) => [id, host.lastReading?.facts.containers]));
+  return trafficPaths(next).flatMap(({ id, facts: { containers } }) => {
+    const before = earlier.get(id);
+    if (before === containers || !before?.known || !containers?.known) return [];
+    const has = (view: ClusterView, kind: string) =>
+      collectFindings(view).some((finding) => finding.id === kind && finding.peers.includes(id));
+    // A finding makes an event only for the first such container of a host.
+    const isNewFinding = (kind: string) => has(next, kind) && !has(previous, kind);
+    return compareContainers(before.value, containers.value, isNewFinding).map((text) => ({ id, text }));
+  });
+};

@@ -1,0 +1,174 @@
+import { listNames } from '../../base/text/formatting.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import {
+  describePeer,
+  describeQuorum,
+  displayName,
+  peerStatus,
+  type StyledText,
+} from '../../cluster/describe/peer-status.ts';
+import { linkState } from '../../cluster/link-states.ts';
+import { findMoves } from '../../cluster/members/moves.ts';
+import { hasStaleData } from '../../cluster/members/removed-peers.ts';
+import { withoutRetry } from '../../host/connection-problem.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { type PeerState, wasRead } from '../../host/peer-state.ts';
+import { describeHealth } from '../index.ts';
+import { containerLosses } from './container-events.ts';
+import { findingChanges } from './finding-events.ts';
+import {
+  type Absence,
+  mayBeEffectOf,
+  stateIgnoringLinks,
+  toViewChange,
+  type ViewChange,
+} from './view-change.ts';
+
+const peerEvent = (view: ClusterView, id: HostAddress, { tone, text }: StyledText): ViewChange => ({
+  ...toViewChange(id, { tone, text: `${displayName(view, id)}: ${text}` }),
+  what: text,
+});
+
+/** Returns the events of the cluster, of its peers and of their containers. */
+const stateChanges = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
+  ...clusterChanges(previous, next).map((text) => toViewChange(null, text)),
+  ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
+  ...containerLosses(previous, next).map(({ id, text }) => peerEvent(next, id, { tone: 'warning', text })),
+];
+
+const problemChanges = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
+  ...linkChanges(previous, next),
+  ...findingChanges(previous, next),
+];
+
+/**
+ * Returns the events between two views. While a change runs, what it may have caused is held back. When it ends, the
+ * cluster is compared with that before the change, so that only what has lasted makes an event.
+ */
+export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const events = [
+    ...memberChanges(previous, next),
+    ...stateChanges(previous, next),
+    ...(next.memory.settled ? [] : problemChanges(previous.memory.settled ?? previous, next)),
+  ];
+  const change = next.change ?? previous.change;
+  if (!change) return events;
+  const before = next.change ? undefined : previous.memory.beforeChange;
+  const lasting = before ? [...stateChanges(before, next), ...problemChanges(before, next)] : [];
+  return [
+    ...events.filter((event) => !mayBeEffectOf(change, event)),
+    ...lasting.filter((event) => mayBeEffectOf(change, event)),
+  ];
+}
+
+function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): readonly StyledText[] {
+  const now = next.quorum;
+  const isNewPhase = before.ipam.phase !== now.ipam.phase;
+  const isKnown = before.ipam.phase !== 'unknown' && now.ipam.phase !== 'unknown';
+  if (isNewPhase && now.ipam.phase === 'split') return [describeHealth(next)];
+  if (isNewPhase && isKnown && now.ipam.phase === 'ready') {
+    const text =
+      before.ipam.phase === 'split'
+        ? 'the running peers agree on the addresses again'
+        : 'weave prime is done: addresses are allocated';
+    return [{ tone: 'good', text }];
+  }
+  const isProgress = isNewPhase ? isKnown : before.ipam.known !== now.ipam.known;
+  const [had, has] = [before.mesh, now.mesh].map(({ majorityState, connected }) =>
+    majorityState === 'unknown' || connected === 0 ? null : majorityState,
+  );
+  return isProgress || (had && has && had !== has) ? [describeQuorum(next)] : [];
+}
+
+/**
+ * Returns the peers that joined or left PEERS, unless a change runs. Until all hosts were read, the members are only a
+ * guess.
+ */
+function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const [before, now] = [previous.memory.members, next.memory.members];
+  if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
+  // A move takes the old address out of the config before it is out of PEERS.
+  const isMoving = (id: HostAddress) => findMoves(next).some(({ from }) => from === id);
+  const eventsFor = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
+    view.peers
+      .filter(({ id }) => !other.has(id) && !isMoving(id))
+      .map(({ id }) => toViewChange(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
+  return [
+    ...eventsFor(previous, now, 'is no longer in PEERS'),
+    ...eventsFor(next, before, 'is in PEERS now'),
+  ];
+}
+
+/** For each state of a peer, what it says about its absence. */
+const ABSENCE_BY_STATE: Readonly<Partial<Record<PeerState | 'down', Absence['kind']>>> = {
+  stopped: 'stopped',
+  down: 'down',
+  silent: 'silent',
+  hung: 'hung',
+  ready: 'back',
+  idle: 'back',
+};
+
+function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
+  const { id, name, version, state, host } = now;
+  const old = previous.peers.find((peer) => peer.id === id);
+  if (old === undefined) return [];
+  const events: ViewChange[] = [];
+  const [was, is] = [stateIgnoringLinks(old, previous), stateIgnoringLinks(now, next)];
+  if (was !== is && was !== 'unseen' && is !== 'unseen') {
+    const { tone, text } = describePeer(now, next);
+    const error =
+      state === 'silent' && old.state !== state && host.poll?.kind === 'silent' && host.poll.why.text;
+    // The reports of the other peers may still be from before its start.
+    const isLinked = now.links.established >= now.links.expected;
+    const started: StyledText = isLinked
+      ? { tone: 'good', text: 'ready' }
+      : { tone: 'plain', text: 'running' };
+    const isStarting = is === 'ready' && peerStatus(now, next) === 'degraded';
+    const kind = ABSENCE_BY_STATE[is];
+    events.push({
+      ...peerEvent(
+        next,
+        id,
+        isStarting ? started : { tone, text: error ? `${text}. ${withoutRetry(error)}` : text },
+      ),
+      ...(kind && { absence: { kind, groups: [[id]] } }),
+    });
+  }
+  if (old.name !== null && name !== null && old.name !== name)
+    events.push(peerEvent(next, id, { tone: 'warning', text: `peer name is ${name}, was ${old.name}` }));
+  if (old.version !== null && version !== null && old.version !== version)
+    events.push(peerEvent(next, id, { tone: 'plain', text: `weave is ${version}, was ${old.version}` }));
+  return events;
+}
+
+/** Whether either end reports the link. Null unless both answer: a peer that is down makes one event, not one for each link. */
+function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
+  if (!a?.reported || !b?.reported) return null;
+  // The last report of a dead peer still has all its links.
+  return linkState(a, b.id) === 'established' || linkState(b, a.id) === 'established';
+}
+
+function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const old = new Map(previous.peers.map((peer) => [peer.id, peer]));
+  const lacksLinks = (peer?: PeerView) => peer && peer.links.established < peer.links.expected;
+  // Peers refuse one with stale data again and again. Its finding is enough.
+  const peers = (previous.reports === next.reports ? [] : next.peers)
+    .filter((peer) => lacksLinks(peer) || lacksLinks(old.get(peer.id)))
+    .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));
+  const eventsFor = (isUp: boolean, tone: StyledText['tone'], words: string): readonly ViewChange[] => {
+    const links = peers.flatMap((a, at) =>
+      peers
+        .filter(
+          (b, later) =>
+            later > at && isLinkUp(a, b) === isUp && isLinkUp(old.get(a.id), old.get(b.id)) === !isUp,
+        )
+        .map((b) => [a.id, b.id]),
+    );
+    if (links.length === 0) return [];
+    const names = links.map((ends) => ends.map((id) => displayName(next, id)).join('–'));
+    const event = toViewChange(null, { tone, text: `${words}: ${listNames(names)}` });
+    return [{ ...event, peers: [...new Set(links.flat())], absence: { kind: 'link', groups: links } }];
+  };
+  return [...eventsFor(false, 'warning', 'Link lost'), ...eventsFor(true, 'good', 'Link up')];
+}

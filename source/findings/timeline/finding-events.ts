@@ -1,0 +1,157 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
+import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { PeerState } from '../../host/peer-state.ts';
+import { type Finding, fixCommand } from '../finding.ts';
+import { collectFindings, isBeingFixed, isDanger, SEVERITY_RANK } from '../index.ts';
+import { SYMPTOM_IDS } from '../symptoms.ts';
+import { type Absence, stateIgnoringLinks, toViewChange, type ViewChange } from './view-change.ts';
+
+/** Returns the kind of a finding: its id, or `tcp` for all `tcp-…` ids, since one broken link may time out first and be refused later. */
+const kindOf = ({ id }: Finding): string => (id.startsWith('tcp-') ? 'tcp' : id);
+
+/**
+ * For each kind of finding, the state of its peer in which the finding may vanish although the problem remains. A TCP error
+ * that vanishes while weave is stopped there, for example, must not be reported as solved.
+ */
+const HIDING_STATE: Readonly<Record<string, PeerState>> = {
+  tcp: 'stopped',
+  'unit-failed': 'stopped',
+  unseen: 'silent',
+  'owner-unreachable': 'silent',
+};
+
+/** For each kind of finding, the peer states in which it gets no event, because an event such as "h5: down" has said the same. */
+const REPEATS: Readonly<Record<string, readonly string[]>> = {
+  tcp: ['stopped', 'down'],
+  unseen: ['silent', 'down'],
+  'owner-unreachable': ['down'],
+  'weaver-hangs': ['hung'],
+};
+
+/** Returns the identity of a finding, which stays the same if only its wording changes. */
+const keyOf = ({ id, severity, peers }: Finding): string => `${id} ${severity} ${peers.join(' ')}`;
+
+const isWithin = (peers: readonly HostAddress[], all: readonly HostAddress[]): boolean =>
+  peers.length > 0 && peers.every((id) => all.includes(id));
+
+/** Returns the findings that make events. Peers and links have events of their own, so a mere symptom makes none. */
+const findingsWithoutSymptoms = (view: ClusterView): readonly Finding[] =>
+  collectFindings(view).filter(({ id }) => !SYMPTOM_IDS.includes(id));
+
+/** Returns the events for new findings, for findings that now affect fewer peers, and for solved ones. */
+export function findingChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const [before, now] = [previous, next].map((view) => new Set(findingsWithoutSymptoms(view).map(keyOf)));
+  const ended = findingsWithoutSymptoms(previous).filter((finding) => !now?.has(keyOf(finding)));
+  const added = findingsWithoutSymptoms(next).filter(
+    (finding) => !before?.has(keyOf(finding)) && !isBeingFixed(next, finding),
+  );
+  // What the first reading of a host shows is not new.
+  const isFirst = isFirstReading(previous, next);
+  const news = added.filter(({ severity }) => !isFirst || severity === 'critical');
+  const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isSolved(finding, next));
+  return [
+    ...news.flatMap((finding) => newFinding(finding, collectFindings(previous), ended, next)),
+    ...over.map((finding) => findingChange(finding, 'good', `Solved: ${finding.title}`)),
+  ];
+}
+
+/** A table from the kind of a finding to what it says about its peers: that weave is stopped or hangs, SSH fails, or the host is down. */
+const ABSENCE_BY_FINDING: Readonly<Record<string, Absence['kind']>> = {
+  tcp: 'stopped',
+  'unit-failed': 'stopped',
+  'weaver-hangs': 'hung',
+  unseen: 'silent',
+  'owner-unreachable': 'down',
+};
+
+function findingChange(finding: Finding, tone: StyledText['tone'], text: string): ViewChange {
+  const { peers, severity } = finding;
+  const kind = peers.length > 0 ? ABSENCE_BY_FINDING[kindOf(finding)] : undefined;
+  const isMinor = severity !== 'critical' && kind === undefined;
+  return {
+    ...toViewChange(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text }),
+    peers,
+    ...(kind && { absence: { kind: tone === 'good' ? 'back' : kind, groups: peers.map((id) => [id]) } }),
+    weight: isDanger(finding) ? 'urgent' : isMinor ? 'minor' : undefined,
+  };
+}
+
+/** Returns the event for a finding that the previous view didn't have; none if it only repeats what was reported. */
+function newFinding(
+  finding: Finding,
+  previous: readonly Finding[],
+  ended: readonly Finding[],
+  next: ClusterView,
+): readonly ViewChange[] {
+  const { title, severity, peers, subject } = finding;
+  const kind = kindOf(finding);
+  const isSame = (other: Finding) =>
+    kindOf(other) === kind && SEVERITY_RANK[other.severity] <= SEVERITY_RANK[severity];
+  if (previous.some((other) => other.title === title && other.severity === severity)) return [];
+  const reported = next.peers
+    .filter((peer) => REPEATS[kind]?.includes(stateIgnoringLinks(peer, next)))
+    .map(({ id }) => id);
+  if (isWithin(peers, reported)) return [];
+  const affected = previous.filter(isSame).flatMap((other) => other.peers);
+  if ((kind === 'tcp' || kind === 'unseen') && isWithin(peers, affected)) return [];
+  const wider = ended.find(
+    (other) => isSame(other) && other.peers.length > peers.length && isWithin(peers, other.peers),
+  );
+  if (wider === undefined) return [findingChange(finding, severity, title)];
+  const freed = wider.peers.filter((id) => !peers.includes(id));
+  if (!isSolved({ ...wider, peers: freed }, next)) return [];
+  const who = listNames(freed.map((id) => hostDisplayName(next, id)));
+  const text = subject ? `${subject} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
+  return [findingChange({ ...finding, peers: freed }, subject ? 'good' : 'info', text)];
+}
+
+/** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */
+function isSolved(finding: Finding, view: ClusterView): boolean {
+  const { peers, change } = view;
+  const findings = collectFindings(view);
+  // Most findings leave out the target of a running change.
+  if (finding.peers.some((id) => id === change?.target)) return false;
+  // Once the config has a moved host's new address, another finding reports the same move and suggests the same command.
+  const { suggestedChange: fix } = finding;
+  if (
+    fix?.args &&
+    findings.some(({ suggestedChange: other }) => other && fixCommand(other) === fixCommand(fix))
+  )
+    return false;
+  const kind = kindOf(finding);
+  const same = findings.filter((other) => kindOf(other) === kind);
+  if (finding.peers.length === 0) return same.length === 0;
+  // Whatever else is wrong there now, it is not solved.
+  const isReplaced = findings.some(
+    (other) =>
+      (SEVERITY_RANK[other.severity] <= SEVERITY_RANK[finding.severity] || other.id === 'link-missing') &&
+      other.peers.some((id) => finding.peers.includes(id)),
+  );
+  const isHidden = peers.some(({ id, state }) => state === HIDING_STATE[kind] && finding.peers.includes(id));
+  return (
+    !isReplaced && !isHidden && !same.some((other) => other.peers.some((id) => finding.peers.includes(id)))
+  );
+}
+
+/** Whether a peer or host gives less information than before. A finding that vanishes then may not be solved. */
+function knowsLess(previous: ClusterView, next: ClusterView): boolean {
+  const after = new Map(next.peers.map((peer) => [peer.id, peer]));
+  return previous.peers.some((peer) => {
+    const now = after.get(peer.id);
+    const wasRead = peer.host.reading?.kind === 'facts';
+    return now && (answerLevel(now) < answerLevel(peer) || (wasRead && now.host.reading?.kind !== 'facts'));
+  });
+}
+
+/** Returns how much of a host answers: 2 if weave does, 1 if only SSH works, otherwise 0. */
+function answerLevel({ host: { poll } }: PeerView): 0 | 1 | 2 {
+  if (poll?.kind === 'report') return 2;
+  return poll?.kind === 'silent' && poll.why.layer === 'weave' ? 1 : 0;
+}
+
+function isFirstReading(previous: ClusterView, next: ClusterView): boolean {
+  const read = new Set(allHosts(next).flatMap(({ peer, reading }) => (reading ? peer.address : [])));
+  return allHosts(previous).some(({ peer, reading }) => reading === null && read.has(peer.address));
+}
