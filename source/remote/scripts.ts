@@ -1,11 +1,10 @@
 import { assembleScript } from './assemble-script.ts';
-import bridgeMtu from './scripts/bridge-mtu.sh' with { type: 'text' };
-import fileRetire from './scripts/file-retire.sh' with { type: 'text' };
-import fileWrite from './scripts/file-write.sh' with { type: 'text' };
+import tombstoneAdd from './scripts/files/add-tombstone.sh' with { type: 'text' };
+import tombstoneRemove from './scripts/files/remove-tombstones.sh' with { type: 'text' };
+import fileRetire from './scripts/files/retire.sh' with { type: 'text' };
+import fileWrite from './scripts/files/write.sh' with { type: 'text' };
+import unitWrite from './scripts/files/write-unit.sh' with { type: 'text' };
 import history from './scripts/history.sh' with { type: 'text' };
-import imagesLoad from './scripts/images-load.sh' with { type: 'text' };
-import imagesPull from './scripts/images-pull.sh' with { type: 'text' };
-import imagesSend from './scripts/images-send.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
 import libLockChecksum from './scripts/lib/lock-checksum.sh' with { type: 'text' };
@@ -23,12 +22,12 @@ import libUpgrade from './scripts/lib/upgrade.sh' with { type: 'text' };
 import libWeaveSettings from './scripts/lib/weave-settings.sh' with { type: 'text' };
 import libWeaveSetup from './scripts/lib/weave-setup.sh' with { type: 'text' };
 import libWrite from './scripts/lib/write.sh' with { type: 'text' };
-import lockFence from './scripts/lock-fence.sh' with { type: 'text' };
-import lockLease from './scripts/lock-lease.sh' with { type: 'text' };
-import lockLeaseLaunch from './scripts/lock-lease-launch.sh' with { type: 'text' };
-import lockRead from './scripts/lock-read.sh' with { type: 'text' };
-import lockRelease from './scripts/lock-release.sh' with { type: 'text' };
-import lockSwap from './scripts/lock-swap.sh' with { type: 'text' };
+import lockFence from './scripts/lock/fence.sh' with { type: 'text' };
+import lockLease from './scripts/lock/lease.sh' with { type: 'text' };
+import lockLeaseLaunch from './scripts/lock/lease-launch.sh' with { type: 'text' };
+import lockRead from './scripts/lock/read.sh' with { type: 'text' };
+import lockRelease from './scripts/lock/release.sh' with { type: 'text' };
+import lockSwap from './scripts/lock/swap.sh' with { type: 'text' };
 import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
 import probeBridge from './scripts/probe/bridge.sh' with { type: 'text' };
 import probeCommon from './scripts/probe/common.sh' with { type: 'text' };
@@ -46,21 +45,22 @@ import probe from './scripts/probe.sh' with { type: 'text' };
 import probeUpgrade from './scripts/probe-upgrade.sh' with { type: 'text' };
 import report from './scripts/report.sh' with { type: 'text' };
 import reportInContainer from './scripts/report-in-container.sh' with { type: 'text' };
-import scriptPlace from './scripts/script-place.sh' with { type: 'text' };
-import scriptSwap from './scripts/script-swap.sh' with { type: 'text' };
-import tombstoneAdd from './scripts/tombstone-add.sh' with { type: 'text' };
-import tombstoneRemove from './scripts/tombstone-remove.sh' with { type: 'text' };
 import trafficEndpoint from './scripts/traffic/endpoint.sh' with { type: 'text' };
 import traffic from './scripts/traffic.sh' with { type: 'text' };
-import unitTakeOver from './scripts/unit-take-over.sh' with { type: 'text' };
-import unitWrite from './scripts/unit-write.sh' with { type: 'text' };
-import weave from './scripts/weave.sh' with { type: 'text' };
-import weavePrime from './scripts/weave-prime.sh' with { type: 'text' };
-import weaveReset from './scripts/weave-reset.sh' with { type: 'text' };
-import weaveRestart from './scripts/weave-restart.sh' with { type: 'text' };
-import weaveRmpeer from './scripts/weave-rmpeer.sh' with { type: 'text' };
-import weaveStop from './scripts/weave-stop.sh' with { type: 'text' };
-import weaveWipe from './scripts/weave-wipe.sh' with { type: 'text' };
+import imagesLoad from './scripts/upgrade/images-load.sh' with { type: 'text' };
+import imagesPull from './scripts/upgrade/images-pull.sh' with { type: 'text' };
+import imagesSend from './scripts/upgrade/images-send.sh' with { type: 'text' };
+import scriptPlace from './scripts/upgrade/script-place.sh' with { type: 'text' };
+import scriptSwap from './scripts/upgrade/script-swap.sh' with { type: 'text' };
+import bridgeMtu from './scripts/weave/bridge-mtu.sh' with { type: 'text' };
+import weavePrime from './scripts/weave/prime.sh' with { type: 'text' };
+import weaveReset from './scripts/weave/reset.sh' with { type: 'text' };
+import weaveRestart from './scripts/weave/restart.sh' with { type: 'text' };
+import weaveRmpeer from './scripts/weave/rmpeer.sh' with { type: 'text' };
+import weave from './scripts/weave/run.sh' with { type: 'text' };
+import weaveStop from './scripts/weave/stop.sh' with { type: 'text' };
+import unitTakeOver from './scripts/weave/take-over.sh' with { type: 'text' };
+import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 
 /** The files that scripts include, by their path in `scripts/`. */
 const includes = {
@@ -81,7 +81,7 @@ const includes = {
   'lib/weave-settings.sh': libWeaveSettings,
   'lib/weave-setup.sh': libWeaveSetup,
   'lib/write.sh': libWrite,
-  'lock-lease.sh': lockLease,
+  'lock/lease.sh': lockLease,
   'probe.sh': probe,
   'probe/bridge.awk': probeBridgeAwk,
   'probe/bridge.sh': probeBridge,

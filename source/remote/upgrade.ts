@@ -14,7 +14,7 @@ const IMAGE_TIMEOUT = 1_800_000;
 const scriptPath = ({ weave }: HostConfig, place: ScriptPlace): string =>
   place === 'installed' ? weave : `${weave}.${place}`;
 
-/** The download of a weave script, with the same options as in `scripts/script-place.sh`. */
+/** The download of a weave script, with the same options as in `scripts/upgrade/script-place.sh`. */
 const CURL = 'curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000';
 
 /** Builds a command that prints `BYTES_FOLLOW`, a size, and then bytes, as a `Feed` needs it. */

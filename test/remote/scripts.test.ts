@@ -48,10 +48,10 @@ it.each(Object.entries(scripts))('%s is whole, and needs no file of ours on the 
   expect(script).toMatch(/\n$/);
 });
 
-it('includes each file of a subfolder in some script, since ShellCheck sees it only there', () => {
+it('includes each file of lib/ and probe/ in some script, since ShellCheck sees it only there', () => {
   const files = filesIn('source/remote/scripts', /\.(?:sh|awk)$/);
   const all = files.map((file) => readFileSync(`source/remote/scripts/${file}`, 'utf8')).join('');
-  expect(files.filter((file) => file.includes('/') && !all.includes(` ./${file}`))).toEqual([]);
+  expect(files.filter((file) => /^(?:lib|probe)\//.test(file) && !all.includes(` ./${file}`))).toEqual([]);
 });
 
 describe('TypeScript and the scripts agree', () => {

@@ -1,4 +1,4 @@
-# The end of weave-reset.sh and weave-wipe.sh: runs `weave "$@"`, leaves the unit inactive, and exits.
+# The end of weave/reset.sh and weave/wipe.sh: runs `weave "$@"`, leaves the unit inactive, and exits.
 
 . ./lib/unit-override.sh
 

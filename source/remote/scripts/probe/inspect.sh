@@ -1,6 +1,6 @@
 # Part of probe.sh: the facts that only a change needs.
 
-# Prints whether a command under lock-fence.sh still runs.
+# Prints whether a command under lock/fence.sh still runs.
 emit_fence_state() {
   has flock || return
   path_exists "$state_dir/lock.running"

@@ -1,8 +1,8 @@
-# Runs lock-lease.sh, which reads heartbeats with `read -t`. Where `sh` lacks that (dash), bash runs it.
+# Runs lock/lease.sh, which reads heartbeats with `read -t`. Where `sh` lacks that (dash), bash runs it.
 #
-# Arguments, input, output and exit codes are those of lock-lease.sh. Without such a shell: `no-bash`, and exit code 69.
+# Arguments, input, output and exit codes are those of lock/lease.sh. Without such a shell: `no-bash`, and exit code 69.
 
-script=$(cat ./lock-lease.sh)
+script=$(cat ./lock/lease.sh)
 
 # shellcheck disable=SC3045 # This is the test for -t.
 if (IFS= read -r -t 1 word && [ "$word" = yes ]) 2>/dev/null <<END

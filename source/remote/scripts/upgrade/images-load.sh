@@ -1,7 +1,7 @@
 # Loads images into Docker. Docker takes no image from an archive that is cut off.
 #
 # Arguments: those of lib/weave-setup.sh.
-# Input:     the archive that images-send.sh prints on another host.
+# Input:     the archive that upgrade/images-send.sh prints on another host.
 # Output:    Docker's.
 # Exit code: 78 if that fails.
 

@@ -1,4 +1,4 @@
-# Holds the lease of a peer while heartbeats arrive. lock-lease-launch.sh starts it in a shell that has `read -t`.
+# Holds the lease of a peer while heartbeats arrive. lock/lease-launch.sh starts it in a shell that has `read -t`.
 # It ends at the end of input, when no heartbeat comes in time, or when the lease file was replaced.
 #
 # Arguments:  runtime folder, seconds to wait for a heartbeat, the lease files of other releases.

@@ -1,4 +1,4 @@
-# Prints images as an archive, for images-load.sh on another host. Changes nothing.
+# Prints images as an archive, for upgrade/images-load.sh on another host. Changes nothing.
 #
 # Arguments: those of lib/weave-setup.sh, then the images.
 # Output:    a line `weave-console-bytes SIZE`, then the archive.

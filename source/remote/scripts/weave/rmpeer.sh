@@ -50,6 +50,6 @@ save
 
 "$weave" rmpeer "$name"
 code=$?
-# From here on, no exit code may say that rmpeer didn't run. 73 is that of lock-fence.sh.
+# From here on, no exit code may say that rmpeer didn't run. 73 is that of lock/fence.sh.
 case $code in 73 | 74 | 77 | 78) exit 1 ;; esac
 exit "$code"

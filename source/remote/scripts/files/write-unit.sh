@@ -2,7 +2,7 @@
 # Writes only in the administrator's folder, never the unit of a package.
 #
 # Arguments: name of the unit, id of the change, mode of a new file.
-# Input:     as for file-write.sh.
+# Input:     as for files/write.sh.
 # Output and exit codes: see lib/edit.sh. If the reload fails, the exit code is that of systemctl.
 
 unit=$1 id=$2 mode=$3 file=
