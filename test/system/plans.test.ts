@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import { allPass, type CheckContext, runChecks } from '../../source/change/checks/check.ts';
@@ -17,6 +18,7 @@ import { collectFindings } from '../../source/findings/index.ts';
 import type { RemoteShell } from '../../source/ports.ts';
 import { commandLine } from '../../source/remote/command.ts';
 import { pollOnce } from '../../source/session/polling/poll-once.ts';
+import { planDifferences } from '../support/plan-differences.ts';
 
 /**
  * What every procedure would do in every scenario: steps, hosts, commands, and each check that doesn't pass. Without
@@ -97,6 +99,8 @@ const steady = (text: string, root: string): string =>
     .replace(/\b[0-9a-f]{64}\b/g, 'DIGEST');
 
 describe('plans', () => {
+  // The first scenario replaces it, since `-u` writes the files only after the last one.
+  let healthy = readFileSync('test/golden/plans/healthy.txt', 'utf8');
   it.each(
     scenarioNames.filter(
       (name) => !['big', 'slow-links', 'old-weave', 'containers', 'cut-off', 'moved-host'].includes(name),
@@ -150,6 +154,9 @@ describe('plans', () => {
     }
     await parts.close();
     const root = demo.configFile.replace(/\/config\.json$/, '');
-    await expect(steady(lines.join('\n'), root)).toMatchFileSnapshot(`../golden/plans/${scenario}.txt`);
+    const text = steady(lines.join('\n'), root);
+    if (scenario === 'healthy') healthy = text;
+    const golden = scenario === 'healthy' ? text : planDifferences(text, healthy);
+    await expect(golden).toMatchFileSnapshot(`../golden/plans/${scenario}.txt`);
   });
 });
