@@ -23,6 +23,10 @@ const started = {
 const below = (paths: readonly string[]): string[] =>
   paths.map((path) => (path.endsWith('.ts') ? path : `${path}/**/*.test.{ts,tsx}`));
 
+const { PROPERTY_SEED = '1' } = process.env;
+if (!/^-?\d{1,10}$/.test(PROPERTY_SEED))
+  throw new Error(`PROPERTY_SEED must be a whole number of at most 10 digits, not "${PROPERTY_SEED}".`);
+
 /** `npm test` runs `fast` and `smoke`. The scripts ask for more workers than cores: most of them wait. */
 // Golden screens show the times of a log in local time.
 process.env.TZ = 'UTC';
@@ -38,6 +42,8 @@ export default defineConfig({
   ],
   test: {
     reporters: ['default', skipReporter],
+    setupFiles: 'test/support/seed-properties.ts',
+    provide: { propertySeed: Number(PROPERTY_SEED) },
     // Limits end a hang. They don't judge speed.
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -33,7 +33,7 @@ describe('the pairs of a test', () => {
           ).toEqual(new Set([8]));
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 30 });
+    fc.assert(property, { numRuns: 30 });
   });
 });
 

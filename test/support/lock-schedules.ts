@@ -16,7 +16,6 @@ export const trySchedules = (count: number, { rude }: { readonly rude: boolean }
   });
   const seen = new Map<string, number>();
   const add = (what: string, count: number) => seen.set(what, (seen.get(what) ?? 0) + count);
-  const seed = process.env.LOCK_SEED;
   fc.assert(
     fc.property(plans, (plan) => {
       const world = new LockWorld(plan);
@@ -30,7 +29,7 @@ export const trySchedules = (count: number, { rude }: { readonly rude: boolean }
         expect(peer.record).toBeNull();
       }
     }),
-    { numRuns: count, ...(seed ? { seed: Number(seed) } : {}) },
+    { numRuns: count },
   );
   // Make sure that each kind of fault really happened.
   const expected = [
