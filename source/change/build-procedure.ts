@@ -4,7 +4,7 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import { readsHosts } from './checks/check.ts';
+import { readsOn } from './checks/check.ts';
 import { isRollingBack } from './engine/rollback.ts';
 import type { StoredParams } from './params.ts';
 import {
@@ -14,46 +14,27 @@ import {
   type ProcedureSpec,
   takesNewHosts,
 } from './procedure.ts';
+import type { SavedState } from './saved-state.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
-import type { TrafficScope } from './steps/prove-traffic.ts';
-import { withTrafficTests } from './steps/prove-traffic.ts';
+import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
-import { hostAddresses, requireHost } from './steps/step.ts';
+import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
 
-/** If steps write files, the pre-check also tries these steps, and tells of their warnings and of files that another tool writes. */
-const withLookAhead =
-  (stepsOf: Checklist['steps']): Checklist['steps'] =>
-  (saved) => {
-    const steps = stepsOf(saved);
-    const [first, ...rest] = steps;
-    if (!first || !rest.some(({ diff }) => diff)) return steps;
-    const planned = createStepPlanner(first, stepsOf);
-    const preCheck: typeof first = {
-      ...first,
-      preconditions: [
-        ...first.preconditions,
-        laterStepsPass(planned, first.preconditions),
-        warnOfManagedFiles(planned),
-      ],
-      laterWarnings: (context) => foreseeWarnings(planned, context),
-      saveState: (context) => ({ ...first.saveState?.(context), ...captureManagedFiles(planned, context) }),
-    };
-    return [preCheck, ...rest];
+/** Returns the pre-check that also tries the later steps, and tells of their warnings and of files that another tool writes. */
+const withLookAhead = (first: Step, stepsOf: Checklist['steps']): Step => {
+  const planned = createStepPlanner(first, stepsOf);
+  return {
+    ...first,
+    preconditions: [
+      ...first.preconditions,
+      laterStepsPass(planned, first.preconditions),
+      warnOfManagedFiles(planned),
+    ],
+    action: { kind: 'check-only', laterWarnings: (context) => foreseeWarnings(planned, context) },
+    saveState: (context) => ({ ...first.saveState?.(context), ...captureManagedFiles(planned, context) }),
   };
-
-/** Makes the pre-check read every host of the change, because its saved state and later steps rely on these readings. */
-const readingAllFirst =
-  (stepsOf: Checklist['steps'], hosts: readonly HostAddress[]): Checklist['steps'] =>
-  (saved) =>
-    stepsOf(saved).map((step, index) =>
-      index > 0
-        ? step
-        : {
-            ...step,
-            preconditions: step.preconditions.map((one, at) => (at === 0 ? readsHosts(hosts, one) : one)),
-          },
-    );
+};
 
 /** Returns the hosts whose traffic a change tests. A host that joins, leaves or is reset has no traffic to compare with. */
 const trafficScope = (
@@ -116,7 +97,14 @@ export const buildProcedure = (
     return spec.testsNoTraffic ? own : withTrafficTests(own, saved, scope);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
-  const steps = memoize(withLookAhead(readingAllFirst(proved, hostAddresses(hosts))));
+  const steps = memoize((saved: SavedState): readonly Step[] => {
+    const [first, ...rest] = proved(saved);
+    if (!first) return [];
+    // The saved state and the later steps rely on a reading of every host.
+    const preCheck = { ...first, reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])] };
+    const writesFiles = rest.some((one) => commandOf(one)?.file?.diff);
+    return [writesFiles ? withLookAhead(preCheck, proved) : preCheck, ...rest];
+  });
   const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>
     readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, at, view));
   return {

@@ -31,6 +31,8 @@ export type TargetedInput<Params = unknown> = ProcedureInput<Params> & {
 /** The title and steps of one change, as a procedure builds them. */
 export type Checklist = {
   readonly title: string;
+  /** The title in its place if `step` has nothing to do, such as `Start h2` for a restart of a stopped peer. */
+  readonly titleWithout?: { readonly step: string; readonly title: string };
   /** The steps may depend on the saved state, but their ids, number and order must not. The first is a `preCheck`. */
   readonly steps: (saved: SavedState) => readonly Step[];
   /** Lines that the plan shows below the title. */

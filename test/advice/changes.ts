@@ -90,7 +90,7 @@ export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[
     if (phase.phase === 'ready' && step.action.kind === 'human' && optionalReason(step, run.context) !== null)
       change.send({ kind: 'skip', reason: 'not needed' });
     else if (phase.phase === 'ready') {
-      const typed = step.confirm.kind === 'type' ? step.confirm.word : undefined;
+      const typed = step.confirmWord;
       change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group: true });
     }
     const warnings = phase.phase === 'blocked' ? (panelOf(site, change).accepts ?? []) : [];

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type CheckContext, runChecks } from '../../source/change/checks/check.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { endState, type SavedState } from '../../source/change/saved-state.ts';
+import { trafficOf } from '../../source/change/steps/step.ts';
 import type { TrafficTest } from '../../source/cluster/traffic/traffic-test.ts';
 import type { Container, HostContainers } from '../../source/host/containers.ts';
 import { container, containersOf, failing, trafficTestOf } from '../support/containers.ts';
@@ -42,7 +43,7 @@ it.each<[ChangeKind, string | null, string]>([
 ])('tests traffic in %s', (kind, target, expected) => {
   const steps = changeOf(kind, ['h1', 'h2'], target).steps({});
   expect(
-    named(steps.flatMap(({ id, traffic }, at) => (traffic ? `${steps[at - 1]?.id} > ${id}` : [])).join(', ')),
+    named(steps.flatMap((one, at) => (trafficOf(one) ? `${steps[at - 1]?.id} > ${one.id}` : [])).join(', ')),
   ).toBe(expected);
 });
 

@@ -224,7 +224,7 @@ describe('another IP range in the files', () => {
 
   it('fails the start at once, by a report from after the start', () => {
     const { world, procedure } = planned(startedWrong, 'restart-peer');
-    const reason = (since: number) => stepOf(procedure, 'start').failFastReason?.(world, since);
+    const reason = (since: number) => stepOf(procedure, 'start').wait.failFastReason?.(world, since);
     expect(reason(0)).toContain(
       'started with the IP range 10.50.0.0/16, but the other peers run with 10.32.0.0/12',
     );

@@ -59,7 +59,7 @@ export const drive = async (
   const act = () => {
     const { run, steps, step, phase } = screen();
     if (!step || !phase || run.ended) return;
-    const typed = step.confirm.kind === 'type' ? step.confirm.word : undefined;
+    const typed = step.confirmWord;
     const skip = () => change.send({ kind: 'skip', reason: 'not tonight' });
     const waited = process.now() - since;
 
@@ -115,7 +115,7 @@ export const drive = async (
       log.say(`${turn.who} skips ${why()}`);
       return skip();
     }
-    if (waited < patience + (isUnderWay ? step.stableFor + 15_000 : 0)) return;
+    if (waited < patience + (isUnderWay ? step.wait.stableFor + 15_000 : 0)) return;
     obstacle = why();
     change.send({ kind: 'pause' });
   };

@@ -137,7 +137,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
           maintenance.send({
             kind: 'confirmed',
             confirmationId: phase.confirmationId,
-            ...(step.confirm.kind === 'type' ? { typed: step.confirm.word } : {}),
+            ...(step.confirmWord !== undefined ? { typed: step.confirmWord } : {}),
           });
           if (stuck) fail('It could not be confirmed.');
           return;

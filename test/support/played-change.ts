@@ -9,6 +9,7 @@ import { buildLogEntry, loggedOutcome } from '../../source/change/history/entrie
 import { handoverFromLock } from '../../source/change/history/handover.ts';
 import type { Procedure } from '../../source/change/procedure.ts';
 import { procedures } from '../../source/change/procedures/index.ts';
+import { trafficOf } from '../../source/change/steps/step.ts';
 import type { HostAddress } from '../../source/host/inventory.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { LockRecord } from '../../source/lock/record.ts';
@@ -182,7 +183,8 @@ export function playChange(
       for (let second = 0; second < seconds; second += 1) {
         now += 1_000;
         const step = procedure.steps(run.saved)[run.at];
-        const test = step?.traffic && (stage.traffic ?? trafficTestOf(step.traffic.hosts));
+        const traffic = step && trafficOf(step);
+        const test = traffic && (stage.traffic ?? trafficTestOf(traffic.hosts));
         tell({
           kind: 'context',
           context: { ...lookAt(stage, now), ...(test && { traffic: { step: step.id, at: now, test } }) },
@@ -225,7 +227,7 @@ export function playChange(
           tell({
             kind: 'confirmed',
             confirmationId: at.confirmationId,
-            ...(step.confirm.kind === 'type' ? { typed: step.confirm.word } : { group: true }),
+            ...(step.confirmWord !== undefined ? { typed: step.confirmWord } : { group: true }),
           });
         else if (at?.phase === 'running') change.ends();
         else if (at?.phase === 'blocked' && step !== undefined)

@@ -132,12 +132,12 @@ const list = `list:${host('h1')}`;
 const yes = (change: PlayedChange): void => {
   const { run, steps } = change.snapshot();
   const phase = run.phases[run.at];
-  const confirm = steps[run.at]?.confirm;
+  const typed = steps[run.at]?.confirmWord;
   if (phase?.phase !== 'ready') throw new Error('nothing can be confirmed');
   change.send({
     kind: 'confirmed',
     confirmationId: phase.confirmationId,
-    ...(confirm?.kind === 'type' ? { typed: confirm.word } : { group: true }),
+    ...(typed !== undefined ? { typed } : { group: true }),
   });
 };
 const cut = {

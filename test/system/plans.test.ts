@@ -7,7 +7,7 @@ import { runPreconditions, stepCommand } from '../../source/change/engine/evalua
 import { plannedState } from '../../source/change/engine/open-run.ts';
 import { takesNewHosts } from '../../source/change/procedure.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
-import { type Step, stepHosts } from '../../source/change/steps/step.ts';
+import { type Step, stepDiff, stepHosts } from '../../source/change/steps/step.ts';
 import { preparePlan } from '../../source/cli/change/plan.ts';
 import { loadCluster } from '../../source/cli/cluster/choose-cluster.ts';
 import { connect } from '../../source/cli/cluster/connect.ts';
@@ -63,8 +63,8 @@ const stepLines = (step: Step, context: CheckContext): string[] => {
     step.action.kind === 'command' &&
     step.postconditions.length > 0 &&
     allPass(runChecks(step.postconditions, context));
-  const confirm = step.confirm.kind === 'key' ? 'y' : `type ${step.confirm.word}`;
-  const preview = step.diff?.(context)?.lines ?? [];
+  const confirm = step.confirmWord === undefined ? 'y' : `type ${step.confirmWord}`;
+  const preview = stepDiff(step, context)?.lines ?? [];
   return [
     `  ${step.id} on ${stepHosts(step).join(' ') || 'no host'}: ${isDone ? 'done already' : `${confirm}; ${commandWords(step, context)}`}`,
     ...(isDone

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { commandOf } from '../../source/change/steps/step.ts';
 import { documentedUnit } from '../../source/demo/machine/files.ts';
 import { drive } from '../support/change-driver.ts';
 import { dropWhileRunning, fileOn, quickPace, replaceProgram } from '../support/change-site.ts';
@@ -79,7 +80,7 @@ describe('syncing the config', () => {
       onReady: (step) => {
         if (step !== `unit:${h3}`) return;
         const { run, steps } = change.snapshot();
-        const preview = (run.context && steps[run.at]?.diff?.(run.context)?.lines) ?? [];
+        const preview = (run.context && commandOf(steps[run.at])?.file?.diff?.(run.context)?.lines) ?? [];
         shown = preview.filter((line) => !line.startsWith('  '));
         lie();
       },

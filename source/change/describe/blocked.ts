@@ -2,7 +2,7 @@ import type { CheckRecord } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
-import type { Step } from '../steps/step.ts';
+import { type Step, trafficOf } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import {
   choiceAction,
@@ -58,7 +58,7 @@ export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: Blocke
   const shown = blocksToShow(blocks);
   const sentences = new Map(shown.map((one) => [one.because, one.details]));
   const cause = isPlan && !hasOwnAdvice(shown.slice(0, MOST_SENTENCES)) ? (likelyCause?.() ?? []) : [];
-  const started = step.traffic?.only;
+  const started = trafficOf(step)?.only;
   const headline = started
     ? `Weave runs on ${started}, but its traffic is not proved`
     : `${isPlan ? titleOfChange(run) : step.title}: not possible now`;

@@ -6,7 +6,7 @@ import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStage, hostCount } from '../engine/stages.ts';
 import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../history/record.ts';
-import type { Step } from '../steps/step.ts';
+import { type Step, trafficOf } from '../steps/step.ts';
 import { type BlockedOptions, blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
 import { leaveAction, line, linesWithHostNames, type Panel, panel } from './panel.ts';
@@ -43,7 +43,7 @@ const currentStepPanel = (
       ? 'Checking whether this is possible. Nothing is changed.'
       : run.at === 0
         ? 'Checking all hosts once more before the first step.'
-        : step.traffic
+        : trafficOf(step)
           ? 'Testing with real packets whether containers can reach other hosts.'
           : `Checking before the next step: ${lowerFirst(stage?.title ?? step.title)}`;
     return panel('busy', 'checking', [text], [leave]);

@@ -7,8 +7,15 @@ import type { CheckContext } from '../checks/check.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/stages.ts';
-import type { Step } from '../steps/step.ts';
-import { receivingHosts, stepCommands, stepHosts, undoKind } from '../steps/step.ts';
+import {
+  commandOf,
+  receivingHosts,
+  type Step,
+  stepCommands,
+  stepDiff,
+  stepHosts,
+  undoKind,
+} from '../steps/step.ts';
 import { indentedLine, line, linesWithHostNames, type PanelLine } from './panel.ts';
 import { hostName } from './titles.ts';
 
@@ -30,9 +37,15 @@ export const stripDemoFolder = (path: string): string => path.replace(/^.*(?=\/e
 export const formatStepHosts = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
   [...new Set(steps.flatMap(stepHosts))].map((on) => hostName(run, on)).join(' ');
 
+/** Returns the path of the file that a step changes, as it is shown. */
+export const shownPath = (step: Step): string | undefined => {
+  const file = commandOf(step)?.file;
+  return file && stripDemoFolder(file.path);
+};
+
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
 const stepDiffLines = (run: Run, step: Step): readonly string[] =>
-  (run.context && step.diff?.(run.context)?.lines) ?? [];
+  (run.context && stepDiff(step, run.context)?.lines) ?? [];
 
 /** Whether a step writes a long, new, well-known file. Only its line count is shown; the command page has its lines. */
 const isCollapsedFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
@@ -40,7 +53,7 @@ const isCollapsedFile = (run: Run, step: Step, diff: readonly string[]): boolean
 
 /** Returns what the well-known file that a step writes is called, or null if it writes none. */
 const wellKnownFileName = ({ context }: Run, step: Step): string | null =>
-  (context && step.knownAs?.(context)) ?? null;
+  (context && commandOf(step)?.file?.knownAs?.(context)) ?? null;
 
 /** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
 const stepEffectLines = (run: Run, step: Step): readonly PanelLine[] => {
@@ -63,13 +76,13 @@ export const hasKnownEffect = (run: Run, step: Step): boolean => stepEffectLines
 
 /** Groups the steps that have the same effect on the same file. */
 const groupByEffect = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
-  groupsBy(steps, (step) => JSON.stringify([stripDemoFolder(step.file ?? ''), stepEffectLines(run, step)]));
+  groupsBy(steps, (step) => JSON.stringify([shownPath(step) ?? '', stepEffectLines(run, step)]));
 
 /** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
 export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
   groupByEffect(run, steps).map(([step, ...same]) => ({
     hosts: [step, ...same].flatMap((one) => receivingHosts(one, run.context)),
-    ...(step.file !== undefined && { file: stripDemoFolder(step.file) }),
+    ...(commandOf(step)?.file && { file: shownPath(step) }),
     lines: linesWithHostNames(run, stepEffectLines(run, step)).map(({ text }) => text),
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
   }));
@@ -83,12 +96,11 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly PanelLin
     const hosts = receivers.map((on) => hostName(run, on)).join(' ');
     const together = first.on === null && receivers.length > 1 ? ', at the same time' : '';
     const each = same.length > 1 ? ', the same change on each' : '';
-    const head =
-      first.file !== undefined
-        ? [indentedLine(`${stripDemoFolder(first.file)} on ${hosts}${each}:`), line('')]
-        : same.length > 1 || hostCount(steps) > 1
-          ? [indentedLine(`on ${hosts}${together}:`)]
-          : [];
+    const head = commandOf(first)?.file
+      ? [indentedLine(`${shownPath(first)} on ${hosts}${each}:`), line('')]
+      : same.length > 1 || hostCount(steps) > 1
+        ? [indentedLine(`on ${hosts}${together}:`)]
+        : [];
     // The question itself says which file is renamed. A host whose command isn't known yet is still named.
     const isSaid = head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);
     return effect.length === 0 && isSaid ? [] : [...head, ...effect, line('')];
@@ -99,10 +111,7 @@ export const collapsedFileLines = (run: Run, steps: readonly Step[]): readonly P
   steps.flatMap((step) => {
     const diff = stepDiffLines(run, step);
     return isCollapsedFile(run, step, diff)
-      ? [
-          line(`${stripDemoFolder(step.file ?? '')} on ${formatStepHosts(run, [step])}:`),
-          ...diff.map(diffLine),
-        ]
+      ? [line(`${shownPath(step) ?? ''} on ${formatStepHosts(run, [step])}:`), ...diff.map(diffLine)]
       : [];
   });
 

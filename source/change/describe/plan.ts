@@ -7,9 +7,9 @@ import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
-import { optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
+import { commandOf, optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { blocksToShow, hasOwnAdvice } from './blocked.ts';
-import { detailLines, effectLines, hasKnownEffect, stripDemoFolder } from './effects.ts';
+import { detailLines, effectLines, hasKnownEffect, shownPath } from './effects.ts';
 import {
   cancelAction,
   choiceAction,
@@ -24,14 +24,16 @@ import { groupWarnings } from './warnings.ts';
 
 /** Names the files or the command of a stage. The first file has its full path, the others only their names. */
 const stageSummary = (run: Run, { steps }: Stage): string => {
-  const [file, ...more] = new Set(
-    steps.flatMap((step) => (step.file === undefined ? [] : stripDemoFolder(step.file))),
-  );
+  const [file, ...more] = new Set(steps.flatMap((step) => shownPath(step) ?? []));
   if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
   const [first] = steps;
   if (first?.action.kind === 'human') return optionalReason(first, run.context) === null ? '' : 'optional';
   // Several commands on one host are too long for a line.
-  if (first?.group?.isTurn || (first?.weave === 'stops' && steps.at(-1)?.weave === 'starts')) return '';
+  if (
+    first?.group?.isTurn ||
+    (commandOf(first)?.weave === 'stops' && commandOf(steps.at(-1))?.weave === 'starts')
+  )
+    return '';
   return (first && run.context && stepCommand(first, run.context)?.says) ?? '';
 };
 
@@ -157,7 +159,7 @@ const runFirstPreconditions = (procedure: Procedure, context: CheckContext): rea
   procedure
     .steps(procedure.initialState)
     .slice(0, 1)
-    .flatMap((first) => runPreconditions({ ...first, action: { kind: 'check-only' } }, context));
+    .flatMap((first) => runPreconditions(first, context));
 
 /** Builds the run of a plan, with the saved state that its steps are expected to have. */
 const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
@@ -188,8 +190,8 @@ export const planPage = (
       )
         .filter(({ text }) => text !== '')
         .map(({ text, keep }) => `     ${keep ? `  ${text}` : formatForDisplay(run, text)}`.trimEnd()),
-      ...stage.steps.flatMap(({ confirm }) =>
-        confirm.kind === 'type' ? [`     You type ${confirm.word} to confirm.`] : [],
+      ...stage.steps.flatMap(({ confirmWord }) =>
+        confirmWord === undefined ? [] : [`     You type ${confirmWord} to confirm.`],
       ),
     ]),
     ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),

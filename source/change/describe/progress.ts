@@ -7,7 +7,7 @@ import { canRestore } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps, isOnlyWatching, needsNoResume } from '../engine/run-steps.ts';
 import { isHostByHost, type Stage } from '../engine/stages.ts';
-import type { Step } from '../steps/step.ts';
+import { commandOf, type Step } from '../steps/step.ts';
 import {
   indentedLine,
   leaveAction,
@@ -91,7 +91,7 @@ const waitingAdvice = (
   { outcome, heldSince, since }: PhaseOf<'verifying'>,
   now: Millis,
 ): string => {
-  const most = step.timeout + step.stableFor;
+  const most = step.wait.timeout + step.wait.stableFor;
   const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(most)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
   const hasFailed = outcome !== null && !succeeded(outcome);
@@ -103,17 +103,17 @@ const waitingAdvice = (
 /** Builds the panel of a step that waits for its postconditions, after its command or during a manual action. */
 export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Panel => {
   const isManual = step.action.kind === 'human';
-  const says =
-    run.context === null || step.continues !== undefined ? undefined : stepCommand(step, run.context)?.says;
+  const progress = run.context && step.wait.progress?.(run.context);
+  const says = run.context === null || progress ? undefined : stepCommand(step, run.context)?.says;
   const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
   const facts = [
     ...checkStatusLines(phase.checks, '◐'),
     ...(held
-      ? [indentedLine(`◐ true for ${held}, must stay true for ${formatTimeout(step.stableFor)}`, 'info')]
+      ? [indentedLine(`◐ true for ${held}, must stay true for ${formatTimeout(step.wait.stableFor)}`, 'info')]
       : []),
-    ...((run.context && step.waitsFor?.(run.context)) ?? []).map((text) => indentedLine(text)),
+    ...(progress?.waitsFor ?? []).map((text) => indentedLine(text)),
   ];
-  const help = (run.context && step.needsHelp?.(run.context)) ?? null;
+  const help = progress?.help ?? null;
   const start = isOnlyWatching(run) ? help?.start : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
   const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lowerFirst(step.title)}.`;
@@ -132,7 +132,7 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
     [
       // Nothing was sent for a manual step, so it can still be skipped.
       ...(isManual ? skipAction(run, step) : []),
-      ...(step.weave && canRestore(run) ? rollbackAction(run, step) : []),
+      ...(commandOf(step)?.weave && canRestore(run) ? rollbackAction(run, step) : []),
       ...(start === undefined
         ? []
         : [panelAction('start', `stop watching, and start ${start}`, `start ${start}`)]),
@@ -166,8 +166,8 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
 };
 
 /** Returns the action that shows the unit's log, for a step that can fail fast. Only peers have a page with their log. */
-const logAction = ({ context }: Run, { on, failFastReason }: Step): readonly PanelAction[] =>
-  failFastReason && context?.view.peers.some(({ id }) => id === on)
+const logAction = ({ context }: Run, { on, wait }: Step): readonly PanelAction[] =>
+  wait.failFastReason && context?.view.peers.some(({ id }) => id === on)
     ? [panelAction('log', "show the unit's log", 'log')]
     : [];
 

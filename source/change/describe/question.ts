@@ -4,7 +4,7 @@ import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { isHostByHost, stepsTitle } from '../engine/stages.ts';
-import { partialRetryTitle, type Step, undoKind } from '../steps/step.ts';
+import { commandOf, partialRetryTitle, type Step, undoKind } from '../steps/step.ts';
 import { effectLines, effectsForLog, formatStepHosts, undoInstruction, undoSentences } from './effects.ts';
 import {
   indentedLine,
@@ -21,7 +21,7 @@ type Ready = PhaseOf<'ready'>;
 
 /** Returns the steps that one question covers. A step that needs a typed word is always asked alone. */
 const askedSteps = (run: Run, step: Step, { shown }: Ready): readonly Step[] =>
-  step.confirm.kind === 'type' ? [step] : allSteps(run).filter(({ id }) => shown.has(id));
+  step.confirmWord !== undefined ? [step] : allSteps(run).filter(({ id }) => shown.has(id));
 
 /** Returns the title of the question about these steps, of which `step` is the first. */
 const questionTitle = (run: Run, step: Step, asked: readonly Step[]): string =>
@@ -44,18 +44,17 @@ export const buildConfirmation = (
   return {
     question: formatForDisplay(run, `${questionTitle(run, step, asked)}${rest}?`),
     shown: effectsForLog(run, confirmed),
-    ...(step.confirm.kind === 'type' && { typed: step.confirm.word }),
+    ...(step.confirmWord !== undefined && { typed: step.confirmWord }),
     ...(!covered && isHostByHost(asked) && { only: step.on ?? '' }),
   };
 };
 
-/** Says why these steps are needed, if they stand in for steps that have failed. */
+/** Says why these steps are needed, if they are the fallback of steps that have failed. */
 const failureLines = (run: Run, steps: readonly Step[]): readonly string[] => {
-  const all = allSteps(run);
-  const failures = steps.flatMap(({ on, standsInFor }) => {
-    const phase = standsInFor && run.phases[all.findIndex(({ id }) => id === standsInFor.step)];
-    return phase?.phase === 'skipped' && phase.failure
-      ? { id: on ?? '', text: `could not ${standsInFor?.couldNot}: ${phase.failure}` }
+  const failures = allSteps(run).flatMap((one, at) => {
+    const [fallback, phase] = [commandOf(one)?.fallback, run.phases[at]];
+    return phase?.phase === 'skipped' && phase.failure && steps.some(({ id }) => id === fallback?.step)
+      ? { id: one.on ?? '', text: `could not ${fallback?.couldNot}: ${phase.failure}` }
       : [];
   });
   return [...Map.groupBy(failures, ({ text }) => text)].flatMap(([text, same]) => [
@@ -66,7 +65,7 @@ const failureLines = (run: Run, steps: readonly Step[]): readonly string[] => {
 
 /** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
-  const isTyped = step.confirm.kind === 'type';
+  const isTyped = step.confirmWord !== undefined;
   const group = askedSteps(run, step, phase);
   const many = isHostByHost(group) && group.every(({ on }) => on !== null);
   const later = formatStepHosts(run, laterTurns(run, step, phase.shown));

@@ -5,7 +5,7 @@ import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
-import { allSteps, currentStep } from '../engine/run-steps.ts';
+import { currentStep } from '../engine/run-steps.ts';
 import { buildStages, currentStage } from '../engine/stages.ts';
 import { changeState } from '../saved-state.ts';
 
@@ -67,13 +67,11 @@ export const formatForDisplay = (run: Run, text: string): string =>
 
 /** Returns the title of a change: `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {
-  const { title, rollback } = run.procedure;
+  const { title, titleWithout, rollback } = run.procedure;
   if (rollback && isRollingBack(run)) return rollback.title;
-  const decisive = allSteps(run).find((step) => step.changeTitleIfIdle !== undefined);
-  if (decisive === undefined || run.context === null) return title;
-  return buildStages(run).some(({ steps }) => steps.includes(decisive))
-    ? title
-    : (decisive.changeTitleIfIdle ?? title);
+  if (titleWithout === undefined || run.context === null) return title;
+  const hasWork = buildStages(run).some(({ steps }) => steps.some(({ id }) => id === titleWithout.step));
+  return hasWork ? title : titleWithout.title;
 };
 
 /** Returns the title of a change with the name and the address of each host that it is about: `Add h6 (10.0.0.16)`. */

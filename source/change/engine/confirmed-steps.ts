@@ -1,6 +1,6 @@
 import { Secret } from '../../base/text/secret.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { isAlreadyDone, type Step, stepCommands } from '../steps/step.ts';
+import { commandOf, isAlreadyDone, type Step, stepCommands, stepDiff } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps, restOfGroup } from './run-steps.ts';
 
@@ -10,23 +10,24 @@ import { allSteps, restOfGroup } from './run-steps.ts';
 type Shown = ReadonlyMap<string, Secret>;
 
 const fingerprint = (step: Step, context: CheckContext): Secret => {
-  const diff = step.diff?.(context);
+  const diffOf = commandOf(step)?.file?.diff;
+  const diff = diffOf?.(context);
   const commands = () =>
     stepCommands(step, context).map(({ on, command }) => [on, command.script, command.args]);
-  return new Secret(JSON.stringify(step.diff ? [diff?.lines, diff?.whole.reveal()] : commands()));
+  return new Secret(JSON.stringify(diffOf ? [diff?.lines, diff?.whole.reveal()] : commands()));
 };
 
 /** Whether a step can be confirmed before its turn: its command is known, needs no typed word, and changes something. */
 const canBeConfirmedEarly = (step: Step, context: CheckContext): boolean =>
-  step.confirm.kind === 'key' &&
+  step.confirmWord === undefined &&
   stepCommands(step, context).length > 0 &&
-  (step.diff === undefined || (step.diff(context)?.lines.length ?? 0) > 0);
+  (commandOf(step)?.file?.diff === undefined || (stepDiff(step, context)?.lines.length ?? 0) > 0);
 
 /** Returns those of `steps` that have work to do. A start has, although weave runs now, if a stop comes before it. */
 const withWork = (steps: readonly Step[], context: CheckContext): readonly Step[] => {
   const open = new Set(steps.filter((one) => !isAlreadyDone(one, context)));
-  const stopped = new Set([...open].flatMap(({ weave, on }) => (weave === 'stops' ? [on] : [])));
-  return steps.filter((one) => open.has(one) || (one.weave === 'starts' && stopped.has(one.on)));
+  const stopped = new Set([...open].flatMap((one) => (commandOf(one)?.weave === 'stops' ? [one.on] : [])));
+  return steps.filter((one) => open.has(one) || (commandOf(one)?.weave === 'starts' && stopped.has(one.on)));
 };
 
 /** Returns what the operator sees of this step, and of the rest of its group that can be confirmed with it. */
@@ -44,7 +45,7 @@ export const isSameShown = (a: Shown, b: Shown): boolean =>
 /** Returns what a person reads of a step: the changed lines of its file, or its command. */
 const visibleEffect = (step: Step, context: CheckContext): string =>
   JSON.stringify(
-    step.diff?.(context)?.lines ?? stepCommands(step, context).map(({ command }) => command.says),
+    stepDiff(step, context)?.lines ?? stepCommands(step, context).map(({ command }) => command.says),
   );
 
 /**
@@ -57,7 +58,9 @@ export const laterTurns = (run: Run, { group }: Step, shown: Shown): readonly St
   const isOtherTurn = (one: Step) => one.group?.isTurn === true && one.group.id !== group?.id;
   const hasOneFinished = all.some((one, index) => {
     const phase = phases[index];
-    return isOtherTurn(one) && one.weave === 'starts' && phase?.phase === 'done' && !phase.already;
+    return (
+      isOtherTurn(one) && commandOf(one)?.weave === 'starts' && phase?.phase === 'done' && !phase.already
+    );
   });
   if (!group?.isTurn || !hasOneFinished || context === null) return [];
   const seen = new Set(all.flatMap((one) => (shown.has(one.id) ? visibleEffect(one, context) : [])));

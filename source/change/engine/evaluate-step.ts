@@ -3,7 +3,14 @@ import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
-import { isAlreadyDone, receivingHosts, type Step, stepCommands, stepHosts } from '../steps/step.ts';
+import {
+  commandOf,
+  isAlreadyDone,
+  receivingHosts,
+  type Step,
+  stepCommands,
+  stepHosts,
+} from '../steps/step.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
 import type { PhaseOf, Run } from './run.ts';
 import {
@@ -28,7 +35,7 @@ export const stepCheckKey = (step: Step, check: string): string => `${step.id}/$
 
 /** Returns the command that the step would send now. Null if it has none, or too little is known to build it. */
 export const stepCommand = (step: Step, context: CheckContext): Command<'changes'> | null =>
-  step.action.kind === 'command' ? step.action.command(context) : null;
+  commandOf(step)?.command(context) ?? null;
 
 /**
  * Runs the preconditions of a step, plus its `retryChecks` if its command may have been `sent` before. If the command
@@ -36,11 +43,12 @@ export const stepCommand = (step: Step, context: CheckContext): Command<'changes
  */
 export const runPreconditions = (step: Step, context: CheckContext, sent = false): readonly CheckRecord[] => {
   const checks = runChecks(
-    sent ? [...step.preconditions, ...(step.retryChecks ?? [])] : step.preconditions,
+    sent ? [...step.preconditions, ...(commandOf(step)?.retryChecks ?? [])] : step.preconditions,
     context,
   );
-  if (step.laterWarnings && checks.every(({ level }) => level === 'pass' || level === 'warn'))
-    return [...checks, ...step.laterWarnings(context)];
+  const laterWarnings = step.action.kind === 'check-only' && step.action.laterWarnings;
+  if (laterWarnings && checks.every(({ level }) => level === 'pass' || level === 'warn'))
+    return [...checks, ...laterWarnings(context)];
   if (step.action.kind !== 'command' || stepCommand(step, context) !== null) return checks;
   const because = `What is known of ${stepHosts(step).join(' ')} is not enough to build its command.`;
   return [
@@ -123,8 +131,8 @@ export const executeStep = (
   const [on] = receivingHosts(step, run.context);
   if (command === null || on === undefined) return withEffects(run);
   const attempt = run.lastNumber + 1;
-  const saved =
-    run.context && step.saveBefore ? { ...run.saved, ...step.saveBefore(run.context) } : run.saved;
+  const saveBefore = commandOf(step)?.saveBefore;
+  const saved = run.context && saveBefore ? { ...run.saved, ...saveBefore(run.context) } : run.saved;
   return withEffects(
     withPhase({ ...run, saved, lastNumber: attempt }, { phase: 'running', since: now, attempt }),
     { kind: 'run', step: step.id, on, attempt, command, ...(alongside && { alongside }), confirmed },
@@ -141,7 +149,7 @@ const isCoveredByGroup = (
   shown !== undefined &&
   run.confirmedGroup?.get(step.id)?.same(shown) === true &&
   step.action.kind === 'command' &&
-  step.confirm.kind === 'key' &&
+  step.confirmWord === undefined &&
   checks.every((one) => one.level === 'pass' || (one.level === 'warn' && isAccepted(run, step, one)));
 
 /** Marks the current step as skipped, logs the reason, and moves on. */

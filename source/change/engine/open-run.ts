@@ -4,6 +4,7 @@ import type { CheckContext } from '../checks/check.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, withoutFields } from '../saved-state.ts';
+import { commandOf } from '../steps/step.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { enterStep, journalEffect, markStepUncertain, type RunUpdate, withEffects } from './run-steps.ts';
 
@@ -89,7 +90,7 @@ export const resumeRun = (
   const steps = procedure.steps(recorded);
   const found = steps.findIndex((step) => step.id === lastStep.id);
   // A compromised peer could have forged the copy source in the lock record, so the first step chooses it again.
-  const startsAgain = found < 0 || steps.slice(found).some(({ copies }) => copies);
+  const startsAgain = found < 0 || steps.slice(found).some((one) => commandOf(one)?.file?.isCopy);
   const withoutTemplate = withoutFields(recorded, changeState.write({ copySource: null }));
   const { skippedSteps, unchangedSteps } = changeState.read(recorded);
   const [at, saved] = startsAgain ? [0, withoutTemplate] : [found, recorded];

@@ -1,6 +1,6 @@
 import type { Millis } from '../../base/time.ts';
 import { changeState } from '../saved-state.ts';
-import { type Step, stepHosts } from '../steps/step.ts';
+import { commandOf, type Step, stepHosts } from '../steps/step.ts';
 import type { Run, RunJournalEntry, StepPhase } from './run.ts';
 import {
   allSteps,
@@ -37,7 +37,9 @@ const givenUpEntries = ({ sent, phases, at }: Run, { id: step }: Step): readonly
  * kept throughout, so that nobody else meets the broken cluster.
  */
 export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
-  const restarted = allSteps(run).flatMap((one) => (one.weave && run.sent.has(one.id) ? stepHosts(one) : []));
+  const restarted = allSteps(run).flatMap((one) =>
+    commandOf(one)?.weave && run.sent.has(one.id) ? stepHosts(one) : [],
+  );
   const saved = {
     ...run.saved,
     ...changeState.write({ rollingBack: true, restartedPeers: [...new Set(restarted)] }),

@@ -4,7 +4,7 @@ import type { CheckContext, CheckRecord } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { hostsToRead } from '../steps/reads.ts';
-import { optionalReason, type Step } from '../steps/step.ts';
+import { optionalReason, type Step, trafficOf } from '../steps/step.ts';
 import type { Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 
 /** The result of a transition: the next state of the run, and the effects to perform. */
@@ -27,11 +27,11 @@ export const readIntervals = {
 
 /** Pairs the state of a run with the effects to perform. */
 export const withEffects = (run: Run, ...effects: readonly RunEffect[]): RunUpdate => [run, effects];
-/** Returns the effect that reads the hosts that the step's checks need, and `more`, and runs its traffic test. */
+/** Returns the effect that reads the hosts that the step needs, and `more`, and runs its traffic test. */
 export const readHostsEffect = (step: Step, more: readonly HostAddress[] = []): RunEffect => ({
   kind: 'inspect',
   hosts: [...hostsToRead(step), ...more],
-  ...(step.traffic && { testsFor: step }),
+  ...(trafficOf(step) && { testsFor: step }),
 });
 /** Returns the effect that writes an entry to the journal. */
 export const journalEffect = (entry: RunJournalEntry): RunEffect => ({ kind: 'journal', entry });
@@ -50,7 +50,7 @@ export const currentStep = (run: Run): Step | undefined => allSteps(run)[run.at]
 
 /** Whether all hosts of the step were read, and its traffic was tested, at or after `since`. A failed reading counts. */
 export const areHostsReadSince = (step: Step, { readings, traffic }: CheckContext, since: Millis): boolean =>
-  (step.traffic === undefined || (traffic?.step === step.id && traffic.at >= since)) &&
+  (trafficOf(step) === undefined || (traffic?.step === step.id && traffic.at >= since)) &&
   hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
 
 /**
@@ -99,7 +99,7 @@ export const renewReadingsEffects = (
     (host) => now - Math.max(readings.get(host)?.at ?? since, since) >= every,
   );
   const testedAt = Math.max(traffic ? traffic.at + traffic.test.tookMs : since, since);
-  const needsTest = step.traffic !== undefined && now - testedAt >= every;
+  const needsTest = trafficOf(step) !== undefined && now - testedAt >= every;
   return hosts.length > 0 || needsTest
     ? [{ kind: 'inspect', hosts, ...(needsTest && { testsFor: step }), renews: true }]
     : [];
@@ -237,26 +237,24 @@ export const hasChangedNothing = (run: Run): boolean =>
     );
   });
 
-/**
- * Whether the run can stop at its current step with nothing half done: the step's `safeToAbandon` is `always`, or is
- * `before` and its command was not sent yet.
- */
+/** Whether the run can stop at its current step with nothing half done: always, or since its command was not sent yet. */
 export const isSafeToAbandon = (run: Run): boolean => {
   const step = currentStep(run);
   return (
-    step?.safeToAbandon === 'always' ||
-    (step?.safeToAbandon === 'before' && !run.sent.has(step.id) && run.phases[run.at]?.phase !== 'running')
+    step?.abandon?.safe === 'always' ||
+    (step?.abandon?.safe === 'before' && !run.sent.has(step.id) && run.phases[run.at]?.phase !== 'running')
   );
 };
 
 /**
- * Whether the operator may end the run in order to roll back an upgrade: the step has `rollsBack`, the lock is held, and
- * no command is running. At a step that is `safeToAbandon: 'before'`, its command must have been sent.
+ * Whether the operator may end the run in order to roll back an upgrade: the step allows it, the lock is held, and no
+ * command is running. At a step that is safe to abandon `before` its command, that must have been sent.
  */
 export const canRollBack = (run: Run): boolean => {
   const step = currentStep(run);
-  if (!step?.rollsBack || run.lock.kind !== 'held' || run.phases[run.at]?.phase === 'running') return false;
-  return step.safeToAbandon !== 'before' || run.sent.has(step.id);
+  if (!step?.abandon?.rollsBack || run.lock.kind !== 'held' || run.phases[run.at]?.phase === 'running')
+    return false;
+  return step.abandon.safe !== 'before' || run.sent.has(step.id);
 };
 
 /** Whether a pause leaves nothing half done. Then the lock is released, and there is nothing to resume. */

@@ -6,7 +6,8 @@ import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { CheckContext, CheckRecord } from '../checks/check.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
-import type { HostCommand, Step } from '../steps/step.ts';
+import type { HostCommand } from '../steps/action.ts';
+import type { Step } from '../steps/step.ts';
 
 /** A phase with the time at which the step entered it, and the latest check results. */
 type CheckedPhase<Name> = {

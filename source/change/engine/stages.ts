@@ -1,7 +1,7 @@
 import { formatDuration } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
-import { isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
+import { commandOf, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
 import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-steps.ts';
 
@@ -74,18 +74,19 @@ const stepsWithWork = ({ procedure, phases, saved, context }: Run): readonly Ste
   const changed = new Set<HostAddress>();
   return procedure.steps(saved).filter((step, index) => {
     const phase = phases[index] ?? { phase: 'waiting' };
+    const action = commandOf(step);
     const isOpen = phase.phase === 'waiting' || phase.phase === 'checking';
     const isIdle =
       (phase.phase === 'done' && phase.already) ||
       ((isOpen || phase.phase === 'skipped') && step.autoSkipReason?.(saved) != null) ||
       (isOpen &&
         step.on !== null &&
-        (step.isRare || !changed.has(step.on)) &&
+        (action?.isRare || !changed.has(step.on)) &&
         context !== null &&
         isAlreadyDone(step, context));
     if (isIdle) return false;
     // A new file or image changes nothing that runs.
-    if (step.on !== null && step.file === undefined && step.safeToAbandon !== 'always') changed.add(step.on);
+    if (step.on !== null && !action?.file && step.abandon?.safe !== 'always') changed.add(step.on);
     return true;
   });
 };

@@ -50,11 +50,11 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   if (phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId) return withEffects(run);
   if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > maxContextAge)
     return withEffects(run);
-  if (step.confirm.kind === 'type' && event.typed !== step.confirm.word) return withEffects(run);
+  if (step.confirmWord !== undefined && event.typed !== step.confirmWord) return withEffects(run);
   const old = renewReadingsEffects(step, { ...run.context, now }, phase.since, maxReadingAge);
   if (old.length > 0) return [run, old];
   const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
-  const confirmedGroup = (event.group || event.rest) && step.confirm.kind === 'key' ? shown : null;
+  const confirmedGroup = (event.group || event.rest) && step.confirmWord === undefined ? shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
   return executeStep({ ...run, confirmedGroup }, step, now, phase, confirmed);
 };

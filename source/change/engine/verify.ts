@@ -5,7 +5,7 @@ import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
-import { receivingHosts, type Step } from '../steps/step.ts';
+import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
 import { skipStep } from './evaluate-step.ts';
 import type { EventOf, PhaseOf, Run } from './run.ts';
 import {
@@ -47,12 +47,11 @@ const describeFenceRefusal = (outcome: Outcome, on: string): string =>
 
 /** Returns why the command certainly changed nothing, or null if it ran or may have run. */
 const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | null): string | null => {
-  const { action } = step;
   if (outcome.kind === 'unsent') return `It was not sent: ${outcome.why.text}`;
   if (outcome.kind !== 'exited') return null;
   if (outcome.code === EXIT_FENCED)
     return describeFenceRefusal(outcome, receivingHosts(step, context)[0] ?? '');
-  return action.kind === 'command' && action.unchanged?.includes(outcome.code)
+  return commandOf(step)?.unchanged?.includes(outcome.code)
     ? lastErrorLine(outcome) || `It refused with exit code ${outcome.code}.`
     : null;
 };
@@ -84,13 +83,11 @@ const applyOutcome = (before: Run, step: Step, outcome: Outcome, began: Millis, 
   }
   const run = { ...before, sent: new Set(before.sent).add(step.id) };
   if (outcome.kind === 'lost') return markStepUncertain(run, step, now, { why: outcome.why.text });
-  const skipsAt =
-    step.action.kind === 'command' && run.lock.kind === 'held' ? step.action.skipsAt : undefined;
+  const skipsAt = run.lock.kind === 'held' ? commandOf(step)?.fallback?.code : undefined;
   if (outcome.kind === 'exited' && outcome.code === skipsAt && run.context !== null)
     return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed', true);
   const isClean = succeeded(outcome);
-  const nothing =
-    isClean && step.action.kind === 'command' ? step.action.didNothing?.(outcome.stdout) : undefined;
+  const nothing = isClean ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
   if (nothing) return markStepFailed(run, step, now, { why: nothing, changed: 'maybe' });
   return withEffects(
     withPhase(
@@ -119,7 +116,7 @@ const describeHowStepRan = (outcome: Outcome | null, { action }: Step): string =
 const errorTimeout = 20_000;
 
 /** Returns how long to wait for the step's postconditions after this outcome. */
-const verifyTimeout = ({ timeout }: Step, outcome: Outcome | null): Millis =>
+const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Millis =>
   outcome === null || succeeded(outcome) || timeout !== Number.POSITIVE_INFINITY ? timeout : errorTimeout;
 
 /**
@@ -137,7 +134,7 @@ export const verifyStep = (
 ): RunUpdate => {
   const { now } = context;
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying);
-  const isLate = now - phase.since > verifyTimeout(step, phase.outcome) + step.stableFor;
+  const isLate = now - phase.since > verifyTimeout(step, phase.outcome) + step.wait.stableFor;
   // If only the operator's confirmation shows the result, there is nothing to wait for.
   const isRead =
     (step.action.kind === 'human' && step.postconditions.length === 0) ||
@@ -148,11 +145,11 @@ export const verifyStep = (
   const before = gap > maxContextAge ? null : phase.heldSince;
   const heldSince = isRead && allPass(checks) ? (before ?? now) : null;
   if (heldSince !== null) {
-    return now - heldSince >= step.stableFor && run.lock.kind === 'held'
+    return now - heldSince >= step.wait.stableFor && run.lock.kind === 'held'
       ? markStepVerified(run, step, context, false, checks)
       : [withPhase(run, { ...phase, checks, heldSince }), readEffects];
   }
-  const failFastReason = step.failFastReason?.(context, phase.since);
+  const failFastReason = step.wait.failFastReason?.(context, phase.since);
   if (failFastReason)
     return markStepFailed(run, step, now, { why: failFastReason, checks, changed: 'maybe' });
   if (!isLate) return [withPhase(run, { ...phase, checks, heldSince }), readEffects];

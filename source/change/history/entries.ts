@@ -47,7 +47,7 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
     };
   if (ended?.how === 'lost-lock') return { handover: buildHandover(run, log) };
   const remember =
-    (context && !hasChangedNothing(run) && currentStep(run)?.continues?.(context)) || undefined;
+    (context && !hasChangedNothing(run) && currentStep(run)?.wait.progress?.(context).stillRuns) || undefined;
   return needsNoResume(run)
     ? { released: true, remember }
     : { handover: buildHandover(run, log), resume, remember };

@@ -6,8 +6,7 @@ import { hostNamePairs, replaceAddresses } from '../describe/titles.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
-import type { Step } from '../steps/step.ts';
-import { FINAL_CHECK_ID } from '../steps/step.ts';
+import { FINAL_CHECK_ID, type Step, trafficOf } from '../steps/step.ts';
 import { loggedAcceptances, loggedOperators } from './record.ts';
 
 type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
@@ -26,7 +25,7 @@ export const summarizeProgress = (run: Run): Progress => {
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
   // The traffic tests in between are no work that somebody could take over.
   const stages = buildStages(run).filter(
-    ({ steps: [first] }) => !first?.traffic || first.id === FINAL_CHECK_ID,
+    ({ steps: [first] }) => !first || !trafficOf(first) || first.id === FINAL_CHECK_ID,
   );
   const names = hostNamePairs(run);
   const titles = (state: keyof Progress) =>

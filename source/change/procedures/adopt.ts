@@ -1,6 +1,4 @@
-import { ADMIN_UNIT_DIR } from '../../cluster/host-layout.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { fileUnchangedCodes } from '../../remote/edit-file.ts';
 import { unitTakeOver } from '../../remote/take-over.ts';
 import { unitName } from '../../remote/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../remote/weave.ts';
@@ -35,9 +33,9 @@ import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
+import { commandAction } from '../steps/action.ts';
 import { environmentFileEdit } from '../steps/files.ts';
 import {
-  commandAction,
   finalCheck,
   hostAddresses,
   nothingToUndo,
@@ -45,6 +43,7 @@ import {
   preCheck,
   type Step,
   step,
+  waitUpTo,
 } from '../steps/step.ts';
 import { undoByCommands } from '../steps/undo.ts';
 import { unitFileEdit } from '../steps/unit.ts';
@@ -72,7 +71,7 @@ const adoptStepFields = (
 /** Returns the step that writes the environment file with the complete peer list. */
 const listFileStep = (adopted: AdoptedHost): Step => {
   const { run, host, adoptionIn } = adopted;
-  const { written, command, ...edit } = environmentFileEdit(run, host.address, {
+  const { written, action, undo } = environmentFileEdit(run, host, {
     text: (context) => automaticAdoption(adoptionIn(context))?.environment ?? null,
     isPrivate: (file, context) => exposesSecret(file, lookUpHost(context, host.address).facts?.file),
     like: (context) => {
@@ -83,13 +82,12 @@ const listFileStep = (adopted: AdoptedHost): Step => {
   return step({
     ...adoptStepFields('file', adopted, (who) => `Write the list of peers on ${who}`),
     why: 'Nothing restarts. Weave reads the file at its next start.',
-    file: host.environmentFile,
-    ...edit,
+    undo,
     preconditions: [
       ...canRunAsRoot(host.address),
       canWriteCopiedFile(null, host.address, host.environmentFile),
     ],
-    action: commandAction(command, fileUnchangedCodes),
+    action,
     postconditions: [fileWritten(host.address, host.environmentFile, written)],
   });
 };
@@ -98,7 +96,7 @@ const listFileStep = (adopted: AdoptedHost): Step => {
 const writeUnitStep = (adopted: AdoptedHost): Step => {
   const { run, host, adoptionIn } = adopted;
   const id = host.address;
-  const edit = unitFileEdit(run, host, (context) => {
+  const { diff, ...edit } = unitFileEdit(run, host, { path: host.layout?.listIn }, (context) => {
     const [adoption, own] = [automaticAdoption(adoptionIn(context)), lookUpHost(context, id).facts?.unitFile];
     return (
       adoption && {
@@ -110,11 +108,10 @@ const writeUnitStep = (adopted: AdoptedHost): Step => {
   return step({
     ...adoptStepFields('unit', adopted, (who) => `Write the unit on ${who}`),
     why: 'It launches weave with the list from that file. Nothing restarts.',
-    file: host.layout?.listIn ?? `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...edit,
     preconditions: canRunAsRoot(id),
     postconditions: [
-      unitWritten(id, edit.diff),
+      unitWritten(id, diff),
       predictable(peersComeFromFile([id], { isComplete: false })),
       unitReadsPeerList(id),
       fileListsPeers(id, (context) => adoptedPeerList(context, id)),
@@ -140,7 +137,7 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
       return need && unitTakeOver(host, need);
     }),
     postconditions: [unitManagesWeave(id, adoptionIn)],
-    stableFor: 2_000,
+    wait: waitUpTo(20_000, { stableFor: 2_000 }),
     undo: (context) => {
       const { unit, container } = lookUpHost(context, id);
       const commands = [

@@ -3,7 +3,7 @@ import { possibleInitialEntries } from '../../cluster/members/list-entries.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { unitName } from '../../remote/unit.ts';
+import { unitEnableNow, unitName } from '../../remote/unit.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import {
   enoughPeersForQuorum,
@@ -56,6 +56,7 @@ import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
+import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep } from '../steps/files.ts';
 import { primeStep } from '../steps/prime.ts';
 import { startWeaveFields } from '../steps/restart.ts';
@@ -196,7 +197,7 @@ const firstStartStep = (
     ...startWeaveFields(host),
     id: `start:${id}`,
     // No link is certain before all hosts run, so only the final check tests traffic.
-    weave: undefined,
+    action: commandAction(() => unitEnableNow(host)),
     why: 'It connects to the others. Nobody has addresses before the prime.',
     group: { id: 'starts', title: (hosts) => `Start weave on ${hosts} hosts` },
     ...skipIfUnreachable(id, ids, away),

@@ -27,7 +27,7 @@ import { type Checklist, defineProcedure, type ProcedureInput } from '../procedu
 import { changeState } from '../saved-state.ts';
 import { completePeerListStep } from '../steps/correct-peer-lists.ts';
 import { joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
-import { joinChecks, stopStep } from '../steps/restart.ts';
+import { joinChecks, startWeaveFields, stopStep } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, perPeerFields, preCheck, requireHost } from '../steps/step.ts';
 import { type HealParams, healParams } from './params/heal.ts';
 
@@ -89,7 +89,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
         title: `Confirm the reset of ${names}`,
         why: 'The next steps stop weave there, delete its data, and start it again.',
         preconditions: keptIsSound,
-        confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? reset[0] ?? '' },
+        confirmWord: changeState.read(saved).confirmWord ?? reset[0] ?? '',
         action: {
           kind: 'human',
           instruction: `Check that you can do without the containers on ${names}. They lose their weave addresses for good.`,
@@ -132,7 +132,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
             why: 'It joins the kept side, and gets the address data from there.',
             preconditions: [...keptIsSound, oldDataGone(reset.slice(at), split), ...canJoin(peer)],
             // The final check tests the traffic and lists the containers of the whole side at once.
-            weave: undefined,
+            action: { ...startWeaveFields(peer).action, weave: undefined },
           },
         ),
       ),

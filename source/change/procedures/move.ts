@@ -21,16 +21,9 @@ import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { reachesRunningPeers } from '../checks/network/network.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
+import { commandAction } from '../steps/action.ts';
 import { replaceInPeerListStep, skipIfAbsent } from '../steps/correct-peer-lists.ts';
-import {
-  commandAction,
-  finalCheck,
-  hostAddresses,
-  preCheck,
-  requireHost,
-  type Step,
-  step,
-} from '../steps/step.ts';
+import { finalCheck, hostAddresses, preCheck, requireHost, type Step, step } from '../steps/step.ts';
 import { type MoveParams, moveParams } from './params/move.ts';
 
 /** Returns the steps that make a running weave dial the new address instead of the old one. All are confirmed together. */

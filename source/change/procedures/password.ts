@@ -90,7 +90,7 @@ const buildChecklist = (
         group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers` },
         edit: (context) => (wanted(context) === undefined ? null : assignPassword(wanted(context) ?? null)),
         ...(password && {
-          reads: password.secret ? [] : readsOn([first], 'backups'),
+          editReads: password.secret ? [] : readsOn([first], 'backups'),
           isPrivate: (text, context) =>
             parseEnvironmentFile(text).entries.some(({ value }) => value === wanted(context)?.reveal()),
           preconditions: [warnOfSubstitute(password, hasArrived)],

@@ -45,11 +45,11 @@ import { dockerCompatible, willStart, willStillStart } from '../checks/service/s
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState } from '../saved-state.ts';
+import { commandAction } from '../steps/action.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
 import { joinChecks, stopStep } from '../steps/restart.ts';
 import {
-  commandAction,
   finalCheck,
   hostAddresses,
   nothingToUndo,
@@ -132,7 +132,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           weaveStillStopped(target),
           ...(member ? [] : [unitDisabled(id)]),
         ],
-        confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },
+        confirmWord: changeState.read(saved).confirmWord ?? id,
       }),
       member
         ? joinAfterWipeStep(restart, {
@@ -172,11 +172,14 @@ const removeTombstonesStep = (peer: HostConfig, id: HostAddress): Step => {
     why: 'Its stale data is gone, so nobody needs a warning any more.',
     optional: `a peer with the mark keeps warning of ${id}`,
     preconditions: [...canRunAsRoot(on), lockHeldOn(on)],
-    action: commandAction((context) => {
-      const noted = [hostState.read(context.saved, id).peerName ?? ''].filter(isPeerName);
-      const names = [...new Set([...tombstonedNames(context, on, id), ...noted])];
-      return names.length === 0 ? null : removeTombstones(peer, names);
-    }, tombstonesUnchangedCodes),
+    action: commandAction(
+      (context) => {
+        const noted = [hostState.read(context.saved, id).peerName ?? ''].filter(isPeerName);
+        const names = [...new Set([...tombstonedNames(context, on, id), ...noted])];
+        return names.length === 0 ? null : removeTombstones(peer, names);
+      },
+      { unchanged: tombstonesUnchangedCodes },
+    ),
     postconditions: [hasNoTombstone(on, id)],
     undo: nothingToUndo('the mark is only a warning'),
   });

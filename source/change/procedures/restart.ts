@@ -77,11 +77,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         ...captureVersions(context, [id]),
       }),
     }),
-    ...restartSteps(restart, saved, {
-      preconditions: [...present, connected, agree],
-      pauseForReboot,
-      changeTitleIfIdle: `Start ${id}`,
-    }),
+    ...restartSteps(restart, saved, { preconditions: [...present, connected, agree], pauseForReboot }),
     finalCheck({
       preconditions: [
         unitRuns(id, { atBoot: false }),
@@ -98,6 +94,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
   ];
   return {
     title: `Restart ${id}`,
+    titleWithout: { step: 'stop', title: `Start ${id}` },
     choice: maintenanceChoice(pauseForReboot),
     undo: nothingToUndo(),
     steps,

@@ -26,7 +26,7 @@ import {
   settingsRollbackSteps,
   undoByRollback,
 } from '../steps/settings-rollback.ts';
-import { finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
+import { commandOf, finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
 import { type SettingsChange, setParams } from './params/set.ts';
 
 /** The hosts that ran with the new values at the pre-check, and the MTU that most bridges had then. */
@@ -86,7 +86,7 @@ const buildChecklist = ({
         autoSkipReason: (saved: SavedState) => unlessSettled([id])(saved),
         postconditions: [
           ...one.postconditions,
-          ...(one.weave === 'starts' ? [valuesInUse([id], values)] : []),
+          ...(commandOf(one)?.weave === 'starts' ? [valuesInUse([id], values)] : []),
         ],
       })),
     ];

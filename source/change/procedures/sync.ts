@@ -21,16 +21,9 @@ import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
+import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps/files.ts';
-import {
-  commandAction,
-  finalCheck,
-  hostAddresses,
-  perPeerFields,
-  preCheck,
-  type Step,
-  step,
-} from '../steps/step.ts';
+import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
 import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
 
@@ -128,8 +121,9 @@ const enableUnitStep = (host: HostConfig, saved: SavedState): Step => {
     why: 'Otherwise weave stays down after a reboot. Nothing starts now.',
     optional: skipNote(host, saved),
     preconditions: [...canRunAsRoot(id), unitCanBeEnabled(id), unitReadsPeerList(id)],
-    action: commandAction(() => unitEnable(host)),
-    predict: (facts) => withUnitState(facts, { enabled: 'enabled' }),
+    action: commandAction(() => unitEnable(host), {
+      predict: (facts) => withUnitState(facts, { enabled: 'enabled' }),
+    }),
     postconditions: [enabledAtBoot(id, { enabling: true })],
     undo: undoByCommands(id, `systemctl disable ${unitName(host.unit)}`),
   });

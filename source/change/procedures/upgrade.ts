@@ -40,6 +40,7 @@ import {
 import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
+import { commandAction } from '../steps/action.ts';
 import {
   comeBackChecks,
   type Restart,
@@ -49,15 +50,7 @@ import {
   stopStep,
   strictHealthChecks,
 } from '../steps/restart.ts';
-import {
-  commandAction,
-  finalCheck,
-  hostAddresses,
-  nothingToUndo,
-  preCheck,
-  type Step,
-  step,
-} from '../steps/step.ts';
+import { finalCheck, hostAddresses, nothingToUndo, preCheck, type Step, step } from '../steps/step.ts';
 import { distributeReleaseSteps } from '../steps/upgrade-supply.ts';
 import type { UpgradeTarget } from './params/upgrade.ts';
 import { rollbackParams, upgradeParams } from './params/upgrade.ts';
@@ -105,7 +98,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
   const id = peer.address;
   const isBack = target.place === 'old';
   const stop = stopStep(turn, {
-    safeToAbandon: 'before',
+    abandon: { safe: 'before' },
     preconditions: [
       ...(isDown
         ? strictHealthChecks(others)
@@ -129,7 +122,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
     preconditions: [weaveStillStopped(peer), targetScriptPresent([id], target), lockHeldOn(id)],
     action: commandAction(
       (context) => swapScript(peer, target.place, targetReleaseOnHost(context, id, target).digest),
-      [EXIT_HOST_UNCHANGED],
+      { unchanged: [EXIT_HOST_UNCHANGED] },
     ),
     postconditions: [
       targetScriptInstalled(id, target),
@@ -146,7 +139,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
     ...one,
     group: restartGroup(turn, `${isBack ? 'Roll back' : 'Upgrade'} ${id} to ${target.version}`),
     undo: `weave-console upgrade${isBack ? '' : ' --back'}.`,
-    rollsBack: !isBack,
+    abandon: { ...one.abandon, rollsBack: !isBack },
   }));
 };
 
@@ -157,8 +150,7 @@ const trialStep = (id: HostAddress, { version }: TargetRelease): Step =>
     title: `Judge the trial on ${id}`,
     why: 'Take as long as you need. A pause frees the lock, and U continues the upgrade.',
     on: id,
-    safeToAbandon: 'always',
-    rollsBack: true,
+    abandon: { safe: 'always', rollsBack: true },
     autoSkipReason: (saved) =>
       upgradeState.read(saved).wasTried ? `several peers run ${version} already` : null,
     action: {
@@ -245,7 +237,7 @@ const checklistBuilder =
         ...(index === 0 && turns.length > 1 && place === 'new' ? [trialStep(turn.peer.address, target)] : []),
       ]),
       finalCheck({
-        safeToAbandon: 'always',
+        abandon: { safe: 'always' },
         preconditions: [
           ...strictHealthChecks(upAfter(turns.length)),
           ...changed.flatMap((id) => [runsVersion(id, target), addressesRestored(id, { exactly: true })]),

@@ -3,14 +3,13 @@ import { listEntryFor } from '../../cluster/members/list-entries.ts';
 import { hostPart, portSuffix } from '../../host/address.ts';
 import { withPeerList } from '../../host/files/environment-edit.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
-import { fileUnchangedCodes } from '../../remote/edit-file.ts';
 import { type CheckContext, predictable } from '../checks/check.ts';
 import { hostCheck, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { hostPeerList, peerListEditable } from '../checks/membership/peer-lists.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { environmentFileEdit } from './files.ts';
-import { commandAction, perPeerFields, type Step, step } from './step.ts';
+import { perPeerFields, type Step, step } from './step.ts';
 
 /** Returns the entries that a list should have. A list that is correct must come back unchanged. */
 type Correction = (context: CheckContext, list: readonly string[]) => readonly string[];
@@ -29,7 +28,7 @@ const correctPeerListStep = (
   given: Partial<Step>,
 ): Step => {
   const on = peer.address;
-  const { command, diff, predict, undo } = environmentFileEdit(run, on, {
+  const { action, undo } = environmentFileEdit(run, peer, {
     text: (context) => {
       const file = lookUpHost(context, on).facts?.file;
       const text = file?.content?.reveal();
@@ -48,11 +47,8 @@ const correctPeerListStep = (
   return step({
     ...perPeerFields('list', on, (who) => `Correct PEERS on ${who}`),
     why: 'Nothing restarts. Weave reads the file at its next start.',
-    file: peer.environmentFile,
-    diff,
-    predict,
     preconditions: [...canRunAsRoot(on), peerListEditable(on)],
-    action: commandAction(command, fileUnchangedCodes),
+    action,
     postconditions: [predictable(isCorrect)],
     undo,
     ...given,

@@ -1,15 +1,14 @@
 import { findFile } from '../../cluster/host-layout.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { type Assignments, restoreBackup, type SettingsEdit } from '../../host/startup/settings-edit.ts';
-import { fileUnchangedCodes } from '../../remote/edit-file.ts';
-import { type Check, type CheckContext, readsHosts, readsOn, withReads } from '../checks/check.ts';
+import { type Check, type CheckContext, readsOn, withReads } from '../checks/check.ts';
 import { fileWritten } from '../checks/config/copied-files.ts';
 import { acceptedAbsentPeers, hostCheck, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { whyNotEditable } from '../checks/membership/peer-lists.ts';
 import { changeState } from '../saved-state.ts';
 import { environmentFileEdit } from './files.ts';
-import { commandAction, hostAddresses, type Step, step } from './step.ts';
+import { hostAddresses, type Step, step } from './step.ts';
 
 /** How the environment files of a host are edited, and any fields of the steps that replace the defaults. */
 type EditOptions = Partial<Step> & {
@@ -22,15 +21,15 @@ type EditOptions = Partial<Step> & {
   readonly isPrivate?: (text: string, context: CheckContext) => boolean;
   /** The values of the edit that are no secret, which the diff shows. */
   readonly typed?: Assignments;
-  /** What must be read for the edit, besides the usual facts of the host. */
-  readonly reads?: Check['reads'];
+  /** What must be read for the edit, besides the usual facts of the host. Its postcondition needs that before the step's turn. */
+  readonly editReads?: Check['reads'];
 };
 
 /** Returns one step for each environment file of a peer. Those whose file stays as it is have nothing to do. */
 export const editSettingsSteps = (
   run: string,
   peer: HostConfig,
-  { name, edit, isPrivate, typed, reads = [], preconditions = [], ...given }: EditOptions,
+  { name, edit, isPrivate, typed, editReads = [], preconditions = [], ...given }: EditOptions,
 ): readonly Step[] =>
   [peer.environmentFile, ...(peer.layout?.environmentFiles ?? [])].map((path, index) => {
     const id = peer.address;
@@ -40,7 +39,7 @@ export const editSettingsSteps = (
       return (facts && file && edit(context)?.(facts, file)) ?? null;
     };
     const mustBePrivate = (context: CheckContext) => isPrivate?.(text(context) ?? '', context) === true;
-    const { written, command, ...effects } = environmentFileEdit(run, id, {
+    const { written, action, undo } = environmentFileEdit(run, peer, {
       path,
       text,
       typed,
@@ -59,11 +58,10 @@ export const editSettingsSteps = (
       id: `${name}${index === 0 ? '' : `-${index + 1}`}:${id}`,
       why: 'Weave reads the file at its next start.',
       on: id,
-      file: path,
-      ...effects,
+      undo,
       preconditions: [...canRunAsRoot(id), isEditable, ...preconditions],
-      action: commandAction(command, fileUnchangedCodes),
-      postconditions: [withReads(reads, fileWritten(id, path, written)), ...(isPrivate ? [hasMode] : [])],
+      action,
+      postconditions: [withReads(editReads, fileWritten(id, path, written)), ...(isPrivate ? [hasMode] : [])],
       ...given,
     });
   });
@@ -80,7 +78,7 @@ export const restoreSettingsSteps = (
         name: 'restore',
         title: `Restore the old file on ${peer.address}`,
         edit: () => restoreBackup(run),
-        reads: readsOn([peer.address], 'backups'),
+        editReads: readsOn([peer.address], 'backups'),
         optional: (context) => awayReason(context, peer.address, run),
         saveState: (context) =>
           awayReason(context, peer.address, run) === null
@@ -90,14 +88,7 @@ export const restoreSettingsSteps = (
       }),
     )
     // One question covers all hosts, so the first step reads them all.
-    .map((one, at) =>
-      at > 0
-        ? one
-        : {
-            ...one,
-            preconditions: one.preconditions.map((check) => readsHosts(hostAddresses(members), check)),
-          },
-    );
+    .map((one, at) => (at > 0 ? one : { ...one, reads: readsOn(hostAddresses(members)) }));
 
 const awayReason = (context: CheckContext, id: HostAddress, run: string): string | null =>
   lookUpHost(context, id).problem === null

@@ -26,7 +26,8 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { fileRetired } from '../checks/membership/peer-lists.ts';
 import type { TargetedInput } from '../procedure.ts';
-import { commandAction, type Step, step } from './step.ts';
+import { type CommandAction, commandAction } from './action.ts';
+import { type Step, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';
 
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
@@ -42,6 +43,8 @@ const showIfTyped = (part: FilePart, typed: Assignments): FilePart => {
 type FileEditOptions = {
   /** The path of the file. The default is the file with the peer list. */
   readonly path?: string;
+  /** Whether the text comes from another host. */
+  readonly isCopy?: boolean;
   /** Returns the new text of the file, or null if it is not known. */
   readonly text: (context: CheckContext) => string | null;
   /** Returns whether the file gets mode 600 even if it exists with another, because a secret is written into it. */
@@ -53,13 +56,13 @@ type FileEditOptions = {
 };
 
 /**
- * Returns the parts of a step that writes an environment file on the host `id`: `command`, `diff`, `predict`, `undo`, and
- * `written` (the new file). All come from the same bytes. `run` is the id of the run, which names the backup.
+ * Returns the `action` and `undo` of a step that writes an environment file on a host, and the new file as `written`. All
+ * come from the same bytes. `run` is the id of the run, which names the backup.
  */
 export const environmentFileEdit = (
   run: string,
-  id: HostAddress,
-  { path, text: buildText, like, isPrivate, typed }: FileEditOptions,
+  { address: id, environmentFile }: HostConfig,
+  { path, text: buildText, like, isPrivate, typed, isCopy }: FileEditOptions,
 ) => {
   const currentFile = (context: CheckContext) => {
     const { facts } = lookUpHost(context, id);
@@ -96,7 +99,7 @@ export const environmentFileEdit = (
       isPrivate?.(newFile, context) ? 'private' : mode,
     );
   };
-  const predict: Step['predict'] = (facts, context) => {
+  const predict: CommandAction['predict'] = (facts, context) => {
     const [newFile, own] = [written(context), currentFile(context)];
     return newFile && own ? withEnvironmentFile(facts, own.name, newFile.text.reveal()) : null;
   };
@@ -109,7 +112,14 @@ export const environmentFileEdit = (
       ...(own?.state === 'missing' ? [deleteFileCommand(name)] : restoreFileCommands(name, run)),
     );
   };
-  return { written, command, predict, undo, diff: (context: CheckContext) => written(context)?.diff ?? null };
+  const diff = (context: CheckContext) => written(context)?.diff ?? null;
+  const file = { path: path ?? environmentFile, diff, isCopy };
+  return {
+    written,
+    diff,
+    undo,
+    action: commandAction(command, { unchanged: fileUnchangedCodes, file, predict }),
+  };
 };
 
 /** What to copy, and any fields of the step that replace the defaults. */
@@ -134,8 +144,9 @@ export const copyEnvironmentFileStep = (
   const currentCopy = memoize((context: CheckContext) =>
     from ? prepareConfigCopy(context, from, host) : null,
   );
-  const { written, command, diff, predict, undo } = environmentFileEdit(run, id, {
+  const { written, diff, action, undo } = environmentFileEdit(run, host, {
     path,
+    isCopy: true,
     text: (context) => {
       const copy = currentCopy(context);
       const text =
@@ -160,10 +171,6 @@ export const copyEnvironmentFileStep = (
     title: `Write PEERS on ${id}`,
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on: id,
-    file: path,
-    diff,
-    predict,
-    copies: true,
     preconditions: [
       ...canRunAsRoot(id),
       canWriteCopiedFile(from, id, path),
@@ -173,7 +180,7 @@ export const copyEnvironmentFileStep = (
         warnOfHiddenContent(source, diff),
       ]),
     ],
-    action: commandAction(command, fileUnchangedCodes),
+    action,
     postconditions: [fileWritten(id, path, written)],
     undo,
     ...given,
@@ -208,16 +215,20 @@ export const retireEnvironmentFileStep = ({
     title: `Rename the config file on ${id}`,
     why: 'With the old PEERS, a start by hand would bring the host back.',
     on: id,
-    file: target.environmentFile,
     optional: 'only if the host will be deleted or reinstalled',
     preconditions: canRunAsRoot(id),
-    action: commandAction((context) => {
-      const file = currentFile(context);
-      return file?.digest ? retireEnvironmentFile({ environmentFile: file.name }, file.digest, run) : null;
-    }, fileUnchangedCodes),
-    predict: (facts, context) => {
-      const file = currentFile(context);
-      return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
+    action: {
+      kind: 'command',
+      command: (context) => {
+        const file = currentFile(context);
+        return file?.digest ? retireEnvironmentFile({ environmentFile: file.name }, file.digest, run) : null;
+      },
+      unchanged: fileUnchangedCodes,
+      file: { path: target.environmentFile },
+      predict: (facts, context) => {
+        const file = currentFile(context);
+        return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
+      },
     },
     postconditions: [fileRetired(id, target.environmentFile)],
     undo: (context) =>

@@ -11,8 +11,9 @@ import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from
 import { unitDisabled, warnIfNoUnit } from '../checks/service/service.ts';
 import { dockerCompatible } from '../checks/service/start.ts';
 import { changeState, removalState, type SavedState } from '../saved-state.ts';
+import { commandAction } from './action.ts';
 import { captureConnectTargets } from './peer-lists.ts';
-import { cannotUndo, commandAction, type Step, step } from './step.ts';
+import { cannotUndo, type Step, step, waitUpTo } from './step.ts';
 import { disableUnitStep } from './unit.ts';
 
 /** Returns the parts of a change in which a running peer hands its addresses over to the peers `ids`, and leaves. */
@@ -60,11 +61,10 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
           unitDisabled(id),
           warnIfNoUnit(id),
         ],
-        action: commandAction(() => weaveReset(peer), [EXIT_WOULD_RESTART]),
+        action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART] }),
         postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
-        timeout: 60_000,
-        stableFor: 30_000,
-        confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },
+        wait: waitUpTo(60_000, { stableFor: 30_000 }),
+        confirmWord: changeState.read(saved).confirmWord ?? id,
         undo: cannotUndo('To have the peer back, add it again.'),
       }),
     ],

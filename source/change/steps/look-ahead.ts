@@ -12,7 +12,7 @@ import {
 } from '../checks/check.ts';
 import { acceptedAbsentPeers, lookUpHost } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
-import { isAlreadyDone, type Step } from './step.ts';
+import { commandOf, isAlreadyDone, type Step } from './step.ts';
 
 // Tries a change on predicted facts before its first command, so that a foreseeable failure doesn't stop it halfway.
 
@@ -83,7 +83,7 @@ const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): F
   let context = start;
   for (const batch of splitIntoBatches(steps)) {
     const ready = batch.filter((step) => {
-      if (!isOpen(step) || (step.predict && isAlreadyDone(step, context))) return false;
+      if (!isOpen(step) || (commandOf(step)?.predict && isAlreadyDone(step, context))) return false;
       const results = runPredictableChecks(step.preconditions, context);
       if (step.autoSkipReason?.(context.saved) == null)
         warnings.push(...results.flatMap((one) => (one.level === 'warn' ? { ...one, step: step.id } : [])));
@@ -91,7 +91,7 @@ const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): F
     });
     const changed = new Map<HostAddress, HostFacts>();
     for (const step of ready) {
-      const { on, predict, title } = step;
+      const [{ on, title }, predict] = [step, commandOf(step)?.predict];
       const { facts } = lookUpHost(context, on ?? '');
       if (on === null || !predict || !facts) continue;
       const next = predict(facts, context);

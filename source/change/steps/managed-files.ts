@@ -7,9 +7,9 @@ import { unitTexts } from '../../host/predicted-facts.ts';
 import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';
 import { type Check, type CheckContext, check, onlyInPlan, warn } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import type { SavedState } from '../saved-state.ts';
-import { defineState, listField } from '../saved-state.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
 import type { StepPlanner } from './look-ahead.ts';
+import { commandOf } from './step.ts';
 
 // Handles files that a tool such as Ansible or Puppet writes. Its next run undoes a change, unless the tool gets it, too.
 
@@ -19,11 +19,10 @@ const managedState = defineState({ managed: listField('managed') });
 /** Returns the planned edits of files that a configuration management tool writes, each with host, path and tool. */
 const managedEdits = (planned: StepPlanner, now: CheckContext) => {
   const { steps, context } = planned(now);
-  return steps.flatMap(({ on, file, diff }) => {
-    const { lines = [], managedBy } = diff?.(context) ?? {};
-    return on && file && managedBy && lines.length > 0
-      ? { on, path: displayPath(file), tool: managedBy }
-      : [];
+  return steps.flatMap((step) => {
+    const [{ on }, file] = [step, commandOf(step)?.file];
+    const { lines = [], managedBy: tool } = file?.diff?.(context) ?? {};
+    return on && file?.path && tool && lines.length > 0 ? { on, path: displayPath(file.path), tool } : [];
   });
 };
 

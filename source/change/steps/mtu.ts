@@ -14,8 +14,9 @@ import { checkHostFacts, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
+import { parallelAction } from './action.ts';
 import { restartTogetherStep } from './restart-together.ts';
-import { hostAddresses, parallelAction, type Step, step } from './step.ts';
+import { hostAddresses, type Step, step } from './step.ts';
 
 /** Returns the MTU of weave's bridge on a host; null if it has none, or that is not known. */
 export const currentMtu = (context: CheckContext, id: HostAddress): number | null => {

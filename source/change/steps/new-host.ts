@@ -16,7 +16,7 @@ import { willStillStart } from '../checks/service/start.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from './files.ts';
 import { primeStep } from './prime.ts';
 import { startWeaveFields } from './restart.ts';
-import { commandAction, type Step, step } from './step.ts';
+import { type Step, step } from './step.ts';
 import { copyUnitSteps, installUnitStep } from './unit.ts';
 
 /** A host that joins a running cluster. */
@@ -72,16 +72,18 @@ export const startNewHostSteps = (
     title: () => `Start weave on ${id}`,
     isTurn: isOneOfSeveral || undefined,
   };
+  const start = startWeaveFields(host);
+  const command = (context: CheckContext) => {
+    const { facts } = lookUpHost(context, source);
+    const copied = (name: string) =>
+      facts?.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
+    return unitEnableNow(host, facts && !host.siteUnit ? bootTargets(facts).filter(copied) : []);
+  };
   return [
     step({
-      ...startWeaveFields(host),
+      ...start,
       id: stepId(newHost, 'launch'),
-      action: commandAction((context) => {
-        const { facts } = lookUpHost(context, source);
-        const copied = (name: string) =>
-          facts?.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
-        return unitEnableNow(host, facts && !host.siteUnit ? bootTargets(facts).filter(copied) : []);
-      }),
+      action: { ...start.action, command },
       why: 'It joins the cluster. The other peers are not touched.',
       group,
       preconditions: [
@@ -106,7 +108,7 @@ export const startNewHostSteps = (
         sameRing(all),
         peerNamesUnique(all),
       ],
-      stableFor: 5_000,
+      wait: { ...start.wait, stableFor: 5_000 },
       undo: `On ${id}: systemctl disable ${unitName(host.unit)}, then weave reset.`,
       ...more,
     }),

@@ -4,7 +4,6 @@ import { applyListChange, type ListChange, withListChange } from '../../host/fil
 import { listValue } from '../../host/files/environment-file.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
-import { fileUnchangedCodes } from '../../remote/edit-file.ts';
 import { quote } from '../../remote/quote.ts';
 import { thenRemoveTombstones } from '../../remote/tombstones.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
@@ -20,8 +19,9 @@ import { answeringPeerReports } from '../checks/reports.ts';
 import type { TargetedInput } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
+import { commandAction } from './action.ts';
 import { environmentFileEdit } from './files.ts';
-import { commandAction, hostAddresses, perPeerFields, type Step, step } from './step.ts';
+import { hostAddresses, perPeerFields, type Step, step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
 /** The hosts that a change adds to PEERS, and the one that it removes. */
@@ -53,7 +53,7 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
       remove: remove === undefined ? [] : entriesOf(remove),
     };
   };
-  const { command, diff, predict, undo } = environmentFileEdit(run, on, {
+  const { action, undo } = environmentFileEdit(run, peer, {
     text: (context) => {
       const file = lookUpHost(context, on).facts?.file;
       const text = file?.state === 'missing' ? '' : file?.content?.reveal();
@@ -82,9 +82,6 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
     title: `${describeListUpdate({ add, remove })} on ${on}`,
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on,
-    file: peer.environmentFile,
-    diff,
-    predict,
     group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
     // A host that dies now must not block the change, and keep the lock, for ever.
     optional: away.includes(on)
@@ -95,11 +92,14 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
         ? {}
         : changeState.write({ absentPeers: [...away, on] }),
     preconditions: [peerListEditable(on)],
-    action: commandAction((context) => {
-      const write = command(context);
-      const marked = add.flatMap((id) => tombstonedNames(context, on, id));
-      return write === null || marked.length === 0 ? write : thenRemoveTombstones(write, peer, marked);
-    }, fileUnchangedCodes),
+    action: {
+      ...action,
+      command: (context) => {
+        const write = action.command(context);
+        const marked = add.flatMap((id) => tombstonedNames(context, on, id));
+        return write === null || marked.length === 0 ? write : thenRemoveTombstones(write, peer, marked);
+      },
+    },
     postconditions: [fileListsPeers(on, wanted), ...add.map((id) => hasNoTombstone(on, id))],
     undo,
   });

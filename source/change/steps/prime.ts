@@ -10,7 +10,8 @@ import { type Check, type CheckContext, check, inconclusive } from '../checks/ch
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { weaveAnswers } from '../checks/membership/peers.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
-import { commandAction, nothingToUndo, type Step, step } from './step.ts';
+import { commandAction } from './action.ts';
+import { nothingToUndo, type Progress, type Step, step, waitUpTo } from './step.ts';
 
 /** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
 export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
@@ -41,33 +42,42 @@ const primeEndedReason = (context: CheckContext, id: HostAddress, since: number)
     : null;
 };
 
-/** Returns the `needsHelp` of a prime on `id`: start stopped peers to reach the quorum, or fix the listed problems. */
-const neededPrimeHelp =
-  (id: HostAddress): Step['needsHelp'] =>
-  ({ view }) => {
-    const election = readElection(view, id);
-    if (election === null) return null;
-    const { allocated, missing, quorum, up } = election;
-    const repair = { text: 'Fix what is listed above' };
-    if (election.split || !election.answers || election.phase === 'absent') return repair;
-    const isCutOff = Object.values(allocated).some((ids) => ids.some((one) => missing.includes(one)));
-    if (allocated.agree.length > 0) return isCutOff && !election.done ? repair : null;
-    const shortfall = (quorum ?? 0) - up;
-    if (shortfall <= 0) return null;
-    const stopped = stoppedPeers(view);
-    if (stopped.length === 0) return repair;
-    const which =
-      shortfall === 1
-        ? stopped.join(' or ')
-        : `${shortfall < stopped.length ? `${shortfall} of ` : ''}${stopped.join(' ')}`;
-    return { text: `Start ${which}`, start: stopped[0] };
+/** Returns what a prime on `id` needs from the operator: start stopped peers to reach the quorum, or fix the listed problems. */
+const neededPrimeHelp = ({ view }: CheckContext, id: HostAddress): Progress['help'] => {
+  const election = readElection(view, id);
+  if (election === null) return null;
+  const { allocated, missing, quorum, up } = election;
+  const repair = { text: 'Fix what is listed above' };
+  if (election.split || !election.answers || election.phase === 'absent') return repair;
+  const isCutOff = Object.values(allocated).some((ids) => ids.some((one) => missing.includes(one)));
+  if (allocated.agree.length > 0) return isCutOff && !election.done ? repair : null;
+  const shortfall = (quorum ?? 0) - up;
+  if (shortfall <= 0) return null;
+  const stopped = stoppedPeers(view);
+  if (stopped.length === 0) return repair;
+  const which =
+    shortfall === 1
+      ? stopped.join(' or ')
+      : `${shortfall < stopped.length ? `${shortfall} of ` : ''}${stopped.join(' ')}`;
+  return { text: `Start ${which}`, start: stopped[0] };
+};
+
+/** Returns the state of a prime on `id`. */
+const primeProgress = (context: CheckContext, id: HostAddress): Progress => {
+  const { view } = context;
+  const election = readElection(view, id);
+  return {
+    waitsFor: election === null ? [] : describeElection(view, election).map(({ text }) => text),
+    help: neededPrimeHelp(context, id),
+    stillRuns: mayStillBePriming(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,
   };
+};
 
 /** Returns the step that runs `weave prime` on `target` and waits until all of `ids` that answer agree on the addresses. */
 export const primeStep = (
   target: HostConfig,
   ids: readonly HostAddress[],
-  given: Partial<Step> = {},
+  { timeout = Number.POSITIVE_INFINITY, ...given }: Partial<Step> & { readonly timeout?: number } = {},
 ): Step => {
   const id = target.address;
   return step({
@@ -76,18 +86,13 @@ export const primeStep = (
     why: 'Allocates the addresses, once. It waits until more than half of the peers are up.',
     on: id,
     preconditions: [weaveAnswers(id)],
-    action: commandAction(() => weavePrime(target), primeNotStartedCodes),
+    action: commandAction(() => weavePrime(target), { unchanged: primeNotStartedCodes }),
     postconditions: [weaveAnswers(id), addressesAllocated(ids)],
-    timeout: Number.POSITIVE_INFINITY,
+    wait: waitUpTo(timeout, {
+      failFastReason: (context, since) => primeEndedReason(context, id, since),
+      progress: (context) => primeProgress(context, id),
+    }),
     undo: `${nothingToUndo()} Priming again does no harm.`,
-    waitsFor: ({ view }) => {
-      const election = readElection(view, id);
-      return election === null ? [] : describeElection(view, election).map(({ text }) => text);
-    },
-    needsHelp: neededPrimeHelp(id),
-    failFastReason: (context, since) => primeEndedReason(context, id, since),
-    continues: ({ view }) =>
-      mayStillBePriming(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,
     ...given,
   });
 };

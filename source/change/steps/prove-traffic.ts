@@ -2,7 +2,7 @@ import { listNames } from '../../base/text/formatting.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type CheckContext, readsOn, withReads } from '../checks/check.ts';
+import { type CheckContext, readsOn } from '../checks/check.ts';
 import {
   captureContainers,
   containersAreBack,
@@ -19,7 +19,8 @@ import {
   withoutContainerFaults,
 } from '../checks/network/traffic.ts';
 import { endState, type SavedState } from '../saved-state.ts';
-import { checkStep, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
+import type { CommandAction } from './action.ts';
+import { checkStep, commandOf, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
 
 /** The hosts whose traffic a change tests before and after its work, and whether it deletes weave's data on a host. */
 export type TrafficScope = {
@@ -33,27 +34,29 @@ const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): Step => (
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
 });
 
-/** Makes a restart save the containers of its hosts. What an earlier attempt has saved stays, since it may have lost some. */
-const savingContainers = (step: Step): Step => ({
+const readingContainers = (step: Step, hosts: readonly HostAddress[]): Step => ({
   ...step,
-  preconditions: step.preconditions.map((one, at) =>
-    at === 0 ? withReads(readsOn(stepHosts(step), 'attached'), one) : one,
-  ),
-  saveBefore: (context) =>
+  reads: [...(step.reads ?? []), ...readsOn(hosts, 'attached')],
+});
+
+/** Makes a restart save the containers of its hosts. What an earlier attempt has saved stays, since it may have lost some. */
+const savingContainers = (step: Step, action: CommandAction): Step => {
+  const saveBefore = (context: CheckContext): SavedState =>
     Object.assign(
-      { ...step.saveBefore?.(context) },
+      { ...action.saveBefore?.(context) },
       ...stepHosts(step).map((id) =>
         expectsContainers(context.saved, id) ? {} : captureContainers(context, id),
       ),
-    ),
-});
+    );
+  return { ...readingContainers(step, stepHosts(step)), action: { ...action, saveBefore } };
+};
 
 const baselineStep = ({ before }: TrafficScope): Step =>
   checkStep({
     id: 'traffic',
     title: 'Test traffic',
     why: 'This finds faults that exist before the change.',
-    traffic: { hosts: before },
+    action: { kind: 'check-only', traffic: { hosts: before } },
     preconditions: [warnOfOldTrafficFaults],
     saveState: captureBaseline,
   });
@@ -70,11 +73,10 @@ const afterStartStep = (
     id: `traffic:${id}`,
     title: `Test traffic of ${id}`,
     why: 'Its traffic must be at least as good as before, and its containers back.',
-    traffic: { hosts: after, only: id },
+    action: { kind: 'check-only', traffic: { hosts: after, only: id } },
     preconditions: [trafficAsBefore, containersAreBack(saved, id, resets)],
     saveState: (context) => keepLostContainers(context, id, resets),
-    rollsBack: start.rollsBack,
-    safeToAbandon: next?.safeToAbandon && 'always',
+    abandon: { safe: next?.abandon?.safe && 'always', rollsBack: start.abandon?.rollsBack },
   });
 
 /** Says which of these peers a test left out because they didn't answer, although other peers are linked to their weave. */
@@ -94,8 +96,9 @@ const describeLeftOut = (
 /** Makes the final check test all traffic, and save what is still wrong then. */
 const withFinalTest = (final: Step, saved: SavedState, { after, resets }: TrafficScope): Step => {
   const waiting = after.filter((id) => expectsContainers(saved, id));
-  const preconditions = [...final.preconditions, withReads(readsOn(waiting, 'attached'), trafficAsBefore)];
-  return alsoSaving({ ...final, traffic: { hosts: after }, preconditions }, (context) => {
+  const action = { kind: 'check-only', traffic: { hosts: after } } as const;
+  const preconditions = [...final.preconditions, trafficAsBefore];
+  return alsoSaving({ ...readingContainers(final, waiting), action, preconditions }, (context) => {
     const lostOn = (id: HostAddress) => describeLostContainers(context, id, resets);
     const test =
       context.traffic && withoutContainerFaults(context.traffic.test, (id) => lostOn(id).length > 0);
@@ -124,11 +127,11 @@ export const withTrafficTests = (
   return steps.flatMap((step, index): readonly Step[] => {
     if (index === 0) return scope.before.length > 0 ? [step, baselineStep(scope)] : [step];
     if (step.id === FINAL_CHECK_ID) return [withFinalTest(step, saved, scope)];
-    const { on, weave, group } = step;
-    if (weave === 'stops' && on !== null)
+    const [{ on, group }, action] = [step, commandOf(step)];
+    if (action?.weave === 'stops' && on !== null)
       return [alsoSaving(step, (context) => captureContainers(context, on))];
-    if (weave === 'restarts') return [savingContainers(step)];
-    if (weave === 'starts') started = step;
+    if (action?.weave === 'restarts') return [savingContainers(step, action)];
+    if (action?.weave === 'starts') started = step;
     const [start, next] = [started, steps[index + 1]];
     // One confirmation covers a group, so the test comes after its last step.
     if (!start?.on || (group !== undefined && next?.group?.id === group.id)) return [step];

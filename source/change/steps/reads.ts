@@ -3,15 +3,17 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { Check, HostRead } from '../checks/check.ts';
-import type { Step } from './step.ts';
+import { commandOf, type Step } from './step.ts';
 
 /** Returns the host reads that these checks declare. */
 const checkReads = (checks: readonly Check[]): readonly HostRead[] =>
   checks.flatMap(({ reads = [] }) => reads);
 
-/** Returns the host reads that all checks of a step declare. */
-const stepReads = ({ preconditions, postconditions, retryChecks = [] }: Step): readonly HostRead[] =>
-  checkReads([...preconditions, ...postconditions, ...retryChecks]);
+/** Returns the host reads of a step: its own, and those that its checks declare. */
+const stepReads = (step: Step): readonly HostRead[] => [
+  ...(step.reads ?? []),
+  ...checkReads([...step.preconditions, ...step.postconditions, ...(commandOf(step)?.retryChecks ?? [])]),
+];
 
 /** Returns the hosts that must be read again before the checks of this step run. */
 export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
@@ -33,7 +35,7 @@ const readsByHost = memoize((steps: readonly Step[]) =>
 );
 
 /**
- * Returns what to ask a host at the step `at`, besides its usual facts: what that step's checks read, and what later steps use
+ * Returns what to ask a host at the step `at`, besides its usual facts: what that step reads, and what later steps use
  * before they read the host again. The pre-check asks for everything, because it also tries the later steps.
  */
 export const probeOptionsFor = (

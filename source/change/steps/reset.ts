@@ -6,8 +6,9 @@ import { weaveFullyRemoved } from '../checks/hosts.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { lockHeldOn, unitRuns } from '../checks/service/service.ts';
+import { commandAction } from './action.ts';
 import { type Restart, startAndRejoinStep, startWeaveFields } from './restart.ts';
-import { cannotUndo, commandAction, type Step, step } from './step.ts';
+import { cannotUndo, type Step, step, waitUpTo } from './step.ts';
 
 type Given = Pick<Step, 'preconditions'> & Partial<Step>;
 
@@ -23,9 +24,9 @@ export const wipeStep = (host: HostConfig, { preconditions, ...given }: Given): 
     why: 'Its weave data is deleted, and no other peer is touched. Its containers lose the weave network.',
     on: id,
     preconditions: [...preconditions, lockHeldOn(id)],
-    action: commandAction(() => weaveWipe(host), [EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART]),
+    action: commandAction(() => weaveWipe(host), { unchanged: [EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART] }),
     postconditions: [weaveFullyRemoved(id)],
-    timeout: 60_000,
+    wait: waitUpTo(60_000),
     undo: cannotUndo(),
     ...given,
   });

@@ -39,8 +39,9 @@ import {
   wasStartedSince,
 } from '../checks/service/together.ts';
 import type { SavedState } from '../saved-state.ts';
+import { parallelAction } from './action.ts';
 import { comeBackChecks } from './restart.ts';
-import { hostAddresses, nothingToUndo, parallelAction, type Step, step } from './step.ts';
+import { hostAddresses, nothingToUndo, type Step, step } from './step.ts';
 
 /** The line of a plan that names the outage. It is what was measured on five peers. */
 export const OUTAGE = 'All containers lose the weave network at the same time, for about 6 s.';
@@ -64,18 +65,15 @@ export const restartTogetherStep = (
     (host, context) => (outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host)),
     { retry: { isDone: isBack, title: (rest) => `Retry the restart on ${listNames(rest)}` } },
   );
+  const saveBefore = (context: CheckContext) =>
+    captureStarts(context, id, action.parallel?.commands(context)?.map(({ on }) => on) ?? ids);
   return step({
     id,
     title: `Restart weave on ${ids.length === 1 ? ids[0] : `${ids.length} peers together`}`,
     why: 'Each host finishes its restart by itself, even if this console dies.',
     on: null,
-    weave: 'restarts',
     preconditions: [...canRunAsRoot(...ids), lockHeldOnAll(ids), sshAvoidsWeave(hosts), ...preconditions],
-    action,
-    saveBefore: (context) => {
-      const receivers = action.parallel?.commands(context)?.map(({ on }) => on);
-      return captureStarts(context, id, receivers ?? ids);
-    },
+    action: { ...action, weave: 'restarts', saveBefore },
     postconditions: [
       allRestarted(id, ids),
       combineChecks(
@@ -93,10 +91,12 @@ export const restartTogetherStep = (
       ...sameNetworkSettings(all, { version: false }),
       ...postconditions,
     ],
-    failFastReason: (context, since) =>
-      ids.map((one) => startFailureReason(one)(context, since)).find(Boolean) ?? null,
-    timeout: 60_000,
-    stableFor: 5_000,
+    wait: {
+      timeout: 60_000,
+      stableFor: 5_000,
+      failFastReason: (context, since) =>
+        ids.map((one) => startFailureReason(one)(context, since)).find(Boolean) ?? null,
+    },
     undo: nothingToUndo(),
     ...given,
   });

@@ -40,7 +40,8 @@ import {
 import { savedDockerUpdateNotice, startFailureReason, willStillStart } from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState } from '../saved-state.ts';
-import { commandAction, nothingToUndo, type Step, step } from './step.ts';
+import { commandAction } from './action.ts';
+import { nothingToUndo, type Step, step, waitUpTo } from './step.ts';
 
 /** The restart of one peer: its host, and the other peers that it must rejoin. */
 export type Restart = {
@@ -179,10 +180,12 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
     title: `Stop weave on ${id}`,
     why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
     on: id,
-    weave: 'stops',
-    action: commandAction((context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer))),
+    action: commandAction(
+      (context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer)),
+      { weave: 'stops' },
+    ),
     postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)],
-    timeout: 90_000,
+    wait: waitUpTo(90_000),
     undo: `systemctl start ${unitName(peer.unit)} on ${id}.`,
     ...given,
   });
@@ -211,7 +214,7 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
       when: 'the reboot has begun: wait for it',
     },
     postconditions: [hasRebooted(id)],
-    timeout: 3_600_000,
+    wait: waitUpTo(3_600_000),
     undo: nothingToUndo(),
   });
 };
@@ -220,10 +223,8 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
 export const startWeaveFields = (peer: HostConfig, command = unitEnableNow) => ({
   title: `Start weave on ${peer.address}`,
   on: peer.address,
-  weave: 'starts' as const,
-  action: commandAction(() => command(peer)),
-  failFastReason: startFailureReason(peer.address),
-  timeout: 90_000,
+  action: commandAction(() => command(peer), { weave: 'starts' }),
+  wait: waitUpTo(90_000, { failFastReason: startFailureReason(peer.address) }),
 });
 
 /**
@@ -247,8 +248,7 @@ export const startAndRejoinStep = (
       ...sameNetworkSettings([...others, id], { version: false }),
       ...postconditions,
     ],
-    timeout: 120_000,
-    stableFor: 5_000,
+    wait: waitUpTo(120_000, { stableFor: 5_000, failFastReason: startFailureReason(id) }),
     undo: `systemctl stop ${unitName(peer.unit)} on ${id}.`,
     ...given,
   });

@@ -6,7 +6,8 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { removedNameUnmarked } from '../checks/membership/tombstones.ts';
 import { defineState, flagField, removalState, type SavedState } from '../saved-state.ts';
-import { commandAction, nothingToUndo, perPeerFields, type Step, step } from './step.ts';
+import { commandAction } from './action.ts';
+import { nothingToUndo, perPeerFields, type Step, step } from './step.ts';
 
 // A host that takes the place of a dead peer may get the same peer name, as with the same machine id or --name. Nobody knows
 // that before weave runs there. It is safe once rmpeer has run, because the name then owns nothing and the host has no data.
@@ -32,18 +33,19 @@ const ifNameReused = (one: Check): Check => ({
   run: (context) => (isReused(context) ? one.run(context) : pass('The new peer has another peer name')),
 });
 
+const unmarkCommand = (peer: HostConfig) => (context: CheckContext) => {
+  const { peerName } = removalState.read(context.saved);
+  return peerName && isPeerName(peerName) ? removeTombstones(peer, [peerName]) : null;
+};
+
 /** Returns the step that deletes the tombstone of the removed name on `peer`, if the new peer `id` has that name. */
 export const unmarkReusedNameStep = (peer: HostConfig, id: HostAddress): Step =>
   step({
     ...perPeerFields('unmark', peer.address, (who) => `Unmark the peer name of ${id} on ${who}`),
     why: `${id} got the peer name that was removed, and has no old data.`,
     optional: `a peer with the mark keeps warning of ${id}`,
-    isRare: true,
     preconditions: canRunAsRoot(peer.address),
-    action: commandAction(({ saved }) => {
-      const { peerName } = removalState.read(saved);
-      return peerName && isPeerName(peerName) ? removeTombstones(peer, [peerName]) : null;
-    }, tombstonesUnchangedCodes),
+    action: commandAction(unmarkCommand(peer), { unchanged: tombstonesUnchangedCodes, isRare: true }),
     postconditions: [ifNameReused(removedNameUnmarked(peer.address))],
     undo: nothingToUndo('the mark is only a warning'),
   });

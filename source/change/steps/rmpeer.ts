@@ -26,15 +26,8 @@ import { noEarlierRmpeerPending, tombstoneWritten } from '../checks/membership/t
 import { unitDisabled } from '../checks/service/service.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, removalState } from '../saved-state.ts';
-import {
-  cannotUndo,
-  checkStep,
-  commandAction,
-  hostAddresses,
-  perPeerFields,
-  type Step,
-  step,
-} from './step.ts';
+import { commandAction } from './action.ts';
+import { cannotUndo, checkStep, hostAddresses, perPeerFields, type Step, step, waitUpTo } from './step.ts';
 
 /**
  * The removal of a dead peer. `run` is the id of the run, `id` the dead host or an old peer name that no host has, and
@@ -97,7 +90,7 @@ export const confirmDeadStep = ({ id, others, isReinstalled }: Removal, saved: S
     title: `Confirm that ${isReinstalled ? 'the former ' : ''}${id} is ${isName ? 'gone' : 'dead'}`,
     why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses.`,
     preconditions: noSignOfLife(id, hostAddresses(others)),
-    confirm: { kind: 'type', word: isPeerName(id) ? id : (confirmWord ?? id) },
+    confirmWord: isPeerName(id) ? id : (confirmWord ?? id),
     action: {
       kind: 'human',
       instruction,
@@ -132,18 +125,21 @@ export const addTombstoneStep = (
     saveState: (context): SavedState =>
       hasDied(context) ? changeState.write({ absentPeers: [...away, on] }) : {},
     preconditions: canRunAsRoot(on),
-    action: commandAction((context) => {
-      const { peerName: name, executor, nickname } = removalState.read(context.saved);
-      return !name || !isPeerName(name) || !executor || !isWeaveAddress(executor)
-        ? null
-        : addTombstone(peer, {
-            name,
-            address: isPeerName(id) || isReinstalled ? NO_HOST : id,
-            nickname: nickname ?? '',
-            run,
-            executor,
-          });
-    }, tombstonesUnchangedCodes),
+    action: commandAction(
+      (context) => {
+        const { peerName: name, executor, nickname } = removalState.read(context.saved);
+        return !name || !isPeerName(name) || !executor || !isWeaveAddress(executor)
+          ? null
+          : addTombstone(peer, {
+              name,
+              address: isPeerName(id) || isReinstalled ? NO_HOST : id,
+              nickname: nickname ?? '',
+              run,
+              executor,
+            });
+      },
+      { unchanged: tombstonesUnchangedCodes },
+    ),
     postconditions: [tombstoneWritten(on, run)],
     undo: `Delete its line in ${peer.stateDir}/reclaimed on ${on}, but only if rmpeer did not run.`,
   });
@@ -174,7 +170,6 @@ export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: S
         .map((one) => tombstoneWritten(one, run)),
       noEarlierRmpeerPending(id, ids, run),
     ],
-    retryChecks: [earlierRmpeerDidNothing(ids)],
     action: {
       kind: 'command',
       command: (context) => {
@@ -184,6 +179,7 @@ export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: S
           : weaveRmpeer(executor, { name, run });
       },
       unchanged: rmpeerNotRunCodes,
+      retryChecks: [earlierRmpeerDidNothing(ids)],
       // The weave script prints this with exit code 0.
       didNothing: (stdout) =>
         /(?<!\d)0+ IPs taken over from /m.test(stdout) && savedAddressCount({ saved }) > 0
@@ -191,9 +187,8 @@ export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: S
           : null,
     },
     postconditions: [addressesTakenOver(id, ids)],
-    timeout: 60_000,
-    stableFor: 15_000,
-    confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },
+    wait: waitUpTo(60_000, { stableFor: 15_000 }),
+    confirmWord: changeState.read(saved).confirmWord ?? id,
     undo: cannotUndo(
       `If ${isReinstalled ? 'the former ' : ''}${id} ever comes back, reset it before weave starts there.`,
     ),

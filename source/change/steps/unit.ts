@@ -24,7 +24,8 @@ import {
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service/service.ts';
-import { commandAction, type Step, step } from './step.ts';
+import { type ChangedFile, type CommandAction, commandAction } from './action.ts';
+import { type Step, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';
 
 /** The new text of a systemd unit, or of one of its drop-ins or targets. */
@@ -47,12 +48,14 @@ const unitFileMode = (mode: string | null | undefined): FileMode =>
   mode === '600' || mode === '640' || mode === '400' ? '600' : '644';
 
 /**
- * Returns the `action`, `predict`, `undo` and `diff` of a step that writes a unit, drop-in or target on `host`. A
+ * Returns the `action`, `undo` and `diff` of a step that writes a unit, drop-in or target on `host`. A
  * package's unit is never replaced: the new one goes into the administrator's folder, which takes precedence.
+ * `file` says how it is shown; its default path is that of the new unit.
  */
 export const unitFileEdit = (
   run: string,
   host: HostConfig,
+  file: Pick<ChangedFile, 'knownAs' | 'isCopy'> & { readonly path?: string | null },
   unitChange: (context: CheckContext) => UnitChange | null,
 ) => {
   const id = host.address;
@@ -77,7 +80,7 @@ export const unitFileEdit = (
       ? writeSystemdFile(planned.part.name, planned.base, run, text, mode)
       : writeUnit(host, planned.base, run, text, mode);
   };
-  const predict: Step['predict'] = (facts, context) => {
+  const predict: CommandAction['predict'] = (facts, context) => {
     const planned = edit(context);
     if (!planned?.base) return null;
     return planned.part
@@ -90,11 +93,12 @@ export const unitFileEdit = (
     const how = planned?.base === 'missing' ? [deleteFileCommand(path)] : restoreFileCommands(path, run);
     return undoByCommands(id, ...how, 'systemctl daemon-reload');
   };
+  const diff = (context: CheckContext) => edit(context)?.diff ?? null;
+  const shown = { ...file, path: file.path ?? adminUnit, diff };
   return {
-    action: commandAction(command, fileUnchangedCodes),
-    predict,
+    diff,
     undo,
-    diff: (context: CheckContext) => edit(context)?.diff ?? null,
+    action: commandAction(command, { unchanged: fileUnchangedCodes, file: shown, predict }),
   };
 };
 
@@ -103,18 +107,19 @@ export const unitFileEdit = (
  */
 export const installUnitStep = (run: string, host: HostConfig, given: Partial<Step>): Step => {
   const id = host.address;
+  const knownAs = () => (host.siteUnit === null ? STANDARD_UNIT_LABEL : `the unit of ${host.siteUnit.path}`);
+  const { action, undo } = unitFileEdit(run, host, { knownAs }, (context) =>
+    lookUpHost(context, id).unit?.load === 'not-found' && hasPlainUnitPaths(host)
+      ? { path: null, text: unitText(host) }
+      : null,
+  );
   return step({
     id: `unit:${id}`,
     title: `Install ${unitName(host.unit)} on ${id}`,
     why: host.siteUnit === null ? 'The standard unit.' : `The unit of ${host.siteUnit.path}.`,
     on: id,
-    file: `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
-    ...unitFileEdit(run, host, (context) =>
-      lookUpHost(context, id).unit?.load === 'not-found' && hasPlainUnitPaths(host)
-        ? { path: null, text: unitText(host) }
-        : null,
-    ),
-    knownAs: () => (host.siteUnit === null ? STANDARD_UNIT_LABEL : `the unit of ${host.siteUnit.path}`),
+    action,
+    undo,
     preconditions: [...canRunAsRoot(id), newUnitWorks(host)],
     postconditions: [unitLoaded(id)],
     ...given,
@@ -152,23 +157,22 @@ const copyUnitFileStep = (
         : null);
     return text === null ? null : { path, text, mode: source?.mode };
   };
-  const edit = unitFileEdit(run, host, unitChange);
+  const knownAs = (context: CheckContext) =>
+    isStandardUnit(unitChange(context)?.text, host) ? STANDARD_UNIT_LABEL : null;
+  const { diff, ...edit } = unitFileEdit(run, host, { path, knownAs, isCopy: true }, unitChange);
   return step({
     id: `unit:${id}`,
     title: `Install ${(path ?? unitName(host.unit)).replace(/.*\//, '')} on ${id}`,
     why: `It is a copy of the unit of ${from}, without what belongs to that host alone. Nothing restarts.`,
     on: id,
-    file: path ?? `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...edit,
-    knownAs: (context) => (isStandardUnit(unitChange(context)?.text, host) ? STANDARD_UNIT_LABEL : null),
-    copies: true,
     preconditions: [
       ...canRunAsRoot(id),
       ...(path === null ? [unitReplaceable(currentCopy, host)] : []),
       copiedUnitIsPortable(from, id, (context) => unitChange(context)?.text),
-      warnOfHiddenContent(from, edit.diff),
+      warnOfHiddenContent(from, diff),
     ],
-    postconditions: [unitWritten(id, edit.diff)],
+    postconditions: [unitWritten(id, diff)],
     ...given,
   });
 };
@@ -202,12 +206,13 @@ export const disableUnitStep = (
     title: `Disable weave at boot on ${id}`,
     on: id,
     preconditions: [...canRunAsRoot(id), ...preconditions],
-    action: commandAction(() => unitDisable(target)),
-    // `systemctl disable` leaves what was enabled with --runtime.
-    predict: (facts, context) =>
-      lookUpHost(context, id).unit?.enabled === 'enabled'
-        ? withUnitState(facts, { enabled: 'disabled' })
-        : facts,
+    action: commandAction(() => unitDisable(target), {
+      // `systemctl disable` leaves what was enabled with --runtime.
+      predict: (facts, context) =>
+        lookUpHost(context, id).unit?.enabled === 'enabled'
+          ? withUnitState(facts, { enabled: 'disabled' })
+          : facts,
+    }),
     postconditions: [unitDisabled(id, { orAway })],
     undo: undoByCommands(id, `systemctl enable ${unitName(target.unit)}`),
     ...given,

@@ -8,8 +8,7 @@ import {
   sendImages,
   sendScript,
 } from '../../remote/upgrade.ts';
-import type { HostRead } from '../checks/check.ts';
-import { type CheckContext, mandatoryCheck, readsOn, withReads } from '../checks/check.ts';
+import { type CheckContext, type HostRead, mandatoryCheck, readsOn, withReads } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { lockHeldOn } from '../checks/service/service.ts';
 import {
@@ -24,7 +23,8 @@ import {
   upgradeFactsOf,
 } from '../checks/service/upgrade.ts';
 import type { UpgradeTarget } from '../procedures/params/upgrade.ts';
-import { commandAction, hostAddresses, nothingToUndo, perPeerFields, type Step, step } from './step.ts';
+import { commandAction } from './action.ts';
+import { hostAddresses, nothingToUndo, perPeerFields, type Step, step } from './step.ts';
 
 /**
  * What an upgrade must bring to the peers, and from where. `donors` are the hosts that may have the script or the images.
@@ -46,7 +46,7 @@ const reachableFirst = (context: CheckContext, hosts: readonly HostConfig[]): re
 
 /** Returns the fields that all supply steps share. Nothing stops during them, so they are safe to abandon. */
 const supplyStepFields = (id: string, title: string, { address }: HostConfig) =>
-  ({ ...perPeerFields(id, address, (who) => `${title} ${who}`), safeToAbandon: 'always' }) as const;
+  ({ ...perPeerFields(id, address, (who) => `${title} ${who}`), abandon: { safe: 'always' } }) as const;
 
 /** Returns the reads of the donors' scripts and images. */
 const donorReads = (donors: readonly HostConfig[], age: Pick<HostRead, 'mayBeOld'>): readonly HostRead[] =>
@@ -81,7 +81,7 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
         ),
       ),
     ],
-    action: commandAction(command, [EXIT_HOST_UNCHANGED]),
+    action: commandAction(command, { unchanged: [EXIT_HOST_UNCHANGED] }),
     postconditions: [targetScriptPresent([peer.address], target)],
     undo: nothingToUndo('weave.new is not in use'),
   });
@@ -110,7 +110,7 @@ const pullImagesStep = (peer: HostConfig, { target }: Supply): Step =>
             targetReleaseOnHost(context, peer.address, target),
           ),
         ),
-      skipsAt: EXIT_HOST_UNCHANGED,
+      fallback: { code: EXIT_HOST_UNCHANGED, step: `copy:${peer.address}`, couldNot: 'pull' },
     },
     postconditions: [targetImagesPresent([peer.address], target)],
     undo: undoImages,
@@ -135,7 +135,6 @@ const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: num
   };
   return step({
     ...supplyStepFields('copy', 'Copy missing images to', peer),
-    standsInFor: { step: `pull:${id}`, couldNot: 'pull' },
     why: 'They pass through this console, from a host that has them. Weave keeps running.',
     preconditions: [
       lockHeldOn(id),
@@ -151,7 +150,7 @@ const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: num
         }),
       ),
     ],
-    action: commandAction(command, [EXIT_HOST_UNCHANGED]),
+    action: commandAction(command, { unchanged: [EXIT_HOST_UNCHANGED] }),
     postconditions: [targetImagesPresent([id], target)],
     undo: undoImages,
   });

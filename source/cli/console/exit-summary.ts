@@ -86,7 +86,7 @@ const describeInterruptedStep = (
     return {
       text: run.sent.has(step.id) ? 'It ran before, and was not started again.' : 'It was not started.',
     };
-  return step.action.kind === 'command' && step.continues === undefined
+  return step.action.kind === 'command' && step.wait.progress === undefined
     ? unknown('its command ended, and its result was not fully checked. Resuming checks it.')
     : { text: 'It was started, and is not done yet.' };
 };
@@ -128,7 +128,7 @@ export const buildExitSummary = (
   const stages = buildStages(run);
   const { done, notDone } = summarizeProgress(run);
   const place = formatStepPosition(stagePosition(stages, run.at));
-  const stillRuns = (run.context && step?.continues?.(run.context)) ?? null;
+  const stillRuns = (run.context && step?.wait.progress?.(run.context).stillRuns) ?? null;
 
   const lines = [`${fullTitle(run)}: not finished.`];
   const add = (line: string) => lines.push(formatForDisplay(run, line));

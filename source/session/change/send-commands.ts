@@ -1,5 +1,5 @@
 import { mergeOutcomes } from '../../change/engine/parallel-outcome.ts';
-import type { HostCommand } from '../../change/steps/step.ts';
+import type { HostCommand } from '../../change/steps/action.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import type { Outcome, Progress } from '../../remote/command.ts';

@@ -4,6 +4,7 @@ import type { RunUpdate } from '../../change/engine/run-steps.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import type { Procedure } from '../../change/procedure.ts';
 import { runningChange } from '../../change/procedures/index.ts';
+import { commandOf } from '../../change/steps/step.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import type { OpenedEntry } from '../../journal/entry.ts';
 import { excludedPeers, type LockRecord } from '../../lock/record.ts';
@@ -33,12 +34,14 @@ export const startPlan = (
 /** Whether the current step is under way and shows what it waits for, which a person then watches. */
 const needsFastPolling = ({ run, steps }: ChangeState): boolean =>
   run.ended === null &&
-  steps[run.at]?.waitsFor !== undefined &&
+  steps[run.at]?.wait.progress !== undefined &&
   ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
 
 /** Whether the current step's command is restarting weave. Containers have no weave network during that time. */
 const isRestarting = ({ run, steps }: ChangeState): boolean =>
-  run.ended === null && steps[run.at]?.weave === 'restarts' && run.phases[run.at]?.phase === 'running';
+  run.ended === null &&
+  commandOf(steps[run.at])?.weave === 'restarts' &&
+  run.phases[run.at]?.phase === 'running';
 
 /**
  * Returns a function that turns a mode, such as fast polling, on or off. `begin` turns the mode on and returns the function

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
-import type { Step } from '../../change/steps/step.ts';
+import { type Step, trafficOf } from '../../change/steps/step.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { currentReport } from '../../host/host-state.ts';
 import type { Session } from '../model.ts';
@@ -21,14 +21,15 @@ export const createStepTraffic = (
 
   /** Starts the test of a step. With `renews`, a test that runs already is enough. */
   const test = (step: Step, renews = false): void => {
-    if (tester === undefined || step.traffic === undefined) return;
+    const traffic = trafficOf(step);
+    if (tester === undefined || traffic === undefined) return;
     if (running !== null) {
       if (!renews) running.next = step;
       return;
     }
     const own: { next: Step | null } = { next: null };
     running = own;
-    const { hosts, only } = step.traffic;
+    const { hosts, only } = traffic;
     const answering = new Set(
       allHosts(session.snapshot().view).flatMap((host) => (currentReport(host) ? host.peer.address : [])),
     );

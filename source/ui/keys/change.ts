@@ -76,7 +76,7 @@ const confirm = (now: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
   const { ui, model, step } = now;
   const confirmationId = pendingConfirmationId(model);
   if (confirmationId === null) return;
-  if (step.confirm.kind !== 'type')
+  if (step.confirmWord === undefined)
     return sendIfStillCurrent(now, {
       kind: 'confirmed',
       confirmationId,
@@ -85,7 +85,7 @@ const confirm = (now: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
   const isStillAsked = (newest: ChangeState) => pendingConfirmationId(newest) === confirmationId;
   const onAnswer = (typed: string) =>
     sendIfStillCurrent(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
-  ui.ask({ about: [], ...confirmWordField(step.confirm.word, 'confirm'), onAnswer });
+  ui.ask({ about: [], ...confirmWordField(step.confirmWord, 'confirm'), onAnswer });
 };
 
 /** Asks for a reason and the cluster's name, then overrides the first blocking check that may be overridden. */
@@ -193,7 +193,7 @@ const pause = ({ change }: StepKeyContext) => change.send({ kind: 'pause' });
 
 /** Opens the plan to start the stopped peer that the current step waits for. */
 const startMissing = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
-  const stopped = run.context && step.needsHelp?.(run.context)?.start;
+  const stopped = run.context && step.wait.progress?.(run.context).help?.start;
   if (stopped) void openChangePlan(ui, restartPeer.kind, stopped, reason);
 };
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type CheckContext, runChecks } from '../../../source/change/checks/check.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
+import { stepDiff } from '../../../source/change/steps/step.ts';
 import type { FileFlaw, StartFacts } from '../../../source/host/host-facts.ts';
 import {
   describeDockerUpdate,
@@ -155,7 +156,8 @@ it('warns of a Docker upgrade before the work on the host', () => {
 });
 
 it('a start fails as soon as systemd gives up, and not before', () => {
-  const result = (h2: Given, since = 0) => stepOf(restart, 'start').failFastReason?.(world({ h2 }), since);
+  const result = (h2: Given, since = 0) =>
+    stepOf(restart, 'start').wait.failFastReason?.(world({ h2 }), since);
   expect(result({ ...failed, lastLine: 'pulling' })).toBe(
     `Weave did not start on ${host('h2')}. systemd says: “failed, timeout”. Its log ends: “pulling”.`,
   );
@@ -169,7 +171,7 @@ it('sync removes a byte order mark on every host, and spreads no other flaw', ()
   const marked = world(each(flaw('byte-order-mark')));
   expect(issues(sync, 'preflight', marked)).toBe('');
   for (const name of five)
-    expect(stepOf(sync, `file:${host(name)}`).diff?.(marked)?.lines).toEqual(['- (byte order mark)']);
+    expect(stepDiff(stepOf(sync, `file:${host(name)}`), marked)?.lines).toEqual(['- (byte order mark)']);
   expect(
     issues(sync, 'preflight', world({ h1: { ...flaw('continued-comment'), ...start({ systemd: 257 }) } })),
   ).toBe('block file-read');

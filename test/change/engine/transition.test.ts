@@ -2,14 +2,15 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import type { Check, CheckLevel } from '../../../source/change/checks/check.ts';
-import { readsHosts } from '../../../source/change/checks/check.ts';
+import { readsOn } from '../../../source/change/checks/check.ts';
 import { openPlan, openRun, resumeRun } from '../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../source/change/engine/run.ts';
 import { maxContextAge, needsNoResume } from '../../../source/change/engine/run-steps.ts';
 import { buildStages } from '../../../source/change/engine/stages.ts';
 import { transition } from '../../../source/change/engine/transition.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
-import type { Step } from '../../../source/change/steps/step.ts';
+import { type CommandAction, commandAction } from '../../../source/change/steps/action.ts';
+import { type Step, waitUpTo } from '../../../source/change/steps/step.ts';
 import type { LockStep } from '../../../source/lock/record.ts';
 import type { Command, Outcome } from '../../../source/remote/command.ts';
 import { host, type Inspection, inspectionOf, worldOf } from '../../support/world.ts';
@@ -42,16 +43,18 @@ const stepOf = (id: string, given: Partial<Step> = {}): Step => ({
   preconditions: [check(`${id}-before`), check(`${id}-never`, true)],
   action: { kind: 'command', command: () => command(id) },
   postconditions: [check(`${id}-after`)],
-  timeout: 20_000,
-  stableFor: 0,
-  confirm: { kind: 'key' },
+  wait: waitUpTo(20_000),
   undo: '',
   ...given,
 });
 const byHand = { on: null, action: { kind: 'human', instruction: 'reboot it', when: 'it boots' } } as const;
 const inGroup = (id: string, given: Partial<Step> = {}) =>
   stepOf(id, { group: { id: 'g', title: () => 'g' }, ...given });
-const readingHosts = (hosts: readonly string[]) => ({ retryChecks: [readsHosts(hosts, check('reads'))] });
+const readingHosts = (hosts: readonly string[]) => ({ reads: readsOn(hosts) });
+const stableFor = (time: number) => ({ wait: waitUpTo(20_000, { stableFor: time }) });
+const sending = (id: string, more: Partial<CommandAction>) => ({
+  action: commandAction(() => command(id), more),
+});
 const h1Read = (at: number) => [inspectionOf('h1', { at })];
 
 const procedureOf = (...steps: Step[]): Procedure => ({
@@ -197,7 +200,7 @@ describe('a step starts', () => {
   });
 
   it('only by the exact word if it can not be undone', () => {
-    const d = start(stepOf('a', { confirm: { kind: 'type', word: 'h3' } }));
+    const d = start(stepOf('a', { confirmWord: 'h3' }));
     d.see(todo);
     for (const typed of [undefined, '', 'H3', 'h3 ']) d.confirm({ typed });
     expect(d.ran).toEqual([]);
@@ -340,7 +343,7 @@ it.each([
 
 describe('the result of a command', () => {
   it('must be seen, and stay true without a gap in which nobody looked', () => {
-    const d = sent(stepOf('a', { stableFor: 5_000 }));
+    const d = sent(stepOf('a', stableFor(5_000)));
     d.ends();
     d.see(todo);
     d.see({}, 1_000);
@@ -393,7 +396,7 @@ describe('the result of a command', () => {
   });
 
   it('is unknown after a broken link: it is never sent again by itself, and done once it is seen', () => {
-    const d = sent(stepOf('a', { stableFor: 2_000 }), stepOf('b'));
+    const d = sent(stepOf('a', stableFor(2_000)), stepOf('b'));
     d.ends(lost);
     for (let second = 0; second < 90; second += 1) d.see(todo, 1_000);
     expect([d.phase(), d.ran]).toEqual(['uncertain', ['a']]);
@@ -441,7 +444,7 @@ describe('the result of a command', () => {
   it('may take hours if the step has no time limit, unless the command failed or nothing can come', () => {
     const hopeless = () => (levels['a-hopeless'] ? 'Nobody is asked any more.' : null);
     const endless = (outcome?: Outcome) => {
-      const d = sent(stepOf('a', { timeout: Number.POSITIVE_INFINITY, failFastReason: hopeless }));
+      const d = sent(stepOf('a', { wait: waitUpTo(Number.POSITIVE_INFINITY, { failFastReason: hopeless }) }));
       d.ends(outcome);
       return d;
     };
@@ -486,7 +489,7 @@ describe('the confirmation of a group', () => {
 
   it.each<[string, Step, Levels]>([
     ['another group', stepOf('b', { group: { id: 'other', title: () => '' } }), {}],
-    ['a typed word', inGroup('b', { confirm: { kind: 'type', word: 'x' } }), {}],
+    ['a typed word', inGroup('b', { confirmWord: 'x' }), {}],
     ['a manual step', inGroup('b', { action: byHand.action }), {}],
     ['a warning', inGroup('b'), { 'b-before': 'warn' }],
     ['an unknown', inGroup('b'), { 'b-before': 'unknown' }],
@@ -512,8 +515,8 @@ describe('the confirmation of a group', () => {
       named: new Secret(''),
     });
     const d = start(
-      inGroup('a', { diff: diff(() => ['+ B=1', 'x']) }),
-      inGroup('b', { diff: diff(() => now) }),
+      inGroup('a', sending('a', { file: { path: '/f', diff: diff(() => ['+ B=1', 'x']) } })),
+      inGroup('b', sending('b', { file: { path: '/f', diff: diff(() => now) } })),
     );
     d.see(todo);
     d.confirm({ group: true });
@@ -634,7 +637,7 @@ describe('a resumed change', () => {
 
   const copying = [
     stepOf('look', { action: { kind: 'check-only' } }),
-    stepOf('a', { copies: true }),
+    stepOf('a', sending('a', { file: { path: '/f', isCopy: true } })),
     stepOf('b'),
   ];
   it.each([
@@ -732,7 +735,7 @@ describe('a manual step', () => {
 
 describe('a command that must not run twice', () => {
   const once = (given: Partial<Step> = {}) =>
-    stepOf('a', { retryChecks: [check('a-again', true)], ...given });
+    stepOf('a', { ...sending('a', { retryChecks: [check('a-again', true)] }), ...given });
   const stands = { ...todo, 'a-again': 'block' } as const;
 
   it.each([
@@ -839,7 +842,7 @@ describe('whatever happens in whatever order', () => {
   it('runs a command only by its confirmation or that of its group, with the lock, and past no check', () => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
-        const steps = [inGroup('a'), inGroup('b', { optional: 'may' }), stepOf('c', { stableFor: 1_000 })];
+        const steps = [inGroup('a'), inGroup('b', { optional: 'may' }), stepOf('c', stableFor(1_000))];
         let [run] = openRun('r', procedureOf(...steps), 0);
         const used = new Set<number>();
         events.forEach((make, index) => {

@@ -3,7 +3,7 @@ import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import { procedures } from '../../../source/change/procedures/index.ts';
-import { optionalReason } from '../../../source/change/steps/step.ts';
+import { optionalReason, stepDiff } from '../../../source/change/steps/step.ts';
 import { revealInput } from '../../../source/remote/command.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
@@ -327,7 +327,7 @@ describe('the environment file of the new peer', () => {
     const text = `${peersLine(...six)}\nWEAVE_PASSWORD="hunter2"\n`;
     expect(command?.input?.reveal()).toBe(`missing\n${text.length}\n${text}`);
     expect(command?.args).toEqual(['/etc/sysconfig/weave', 'r1', '600']);
-    expect(step.diff?.(world)?.lines).toEqual([`+ ${peersLine(...six)}`, '+ WEAVE_PASSWORD="(hidden)"']);
+    expect(stepDiff(step, world)?.lines).toEqual([`+ ${peersLine(...six)}`, '+ WEAVE_PASSWORD="(hidden)"']);
     expect(JSON.stringify([command, runPreconditions(step, world)])).not.toContain('hunter');
     expect(stepCommand(step, from([peersLine(...five), 'WEAVE_MTU=1400']))?.args.at(-1)).toBe('644');
   });

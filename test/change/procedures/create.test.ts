@@ -5,7 +5,7 @@ import type { Procedure } from '../../../source/change/procedure.ts';
 import { procedures } from '../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../source/change/steps/reads.ts';
-import { optionalReason } from '../../../source/change/steps/step.ts';
+import { optionalReason, stepDiff } from '../../../source/change/steps/step.ts';
 import { unitText } from '../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import {
@@ -198,7 +198,7 @@ describe('the files of a host', () => {
       'r1',
       '600',
     ]);
-    expect(stepOf(create, id, saved).diff?.(fresh())?.lines).toEqual([`+ ${peersLine(...five)}`]);
+    expect(stepDiff(stepOf(create, id, saved), fresh())?.lines).toEqual([`+ ${peersLine(...five)}`]);
     const full = file(['PEERS="--ipalloc-range=10.40.0.0/16"', 'WEAVE_PASSWORD="x"']);
     const context = fresh({
       hosts: { h2: bare('h2', {}, file([peersLine('h2')])), h4: bare('h4', {}, full) },
@@ -214,11 +214,9 @@ describe('the files of a host', () => {
       hosts: { h4: secret, h2: bare('h2', {}, file([peersLine('h2')], { mode: '644' })) },
     });
     expect(issues(create, id, context, from)).toBe('warn hidden');
-    expect(
-      stepOf(create, id, from)
-        .diff?.({ ...context, saved: from })
-        ?.lines.at(-1),
-    ).toBe('+ (mode 600)');
+    expect(stepDiff(stepOf(create, id, from), { ...context, saved: from })?.lines.at(-1)).toBe(
+      '+ (mode 600)',
+    );
     for (const lost of [{ ...saved, template: ['10.9.9.9'] }, { away: [] }] as SavedState[]) {
       expect(issues(create, id, fresh(), lost)).toBe('unknown new-file, unknown command !');
       expect(missing(create, id, running(), lost)).not.toBe('');

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { healParams, storeSides } from '../../../source/change/procedures/params/heal.ts';
+import { stepDiff } from '../../../source/change/steps/step.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';
 import { ids } from '../../demo/world/build.ts';
@@ -227,7 +228,7 @@ describe('the steps of a heal, after it was planned for h4 and h5', () => {
     bench.lists.set('h4', list);
     const procedure = planned(bench);
     const context = bench.context(procedure);
-    expect(stepOf(procedure, `list:${h4}`).diff?.(context)?.lines.at(-1)).toBe(added);
+    expect(stepDiff(stepOf(procedure, `list:${h4}`), context)?.lines.at(-1)).toBe(added);
     expect(issues(procedure, 'preflight', context)).toBe('');
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import { moveParams, storeMove } from '../../../source/change/procedures/params/move.ts';
+import { stepDiff } from '../../../source/change/steps/step.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { viewChanges } from '../../../source/findings/timeline/events.ts';
 import { afterAddressChange, withNewAddress } from '../../../source/host/inventory.ts';
@@ -176,7 +177,7 @@ describe('the steps of a move', () => {
     const bench = moved();
     bench.lists.set('h1', before);
     const procedure = planned(bench);
-    expect(stepOf(procedure, `list:${h1}`).diff?.(bench.context(procedure))?.lines.at(-1)).toBe(
+    expect(stepDiff(stepOf(procedure, `list:${h1}`), bench.context(procedure))?.lines.at(-1)).toBe(
       `+ PEERS="${after}"`,
     );
   });

@@ -123,10 +123,10 @@ describe('the prime', () => {
   });
 
   it('says what it waits for, what continues without us, and when nothing can come', () => {
-    const { waitsFor, continues, failFastReason: hopeless } = stepOf(prime, 'prime');
-    expect(waitsFor?.(twoUp('b-blocked'))[0]).toBe('1 more peer needed: 2 of 3 are up');
-    expect(continues?.(twoUp('b-blocked'))).toMatch(/^weave prime keeps waiting on /);
-    expect(continues?.(twoUp('g-after'))).toBeNull();
+    const { progress, failFastReason: hopeless } = stepOf(prime, 'prime').wait;
+    expect(progress?.(twoUp('b-blocked')).waitsFor[0]).toBe('1 more peer needed: 2 of 3 are up');
+    expect(progress?.(twoUp('b-blocked')).stillRuns).toMatch(/^weave prime keeps waiting on /);
+    expect(progress?.(twoUp('g-after')).stillRuns).toBeNull();
     const since = 70_000;
     const down = idle({ reports: { h1: 'refused' } });
     const peers = down.view.peers.map((one) => ({ ...one, state: 'stopped' as const }));

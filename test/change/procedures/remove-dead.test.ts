@@ -257,7 +257,7 @@ describe('rmpeer', () => {
   it('is sent to the noted peer, by peer name, and confirmed by a word', () => {
     const context = dead({ saved });
     const step = stepOf(remove, 'rmpeer', saved);
-    expect(step).toMatchObject({ on: host('h1'), confirm: { kind: 'type', word: 'h5' } });
+    expect(step).toMatchObject({ on: host('h1'), confirmWord: 'h5' });
     expect(stepCommand(step, context)).toEqual(weaveRmpeer(peer('h1'), { name: NAME, run: 'r1' }));
     expect(stepOf(remove, 'rmpeer', { ...saved, executor: [host('h2')] }).on).toBe(host('h2'));
     const mark = stepCommand(stepOf(remove, `mark:${host('h2')}`, saved), context);
@@ -414,9 +414,9 @@ describe('the name of a peer that never answered here', () => {
 
   it('is typed to confirm, or the address if two share the name', () => {
     const word = (context: CheckContext) =>
-      stepOf(remove, 'evidence', stepOf(remove, 'preflight').saveState?.(context)).confirm;
-    expect(word(dead())).toEqual({ kind: 'type', word: 'h5' });
-    expect(word(both(ownedByDead({ nickname: 'h2' })))).toEqual({ kind: 'type', word: host('h5') });
+      stepOf(remove, 'evidence', stepOf(remove, 'preflight').saveState?.(context)).confirmWord;
+    expect(word(dead())).toBe('h5');
+    expect(word(both(ownedByDead({ nickname: 'h2' })))).toBe(host('h5'));
   });
 });
 

@@ -3,7 +3,7 @@ import type { CheckContext } from '../../../source/change/checks/check.ts';
 import { undoInstruction } from '../../../source/change/describe/effects.ts';
 import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
-import { isAlreadyDone, optionalReason } from '../../../source/change/steps/step.ts';
+import { isAlreadyDone, optionalReason, stepDiff } from '../../../source/change/steps/step.ts';
 import { commandLine } from '../../../source/remote/command.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
 import { changeOf, five, including, issues, worldAt } from '../../support/steps.ts';
@@ -167,7 +167,7 @@ describe('the file of a host', () => {
     const own = fileOf([peersLine('h1', 'h2'), '# old hunter1', 'WEAVE_MTU=1300', 'WEAVE_PASSWORD=hunter1']);
     const given = world({ h1: right, h3: { file: own } });
     const step = stepOf(sync, id, given.saved);
-    expect(step.diff?.(given)?.lines).toEqual([
+    expect(stepDiff(step, given)?.lines).toEqual([
       `- ${peersLine('h1', 'h2')}`,
       '- # (hidden)',
       '- WEAVE_MTU=1300',
@@ -186,7 +186,7 @@ describe('the file of a host', () => {
   it('gets mode 600 if every user could read its new password, and the diff says so', () => {
     const given = world({ h1: right });
     const step = stepOf(sync, id, given.saved);
-    expect(step.diff?.(given)?.lines.slice(-2)).toEqual(['- (mode 644)', '+ (mode 600)']);
+    expect(stepDiff(step, given)?.lines.slice(-2)).toEqual(['- (mode 644)', '+ (mode 600)']);
     expect(stepCommand(step, given)?.args).toEqual(['/etc/sysconfig/weave', 'r1', 'private']);
   });
 
@@ -219,7 +219,7 @@ describe('the unit of a host', () => {
 
   it('becomes that of the source, by compare-and-swap', () => {
     const input = (h4: Given) => stepCommand(stepOf(sync, id), world({ h4 }))?.input?.reveal();
-    expect(stepOf(sync, id).diff?.(world({ h4: other }))?.lines).toEqual(['- Restart=always']);
+    expect(stepDiff(stepOf(sync, id), world({ h4: other }))?.lines).toEqual(['- Restart=always']);
     expect(input(other)).toBe(`${other.unitFile.digest}\n${usual.length}\n${usual}`);
     expect(input(missingUnit)).toMatch(/^missing\n/);
     // The unit of a package stays, and the copy wins over it.

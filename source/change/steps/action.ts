@@ -1,0 +1,103 @@
+import type { FileDiff } from '../../host/files/file-diff.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { Command } from '../../remote/command.ts';
+import type { Check, CheckContext, CheckRecord } from '../checks/check.ts';
+import type { SavedState } from '../saved-state.ts';
+
+/** A command, and the host that gets it. */
+export type HostCommand = { readonly on: HostAddress; readonly command: Command<'changes'> };
+
+/** The file that a command changes, which a person sees in place of the command. */
+export type ChangedFile = {
+  readonly path: string;
+  /** Returns the file's diff, which has no lines if the file stays as it is. Null if it can't be computed. */
+  readonly diff?: (context: CheckContext) => FileDiff | null;
+  /** Returns a name for the new file, such as `the standard unit`, if that says more than its lines. */
+  readonly knownAs?: (context: CheckContext) => string | null;
+  /** Whether it is copied from another host. If such a copy is still ahead, a resume starts at the pre-check again. */
+  readonly isCopy?: boolean;
+};
+
+/** An action that runs one command on one host, or on several at once. */
+export type CommandAction = {
+  readonly kind: 'command';
+  /** Returns the command as it would be sent now, or null if too little is known to build it. */
+  readonly command: (context: CheckContext) => Command<'changes'> | null;
+  /** Set if several hosts get a command at the same time. The step's `on` is null then, and `command` is the first of them. */
+  readonly parallel?: {
+    readonly hosts: readonly HostAddress[];
+    readonly commands: (context: CheckContext) => readonly HostCommand[] | null;
+    /** Returns the heading of the question if a retry goes only to these of the hosts. */
+    readonly retryTitle?: (hosts: readonly HostAddress[]) => string;
+  };
+  /** Exit codes that mean that nothing was changed. */
+  readonly unchanged?: readonly number[];
+  /** The later `step` that does the work in another way if the command ends with `code`, and what the host then `couldNot`. */
+  readonly fallback?: { readonly code: number; readonly step: string; readonly couldNot: string };
+  /** Returns a failure message if the output shows that the command did nothing despite exit code 0, or null. */
+  readonly didNothing?: (stdout: string) => string | null;
+  /** Further preconditions that apply if the command may have been sent before. */
+  readonly retryChecks?: readonly Check[];
+  /** Returns what to add to the saved state just before the command is sent: what the postconditions compare with. */
+  readonly saveBefore?: (context: CheckContext) => SavedState;
+  readonly file?: ChangedFile;
+  /** Returns the facts of the host after the command, on which the plan tries the later steps. Null if they can't be known. */
+  readonly predict?: (facts: HostFacts, context: CheckContext) => HostFacts | null;
+  /** What it does to weave. The containers are saved at a stop or restart, and a traffic test follows a start. */
+  readonly weave?: 'stops' | 'starts' | 'restarts';
+  /** Set for a command that is seldom needed. Plans and progress hide its step while the postconditions pass. */
+  readonly isRare?: true;
+};
+
+/** An action that changes no host, so that the preconditions are all that its step does. */
+type CheckAction = {
+  readonly kind: 'check-only';
+  /** The traffic test that runs before the checks: between those of `hosts` whose weave answers, or `only` to and from one. */
+  readonly traffic?: { readonly hosts: readonly HostAddress[]; readonly only?: HostAddress };
+  /** Returns the warnings that later steps will have, so that a person accepts them in the pre-check. */
+  readonly laterWarnings?: (context: CheckContext) => readonly CheckRecord[];
+};
+
+/** Manual work. `when` is the statement that the operator confirms, such as `the reboot has begun`. */
+type ManualAction = { readonly kind: 'human'; readonly instruction: string; readonly when: string };
+
+/** What a step does once it is confirmed. */
+export type Action = CommandAction | CheckAction | ManualAction;
+
+/** Returns the action that runs `command` on the step's host. */
+export const commandAction = (
+  command: CommandAction['command'],
+  more?: Omit<CommandAction, 'kind' | 'command' | 'parallel'>,
+): CommandAction => ({ kind: 'command', command, ...more });
+
+/** How a parallel step is retried after it has worked on some of its hosts. */
+type PartialRetry = {
+  /** Whether the command has had its effect on this host, so that a retry leaves the host out. */
+  readonly isDone: (host: HostAddress, context: CheckContext) => boolean;
+  readonly title: (hosts: readonly HostAddress[]) => string;
+};
+
+/**
+ * Returns the action that runs a command on all `hosts` at the same time. None is sent unless all can be built. If `retry`
+ * finds every host done although the step's result is missing, all get the command again.
+ */
+export const parallelAction = (
+  hosts: readonly HostConfig[],
+  commandFor: (host: HostConfig, context: CheckContext) => Command<'changes'> | null,
+  { unchanged, retry }: { readonly unchanged?: readonly number[]; readonly retry?: PartialRetry } = {},
+): CommandAction => {
+  const commands = (context: CheckContext) => {
+    const pending = hosts.filter(({ address }) => !retry?.isDone(address, context));
+    const receivers = pending.length > 0 ? pending : hosts;
+    const all = receivers.flatMap((host) => {
+      const command = commandFor(host, context);
+      return command === null ? [] : { on: host.address, command };
+    });
+    return all.length === receivers.length ? all : null;
+  };
+  return {
+    ...commandAction((context) => commands(context)?.[0]?.command ?? null, { unchanged }),
+    parallel: { hosts: hosts.map(({ address }) => address), commands, retryTitle: retry?.title },
+  };
+};
