@@ -1,6 +1,8 @@
-// Writes the generated tables into docs/reference.md. See docs/development/manual.md.
+// Writes the generated tables into the manual. See docs/development/manual.md.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { withGeneratedTables } from './reference/page.ts';
+import { generatedPages, withGeneratedTables } from './reference/page.ts';
 
-const page = new URL('../docs/reference.md', import.meta.url);
-writeFileSync(page, withGeneratedTables(readFileSync(page, 'utf8')));
+for (const [path, tables] of Object.entries(generatedPages)) {
+  const page = new URL(`../${path}`, import.meta.url);
+  writeFileSync(page, withGeneratedTables(readFileSync(page, 'utf8'), tables));
+}

@@ -3,6 +3,7 @@ import { scenarioDescriptions } from '../../source/demo/scenario-names.ts';
 import { commandOptionTable, commandTable, commonOptionTable } from './commands.ts';
 import { environment, localFiles, peerFiles } from './environment.ts';
 import { exitCodeRows } from './exit-codes.ts';
+import { findingsMarkdown } from './findings.ts';
 import { keyTable, otherKeyTable } from './keys.ts';
 import { definitionTable } from './markdown.ts';
 import { settingTables } from './settings.ts';
@@ -10,7 +11,9 @@ import { settingTables } from './settings.ts';
 const unused = () => {};
 const program = createProgram('0', unused, unused);
 
-const tables: Readonly<Record<string, () => string>> = {
+type Tables = Readonly<Record<string, () => string>>;
+
+const referenceTables: Tables = {
   commands: () => commandTable(program),
   'common options': () => commonOptionTable(program),
   'command options': () => commandOptionTable(program),
@@ -25,8 +28,14 @@ const tables: Readonly<Record<string, () => string>> = {
   'peer files': () => definitionTable(['On each peer', 'What it is'], peerFiles),
 };
 
-/** Returns the reference page with each table written anew between its markers. Throws if the page lacks a table's markers. */
-export const withGeneratedTables = (page: string): string =>
+/** The generated tables of each page, by the page's path. */
+export const generatedPages: Readonly<Record<string, Tables>> = {
+  'docs/reference.md': referenceTables,
+  'docs/findings.md': { findings: findingsMarkdown },
+};
+
+/** Returns a page with each table written anew between its markers. Throws if the page lacks a table's markers. */
+export const withGeneratedTables = (page: string, tables: Tables): string =>
   Object.entries(tables).reduce((text, [name, render]) => {
     const [start, end] = [`<!-- generated: ${name} -->`, '<!-- end -->'];
     const section = new RegExp(`${start}.*?${end}`, 's');

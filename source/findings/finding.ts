@@ -51,16 +51,24 @@ export type Fix = {
   readonly args?: readonly string[];
 };
 
-/** A problem of the cluster as the user sees it: what is wrong, why, and what to do. */
-export type Finding = {
-  /** The kind of problem. Scripts match on the ids, so they never change. */
-  readonly id: string;
+/**
+ * A finding as a `report…` function returns it: before addresses are replaced by names, and before its suggested change is
+ * checked. `table.ts` declares the ids.
+ */
+export type RawFinding<Id extends string = string> = {
+  readonly id: Id;
   readonly severity: Severity;
   /** The hosts that it is about; may be empty. */
   readonly peers: readonly HostAddress[];
   readonly title: string;
   /** What differs between the peers, such as `PEERS`, if the title says that something differs. */
-  readonly subject?: string;
+  readonly setting?: string;
+  /** The words that tell it from other findings with its id, in any order; by default `peers`. Its age is kept by them. */
+  readonly subject?: readonly string[];
+  /** What its title reports, if findings with other causes report the same. */
+  readonly symptom?: 'down' | 'no-link' | 'cut-off' | 'no-dns';
+  /** The names and addresses of the hosts that it is about, if the config lacks them. */
+  readonly aliases?: readonly string[];
   /** The cause, or the evidence. */
   readonly because: string;
   /** What the user should do. */
@@ -71,17 +79,6 @@ export type Finding = {
   readonly isEffect?: true;
   /** The change that would help. */
   readonly suggestedChange?: Fix;
-  /** The same change, set only if its checks allow it now, so that it can be offered. */
-  readonly fix?: Fix;
-  /** Why the checks don't allow that change now. */
-  readonly blocked?: string;
-};
-
-/**
- * A finding as a `report…` function returns it: before addresses are replaced by names, and before its suggested change is
- * checked.
- */
-export type RawFinding = Omit<Finding, 'fix' | 'blocked'> & {
   /** The peers with the cause, if not all of `peers`. */
   readonly culprits?: readonly HostAddress[];
   /** Set if the texts are about addresses, which must then not be replaced by host names. */
@@ -150,10 +147,10 @@ export const STARTED_APART =
   'Weave was started with a wrong or empty PEERS. Both sides hand out the same addresses.';
 
 /** Returns a list with one finding about these peers, by default a warning. Without peers the list is empty. */
-export const findingAbout = (
+export const findingAbout = <Id extends string>(
   peers: readonly (HostAddress | { readonly id: HostAddress })[],
-  given: Omit<RawFinding, 'peers' | 'severity'> & Partial<Pick<Finding, 'severity'>>,
-): readonly RawFinding[] => {
+  given: { readonly id: Id; readonly severity?: Severity } & Omit<RawFinding, 'id' | 'peers' | 'severity'>,
+): readonly RawFinding<Id>[] => {
   const ids = peers.map((peer) => (typeof peer === 'string' ? peer : peer.id));
   return ids.length === 0 ? [] : [{ severity: 'warning', ...given, peers: ids }];
 };
@@ -229,7 +226,7 @@ export const suggestChange = (kind: Fix['kind'], target: HostAddress | null | un
  * Returns the advice `now` as lines to show: the finding's `steps` if it has any and `now` is its `remedy`. Any other
  * advice, such as that during a lock, is one line.
  */
-export const remedyLines = ({ remedy, steps }: Finding, now: string): readonly string[] =>
+export const remedyLines = ({ remedy, steps }: RawFinding, now: string): readonly string[] =>
   steps && now === remedy ? steps : [now];
 
 /** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
@@ -245,7 +242,7 @@ const MAX_COMMANDS = 10;
 export const adviceWithCommands = (
   advice: string,
   commands: readonly string[],
-): Pick<Finding, 'remedy' | 'steps'> => {
+): Pick<RawFinding, 'remedy' | 'steps'> => {
   if (commands.length === 0) return { remedy: advice };
   const shown = commands.slice(0, MAX_COMMANDS);
   const rest =

@@ -4,6 +4,7 @@ import { addClusterOptions } from '../base/text/printed-commands.ts';
 import type { Millis } from '../base/time.ts';
 import { preCheckBlockReason } from '../change/planning.ts';
 import { createCluster } from '../change/procedures/create.ts';
+import { movePeer } from '../change/procedures/move.ts';
 import { type ClusterView, changedHosts, changesMembers } from '../cluster/cluster-view.ts';
 import {
   describePeer,
@@ -19,90 +20,28 @@ import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
-import { reportAddressConflicts } from './addresses/address-conflicts.ts';
-import { reportAddressShortage } from './addresses/address-shortage.ts';
-import { reportNotPrimed } from './addresses/not-primed.ts';
-import { reportSeededApart } from './addresses/split.ts';
-import { isPartition, reportUnreachableOwners } from './addresses/unreachable-owners.ts';
-import { reportDrift, reportUnconfiguredPeers } from './config/drift.ts';
-import {
-  reportLaunchOutsideUnit,
-  reportUneditableLists,
-  reportUnsupportedPlatforms,
-} from './config/launch-setup.ts';
-import { reportPendingRange, reportPendingSettings } from './config/pending-settings.ts';
-import { reportStartObstacles } from './config/start-failures.ts';
-import {
-  createFindingContext,
-  type Finding,
-  type FindingContext,
-  type Fix,
-  type RawFinding,
-} from './finding.ts';
-import { reportMovedPeers } from './membership/moved-peers.ts';
-import { reportDuplicateHosts, reportNameCollisions } from './membership/name-collisions.ts';
-import {
-  reportFailedJoin,
-  reportOtherClusters,
-  reportStalePeers,
-  reportUnknownPeers,
-  reportUnlistedHosts,
-} from './membership/non-members.ts';
-import {
-  reportHungPeers,
-  reportNoCluster,
-  reportSilentLinkedSpares,
-  reportSilentPeers,
-  reportStoppedPeers,
-} from './membership/unresponsive-peers.ts';
-import { reportBlockedUdp } from './network/blocked-udp.ts';
-import { LINK_FINDING_IDS, reportRefusedLinks, reportTcpFailures } from './network/broken-links.ts';
-import { reportContainerFaults } from './network/containers.ts';
-import { reportTrafficFailures } from './network/traffic.ts';
-import { reportPathFaults, reportPendingMtu } from './network/traffic-path.ts';
+import { isPartition } from './addresses/unreachable-owners.ts';
+import { createFindingContext, type FindingContext, type Fix, type RawFinding } from './finding.ts';
 import { withSymptoms } from './symptoms.ts';
+import {
+  type Finder,
+  type FindingId,
+  finders,
+  latentFinders,
+  type Suppressor,
+  trafficFinders,
+  traitsOf,
+} from './table.ts';
 
-/** The finders of problems that do harm now. Causes come before their effects. */
-const finders: readonly ((context: FindingContext) => RawFinding | readonly RawFinding[])[] = [
-  reportStalePeers,
-  reportFailedJoin,
-  reportUnlistedHosts,
-  reportOtherClusters,
-  reportMovedPeers,
-  reportUnknownPeers,
-  reportSeededApart,
-  reportAddressConflicts,
-  reportNameCollisions,
-  reportDuplicateHosts,
-  reportNoCluster,
-  reportHungPeers,
-  reportStoppedPeers,
-  (context) => reportDrift(context).filter(({ severity }) => severity === 'critical'),
-  reportUnreachableOwners,
-  reportSilentPeers,
-  reportSilentLinkedSpares,
-  reportNotPrimed,
-  reportRefusedLinks,
-  reportTcpFailures,
-  reportBlockedUdp,
-  reportAddressShortage,
-];
-
-/** The finders of what keeps containers from talking. Such a fault explains no missing link between routers. */
-const trafficFinders: typeof finders = [reportPathFaults, reportTrafficFailures, reportContainerFaults];
-
-/** The finders of problems that would do harm at the next start of weave. */
-const latentFinders: typeof finders = [
-  reportPendingRange,
-  reportUnsupportedPlatforms,
-  reportUneditableLists,
-  reportLaunchOutsideUnit,
-  (context) => reportDrift(context).filter(({ severity }) => severity !== 'critical'),
-  reportStartObstacles,
-  reportPendingMtu,
-  reportPendingSettings,
-  reportUnconfiguredPeers,
-];
+/** A problem of the cluster as the user sees it: what is wrong, why, and what to do. */
+export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'isVerbatim'> & {
+  /** Its identity from one view to the next: its id and its subject, so that it doesn't depend on the wording. */
+  readonly key: string;
+  /** The suggested change, set only if its checks allow it now, so that it can be offered. */
+  readonly fix?: Fix;
+  /** Why the checks don't allow that change now. */
+  readonly blocked?: string;
+};
 
 /** Whether the change that runs now fixes this finding. */
 export const isBeingFixed = (
@@ -113,12 +52,9 @@ export const isBeingFixed = (
   suggestedChange.kind === change?.kind &&
   (suggestedChange.target ?? change.target) === change.target;
 
-/** The findings that are shown during a change, too: two hosts that use the same addresses do more harm the longer they run. */
-const DANGERS: readonly string[] = ['not-in-peers', 'removed-came-back', 'ring-divergence', 'seeded-apart'];
-
 /** Whether a finding means that addresses may be used twice. */
-export const isDanger = ({ id, severity }: Finding): boolean =>
-  severity === 'critical' && DANGERS.includes(id);
+export const isDanger = (finding: Finding): boolean =>
+  finding.severity === 'critical' && traitsOf(finding).isDanger === true;
 
 /**
  * Returns the first critical finding that means that addresses may be used twice, and that the running change doesn't fix;
@@ -127,48 +63,27 @@ export const isDanger = ({ id, severity }: Finding): boolean =>
 export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
   collectFindings(view).find((finding) => isDanger(finding) && !isBeingFixed(view, finding));
 
-/** The findings that are left out as effects if a critical finding is about the same peers. */
-const EFFECTS: readonly string[] = [
-  'ring-divergence',
-  'weaver-hangs',
-  'owner-unreachable',
-  'all-owners-unreachable',
-  'awaiting-consensus',
-  ...LINK_FINDING_IDS,
-];
-
-/** The findings that are left out as effects if their peers are down. */
-const WHEN_DOWN: readonly string[] = ['unseen', ...LINK_FINDING_IDS];
-
-/** The findings that a running change causes on its target. */
-const BY_CHANGE: readonly string[] = [
-  ...LINK_FINDING_IDS,
-  'unseen',
-  'weaver-hangs',
-  'owner-unreachable',
-  'awaiting-consensus',
-];
-
-/** The findings that creating the cluster fixes. */
-const BEFORE_START: readonly string[] = ['tcp-refused', 'unit-failed', 'list-drift', 'password-mismatch'];
-
 /** The sort order of severities, worst first. */
 export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
 /** Leaves out what a running change causes, and the effects of an earlier finding. */
-const withoutEffects = (context: FindingContext, all: readonly RawFinding[]): readonly RawFinding[] => {
+const withoutEffects = (context: FindingContext, all: readonly RawFinding<FindingId>[]): typeof all => {
   const [explained, down] = [new Set<HostAddress>(), new Set(findMoves(context).map(({ host }) => host))];
-  return all.filter(({ id, severity, peers, suggestedChange, culprits: where = peers, isVerbatim }) => {
+  return all.filter(({ id, severity, peers, suggestedChange, culprits: where = peers }) => {
+    const { suppressedBy, isUnreachable } = traitsOf({ id });
     const isIn = (set: ReadonlySet<HostAddress>) => where.length > 0 && where.every((peer) => set.has(peer));
-    if (context.isFresh && suggestedChange?.kind !== createCluster.kind && BEFORE_START.includes(id))
-      return false;
     const isAboutTarget = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
-    if (isAboutTarget && (BY_CHANGE.includes(id) || (id === 'list-drift' && changesMembers(context.change))))
-      return false;
-    if (EFFECTS.includes(id) && isIn(explained)) return false;
-    if (WHEN_DOWN.includes(id) && isIn(down) && !isVerbatim) return false;
+    const applies: Record<Suppressor, boolean> = {
+      critical: isIn(explained),
+      // A move is the reason why its host seems down.
+      down: isIn(down) && suggestedChange?.kind !== movePeer.kind,
+      change: isAboutTarget,
+      'member-change': isAboutTarget && changesMembers(context.change),
+      'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
+    };
+    if (suppressedBy?.some((reason) => applies[reason])) return false;
     if (severity === 'critical') for (const peer of where) explained.add(peer);
-    if (id === 'unseen' || id === 'owner-unreachable') for (const peer of where) down.add(peer);
+    if (isUnreachable) for (const peer of where) down.add(peer);
     return true;
   });
 };
@@ -176,7 +91,7 @@ const withoutEffects = (context: FindingContext, all: readonly RawFinding[]): re
 /** Returns all findings of a view, worst first. Each peer that isn't ready is named by at least one. */
 export const collectFindings = memoize((view: ClusterView): readonly Finding[] => {
   const context = createFindingContext(view);
-  const foundBy = (some: typeof finders) =>
+  const foundBy = (some: readonly Finder[]) =>
     withoutEffects(
       context,
       some.flatMap((find) => find(context)),
@@ -193,8 +108,9 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
   };
   return findings
     .sort((a, b) => SEVERITY_RANK[a.severity] - SEVERITY_RANK[b.severity])
-    .map(({ culprits: _, isVerbatim, ...one }) => ({
+    .map(({ culprits: _, isVerbatim, subject, ...one }) => ({
       ...one,
+      key: [one.id, ...(subject ?? one.peers).toSorted()].join(' '),
       ...(!isVerbatim && { title: named(one.title), because: named(one.because), remedy: named(one.remedy) }),
       ...(one.steps && { steps: one.steps.map(named) }),
       ...(one.suggestedChange && offer(one.suggestedChange)),
@@ -207,12 +123,27 @@ export const findingsInWorkOrder = (view: ClusterView): readonly Finding[] => {
   return collectFindings(view).toSorted((a, b) => rank(a) - rank(b));
 };
 
-/** Returns when each current finding was first seen, keyed by its title. `before` is the result for the previous view. */
+/** Whether two findings report the same problem: they have the same key, or the same symptom on the same peers. */
+export const isSameProblem = (a: Finding, b: Finding): boolean =>
+  a.key === b.key || (a.symptom !== undefined && a.symptom === b.symptom && `${a.peers}` === `${b.peers}`);
+
+/**
+ * Returns when each current finding was first seen, by its key. `before` has the previous view and its result. A finding
+ * that replaces another with the same symptom keeps its time: only the cause is known better.
+ */
 export const trackFindingTimes = (
   view: ClusterView,
-  before?: ReadonlyMap<string, Millis>,
-): ReadonlyMap<string, Millis> =>
-  new Map(collectFindings(view).map(({ title }) => [title, before?.get(title) ?? view.at]));
+  before?: { readonly view: ClusterView; readonly found: ReadonlyMap<string, Millis> },
+): ReadonlyMap<string, Millis> => {
+  const findings = collectFindings(view);
+  const gone = before
+    ? collectFindings(before.view).filter((old) => !findings.some(({ key }) => key === old.key))
+    : [];
+  const firstSeen = (finding: Finding) =>
+    before?.found.get(finding.key) ??
+    before?.found.get(gone.find((old) => isSameProblem(old, finding))?.key ?? '');
+  return new Map(findings.map((finding) => [finding.key, firstSeen(finding) ?? view.at]));
+};
 
 /** The longest title that the header shows. A longer one is replaced by the number of findings. */
 const MAX_HEADLINE = 40;

@@ -3,8 +3,8 @@ import { addClusterOptions } from '../base/text/printed-commands.ts';
 import type { Procedure } from '../change/procedure.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { withHostNames } from '../cluster/describe/peer-status.ts';
-import { type Finding, fixCommand, remedyLines } from './finding.ts';
-import { collectFindings } from './index.ts';
+import { fixCommand, remedyLines } from './finding.ts';
+import { collectFindings, type Finding } from './index.ts';
 
 /** Returns the worst finding, as the likely cause of a blocked plan. One that this very plan is meant to fix doesn't count. */
 export const findLikelyCause = (

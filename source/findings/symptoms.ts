@@ -17,20 +17,15 @@ import {
   type RawFinding,
 } from './finding.ts';
 import { describeDetour, describeUdpPorts } from './network/blocked-udp.ts';
-import { describeMissingLinks, LINK_FINDING_IDS } from './network/broken-links.ts';
+import { describeMissingLinks } from './network/broken-links.ts';
+import { type FindingId, traitsOf } from './table.ts';
 
-/** The ids of the findings that only repeat the state of a peer or a link, and so make no event. */
-export const SYMPTOM_IDS: readonly string[] = ['link-missing', 'not-ready', 'being-changed'];
+type Found = RawFinding<FindingId>;
 
-const PRIMING = ['not-primed', 'awaiting-consensus', 'quorum-too-big', 'quorum-too-small'];
+const explainsLinks = (finding: Found): boolean =>
+  traitsOf(finding).explainsLinks ?? traitsOf(finding).isLinkFault ?? finding.severity === 'critical';
 
-const explainsLinks = ({ id, severity }: RawFinding): boolean =>
-  LINK_FINDING_IDS.includes(id) || (severity === 'critical' && id !== 'all-owners-unreachable');
-
-const reportUnexplainedLinks = (
-  context: FindingContext,
-  links: readonly MissingLink[],
-): readonly RawFinding[] => {
+const reportUnexplainedLinks = (context: FindingContext, links: readonly MissingLink[]): readonly Found[] => {
   const causes = inConfigOrder(
     context,
     links.flatMap(({ atFault }) => atFault),
@@ -40,6 +35,7 @@ const reportUnexplainedLinks = (
   const waitsForUdp = links.some(({ ends: [a, b] }) => isPending(a, b) || isPending(b, a));
   return findingAbout(causes, {
     id: 'link-missing',
+    symptom: 'no-link',
     title: describeMissingLinks(context, links),
     because: `${waitsForUdp ? 'TCP connects, but no UDP heartbeat has come through yet.' : 'Weave runs at both ends. The cause is not known yet.'}${describeDetour(context, links)}`,
     remedy: `A new link needs a few seconds. If this stays, open ${
@@ -51,7 +47,7 @@ const reportUnexplainedLinks = (
 };
 
 /** Reports peers whose weave says that it is still starting, or runs without address allocation. */
-const reportNotReady = (context: FindingContext): readonly RawFinding[] => {
+const reportNotReady = (context: FindingContext): readonly Found[] => {
   const degraded = context.peers.filter(
     ({ id, state }) => state === 'degraded' && !context.changing.includes(id),
   );
@@ -66,6 +62,7 @@ const reportNotReady = (context: FindingContext): readonly RawFinding[] => {
     }),
     ...findingAbout(bare, {
       id: 'not-ready',
+      subject: ['no-ipam', ...bare],
       title: `${namesWithVerb(bare, 'allocates', 'allocate')} no addresses`,
       because: 'Weave runs there without IP address allocation.',
       remedy: 'Check --ipalloc-range in its launch options.',
@@ -79,7 +76,7 @@ const UNPRIMED = {
 };
 
 /** The finding for a peer whose state no other finding explains. */
-const BY_STATE: Partial<Record<PeerState, Pick<RawFinding, 'id' | 'because' | 'remedy'>>> = {
+const BY_STATE: Partial<Record<PeerState, Pick<Found, 'id' | 'because' | 'remedy'>>> = {
   idle: { id: 'not-primed', ...UNPRIMED },
   waiting: { id: 'awaiting-consensus', ...UNPRIMED },
   stopped: {
@@ -98,7 +95,7 @@ const UNEXPLAINED = {
   id: 'not-ready',
   because: 'The cause is not known yet.',
   remedy: 'Check the host, and the log of weave there: docker logs weave.',
-};
+} as const;
 
 /** How long the finding for a stopped weave waits for the first reading of its host, which tells the cause. */
 const readingWait: Millis = 1_500;
@@ -107,15 +104,14 @@ const readingWait: Millis = 1_500;
 const isTooEarly = (peer: Member, now: Millis): boolean =>
   isBeingChecked(peer) && now - (peer.host.since ?? now) < readingWait;
 
-const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly RawFinding[] => {
+const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
   const peers = context.peers.filter(({ id }) => ids.includes(id));
   return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((same) =>
     findingAbout(same, {
       ...(BY_STATE[same[0].state] ?? UNEXPLAINED),
-      title:
-        peerStatus(same[0], context) === 'down'
-          ? `${namesWithVerb(same, 'is', 'are')} down`
-          : `${listNames(same)}: ${describePeer(same[0], context).text}`,
+      ...(peerStatus(same[0], context) === 'down'
+        ? { symptom: 'down', title: `${namesWithVerb(same, 'is', 'are')} down` }
+        : { title: `${listNames(same)}: ${describePeer(same[0], context).text}` }),
     }),
   );
 };
@@ -125,10 +121,7 @@ const reportByState = (context: FindingContext, ids: readonly HostAddress[]): re
  * its state. If there is none, its symptom is reported at once: most causes take time to prove, and `status` looks only
  * once.
  */
-export const withSymptoms = (
-  context: FindingContext,
-  found: readonly RawFinding[],
-): readonly RawFinding[] => {
+export const withSymptoms = (context: FindingContext, found: readonly Found[]): readonly Found[] => {
   const { changing, missingLinks } = context;
   const unready = membersWhere(
     context,
@@ -138,7 +131,7 @@ export const withSymptoms = (
   const causes = found.filter(explainsLinks);
   const causeOf = ({ ends, atFault }: MissingLink) =>
     causes.find(({ id, peers, culprits = peers }) =>
-      LINK_FINDING_IDS.includes(id)
+      traitsOf({ id }).isLinkFault
         ? atFault.every((end) => peers.includes(end))
         : ends.some((end) => culprits.includes(end)),
     );
@@ -154,8 +147,8 @@ export const withSymptoms = (
 
   const named = new Set(all.flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)));
   const unnamed = unready.filter((id) => !named.has(id));
-  const election = all.find(({ id }) => PRIMING.includes(id));
-  const explanationOf = (id: HostAddress): RawFinding | undefined => {
+  const election = all.find((one) => traitsOf(one).isElection);
+  const explanationOf = (id: HostAddress): Found | undefined => {
     if (changing.includes(id)) return undefined;
     if (election && ['idle', 'waiting'].includes(findMember(context, id)?.state ?? '')) return election;
     return causes.find((cause) => links.get(cause)?.some(({ atFault }) => atFault.includes(id)));
@@ -163,7 +156,7 @@ export const withSymptoms = (
   const joining = Map.groupBy(unnamed, explanationOf);
   const rest = joining.get(undefined) ?? [];
   return [
-    ...all.map((one) => ({ ...one, peers: [...one.peers, ...(joining.get(one) ?? [])] })),
+    ...all.map((one) => ({ subject: one.peers, ...one, peers: [...one.peers, ...(joining.get(one) ?? [])] })),
     ...reportByState(
       context,
       rest.filter((id) => !changing.includes(id)),
@@ -173,6 +166,7 @@ export const withSymptoms = (
       {
         id: 'being-changed',
         severity: 'info',
+        subject: changing,
         title: `A change is under way on ${changing.join(' ')}`,
         because: 'The peer is not ready meanwhile.',
         remedy: 'Wait until the change is finished.',

@@ -26,7 +26,7 @@ export type Model = {
   readonly events: readonly ClusterEvent[];
   /** The peers on which `weave prime` waits or waited, and since when. */
   readonly elections: PrimeWaits;
-  /** When each finding was first seen, by its title. */
+  /** When each finding was first seen, by its key. */
   readonly found: ReadonlyMap<string, Millis>;
   /** The log lines that were requested with `Session.readLog`. */
   readonly logs: ReadonlyMap<HostAddress, LogLines>;

@@ -153,7 +153,7 @@ export const openSession = (parts: SessionParts): Session => {
     isOpening &&= started - openedAt < openingTime && view.peers.some((peer) => peer.host.poll === null);
     publish({
       view,
-      found: trackFindingTimes(view, model.found),
+      found: trackFindingTimes(view, model),
       elections: trackPrimeWaits(model.elections, before, view, started),
       events: events.length === 0 ? model.events : [...events.reverse(), ...model.events].slice(0, maxEvents),
     });

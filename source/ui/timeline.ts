@@ -1,6 +1,6 @@
 import { formatDuration } from '../base/text/formatting.ts';
 import { withRecord } from '../change/history/record.ts';
-import type { Finding } from '../findings/finding.ts';
+import type { Finding } from '../findings/index.ts';
 import { buildTimeline } from '../findings/timeline/index.ts';
 import { provenOnset } from '../findings/timeline/onset.ts';
 import type { EventLine, Inventory } from '../host/inventory.ts';
@@ -33,7 +33,7 @@ function currentTimeline({ model, wall, earlier, change, lock }: ScreenContext):
     view,
     wall,
     seen: events,
-    firstSeen: new Map([...found].map(([title, at]) => [title, wall - (now - at)])),
+    firstSeen: new Map([...found].map(([key, at]) => [key, wall - (now - at)])),
     records,
     lock: lock.view,
     runningHere: change?.run.ended === null ? change.run.id : undefined,
@@ -71,10 +71,10 @@ export function eventLine({ wall: at, severity, text }: EventLine, wall: number)
  * just appeared. A peer is seen as down since it fell silent, which is before weave notices.
  */
 export function findingAge(finding: Finding, { model: { view, now, found }, wall }: ScreenContext): string {
-  const { id, peers, title } = finding;
+  const { id, peers, key } = finding;
   const host = view.peers.find((peer) => peer.id === peers[0])?.host;
   const isDown = id === 'owner-unreachable' && peers.length === 1 && host?.poll?.kind === 'silent';
-  const seenFor = now - ((isDown ? host.since : found.get(title)) ?? now);
+  const seenFor = now - ((isDown ? host.since : found.get(key)) ?? now);
   const onset = provenOnset(view, finding, wall - seenFor);
   if (onset !== null) return `for ${formatDuration(wall - onset)}`;
   return seenFor > 0 ? `seen for ${formatDuration(seenFor)}` : '';

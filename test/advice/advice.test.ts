@@ -1,15 +1,13 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { takesNewHosts } from '../../source/change/procedure.ts';
 import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import { scenarioNames } from '../../source/demo/scenario-names.ts';
-import type { Finding } from '../../source/findings/finding.ts';
-import { findingsInWorkOrder } from '../../source/findings/index.ts';
+import { type Finding, findingsInWorkOrder } from '../../source/findings/index.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { type Plan, readPlan } from './changes.ts';
 import { adviceOfFinding, adviceOfPlan, followAndWait, unblock } from './follow.ts';
 import { openSite, type Site } from './site.ts';
-import { faults, mistakes, notFollowed, type Row, scenarios } from './situations.ts';
+import { faults, mistakes, type Row, scenarios } from './situations.ts';
 
 // Advice is a promise: a person who does what a finding or a blocked plan says, and nothing else, gets rid of it.
 
@@ -145,19 +143,5 @@ describe('there is a row', () => {
     site.close();
     const verbs = site.faults.items().map(({ id }) => id.replace(/ .*/, ''));
     expect([...new Set(verbs)].sort()).toEqual(Object.keys(faults).sort());
-  });
-
-  it('or a reason for each finding', () => {
-    const table = readFileSync('docs/findings.md', 'utf8').split('## All findings')[1] ?? '';
-    const ids = table
-      .split('\n')
-      .flatMap((row) => /^\| (?!id )([a-z, -]+) \|/.exec(row)?.[1]?.split(', ') ?? []);
-    const rows = [
-      ...Object.values(scenarios),
-      ...Object.values(faults),
-      ...Object.values(mistakes).map(({ row }) => row),
-    ];
-    const followed = new Set(rows.flat().map((one) => one.replace(/:.*/, '')));
-    expect([...followed, ...Object.values(notFollowed).flat()].sort()).toEqual(ids.sort());
   });
 });

@@ -1,6 +1,6 @@
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
-import type { Finding } from '../../source/findings/finding.ts';
+import type { Finding } from '../../source/findings/index.ts';
 import { MUTE_LASTS, type Site } from './site.ts';
 
 /** Work that no command can do, because it is outside the hosts or depends on the site. `says` is the advice that asks for it. */

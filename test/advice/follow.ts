@@ -1,6 +1,7 @@
 import { typedWords } from '../../source/cli/change/arguments.ts';
 import { withHostNames } from '../../source/cluster/describe/peer-status.ts';
-import { type Finding, remedyLines } from '../../source/findings/finding.ts';
+import { remedyLines } from '../../source/findings/finding.ts';
+import type { Finding } from '../../source/findings/index.ts';
 import { findLikelyCause } from '../../source/findings/likely-cause.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { byHand } from './by-hand.ts';

@@ -4,7 +4,7 @@ import { syncConfig } from '../../source/change/procedures/sync.ts';
 import { hostWords, parseChange } from '../../source/cli/change/arguments.ts';
 import { resolveHosts } from '../../source/cli/find/find-host.ts';
 import { parseArgv } from '../../source/cli/program.ts';
-import type { Finding } from '../../source/findings/finding.ts';
+import type { Finding } from '../../source/findings/index.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import type { Dialog } from '../../source/ui/dialogs.ts';
 import { draw } from '../../source/ui/draw.ts';

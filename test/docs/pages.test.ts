@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { examples as manExamples } from '../../scripts/reference/environment.ts';
-import { withGeneratedTables } from '../../scripts/reference/page.ts';
+import { generatedPages, withGeneratedTables } from '../../scripts/reference/page.ts';
 import { procedures } from '../../source/change/procedures/index.ts';
 import { commandKinds } from '../../source/cli/change/arguments.ts';
 import { parseArgv } from '../../source/cli/program.ts';
@@ -53,9 +53,12 @@ describe('the manual', () => {
     },
   );
 
-  it('has the tables that `npm run docs` generates', () => {
-    expect(read('docs/reference.md')).toBe(withGeneratedTables(read('docs/reference.md')));
-  });
+  it.each(Object.entries(generatedPages))(
+    'has the tables that `npm run docs` generates in %s',
+    (page, tables) => {
+      expect(read(page)).toBe(withGeneratedTables(read(page), tables));
+    },
+  );
 
   it('shows only commands that the program accepts, as does the man page', () => {
     const all = [...examples, ...manExamples.map(([line]) => ({ line, args: splitWords(line).slice(1) }))];

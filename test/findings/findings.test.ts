@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { statusExitCode } from '../../source/cli/exit-code.ts';
@@ -6,7 +6,13 @@ import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
 import { describeQuorum, describeRow } from '../../source/cluster/describe/peer-status.ts';
 import { fixCommand } from '../../source/findings/finding.ts';
-import { collectFindings, dangerDuringChange, describeHealth } from '../../source/findings/index.ts';
+import {
+  collectFindings,
+  dangerDuringChange,
+  describeHealth,
+  trackFindingTimes,
+} from '../../source/findings/index.ts';
+import { findingTable } from '../../source/findings/table.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { ConnectionFault } from '../../source/weave/peer-report.ts';
@@ -736,27 +742,50 @@ describe('findings', () => {
     expect(whileAdding(address(4))).toEqual(['not-in-config']);
   });
 
-  it('are all in the docs, and here', () => {
-    const rows = readFileSync('docs/findings.md', 'utf8').split('## All findings')[1] ?? '';
-    const ids = rows.split('\n').flatMap((row) => /^\| ([a-z, -]+) \|/.exec(row)?.[1]?.split(', ') ?? []);
-    const shown = Object.entries(problems).map(([title, built]) => {
-      const id = title.replace(/:.*/, '');
-      expect([title, collectFindings(built).some((finding) => finding.id === id)]).toEqual([title, true]);
-      return id;
+  it.each(Object.entries(problems))('have the id of the case, and a key each: %s', (title, built) => {
+    const findings = collectFindings(built);
+    expect(findings.map(({ id }) => id)).toContain(title.replace(/:.*/, ''));
+    expect(new Set(findings.map(({ key }) => key)).size).toBe(findings.length);
+  });
+
+  it('are each named by a test', () => {
+    const tests = globSync('test/**/*.ts').map((path) => readFileSync(path, 'utf8'));
+    const isNamed = (id: string) => tests.some((code) => new RegExp(`[' ]${id}[':]`).test(code));
+    expect(Object.keys(findingTable).filter((id) => !isNamed(id))).toEqual([]);
+  });
+
+  describe('keep their age', () => {
+    /** Returns the title of each finding of the last view, with the time at which it was first seen. */
+    const ages = (...views: readonly ClusterView[]) => {
+      let before: Parameters<typeof trackFindingTimes>[1];
+      for (const [at, one] of views.entries()) {
+        const now = { ...one, at };
+        before = { view: now, found: trackFindingTimes(now, before) };
+      }
+      return before && collectFindings(before.view).map(({ key, title }) => [title, before.found.get(key)]);
+    };
+
+    it('if a nickname changes', () => {
+      const stopped = isDown(stoppedHost);
+      const renamed = {
+        ...stopped,
+        peers: stopped.peers.map((peer) => ({ ...peer, nickname: `new-${peer.nickname}` })),
+      };
+      expect(ages(stopped, renamed)).toEqual([[expect.stringContaining('new-'), 0]]);
     });
-    expect(
-      [
-        ...new Set([
-          ...shown,
-          'removed-came-back',
-          'not-uniform',
-          'setup-unclear',
-          'unsupported-setup',
-          'range-pending',
-          'settings-pending',
-        ]),
-      ].sort(),
-    ).toEqual(ids.filter((id) => id !== 'id').sort());
+
+    it('if another cause is found for the same symptom', () => {
+      const [timeout, dead] = [noLink('timeout', 'i/o timeout'), view(withDeadPeer(silent()))];
+      expect([timeout, dead].map((one) => collectFindings(one)[0]?.id)).toEqual([
+        'tcp-timeout',
+        'owner-unreachable',
+      ]);
+      expect(ages(timeout, dead)).toEqual([['c is down', 0]]);
+    });
+
+    it('and lend it to no other finding with the same id and peers', () => {
+      expect(ages(isDown(stoppedHost), isDown(bareHost))).toContainEqual(['Weave is not installed on c', 1]);
+    });
   });
 
   it('never offer to remove a peer that may only be cut off', () => {

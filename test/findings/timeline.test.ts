@@ -255,7 +255,7 @@ describe('a peer that was down before the console connected', () => {
   const hosts = [...mesh(3, { 0: rest(0), 1: rest(1) }).slice(0, 2), watch(address(2), silent())];
   const witnessed = withHistories(hosts, [lost([2], 250), lost([2], 240)]);
   const exited = { container: known(containerFacts({ status: 'exited' })) };
-  const firstSeen = new Map([['c is down', NOON]]);
+  const firstSeen = new Map([[`owner-unreachable ${address(2)}`, NOON]]);
   const onsetOf = (some: readonly HostState[], seenSince: number) =>
     collectFindings(viewOf(some)).flatMap((finding) => provenOnset(viewOf(some), finding, seenSince) ?? []);
 

@@ -134,11 +134,10 @@ describe('over time', () => {
   it('a finding is as old as its cause', () => {
     const bench = clusterOf(3);
     eventsOf(bench, () => bench.lists.set('h2', host('h1')));
-    const found = trackFindingTimes(bench.view());
+    const view = bench.view();
     bench.pass(14);
-    expect([...trackFindingTimes(bench.view(), found)]).toEqual([
-      ['PEERS differs on h2', bench.world.now - 14_000],
-    ]);
+    const found = trackFindingTimes(bench.view(), { view, found: trackFindingTimes(view) });
+    expect([...found.values()]).toEqual([bench.world.now - 14_000]);
   });
 
   it('the host that was corrected is named', () => {

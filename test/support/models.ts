@@ -31,7 +31,7 @@ export function modelOf(
     },
     view,
     events: [],
-    found: trackFindingTimes(view, previous && trackFindingTimes(previous)),
+    found: trackFindingTimes(view, previous && { view: previous, found: trackFindingTimes(previous) }),
     elections: trackPrimeWaits(new Map(), view, view, now),
     logs: new Map(),
     traffic: { last: null, isRunning: false },

@@ -1,7 +1,6 @@
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describeRow } from '../../cluster/describe/peer-status.ts';
-import type { Finding } from '../../findings/finding.ts';
-import { collectFindings } from '../../findings/index.ts';
+import { collectFindings, type Finding } from '../../findings/index.ts';
 import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';

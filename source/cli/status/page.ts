@@ -16,8 +16,8 @@ import { describeLastTest, describeUnchecked } from '../../cluster/traffic/descr
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import type { Fix } from '../../findings/finding.ts';
-import { type Finding, fixCommand, remedyLines } from '../../findings/finding.ts';
-import { describeHealth, findingsInWorkOrder } from '../../findings/index.ts';
+import { fixCommand, remedyLines } from '../../findings/finding.ts';
+import { describeHealth, type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import { adviceGivenLock, isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
 import { formatTable } from '../text-table.ts';
 import type { Status } from './read-status.ts';

@@ -27,7 +27,7 @@ const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] 
  * Reports that the peers disagree on who owns addresses, so that two containers may get the same one. If gossip only fails
  * to update some peers, the finding is a warning about old address data.
  */
-export const reportAddressConflicts = (context: FindingContext): RawFinding | [] => {
+export const reportAddressConflicts = (context: FindingContext): RawFinding<'ring-divergence'> | [] => {
   const { conflicts, faults } = context;
   const refusals = faults.filter(({ fault }) => fault === 'ring-conflict');
   const [first] = conflicts;
@@ -58,6 +58,7 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding | []
       id: 'ring-divergence',
       severity: 'warning',
       peers,
+      subject: ['outdated', ...peers],
       title: `Old address data: ${listNames(peers)}`,
       because: `${because} Updates from the other peers don't arrive there.`,
       remedy: `Do not reset any peer. Restart weave on ${listNames(peers)}, one after the other: each gets the new data when it connects.`,

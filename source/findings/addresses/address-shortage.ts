@@ -12,7 +12,9 @@ const FREE_SOME =
  * Reports that containers wait for an address, or that the range is nearly full. The count of used addresses is a lower
  * limit, since peers that don't answer use some, too.
  */
-export const reportAddressShortage = (context: FindingContext): readonly RawFinding[] => {
+export const reportAddressShortage = (
+  context: FindingContext,
+): readonly RawFinding<'address-wait' | 'range-full'>[] => {
   const { space } = context;
   const waiting = membersWhere(context, ({ ipam }) => ipam.phase === 'waiting-for-space');
   const { used = 0, usable = 0 } = addressUse(context) ?? {};

@@ -44,7 +44,7 @@ const adviseOnQuorum = (
 };
 
 /** Reports that prime on this peer needs the wrong number of peers. */
-const reportWrongQuorum = (context: FindingContext, peer: Member): readonly RawFinding[] => {
+const reportWrongQuorum = (context: FindingContext, peer: Member) => {
   const { id, report, facts } = peer;
   const { configured, majority } = context.quorum.mesh;
   const wrong = report && findWrongQuorum(report, id, id, configured, configuredConsensus(facts));
@@ -58,7 +58,7 @@ const reportWrongQuorum = (context: FindingContext, peer: Member): readonly RawF
 };
 
 /** Reports that no addresses are allocated: nobody ran prime, prime waits for peers, or it has the wrong quorum. */
-export const reportNotPrimed = (context: FindingContext): readonly RawFinding[] => {
+export const reportNotPrimed = (context: FindingContext) => {
   const { peers } = context;
   const { phase, quorum, known } = context.quorum.ipam;
   const { configured } = context.quorum.mesh;
@@ -73,6 +73,7 @@ export const reportNotPrimed = (context: FindingContext): readonly RawFinding[] 
   return [
     ...findingAbout(idle, {
       id: 'not-primed',
+      subject: [],
       title: 'Not primed yet',
       because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
       remedy: 'When all peers are up, run weave prime on one of them.',

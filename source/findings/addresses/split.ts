@@ -72,7 +72,7 @@ const adviseOnSplit = (
 };
 
 /** Reports that there are several clusters, because peers were started with a wrong PEERS and made one of their own. */
-export const reportSeededApart = (context: FindingContext): RawFinding | [] => {
+export const reportSeededApart = (context: FindingContext): RawFinding<'seeded-apart'> | [] => {
   const known = findSides(context).map((peers) => ({ peers, text: listNames(peers) }));
   const sides = known.length > 0 ? known : sidesByRefusal(context);
   const [largest, ...others] = sides.toSorted((a, b) => b.peers.length - a.peers.length);

@@ -61,10 +61,7 @@ const isJoining = (
 };
 
 /** Reports that the network is cut between peers that run. */
-const reportPartition = (
-  context: FindingContext,
-  cut: readonly UnreachableOwner[],
-): readonly RawFinding[] => {
+const reportPartition = (context: FindingContext, cut: readonly UnreachableOwner[]) => {
   const involved = new Set(cut.flatMap((owner) => [context.directory.byRef(owner), ...owner.by]));
   // Weave mixes up peers with the same name, which looks like a partition.
   const clones = peersWithSharedName(context);
@@ -80,6 +77,7 @@ const reportPartition = (
   return findingAbout(parts.slice(1).flat(), {
     id: 'owner-unreachable',
     severity: 'critical',
+    subject: ['partition', ...parts.slice(1).flat()],
     title: `SPLIT: ${parts.map(listNames).join(' | ')}`,
     because: 'The network between them is down. Each part keeps handing out its own addresses.',
     remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
@@ -97,7 +95,7 @@ const alreadyRemovedAdvice = ({ run }: RemovedPeer): string =>
 const reportDownOwners = (
   context: FindingContext,
   owners: readonly UnreachableOwner[],
-): readonly RawFinding[] => {
+): readonly RawFinding<'owner-unreachable'>[] => {
   const { directory, peers } = context;
   const known = inConfigOrder(context, owners.map(directory.byOwner));
   // `reportStoppedPeers` covers this already.
@@ -128,6 +126,8 @@ const reportDownOwners = (
       id: 'owner-unreachable',
       severity: 'warning',
       peers: [...known, ...silent],
+      subject: [...known, ...(isMatch ? silent : unknown.map(({ name }) => name))],
+      symptom: 'down',
       title: `${who} ${is} down`,
       because: `No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${refuses ? ` ${who} refuses SSH, so it may still be powered on.` : ''}`,
       remedy: marked
@@ -142,7 +142,7 @@ const reportDownOwners = (
 };
 
 /** Reports a peer name that still owns addresses, although no host has it any more. */
-const reportOldName = (context: FindingContext, old: OldName): RawFinding => {
+const reportOldName = (context: FindingContext, old: OldName): RawFinding<'owner-unreachable'> => {
   const { name, nickname, successor } = old;
   const { removed, quorum } = context;
   const marked = context.changing.includes(name) ? undefined : removed.find((one) => one.name === name);
@@ -155,6 +155,7 @@ const reportOldName = (context: FindingContext, old: OldName): RawFinding => {
     id: 'owner-unreachable',
     severity: 'warning',
     peers: [],
+    subject: ['old-name', name],
     title:
       successor === null
         ? `Former peer ${nickname || name} owns addresses`
@@ -170,7 +171,7 @@ const reportOldName = (context: FindingContext, old: OldName): RawFinding => {
 };
 
 /** Reports owners of addresses that are cut off by a partition, down, or gone. Nobody can hand out their addresses. */
-export const reportUnreachableOwners = (context: FindingContext): readonly RawFinding[] => {
+export const reportUnreachableOwners = (context: FindingContext) => {
   const { directory, reports } = context;
   const [main = [], ...parts] = context.quorum.mesh.cliques;
   const up = new Set([main, ...parts].flat());

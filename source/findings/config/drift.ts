@@ -70,7 +70,7 @@ const rangeSeverity = ({ peers }: FindingContext): Severity =>
 const clockSeverity = (context: FindingContext): Severity =>
   clockSpread(context.peers) >= CLOCK_LIMIT / 3 ? 'warning' : 'info';
 
-const alarms: readonly Alarm[] = [
+const alarms = [
   { rule: versionRule, id: 'version-skew', severity: 'warning', refused: 'version' },
   { rule: rangeRule, id: 'range-mismatch', severity: rangeSeverity, refused: 'range-mismatch' },
   {
@@ -93,7 +93,7 @@ const alarms: readonly Alarm[] = [
   { rule: settingsRule, id: 'list-drift', severity: 'warning', suggestedChange: syncConfig.kind },
   { rule: unitRule, id: 'list-drift', severity: 'info', suggestedChange: syncConfig.kind },
   { rule: startAtBootRule, id: 'unit-not-enabled', severity: 'warning', suggestedChange: syncConfig.kind },
-];
+] as const satisfies readonly Alarm[];
 
 /** The peers at fault for links whose ends run with different passwords. */
 const lockedOut = (context: FindingContext): readonly HostAddress[] =>
@@ -126,7 +126,7 @@ const adviseOnLists = (
   };
 };
 
-const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFinding[] => {
+const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof alarms)[number], 'id'>) => {
   const { rule, id, severity, refused, suggestedChange } = alarm;
   const results = context.results.get(rule.id) ?? [];
   const differing = failedResults(results).map(({ host }) => host);
@@ -174,7 +174,8 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFi
   return findingAbout(peers, {
     id,
     severity: level,
-    subject: rule.headline === undefined ? rule.subject : undefined,
+    subject: [rule.id, ...peers],
+    setting: rule.headline === undefined ? rule.subject : undefined,
     title: `${rule.headline ?? `${rule.subject} differs`} on ${listNames(peers)}${reason && !other ? `: ${reason}` : ''}`,
     because: because.join(' '),
     remedy: isOutvoted
@@ -201,7 +202,7 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFi
  * Reports the settings that should be the same on all peers but differ, such as PEERS, the version or the password. Of
  * several findings about the password, only the worst is kept.
  */
-export const reportDrift = memoize((context: FindingContext): readonly RawFinding[] => {
+export const reportDrift = memoize((context: FindingContext) => {
   const found = alarms.flatMap((alarm) => reportFailedRule(context, alarm));
   const [worst] = found.filter(({ id }) => id === 'password-mismatch');
   return found.filter((one) => one.id !== 'password-mismatch' || one === worst);
@@ -217,7 +218,7 @@ const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): strin
 };
 
 /** Reports peers that PEERS names, but that the config of this console doesn't have. */
-export const reportUnconfiguredPeers = (context: FindingContext): RawFinding | [] => {
+export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'list-drift'> | [] => {
   const { missingInConfig, elsewhere, quorum } = context;
   const hosts = missingInConfig.hosts.filter(
     (id) => !elsewhere.has(id) && !findMoves(context).some(({ from }) => from === id),
@@ -231,6 +232,7 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding | [
     id: 'list-drift',
     severity: isShort ? 'warning' : 'info',
     peers: [],
+    subject: ['not-in-config', ...hosts],
     title: `${listNames(hosts)} ${is} not in the config here`,
     because: `${where} names ${it}.${isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : ''}`,
     remedy: `Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,

@@ -25,14 +25,13 @@ import {
   findMember,
   type Member,
   membersWhere,
-  type RawFinding,
   suggestChange,
 } from '../finding.ts';
 
 // Findings about the way in which the peers start weave.
 
 /** Reports peers that this program can only watch, such as those where Kubernetes runs weave. */
-export const reportUnsupportedPlatforms = ({ peers }: FindingContext): readonly RawFinding[] =>
+export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
   [...Map.groupBy(peers, ({ facts }) => facts?.setup?.platform)].flatMap(([platform, same]) =>
     platform
       ? findingAbout(same, {
@@ -60,7 +59,7 @@ export const lacksFullList = memoize((context: FindingContext): boolean => {
 });
 
 /** Reports peers whose list of peers a change can't edit, and clusters that must be adopted first. */
-export const reportUneditableLists = (context: FindingContext): readonly RawFinding[] => {
+export const reportUneditableLists = (context: FindingContext) => {
   const { peers } = context;
   const unclear = groupObstacles(peers.map(({ id, facts }) => [id, facts && manualFixObstacle(facts)]));
   const movable = groupObstacles(peers.map(({ id, facts }) => [id, facts && adoptionObstacle(facts)]));
@@ -81,6 +80,7 @@ export const reportUneditableLists = (context: FindingContext): readonly RawFind
     ),
     ...findingAbout(isOpen ? peers : movable.flatMap(({ hosts }) => hosts), {
       id: 'not-uniform',
+      subject: [],
       severity: 'info',
       title: 'Adopt this cluster before you add or remove a peer',
       because: isOpen
@@ -102,7 +102,7 @@ const allowsRestarts = ({ facts }: Member): boolean =>
   facts !== null && launchOption(facts, 'no-restart') === null;
 
 /** Reports peers where weave was started by hand, where Docker restarts it, or whose unit has `Restart=` unlike others. */
-export const reportLaunchOutsideUnit = (context: FindingContext): readonly RawFinding[] => {
+export const reportLaunchOutsideUnit = (context: FindingContext) => {
   const byHand = membersWhere(context, (peer) => {
     const { unit, facts } = peer;
     const isOff = unit?.active === 'inactive' || unit?.active === 'failed';
@@ -142,6 +142,7 @@ export const reportLaunchOutsideUnit = (context: FindingContext): readonly RawFi
     // If all units are the same, this is on purpose.
     ...findingAbout(restarting.length < context.peers.filter(hasUnit).length ? restarting : [], {
       ...restarts,
+      subject: ['unit', ...restarting],
       title: `Automatic restarts of weave on ${listNames(restarting)}`,
       because: 'The unit has Restart=, unlike the others.',
       remedy: 'Set Restart=no in the unit.',

@@ -9,14 +9,7 @@ import {
 import { passwordInUseRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type PendingSetting, pendingSettings, pendingVersion } from '../../host/startup/pending-settings.ts';
-import {
-  type FindingContext,
-  findingAbout,
-  type Member,
-  type RawFinding,
-  ruleFailsOn,
-  suggestChange,
-} from '../finding.ts';
+import { type FindingContext, findingAbout, type Member, ruleFailsOn, suggestChange } from '../finding.ts';
 
 // Findings about files that say something else than what weave runs with.
 
@@ -35,7 +28,7 @@ const groupPeers = <T>(
 };
 
 /** Reports peers whose files have another IP range than the one in use. It offers no change: a start does the harm. */
-export const reportPendingRange = ({ peers }: FindingContext): readonly RawFinding[] => {
+export const reportPendingRange = ({ peers }: FindingContext) => {
   const inUse = usualRange(peers);
   return groupPeers(peers, (peer) => findRangeChange(peer, inUse)).flatMap(({ found, ids }) =>
     findingAbout(ids, {
@@ -78,7 +71,7 @@ const wouldBeCutOff = (context: FindingContext, ids: readonly HostAddress[]): bo
   reportPendingRange(context).some(({ peers }) => peers.some((id) => ids.includes(id)));
 
 /** Reports running peers whose launch options or variables are different in their files. */
-export const reportPendingSettings = (context: FindingContext): readonly RawFinding[] =>
+export const reportPendingSettings = (context: FindingContext) =>
   groupPeers(context.peers, settingsOf).flatMap(({ found, ids }) => {
     const caution =
       CAUTIONS.find(({ keys }) => found.some(({ key }) => keys.includes(key)))?.remedy ??

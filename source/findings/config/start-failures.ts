@@ -21,7 +21,6 @@ import {
   findingAbout,
   type Member,
   membersWhere,
-  type RawFinding,
   ruleFailsOn,
   type Spare,
   suggestChange,
@@ -37,12 +36,12 @@ const ifFatal = (obstacle: Obstacle | null): Obstacle | null =>
 const MAX_EXPLAINED = 3;
 
 /** Reports the hosts that have an obstacle: in a warning for the members, and in a note for the spares. */
-const reportObstacles = (
+const reportObstacles = <Id extends string>(
   { peers, spares }: FindingContext,
-  id: string,
+  id: Id,
   title: (hosts: string) => string,
   obstacleOn: (host: AnyHost) => Obstacle | null,
-): readonly RawFinding[] =>
+) =>
   [peers, spares].flatMap((hosts) => {
     const all = groupObstacles(hosts.map((host) => [host.id, obstacleOn(host)]));
     const explained = all.slice(0, MAX_EXPLAINED);
@@ -75,7 +74,7 @@ const leftoverObstacle = (host: AnyHost): Obstacle | null => {
   );
 };
 
-const reportUnresolvableNames = (context: FindingContext): readonly RawFinding[] => {
+const reportUnresolvableNames = (context: FindingContext) => {
   const refusals = context.faults.filter(({ fault }) => fault === 'unresolvable');
   const [first] = groupObstacles(
     context.peers.map(({ id, facts }) => [id, nameObstacle(facts?.file.unresolved ?? [])]),
@@ -100,7 +99,7 @@ const reportUnresolvableNames = (context: FindingContext): readonly RawFinding[]
 };
 
 /** Reports what would stop weave from starting on a host, or make it start wrongly. */
-export const reportStartObstacles = (context: FindingContext): readonly RawFinding[] => {
+export const reportStartObstacles = (context: FindingContext) => {
   const range = context.space.range ?? lastKnownRange(context);
   const marked = membersWhere(context, ({ facts }) => facts !== null && hasByteOrderMark(facts.file));
   return [

@@ -5,8 +5,7 @@ import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { uncheckedPeers } from '../../cluster/traffic/path-faults.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { currentHost } from '../../host/host-state.ts';
-import type { Finding } from '../finding.ts';
-import { collectFindings } from '../index.ts';
+import { collectFindings, type Finding } from '../index.ts';
 import type { StatusDocument } from './status-schema.ts';
 
 /** `at` is the current time in ISO 8601, and `now` the monotonic time from which ages are counted. */
@@ -52,7 +51,10 @@ export function statusDocument(
 export const findingDocument = ({
   suggestedChange: _,
   steps: _steps,
-  subject: _subject,
+  key: _key,
+  setting: _setting,
+  symptom: _symptom,
+  aliases: _aliases,
   isEffect: _isEffect,
   fix,
   ...finding

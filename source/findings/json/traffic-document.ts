@@ -6,17 +6,15 @@ import {
   type TrafficTest,
   trafficVerdict,
 } from '../../cluster/traffic/traffic-test.ts';
-import type { Finding } from '../finding.ts';
-import { collectFindings } from '../index.ts';
+import { collectFindings, type Finding } from '../index.ts';
+import { traitsOf } from '../table.ts';
 import { findingDocument } from './status-document.ts';
 import { findingSchema } from './status-schema.ts';
 
 /** Returns the findings that bear on the traffic of containers, given this test. */
 export const trafficFindings = (view: ClusterView, traffic: TrafficTest): readonly Finding[] =>
-  collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter(({ id }) =>
-    /^(?:traffic|container|dns)-|^(?:bridge-broken|forward-blocked|conntrack-full|mtu-differs|udp-blocked)$/.test(
-      id,
-    ),
+  collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter(
+    (finding) => traitsOf(finding).isAboutTraffic,
   );
 
 /** The schema of `traffic --json`, and the source of schema/traffic.schema.json. Fields may be added, but never removed. */

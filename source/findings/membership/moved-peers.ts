@@ -1,34 +1,36 @@
 import { movePeer } from '../../change/procedures/move.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
-import type { FindingContext, RawFinding } from '../finding.ts';
+import type { FindingContext } from '../finding.ts';
 
 /**
  * Reports hosts that have a new IP address. Such a host stays linked as long as it dials the others, but they can't dial
  * it.
  */
-export const reportMovedPeers = (context: FindingContext): readonly RawFinding[] =>
-  findMoves(context).map(({ host, nickname, name, from, to, isSure }): RawFinding => {
+export const reportMovedPeers = (context: FindingContext) =>
+  findMoves(context).map(({ host, nickname, name, from, to, isSure }) => {
     const who = nickname || name;
     const isInConfig = context.peers.some(({ id, report }) => id === host && report !== null);
     const isSpare = context.spares.some(({ id }) => id === host);
     const common = {
       severity: 'warning',
       peers: [host],
+      subject: ['moved', from, to],
       isVerbatim: true,
       remedy: `${isSure ? 'Move' : `If ${who} was at the old address, move`} ${who} to ${to}. That corrects PEERS on all hosts${host === from ? ', and the config here' : ''}.`,
       suggestedChange: { kind: movePeer.kind, target: null, args: [from, to] },
     } as const;
     return isInConfig || isSpare
-      ? {
+      ? ({
           ...common,
           id: isSpare ? 'not-in-peers' : 'list-drift',
           title: `PEERS names ${from}, which is no peer, and lacks ${who}`,
           because: `${who} is linked from ${to}, and no weave answers at ${from}.`,
-        }
-      : {
+        } as const)
+      : ({
           ...common,
           id: isSure ? 'unseen' : 'not-in-config',
+          aliases: isSure ? undefined : [from, who],
           title: `${who} is ${isSure ? '' : 'probably '}now at ${to}`,
           because: `Nothing answers at ${from}, and ${who} is linked from ${to}.`,
-        };
+        } as const);
   });

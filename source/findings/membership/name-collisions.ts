@@ -44,7 +44,7 @@ export const peersWithSharedName = (context: FindingContext): ReadonlySet<HostAd
   new Set([...findCollisions(context).values()].flat());
 
 /** Reports each peer name that several hosts have, as happens when a machine is cloned. */
-export const reportNameCollisions = (context: FindingContext): readonly RawFinding[] =>
+export const reportNameCollisions = (context: FindingContext): readonly RawFinding<'name-collision'>[] =>
   [...findCollisions(context)].map(([name, peers]) => {
     const machines = peers.map((id) => findMember(context, id)?.facts?.machineId);
     const [first] = machines;
@@ -57,6 +57,7 @@ export const reportNameCollisions = (context: FindingContext): readonly RawFindi
       id: 'name-collision',
       severity: 'critical',
       peers,
+      subject: [name, ...peers],
       title: `Same peer name: ${peers.length > 1 ? listNames(peers) : `${listNames(peers)} and another host`}`,
       because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave treats them as one peer (${name}).`,
       ...adviceWithCommands(`${advice} Run there:`, commands),
@@ -64,7 +65,9 @@ export const reportNameCollisions = (context: FindingContext): readonly RawFindi
   });
 
 /** Reports hosts of the config that lead to the same machine. That is a mistake in the config, not on the hosts. */
-export const reportDuplicateHosts = ({ duplicates }: FindingContext): readonly RawFinding[] =>
+export const reportDuplicateHosts = ({
+  duplicates,
+}: FindingContext): readonly RawFinding<'name-collision'>[] =>
   duplicates.map((peers) => ({
     id: 'name-collision',
     severity: 'warning',

@@ -33,7 +33,7 @@ import {
  * Reports peers that were removed as dead and run again, or would at their next boot. Their old data makes them use
  * addresses that belong to others now.
  */
-export const reportStalePeers = (context: FindingContext): readonly RawFinding[] => {
+export const reportStalePeers = (context: FindingContext) => {
   const hosts = new Map([...context.peers, ...context.spares].map((host) => [host.id, host]));
   return lastRemovalPerPeer(context.removed).flatMap((mark) => {
     const back = context.returned.find(({ name }) => name === mark.name);
@@ -44,10 +44,7 @@ export const reportStalePeers = (context: FindingContext): readonly RawFinding[]
 };
 
 /** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
-const reportStartAtBoot = (
-  { address, nickname }: RemovedPeer,
-  host: Member | Spare | undefined,
-): readonly RawFinding[] =>
+const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Spare | undefined) =>
   findingAbout(
     host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume ? [address] : [],
     {
@@ -59,11 +56,14 @@ const reportStartAtBoot = (
     },
   );
 
-const reportReturnedPeer = (back: ReturnedPeer, isHost: (id: HostAddress) => boolean): RawFinding => {
+const reportReturnedPeer = (
+  back: ReturnedPeer,
+  isHost: (id: HostAddress) => boolean,
+): RawFinding<'removed-came-back'> => {
   const { name, nickname, address, at, run, marked, seenBy } = back;
   const who = back.isMember ? address : address === NO_HOST ? name : nickname || address;
   const peers = [...new Set([address, ...seenBy])].filter(isHost);
-  const finding = { id: 'removed-came-back', peers, culprits: [address] };
+  const finding = { id: 'removed-came-back', peers, culprits: [address], subject: [name] } as const;
   if (!back.isStale)
     return {
       ...finding,
@@ -88,7 +88,7 @@ const reportReturnedPeer = (back: ReturnedPeer, isHost: (id: HostAddress) => boo
 };
 
 /** Reports that a host that is being added made a cluster of its own instead of joining. */
-export const reportFailedJoin = ({ spares, changing }: FindingContext): readonly RawFinding[] =>
+export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
   changing.flatMap((host) =>
     findingAbout(
       spares.filter(({ id }) => id === host),
@@ -103,7 +103,7 @@ export const reportFailedJoin = ({ spares, changing }: FindingContext): readonly
   );
 
 /** Reports hosts of the config on which weave runs although no PEERS names them. */
-export const reportUnlistedHosts = (context: FindingContext): readonly RawFinding[] => {
+export const reportUnlistedHosts = (context: FindingContext) => {
   const { spares, removed, peers, changing } = context;
   // `reportStalePeers` covers the removed hosts, and `reportFailedJoin` the one that is being added.
   const running = spares.filter(
@@ -134,7 +134,7 @@ export const reportUnlistedHosts = (context: FindingContext): readonly RawFindin
 };
 
 /** Reports live peers in the mesh that the config of this console doesn't have. */
-export const reportUnknownPeers = (context: FindingContext): RawFinding | [] => {
+export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-config'> | [] => {
   const { directory, removed, outside, peers, missingInConfig, change } = context;
   const { hosts: listed, by } = missingInConfig;
   const hasNameless = peers.some(({ name }) => name === null);
@@ -172,6 +172,8 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding | [] => 
     id: 'not-in-config',
     severity: by === 'files' && listed.length === 0 && !hasNameless && !isNamed ? 'critical' : 'warning',
     peers: [],
+    subject: found.map(({ name }) => name),
+    aliases: found.flatMap(({ name, nickname, address }) => [name, nickname, address ?? []].flat()),
     title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
     because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
     remedy: isNamed
@@ -184,7 +186,7 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding | [] => 
  * Reports hosts of the config that are in another cluster. No fix is offered: a reset or a sync would destroy a healthy
  * peer.
  */
-export const reportOtherClusters = (context: FindingContext): readonly RawFinding[] => {
+export const reportOtherClusters = (context: FindingContext): readonly RawFinding<'other-cluster'>[] => {
   const clusters = groupsBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
   return clusters.map((hosts) => {
     const ids = hosts.map(([id]) => id);

@@ -53,9 +53,10 @@ const pollErrorText = (context: FindingContext, id: HostAddress | undefined): st
 };
 
 /** Reports that the cluster is still to be created. */
-export const reportNoCluster = (context: FindingContext): readonly RawFinding[] =>
+export const reportNoCluster = (context: FindingContext) =>
   findingAbout(context.isFresh ? membersWhere(context, ({ facts }) => facts !== null) : [], {
     id: 'not-primed',
+    subject: ['no-cluster'],
     title: 'There is no cluster yet',
     because: 'Weave never ran on any of these hosts.',
     remedy: 'Create the cluster.',
@@ -63,7 +64,7 @@ export const reportNoCluster = (context: FindingContext): readonly RawFinding[] 
   });
 
 /** Reports peers on which weave runs, but doesn't answer. */
-export const reportHungPeers = (context: FindingContext): readonly RawFinding[] => {
+export const reportHungPeers = (context: FindingContext) => {
   const peers = membersWhere(context, ({ state }) => state === 'hung');
   return findingAbout(peers, {
     id: 'weaver-hangs',
@@ -90,7 +91,7 @@ const lacksDocker = ({ state, facts }: Member): boolean =>
   state === 'stopped' && facts !== null && isDockerDown(facts);
 
 /** Reports peers on which Docker is stopped, or weave has failed, was stopped, or is not installed. */
-export const reportStoppedPeers = (context: FindingContext): readonly RawFinding[] => {
+export const reportStoppedPeers = (context: FindingContext) => {
   const noDocker = membersWhere(context, lacksDocker);
   const failed = membersWhere(context, (peer) => hasUnitFailed(peer) && !lacksDocker(peer));
   const first = findMember(context, failed[0]);
@@ -106,6 +107,7 @@ export const reportStoppedPeers = (context: FindingContext): readonly RawFinding
   return [
     ...findingAbout(noDocker, {
       ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: 'tcp-refused' }),
+      subject: ['docker', ...noDocker],
       title: `Docker is stopped on ${listNames(noDocker)}`,
       because: 'SSH works, but neither Docker nor weave answers.',
       ...adviceWithCommands('Start Docker first, and weave afterwards. Run there:', [START_DOCKER]),
@@ -120,6 +122,7 @@ export const reportStoppedPeers = (context: FindingContext): readonly RawFinding
     }),
     ...findingAbout(halted, {
       id: 'tcp-refused',
+      subject: ['stopped', ...halted],
       title: `Weave is stopped on ${listNames(halted)}`,
       because: 'SSH works, but weave does not answer.',
       remedy: 'Start it, unless somebody stopped it on purpose.',
@@ -127,6 +130,7 @@ export const reportStoppedPeers = (context: FindingContext): readonly RawFinding
     }),
     ...findingAbout(bare, {
       id: 'tcp-refused',
+      subject: ['not-installed', ...bare],
       title: `Weave is not installed on ${listNames(bare)}`,
       because: 'There is neither a weave unit nor a container.',
       remedy: findMember(context, bare[0])?.ipam.owned
@@ -140,7 +144,7 @@ export const reportStoppedPeers = (context: FindingContext): readonly RawFinding
  * Reports peers that SSH doesn't reach, whose answer can't be read, or whose login is still waiting. A peer
  * is called down only if no other peer sees it.
  */
-export const reportSilentPeers = (context: FindingContext): readonly RawFinding[] => {
+export const reportSilentPeers = (context: FindingContext) => {
   const { duplicates, brokenLinks, peers: all } = context;
   const waiting = membersWhere(context, ({ host }) => loginWaitsFor(host.poll) !== undefined);
   const isSilent = ({ id, state }: Member) =>
@@ -152,12 +156,17 @@ export const reportSilentPeers = (context: FindingContext): readonly RawFinding[
   const hasBrokenLink = (id: HostAddress) =>
     brokenLinks.some(({ to }) => to === id) ||
     all.some(({ reported }) => reported?.states.get(id) === 'pending');
-  const finding = (peers: readonly HostAddress[], title: string): readonly RawFinding[] => {
+  const finding = (
+    peers: readonly HostAddress[],
+    title: string,
+    more?: Pick<RawFinding, 'subject' | 'symptom'>,
+  ) => {
     const members = peers.flatMap((id) => findMember(context, id) ?? []);
     const seen = members.some(({ seenBy }) => seenBy.length > 0) ? ' Other peers still see it.' : '';
     return findingAbout(peers, {
       id: 'unseen',
       title,
+      ...more,
       because: `${pollErrorText(context, peers[0])}${seen}`,
       remedy: helpFor(members.map(({ host }) => host.poll)),
     });
@@ -165,9 +174,9 @@ export const reportSilentPeers = (context: FindingContext): readonly RawFinding[
   const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
   const silent = membersWhere(context, (peer) => isSilent(peer) && !isDown(peer));
   return [
-    ...finding(down, `${namesWithVerb(down, 'is', 'are')} down`),
+    ...finding(down, `${namesWithVerb(down, 'is', 'are')} down`, { symptom: 'down' }),
     ...finding(silent, `No answer from ${listNames(silent)}`),
-    ...finding(waiting, `Still logging in to ${listNames(waiting)}`),
+    ...finding(waiting, `Still logging in to ${listNames(waiting)}`, { subject: ['login', ...waiting] }),
   ];
 };
 
@@ -175,7 +184,7 @@ export const reportSilentPeers = (context: FindingContext): readonly RawFinding[
  * Reports spares that SSH doesn't reach, but that a peer is linked with. Weave runs there, and whether it should can't be
  * told without the host's own PEERS. Any other spare may be switched off.
  */
-export const reportSilentLinkedSpares = (context: FindingContext): readonly RawFinding[] => {
+export const reportSilentLinkedSpares = (context: FindingContext) => {
   const hosts = [...context.peers, ...context.spares].map(({ host }) => host);
   const isSilent = ({ host: { poll } }: Spare) => poll?.kind === 'silent' && poll.why.layer === 'ssh';
   if (!context.spares.some(isSilent)) return [];

@@ -3,7 +3,7 @@ import type { Millis } from '../../base/time.ts';
 import { findMissingLink, type MissingLink, type PeerPair } from '../../cluster/missing-links.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type FindingContext, findingAbout, inConfigOrder, type RawFinding } from '../finding.ts';
+import { type FindingContext, findingAbout, inConfigOrder } from '../finding.ts';
 import { listLinks } from './broken-links.ts';
 
 /** How long a link must be pending before UDP counts as blocked. A healthy link is pending for a second or two. */
@@ -62,7 +62,7 @@ export const describeUdpPorts = (context: FindingContext, peers: readonly HostAd
   `${udpPorts(findWeavePort(context, ...peers))} between these hosts (and ESP if encrypted)`;
 
 /** Reports links where TCP connects but UDP is blocked. The title names a host alone only if all its links fail. */
-export const reportBlockedUdp = (context: FindingContext): readonly RawFinding[] => {
+export const reportBlockedUdp = (context: FindingContext) => {
   const { missingLinks, reports } = context;
   const pairs = blockedPairs(context);
   const known = pairs.map(

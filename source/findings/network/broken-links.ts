@@ -12,21 +12,15 @@ import {
   likelyCause,
   linkErrorText,
   peersAtFault,
-  type RawFinding,
   toMissingLink,
 } from '../finding.ts';
 
-const TCP = ['tcp-refused', 'tcp-timeout', 'tcp-no-route'] as const;
-
-/** The ids of the findings that give the cause of a missing link. */
-export const LINK_FINDING_IDS: readonly string[] = [...TCP, 'udp-blocked', 'link-refused'];
-
-const FINDING_BY_FAULT: Readonly<Partial<Record<ConnectionFault, (typeof TCP)[number]>>> = {
+const FINDING_BY_FAULT = {
   refused: 'tcp-refused',
   reset: 'tcp-refused',
   timeout: 'tcp-timeout',
   'no-route': 'tcp-no-route',
-};
+} as const;
 
 /** The errors with which weave itself refuses a link. After one of them it also reports that the connection was reset. */
 const REFUSALS: readonly ConnectionFault[] = [
@@ -128,7 +122,7 @@ const sharesEndWithFault = ({ brokenLinks }: FindingContext, faults: readonly st
 };
 
 /** Reports links that fail for another reason than the network, such as weave's connection limit. */
-export const reportRefusedLinks = (context: FindingContext): readonly RawFinding[] => {
+export const reportRefusedLinks = (context: FindingContext) => {
   const isExplained = sharesEndWithFault(context, REFUSALS);
   return Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
     const links = context.brokenLinks.filter(
@@ -136,8 +130,11 @@ export const reportRefusedLinks = (context: FindingContext): readonly RawFinding
     );
     const [example] = links;
     if (example === undefined) return [];
-    return findingAbout(peersAtFault(context, links), {
+    const causes = peersAtFault(context, links);
+    return findingAbout(causes, {
       id: 'link-refused',
+      subject: [fault, ...causes],
+      symptom: 'no-link',
       title: describeBrokenLinks(context, links),
       because: `${linkErrorText(example)}.`,
       remedy: remedy(example),
@@ -146,17 +143,17 @@ export const reportRefusedLinks = (context: FindingContext): readonly RawFinding
 };
 
 /** Reports links whose TCP connection fails: it is refused, times out, or has no route. */
-export const reportTcpFailures = (context: FindingContext): readonly RawFinding[] => {
+export const reportTcpFailures = (context: FindingContext) => {
   const { peers, brokenLinks } = context;
   const isExplained = sharesEndWithFault(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
   const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
   const isStopped = (id: HostAddress): boolean =>
     peers.some((peer) => peer.id === id && peer.state === 'stopped');
   const reported = new Set<HostAddress>();
-  return TCP.flatMap((id) => {
+  const idByFault = new Map(Object.entries(FINDING_BY_FAULT));
+  return [...new Set(idByFault.values())].flatMap((id) => {
     const links = brokenLinks.filter(
-      (link) =>
-        FINDING_BY_FAULT[link.fault] === id && !isNoise(link) && !isStopped(likelyCause(context, link)),
+      (link) => idByFault.get(link.fault) === id && !isNoise(link) && !isStopped(likelyCause(context, link)),
     );
     const [example] = links;
     if (example === undefined) return [];
@@ -169,6 +166,7 @@ export const reportTcpFailures = (context: FindingContext): readonly RawFinding[
     const port = findWeavePort(context, example.from, example.to);
     return findingAbout(causes, {
       id,
+      symptom: isUp ? 'no-link' : 'down',
       title: isUp ? describeBrokenLinks(context, links) : `${namesWithVerb(causes, 'is', 'are')} down`,
       because: `${linkErrorText(example)}.`,
       remedy: isUp

@@ -7,7 +7,7 @@ import { relinkCommands } from '../../host/containers.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
-import { adviceWithCommands, type FindingContext, findingAbout, type RawFinding } from '../finding.ts';
+import { adviceWithCommands, type FindingContext, findingAbout } from '../finding.ts';
 
 type Host = Pick<TrafficPath, 'id' | 'bridge'>;
 
@@ -15,7 +15,7 @@ const names = (containers: readonly Pick<Container, 'name'>[]): readonly string[
   containers.map(({ name }) => name);
 
 /** Reports containers whose link is down or not on the bridge. While the bridge itself is gone, that is the finding. */
-const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers): readonly RawFinding[] => {
+const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers) => {
   const broken = attached.filter(({ brokenLink }) => brokenLink !== null);
   if (broken.length === 0 || !bridge.known || bridge.value.state === 'missing') return [];
   return findingAbout([id], {
@@ -29,7 +29,7 @@ const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers): 
   });
 };
 
-const reportDetached = ({ id }: Host, { detached }: HostContainers): readonly RawFinding[] =>
+const reportDetached = ({ id }: Host, { detached }: HostContainers) =>
   findingAbout(detached.length > 0 ? [id] : [], {
     id: 'container-detached',
     title: `${listNames(names(detached))} on ${id} ${detached.length === 1 ? 'runs' : 'run'} without weave`,
@@ -42,7 +42,7 @@ const reportDetached = ({ id }: Host, { detached }: HostContainers): readonly Ra
   });
 
 /** Notes containers whose last name was removed. That may be meant, as when one is taken out of a load-balanced name. */
-const reportLostNames = ({ id }: Host, { attached }: HostContainers): readonly RawFinding[] => {
+const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
   const nameless = attached.filter(
     ({ dnsNames, removedDnsNames }) => dnsNames?.length === 0 && removedDnsNames.length > 0,
   );
@@ -65,14 +65,12 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers): readonly R
 };
 
 /** Returns the findings about the containers of one host. There may be hundreds, so they are looked at once for each reading. */
-const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress): readonly RawFinding[] =>
-  path && containers?.known
-    ? [reportBrokenLinks, reportDetached, reportLostNames].flatMap((report) =>
-        report({ ...path, id }, containers.value),
-      )
-    : [],
-);
+const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress) => {
+  if (!path || !containers?.known) return [];
+  const [host, all] = [{ ...path, id }, containers.value];
+  return [...reportBrokenLinks(host, all), ...reportDetached(host, all), ...reportLostNames(host, all)];
+});
 
 /** Reports running containers that have lost their link, their address or their name. */
-export const reportContainerFaults = (context: FindingContext): readonly RawFinding[] =>
+export const reportContainerFaults = (context: FindingContext) =>
   trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id));

@@ -12,25 +12,20 @@ import {
   trafficPaths,
 } from '../../cluster/traffic/path-faults.ts';
 import { configuredMtu } from '../../host/startup/next-launch.ts';
-import {
-  adviceWithCommands,
-  type FindingContext,
-  findingAbout,
-  type RawFinding,
-  suggestChange,
-} from '../finding.ts';
+import { adviceWithCommands, type FindingContext, findingAbout, suggestChange } from '../finding.ts';
 
 /** Returns one critical finding for each diagnosis, about all hosts that share it. */
-const reportCutOff = (
-  id: string,
+const reportCutOff = <Id extends string>(
+  id: Id,
   paths: readonly TrafficPath[],
   diagnose: (path: TrafficPath) => Diagnosis,
-): readonly RawFinding[] =>
+) =>
   groupsBy(paths, (path) => JSON.stringify(diagnose(path))).flatMap((same) => {
     const { because, advice, commands = [], needsRestart } = diagnose(same[0]);
     return findingAbout(same, {
       id,
       severity: 'critical',
+      symptom: 'cut-off',
       title: cutOffTitle(same),
       because,
       ...adviceWithCommands(advice, commands),
@@ -38,12 +33,13 @@ const reportCutOff = (
     });
   });
 
-const reportDroppedLookups = (paths: readonly TrafficPath[]): readonly RawFinding[] =>
+const reportDroppedLookups = (paths: readonly TrafficPath[]) =>
   groupsBy(paths, ({ droppedLookups }) => JSON.stringify(droppedLookups)).flatMap((same) => {
     const { link, port } = same[0].droppedLookups ?? {};
     return findingAbout(same, {
       id: 'dns-blocked',
       severity: 'critical',
+      symptom: 'no-dns',
       title: dnsFailureTitle(same),
       because: `The iptables chain INPUT drops what they send to weaveDNS over ${link}.`,
       ...adviceWithCommands(
@@ -55,7 +51,7 @@ const reportDroppedLookups = (paths: readonly TrafficPath[]): readonly RawFindin
     });
   });
 
-const reportFullConntrack = (paths: readonly TrafficPath[]): readonly RawFinding[] => {
+const reportFullConntrack = (paths: readonly TrafficPath[]) => {
   const tables = paths.flatMap(({ conntrack }) => conntrack ?? []);
   const [fullest] = tables.toSorted((a, b) => b.count / b.max - a.count / a.max);
   if (fullest === undefined) return [];
@@ -76,7 +72,7 @@ const wantedMtu = ({ facts }: TrafficPath): number | null => configuredMtu(facts
 const NEEDS_NEW_BRIDGE = 'Weave sets the MTU only when it makes the bridge, so a restart does not apply it.';
 
 /** Reports bridges whose MTU differs from that of the other hosts. */
-const reportDifferentMtus = (context: FindingContext): readonly RawFinding[] => {
+const reportDifferentMtus = (context: FindingContext) => {
   const odd = hostsWithFault(context, 'mtu');
   const groups = groupByMtu(context);
   const paths = groups.flat();
@@ -91,7 +87,7 @@ const reportDifferentMtus = (context: FindingContext): readonly RawFinding[] => 
 };
 
 /** Reports that the files ask for another MTU than the bridges have, unless the bridges differ already. */
-export const reportPendingMtu = (context: FindingContext): readonly RawFinding[] => {
+export const reportPendingMtu = (context: FindingContext) => {
   if (groupByMtu(context).length !== 1) return [];
   const pending = trafficPaths(context).filter(
     (path) => bridgeMtu(path) !== null && (wantedMtu(path) || bridgeMtu(path)) !== bridgeMtu(path),
@@ -107,7 +103,7 @@ export const reportPendingMtu = (context: FindingContext): readonly RawFinding[]
 };
 
 /** Reports what cuts containers off on a host itself: its bridge, its firewall, its connection tracking or its MTU. */
-export const reportPathFaults = (context: FindingContext): readonly RawFinding[] => [
+export const reportPathFaults = (context: FindingContext) => [
   ...reportCutOff('bridge-broken', hostsWithFault(context, 'bridge'), diagnoseBridge),
   ...reportCutOff('forward-blocked', hostsWithFault(context, 'firewall'), diagnoseFirewall),
   ...reportDroppedLookups(hostsWithFault(context, 'lookups')),

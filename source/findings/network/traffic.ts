@@ -8,24 +8,18 @@ import {
   groupFailures,
 } from '../../cluster/traffic/failures.ts';
 import { isDnsFailure, type TrafficFailure, type TrafficTest } from '../../cluster/traffic/traffic-test.ts';
-import {
-  type FindingContext,
-  findingAbout,
-  inConfigOrder,
-  type RawFinding,
-  suggestChange,
-} from '../finding.ts';
+import { type FindingContext, findingAbout, inConfigOrder, suggestChange } from '../finding.ts';
 import { describeUdpPorts } from './blocked-udp.ts';
 
 const TEST_AGAIN = 'Then test again: weave-console traffic';
 
 /** The id of the finding for each way in which traffic fails. */
-const FAILURE_IDS: Readonly<Record<TrafficFailure, string>> = {
+const FAILURE_IDS = {
   none: 'traffic-blocked',
   lossy: 'traffic-lossy',
   'no-large': 'traffic-large-packets',
   'no-tcp': 'traffic-tcp-blocked',
-};
+} as const satisfies Record<TrafficFailure, string>;
 
 /** Whether no packet came back because weave has no link between the hosts. */
 const lacksLink = (context: FindingContext, { failure, hosts, partners }: FailureGroup): boolean =>
@@ -70,7 +64,7 @@ const diagnose = (
 };
 
 /** Reports hosts where weaveDNS doesn't work. A full conntrack table and a firewall that drops lookups have their own findings. */
-const reportDnsFailures = ({ hosts }: TrafficTest): readonly RawFinding[] =>
+const reportDnsFailures = ({ hosts }: TrafficTest) =>
   groupsBy(
     hosts.filter(
       ({ dns, faults }) => isDnsFailure(dns) && !faults.includes('conntrack') && !faults.includes('lookups'),
@@ -80,6 +74,7 @@ const reportDnsFailures = ({ hosts }: TrafficTest): readonly RawFinding[] =>
     findingAbout(same, {
       id: 'dns-fails',
       severity: 'critical',
+      symptom: 'no-dns',
       title: dnsFailureTitle(same),
       because:
         same[0].dns === 'silent'
@@ -91,7 +86,7 @@ const reportDnsFailures = ({ hosts }: TrafficTest): readonly RawFinding[] =>
   );
 
 /** Reports what the last traffic test found, apart from the faults that hosts show at every reading. */
-export const reportTrafficFailures = (context: FindingContext): readonly RawFinding[] => {
+export const reportTrafficFailures = (context: FindingContext) => {
   const { traffic } = context;
   if (!traffic) return [];
   const ordered = (ids: readonly string[]) => inConfigOrder(context, ids);
@@ -107,6 +102,8 @@ export const reportTrafficFailures = (context: FindingContext): readonly RawFind
       return findingAbout([...group.hosts, ...(group.partners ?? [])], {
         id: FAILURE_IDS[group.failure],
         severity: 'critical',
+        subject: [`${group.hosts} to ${group.partners ?? 'all'}`],
+        symptom: group.failure === 'none' && !group.partners ? 'cut-off' : undefined,
         title: failureTitle(group),
         because,
         remedy: `${remedy} ${TEST_AGAIN}`,

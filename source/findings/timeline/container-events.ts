@@ -4,6 +4,7 @@ import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import type { Container, HostContainers } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { collectFindings } from '../index.ts';
+import type { FindingId } from '../table.ts';
 
 /** A running container, and the addresses or DNS names that it has lost. */
 type Loss = { readonly name: string; readonly lost: readonly string[] };
@@ -21,7 +22,7 @@ const describeLosses = (losses: readonly Loss[], one: string, many: string): rea
 const compareContainers = (
   before: HostContainers,
   now: HostContainers,
-  isNewFinding: (id: string) => boolean,
+  isNewFinding: (id: FindingId) => boolean,
 ): readonly string[] => {
   const attached = new Map(now.attached.map((one) => [one.id, one]));
   const lostAddresses = ({ id, addresses }: Container): readonly string[] => {
@@ -61,10 +62,10 @@ export const containerLosses = (
   return trafficPaths(next).flatMap(({ id, facts: { containers } }) => {
     const before = earlier.get(id);
     if (before === containers || !before?.known || !containers?.known) return [];
-    const has = (view: ClusterView, kind: string) =>
+    const has = (view: ClusterView, kind: FindingId) =>
       collectFindings(view).some((finding) => finding.id === kind && finding.peers.includes(id));
     // A finding makes an event only for the first such container of a host.
-    const isNewFinding = (kind: string) => has(next, kind) && !has(previous, kind);
+    const isNewFinding = (kind: FindingId) => has(next, kind) && !has(previous, kind);
     return compareContainers(before.value, containers.value, isNewFinding).map((text) => ({ id, text }));
   });
 };

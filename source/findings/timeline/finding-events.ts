@@ -2,35 +2,22 @@ import { listNames } from '../../base/text/formatting.ts';
 import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { PeerState } from '../../host/peer-state.ts';
-import { type Finding, fixCommand } from '../finding.ts';
-import { collectFindings, isBeingFixed, isDanger, SEVERITY_RANK } from '../index.ts';
-import { SYMPTOM_IDS } from '../symptoms.ts';
-import { type Absence, stateIgnoringLinks, toViewChange, type ViewChange } from './view-change.ts';
+import { fixCommand } from '../finding.ts';
+import {
+  collectFindings,
+  type Finding,
+  isBeingFixed,
+  isDanger,
+  isSameProblem,
+  SEVERITY_RANK,
+} from '../index.ts';
+import { traitsOf } from '../table.ts';
+import { stateIgnoringLinks, toViewChange, type ViewChange } from './view-change.ts';
 
-/** Returns the kind of a finding: its id, or `tcp` for all `tcp-…` ids, since one broken link may time out first and be refused later. */
-const kindOf = ({ id }: Finding): string => (id.startsWith('tcp-') ? 'tcp' : id);
+/** Returns the kind of a finding: its family if it has one, otherwise its id. */
+const kindOf = (finding: Finding): string => traitsOf(finding).family ?? finding.id;
 
-/**
- * For each kind of finding, the state of its peer in which the finding may vanish although the problem remains. A TCP error
- * that vanishes while weave is stopped there, for example, must not be reported as solved.
- */
-const HIDING_STATE: Readonly<Record<string, PeerState>> = {
-  tcp: 'stopped',
-  'unit-failed': 'stopped',
-  unseen: 'silent',
-  'owner-unreachable': 'silent',
-};
-
-/** For each kind of finding, the peer states in which it gets no event, because an event such as "h5: down" has said the same. */
-const REPEATS: Readonly<Record<string, readonly string[]>> = {
-  tcp: ['stopped', 'down'],
-  unseen: ['silent', 'down'],
-  'owner-unreachable': ['down'],
-  'weaver-hangs': ['hung'],
-};
-
-/** Returns the identity of a finding, which stays the same if only its wording changes. */
+/** Returns what events tell of a finding. If only its wording changes, that makes no event. */
 const keyOf = ({ id, severity, peers }: Finding): string => `${id} ${severity} ${peers.join(' ')}`;
 
 const isWithin = (peers: readonly HostAddress[], all: readonly HostAddress[]): boolean =>
@@ -38,7 +25,7 @@ const isWithin = (peers: readonly HostAddress[], all: readonly HostAddress[]): b
 
 /** Returns the findings that make events. Peers and links have events of their own, so a mere symptom makes none. */
 const findingsWithoutSymptoms = (view: ClusterView): readonly Finding[] =>
-  collectFindings(view).filter(({ id }) => !SYMPTOM_IDS.includes(id));
+  collectFindings(view).filter((finding) => !traitsOf(finding).isSymptom);
 
 /** Returns the events for new findings, for findings that now affect fewer peers, and for solved ones. */
 export function findingChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
@@ -57,18 +44,9 @@ export function findingChanges(previous: ClusterView, next: ClusterView): readon
   ];
 }
 
-/** A table from the kind of a finding to what it says about its peers: that weave is stopped or hangs, SSH fails, or the host is down. */
-const ABSENCE_BY_FINDING: Readonly<Record<string, Absence['kind']>> = {
-  tcp: 'stopped',
-  'unit-failed': 'stopped',
-  'weaver-hangs': 'hung',
-  unseen: 'silent',
-  'owner-unreachable': 'down',
-};
-
 function findingChange(finding: Finding, tone: StyledText['tone'], text: string): ViewChange {
   const { peers, severity } = finding;
-  const kind = peers.length > 0 ? ABSENCE_BY_FINDING[kindOf(finding)] : undefined;
+  const kind = peers.length > 0 ? traitsOf(finding).absence : undefined;
   const isMinor = severity !== 'critical' && kind === undefined;
   return {
     ...toViewChange(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text }),
@@ -85,26 +63,27 @@ function newFinding(
   ended: readonly Finding[],
   next: ClusterView,
 ): readonly ViewChange[] {
-  const { title, severity, peers, subject } = finding;
+  const { title, severity, peers, setting, key } = finding;
+  const { noEventWhile, hasOneEventPerPeer } = traitsOf(finding);
   const kind = kindOf(finding);
   const isSame = (other: Finding) =>
     kindOf(other) === kind && SEVERITY_RANK[other.severity] <= SEVERITY_RANK[severity];
-  if (previous.some((other) => other.title === title && other.severity === severity)) return [];
+  if (previous.some((other) => isSameProblem(other, finding) && other.severity === severity)) return [];
   const reported = next.peers
-    .filter((peer) => REPEATS[kind]?.includes(stateIgnoringLinks(peer, next)))
+    .filter((peer) => noEventWhile?.includes(stateIgnoringLinks(peer, next)))
     .map(({ id }) => id);
   if (isWithin(peers, reported)) return [];
   const affected = previous.filter(isSame).flatMap((other) => other.peers);
-  if ((kind === 'tcp' || kind === 'unseen') && isWithin(peers, affected)) return [];
+  if (hasOneEventPerPeer && isWithin(peers, affected)) return [];
   const wider = ended.find(
     (other) => isSame(other) && other.peers.length > peers.length && isWithin(peers, other.peers),
   );
-  if (wider === undefined) return [findingChange(finding, severity, title)];
+  if (wider === undefined) return [{ ...findingChange(finding, severity, title), findingKey: key }];
   const freed = wider.peers.filter((id) => !peers.includes(id));
   if (!isSolved({ ...wider, peers: freed }, next)) return [];
   const who = listNames(freed.map((id) => hostDisplayName(next, id)));
-  const text = subject ? `${subject} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
-  return [findingChange({ ...finding, peers: freed }, subject ? 'good' : 'info', text)];
+  const text = setting ? `${setting} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
+  return [findingChange({ ...finding, peers: freed }, setting ? 'good' : 'info', text)];
 }
 
 /** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */
@@ -129,7 +108,9 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
       (SEVERITY_RANK[other.severity] <= SEVERITY_RANK[finding.severity] || other.id === 'link-missing') &&
       other.peers.some((id) => finding.peers.includes(id)),
   );
-  const isHidden = peers.some(({ id, state }) => state === HIDING_STATE[kind] && finding.peers.includes(id));
+  const isHidden = peers.some(
+    ({ id, state }) => state === traitsOf(finding).maskedWhile && finding.peers.includes(id),
+  );
   return (
     !isReplaced && !isHidden && !same.some((other) => other.peers.some((id) => finding.peers.includes(id)))
   );

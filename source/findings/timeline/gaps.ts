@@ -1,3 +1,4 @@
+import { groupsBy } from '../../base/majority.ts';
 import { formatDuration } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentReading, type HostState } from '../../host/host-state.ts';
@@ -6,27 +7,37 @@ import { namePeers } from './entry.ts';
 /** A clock that is off by more than this is worth a word. */
 const WRONG_CLOCK = 60_000;
 
-/** A sentence about some hosts, with `HOSTS` in place of their names. */
-type Gap = string;
+/** A sentence about some hosts, as the words before and after their names. */
+type Gap = readonly [before: string, after: string];
 
 function hostGaps(host: HostState): readonly Gap[] {
   const { history, lastReading } = host;
   if (currentReading(host)?.kind === 'none')
     return [
       history?.unit
-        ? "HOSTS can't be read now, so the latest boots and starts of weave there may be missing."
-        : "HOSTS can't be read, so boots and starts of weave there are missing.",
+        ? ['', " can't be read now, so the latest boots and starts of weave there may be missing."]
+        : ['', " can't be read, so boots and starts of weave there are missing."],
     ];
-  if (history === undefined) return ['Still reading HOSTS.'];
-  if (history.problem) return [`The history of HOSTS could not be read: ${history.problem}.`];
+  if (history === undefined) return [['Still reading ', '.']];
+  if (history.problem) return [['The history of ', ` could not be read: ${history.problem}.`]];
   const skew = Math.abs(lastReading?.skew ?? 0);
   const noJournal = history.unit?.noJournal;
   return [
     ...(noJournal
-      ? [`The journal of HOSTS is not known: ${noJournal}. Only the last boot, start and stop are shown.`]
+      ? [
+          [
+            'The journal of ',
+            ` is not known: ${noJournal}. Only the last boot, start and stop are shown.`,
+          ] as const,
+        ]
       : []),
     ...(skew > WRONG_CLOCK
-      ? [`The clock of HOSTS is off by ${formatDuration(skew)}. Times from there are corrected by that.`]
+      ? [
+          [
+            'The clock of ',
+            ` is off by ${formatDuration(skew)}. Times from there are corrected by that.`,
+          ] as const,
+        ]
       : []),
   ];
 }
@@ -40,7 +51,10 @@ function auditGaps({ peers }: ClusterView): readonly (readonly [string, Gap])[] 
       ? [
           [
             id,
-            `Changes by others may be missing. The audit log of HOSTS is not known: ${history.changes.because}.`,
+            [
+              'Changes by others may be missing. The audit log of ',
+              ` is not known: ${history.changes.because}.`,
+            ],
           ] as const,
         ]
       : [],
@@ -50,12 +64,8 @@ function auditGaps({ peers }: ClusterView): readonly (readonly [string, Gap])[] 
 /** Returns sentences that say what the timeline lacks, and why. Hosts with the same gap share a sentence. */
 export function timelineGaps(view: ClusterView): readonly string[] {
   const gaps = view.peers.flatMap(({ id, host }) => hostGaps(host).map((gap) => [id, gap] as const));
-  return [...Map.groupBy([...gaps, ...auditGaps(view)], ([, gap]) => gap)].map(([gap, same]) =>
-    gap.replace('HOSTS', () =>
-      namePeers(
-        view,
-        same.map(([id]) => id),
-      ),
-    ),
-  );
+  return groupsBy([...gaps, ...auditGaps(view)], ([, gap]) => JSON.stringify(gap)).map((same) => {
+    const ids = same.map(([id]) => id);
+    return same[0][1].join(namePeers(view, ids));
+  });
 }

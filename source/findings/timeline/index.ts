@@ -13,7 +13,7 @@ export type TimelineSources = ChangeSources & {
   readonly wall: number;
   /** What this console saw itself, newest first. */
   readonly seen: readonly (ViewChange & { readonly wall: number })[];
-  /** When each current finding was first seen, by its title. */
+  /** When each current finding was first seen, by its key. */
   readonly firstSeen: ReadonlyMap<string, number>;
 };
 
@@ -49,12 +49,12 @@ function leadsToDown(event: Seen, seen: readonly Seen[]): boolean {
 /** Returns the current findings that nothing else tells of: they were there before the console, and no host dates them. */
 const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly Entry[] =>
   collectFindings(view.memory.beforeChange ?? view).flatMap((finding): Entry | [] => {
-    const { title, severity, peers } = finding;
-    const wall = firstSeen.get(title);
+    const { key, title, severity, peers } = finding;
+    const wall = firstSeen.get(key);
     if (wall === undefined || severity === 'info' || provenOnset(view, finding, wall) !== null) return [];
     const isTold = seen.some(
       (event) =>
-        event.text === title ||
+        event.findingKey === key ||
         (event.wall >= wall - NOTICE_TIME &&
           (event.peers ?? [event.peer]).some((id) => id !== null && peers.includes(id))),
     );

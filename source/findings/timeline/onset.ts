@@ -2,7 +2,8 @@ import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentReport, currentUnitHistory, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { Finding } from '../finding.ts';
+import type { Finding } from '../index.ts';
+import { traitsOf } from '../table.ts';
 import { findLosses } from './contacts.ts';
 import { findOutages } from './host-entries.ts';
 
@@ -21,8 +22,10 @@ function stoppedSince(host: HostState | undefined): number | null {
  * weave that doesn't run, and for peers that were lost before the console connected. `seenSince` is when the console first
  * saw the finding. Both are wall-clock times.
  */
-export function provenOnset(view: ClusterView, { id, peers }: Finding, seenSince: number): number | null {
-  const losses = id === 'owner-unreachable' || id === 'unseen' ? findLosses(view) : [];
+export function provenOnset(view: ClusterView, finding: Finding, seenSince: number): number | null {
+  const { peers } = finding;
+  const { isUnreachable, isStop } = traitsOf(finding);
+  const losses = isUnreachable ? findLosses(view) : [];
   const lostSince = (lost: HostAddress): number | null => {
     const open = losses.filter(
       ({ peer, witness, to, readAt }) =>
@@ -30,7 +33,6 @@ export function provenOnset(view: ClusterView, { id, peers }: Finding, seenSince
     );
     return open.length === 0 ? null : Math.max(...open.map(({ from }) => from));
   };
-  const isStop = id === 'unit-failed' || id === 'tcp-refused';
   const times = peers.map((peer) =>
     isStop ? stoppedSince(view.peers.find((one) => one.id === peer)?.host) : lostSince(peer),
   );

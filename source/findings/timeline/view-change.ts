@@ -28,6 +28,8 @@ export type ViewChange = {
   readonly peers?: readonly HostAddress[];
   /** The text without the name of its peer in front, so that the same event of several peers can share a line. */
   readonly what?: string;
+  /** The key of the finding that it announces. */
+  readonly findingKey?: string;
   readonly absence?: Absence;
   /** `urgent`: no change explains it. `minor`: any change may cause it for a while, whichever peers it is about. */
   readonly weight?: 'urgent' | 'minor';

@@ -4,7 +4,7 @@ import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { isPerPeerStepId } from '../../change/steps/step.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
-import type { Finding } from '../../findings/finding.ts';
+import type { Finding } from '../../findings/index.ts';
 import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LockEvidence } from '../../lock/consent.ts';
@@ -172,7 +172,7 @@ export const lockLine = (view: LockView, nameOf: HostNameLookup): string => {
  */
 export const adviceGivenLock = (
   lock: LockView | null,
-  { id, peers, because, remedy, suggestedChange }: Finding,
+  { id, peers, aliases = peers, remedy, suggestedChange }: Finding,
   nameOf: HostNameLookup,
   how: { readonly see: string; readonly resume: string },
 ): string => {
@@ -183,9 +183,7 @@ export const adviceGivenLock = (
     target === null
       ? suggestedChange?.kind === restartPeer.kind &&
         peers.some((peer) => step !== null && isPerPeerStepId(step.id, peer))
-      : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).some((word) =>
-          changedHosts(record).includes(word),
-        );
+      : aliases.some((name) => changedHosts(record).includes(name));
   // Most changes write PEERS on all peers.
   const isAffected =
     suggestedChange?.kind === syncConfig.kind ||

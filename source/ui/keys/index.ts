@@ -4,7 +4,7 @@ import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { replacePeer } from '../../change/procedures/replace.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
-import type { Finding } from '../../findings/finding.ts';
+import type { Finding } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { changeKeys } from './change.ts';

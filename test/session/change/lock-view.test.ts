@@ -32,7 +32,14 @@ it.each([
 });
 
 it('advises to wait for a change, or to resume it, before its effects are repaired by hand', () => {
-  const finding = { id: 'x', severity: 'warning', title: '', because: '', remedy: 'Fix it.' } as const;
+  const finding = {
+    id: 'not-ready',
+    key: '',
+    severity: 'warning',
+    title: '',
+    because: '',
+    remedy: 'Fix it.',
+  } as const;
   const advice = (more: object, decision: LockDecision = left) =>
     adviceGivenLock(viewOf(decision), { ...finding, peers: [], ...more }, (id) => id, {
       see: 'l',
@@ -44,8 +51,8 @@ it('advises to wait for a change, or to resume it, before its effects are repair
   expect(advice({ suggestedChange: { kind: 'align', target: null } }, held)).toMatch(
     /^Fix it afterwards. anna@/,
   );
-  expect(advice({ id: 'not-in-config', because: `h6 (a, ${record.target})` })).toMatch(/Resume it first/);
-  expect(advice({ id: 'not-in-config', because: `h7 (a, ${record.target}1)` })).toBe('Fix it.');
+  expect(advice({ id: 'not-in-config', aliases: ['h6', `${record.target}`] })).toMatch(/Resume it first/);
+  expect(advice({ id: 'not-in-config', aliases: ['h7', `${record.target}1`] })).toBe('Fix it.');
   const step = { index: 2, of: 9, id: 'swap:h1', sent: 'this' } as const;
   const upgrade: LockDecision = { ...left, record: { ...record, target: null, step } };
   const stopped = (target: string) => ({
