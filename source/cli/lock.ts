@@ -68,7 +68,7 @@ export const readLock = async (
     if (reading?.kind === 'none')
       return {
         kind: reasonMayBeAlive(reading.why) === null ? 'unreachable' : 'unknown',
-        why: reading.why.text,
+        why: reading.why.sharedText ?? reading.why.text,
       };
     return readPeerLock({ read: read(id), folders: peer });
   };

@@ -2,7 +2,6 @@ import { groupsBy } from '../base/majority.ts';
 import { memoize } from '../base/memoize.ts';
 import { endSentence, formatCount, listNames } from '../base/text/formatting.ts';
 import { isIpv4 } from '../host/address.ts';
-import { withoutRetry } from '../host/connection-problem.ts';
 import {
   type AttachMethod,
   type Container,
@@ -21,7 +20,7 @@ import { describeAddressOwner } from './ipam/address-use.ts';
 export const currentContainers = (host: HostState): Known<HostContainers> => {
   const reading = currentReading(host);
   if (reading === null) return unknownFact('the host was not read yet');
-  if (reading.kind === 'none') return unknownFact(withoutRetry(reading.why.text));
+  if (reading.kind === 'none') return unknownFact(reading.why.text);
   return reading.facts.containers ?? unknownFact('the host did not list them');
 };
 

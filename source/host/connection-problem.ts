@@ -18,6 +18,8 @@ export type ConnectionProblem = {
   readonly kind: ConnectionProblemKind;
   /** What happened, on which host, and what to do. */
   readonly text: string;
+  /** A text without the host's address. Beside a list of hosts, it lets those with the same problem share a line. */
+  readonly sharedText?: string;
   /** `weave`: SSH works, but weave didn't answer. */
   readonly layer: 'ssh' | 'weave';
   /** Set if the host accepted the connection or the command, and failed only afterwards. */
@@ -30,6 +32,8 @@ export type ConnectionProblem = {
   readonly waitsForSudo?: true;
   /** Advice for the user, where the usual advice for this kind would mislead. */
   readonly help?: string;
+  /** The time until the next attempt to connect, in ms. */
+  readonly nextTryIn?: number;
 };
 
 /**
@@ -43,8 +47,9 @@ export const reasonMayBeAlive = ({ kind, answered, unasked }: ConnectionProblem)
   return kind === 'dns' ? 'could not be asked' : null;
 };
 
-/** Removes the countdown to the next try from an error text, because it changes all the time. */
-export const withoutRetry = (text: string): string => text.replace(/ Next try in \d+ s\.$/, '');
+/** Returns the text of a problem with the countdown to the next try. It changes all the time, so findings and checks omit it. */
+export const textWithCountdown = ({ text, nextTryIn }: ConnectionProblem): string =>
+  nextTryIn === undefined ? text : `${text} Next try in ${Math.max(1, Math.ceil(nextTryIn / 1000))} s.`;
 
 /** Matches the messages by which `ssh` reports a refused login. */
 export const loginRefusal = /permission denied \(|too many authentication failures/i;

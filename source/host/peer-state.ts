@@ -1,7 +1,7 @@
 import { endSentence } from '../base/text/formatting.ts';
 import type { Millis } from '../base/time.ts';
 import { ipamPhase, type PeerReport } from '../weave/peer-report.ts';
-import { type ConnectionProblem, reasonMayBeAlive, withoutRetry } from './connection-problem.ts';
+import { type ConnectionProblem, reasonMayBeAlive } from './connection-problem.ts';
 import { currentHost, currentReading, type Host, type HostState } from './host-state.ts';
 import type { HostAddress } from './inventory.ts';
 
@@ -113,7 +113,7 @@ export const assessLiveness = (
   if (report !== null || isSeen) return { state: 'alive' };
   if (problem !== null) {
     const doubt = reasonMayBeAlive(problem);
-    const why = `${id} ${doubt}, so it may live: ${endSentence(withoutRetry(problem.text))}`;
+    const why = `${id} ${doubt}, so it may live: ${endSentence(problem.text)}`;
     return doubt === null ? { state: 'dead' } : { state: 'unknown', why };
   }
   if (facts === null) return { state: 'unread' };

@@ -77,7 +77,8 @@ const reasonFor = (word: string): string => REASONS[word] ?? `it said ${clean(wo
 
 /** Returns the reason why a script of the lock gave no usable answer. */
 export const whyNoAnswer = (outcome: Outcome): string => {
-  if (outcome.kind === 'unsent' || outcome.kind === 'lost') return clean(outcome.why.text, 200);
+  if (outcome.kind === 'unsent' || outcome.kind === 'lost')
+    return clean(outcome.why.sharedText ?? outcome.why.text, 200);
   const said = redactUnknownWords(clean(outcome.stderr.trim(), 160));
   return (
     explainShellError(outcome.stderr) ?? `no answer from the lock's script${said === '' ? '' : `: ${said}`}`

@@ -6,10 +6,10 @@ export const isPasswordExpired = (stderr: string): boolean =>
   /^Password change required but no TTY/m.test(stderr);
 
 /** Error messages of hosts on which our script didn't start: what they mean, and what helps. */
-const MEANINGS: readonly (readonly [message: RegExp, meaning: string])[] = [
+const meanings = (user: string): readonly (readonly [message: RegExp, meaning: string])[] => [
   [
     /you must have a tty/,
-    'sudo there wants a terminal: put "Defaults:USER !requiretty" into sudoers for this account',
+    `sudo there wants a terminal: put "Defaults:${user || 'USER'} !requiretty" into sudoers for this account`,
   ],
   [
     /not in the sudoers|not allowed to (?:execute|run)|may not run sudo|I'm afraid I can't do that/,
@@ -27,15 +27,15 @@ const MEANINGS: readonly (readonly [message: RegExp, meaning: string])[] = [
 ];
 
 /** Explains an error of sudo or login that no password would solve, as a clause without a full stop. Null if it is unknown. */
-export const explainAccountError = (stderr: string): string | null =>
-  MEANINGS.find(([message]) => message.test(stderr))?.[1] ?? null;
+export const explainAccountError = (stderr: string, user = ''): string | null =>
+  meanings(user).find(([message]) => message.test(stderr))?.[1] ?? null;
 
 /** Whether `sudo -n` has failed for want of a password. */
 export const wantsPassword = (stderr: string): boolean =>
   /(?:terminal|password|authentication) is required/.test(stderr);
 
 /** Explains why a command that was sent without a password didn't start, as a clause without a full stop. Null if that is unknown. */
-export const explainShellError = (stderr: string): string | null =>
+export const explainShellError = (stderr: string, user = ''): string | null =>
   wantsPassword(stderr)
     ? 'sudo there wants a password: type it when the console asks, or the account needs NOPASSWD in sudoers'
-    : explainAccountError(stderr);
+    : explainAccountError(stderr, user);

@@ -36,7 +36,8 @@ const noAnswer = z.lazy(() =>
     problem: z.object({
       kind: z.enum(problemKinds),
       layer: z.enum(['ssh', 'weave']),
-      text: text(2000),
+      // Earlier releases stored the countdown as a part of the text.
+      text: text(2000).transform((stored) => stored.replace(/ Next try in \d+ s\.$/, '')),
       help: text(1000).optional(),
       answered: z.literal(true).optional(),
       unasked: z.literal(true).optional(),

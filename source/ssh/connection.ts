@@ -4,7 +4,6 @@ import {
   type ConnectionProblem,
   type ConnectionProblemKind,
   isRefusedLogin,
-  withoutRetry,
 } from '../host/connection-problem.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { Connection, LoginParts, LoginResult } from './connection-types.ts';
@@ -19,7 +18,6 @@ import {
   questionCancelledProblem,
   slowLoginProblem,
   timeoutProblem,
-  withNextTry,
 } from './ssh-problems.ts';
 
 /**
@@ -101,7 +99,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     cancelLogin = () => controller.abort();
     return (parts.logIn ?? logIn)(peer, { ...parts, ...given }, controller.signal).then((login) =>
       peer.refusedAs && login.kind === 'problem' && login.why.kind === 'refused'
-        ? problem({ ...peer.refusedAs, text: withoutRetry(peer.refusedAs.text) })
+        ? problem(peer.refusedAs)
         : login,
     );
   };
@@ -188,7 +186,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       if (state.kind === 'waiting') {
         const left = state.until - clock.now();
         if (left === Infinity) return problem(state.why);
-        if (left > 0) return problem(withNextTry(state.why, left));
+        if (left > 0) return problem({ ...state.why, nextTryIn: left });
       }
       const login = new Promise<LoginResult>((resolve) => {
         const cancel = clock.after(slowLoginTime, () => {

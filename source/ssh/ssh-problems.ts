@@ -3,7 +3,6 @@ import {
   type ConnectionProblem,
   type ConnectionProblemKind,
   loginRefusal,
-  withoutRetry,
 } from '../host/connection-problem.ts';
 import { formatHostPort, type HostConfig, type Jump } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
@@ -42,11 +41,11 @@ export const markAnswered = (why: ConnectionProblem): ConnectionProblem => ({ ..
 
 /** Turns a problem with a jump host into a problem of the host behind it, which was never contacted. */
 export const jumpProblem = (
-  { answered: _, ...why }: ConnectionProblem,
+  { answered: _, nextTryIn, sharedText, ...why }: ConnectionProblem,
   where: string,
 ): ConnectionProblem => ({
   ...why,
-  text: `${where} was not asked: ${withoutRetry(why.text)}`,
+  text: `${where} was not asked: ${why.text}`,
   unasked: true,
 });
 
@@ -181,12 +180,6 @@ export const timeoutProblem = (where: string, phase: Phase, seconds: number): Co
   };
   return markAnsweredIn(phase, createProblem('timeout', texts[phase]));
 };
-
-/** Returns the problem with "Next try in N s." added to its text. */
-export const withNextTry = (why: ConnectionProblem, inMillis: number): ConnectionProblem => ({
-  ...why,
-  text: `${why.text} Next try in ${Math.max(1, Math.ceil(inMillis / 1000))} s.`,
-});
 
 /** Matches what `ssh` prints if a host accepts the connection, but doesn't send its version in time. */
 export const bannerTimeoutPattern = /timed out during banner exchange|^Connection to \S+ port \d+ timed out/m;

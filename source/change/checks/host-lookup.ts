@@ -5,11 +5,7 @@ import type { PeerView } from '../../cluster/cluster-view.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import type { RuleContext } from '../../cluster/rules/rule.ts';
 import { withoutDefaultPort } from '../../host/address.ts';
-import {
-  type ConnectionProblem,
-  type ConnectionProblemKind,
-  withoutRetry,
-} from '../../host/connection-problem.ts';
+import type { ConnectionProblem, ConnectionProblemKind } from '../../host/connection-problem.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { createHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -103,7 +99,7 @@ export const resolvePeerList = (context: CheckContext, list: readonly string[]):
 
 /** Returns why a host can't be read, as a sentence that stays the same while the problem does. */
 export const whyNotRead = ({ problem }: CheckedHost): string =>
-  problem === null ? 'not checked yet.' : endSentence(withoutRetry(problem.text));
+  problem === null ? 'not checked yet.' : endSentence(problem.text);
 
 /** Returns the result of a check that can't decide, because the host can't be read or has not been read yet. */
 export const unreadableHostIssue = (host: CheckedHost): CheckIssue =>

@@ -81,8 +81,8 @@ export const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
         const why =
           sudo === null
             ? 'the config says "sudo": "never"'
-            : (explainShellError(sudoSaid) ?? `sudo refused, and said: ${sudoSaid}`);
-        return `${user || 'This account'} can't become root on ${id}: ${why.replace(':USER ', `:${user || 'USER'} `)}.`;
+            : (explainShellError(sudoSaid, user) ?? `sudo refused, and said: ${sudoSaid}`);
+        return `${user || 'This account'} can't become root on ${id}: ${why}.`;
       }
       const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));
       return missing.length === 0 ? null : `${id} has no ${missing.join(' and no ')}. Install it first.`;

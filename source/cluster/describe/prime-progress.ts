@@ -1,6 +1,5 @@
 import { plural } from '../../base/text/formatting.ts';
 import { weaveEndpoint } from '../../host/address.ts';
-import { withoutRetry } from '../../host/connection-problem.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled } from '../../host/peer-state.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -123,7 +122,7 @@ const whyMissing = (view: ClusterView, { peer: elector, faults }: Election, id: 
     case 'unseen':
       return `${name} is being checked`;
     case 'silent':
-      return `${name} doesn't answer SSH: ${poll?.kind === 'silent' ? withoutRetry(poll.why.text).replace(/\.$/, '') : ''}`;
+      return `${name} doesn't answer SSH: ${poll?.kind === 'silent' ? poll.why.text.replace(/\.$/, '') : ''}`;
     case 'stopped':
       return isInstalled(peer.host) === false ? `${name} has no weave installed` : `${name} is stopped`;
     case 'hung':

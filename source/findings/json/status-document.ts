@@ -4,6 +4,7 @@ import { currentContainerCount } from '../../cluster/containers.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { uncheckedPeers } from '../../cluster/traffic/path-faults.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { textWithCountdown } from '../../host/connection-problem.ts';
 import { currentHost } from '../../host/host-state.ts';
 import { collectFindings, type Finding } from '../index.ts';
 import type { StatusDocument } from './status-schema.ts';
@@ -75,7 +76,9 @@ function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDoc
     reach: poll?.kind ?? 'silent',
     facts: facts ? 'read' : reading?.kind === 'none' && reading.why.kind === 'no-shell' ? 'no-shell' : 'none',
     trouble:
-      poll?.kind === 'silent' ? { kind: poll.why.kind, text: poll.why.text, layer: poll.why.layer } : null,
+      poll?.kind === 'silent'
+        ? { kind: poll.why.kind, text: textWithCountdown(poll.why), layer: poll.why.layer }
+        : null,
     via: poll && poll.kind !== 'silent' ? poll.via : 'none',
     ageMs: poll ? Math.max(0, Math.round(now - poll.at)) : null,
     version: peer.version,

@@ -6,7 +6,7 @@ import { restartPeer } from '../../change/procedures/restart.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { linkedHosts } from '../../cluster/members/members.ts';
-import { type ConnectionProblemKind, withoutRetry } from '../../host/connection-problem.ts';
+import type { ConnectionProblemKind } from '../../host/connection-problem.ts';
 import { describeUnitFailure, isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -47,8 +47,7 @@ function helpFor(polls: readonly (PollResult | null)[]): string {
 
 const pollErrorText = (context: FindingContext, id: HostAddress | undefined): string => {
   const poll = findMember(context, id)?.host.poll;
-  const text =
-    poll?.kind === 'silent' ? withoutRetry(poll.why.text) : poll?.kind === 'garbled' ? poll.why : '';
+  const text = poll?.kind === 'silent' ? poll.why.text : poll?.kind === 'garbled' ? poll.why : '';
   return endSentence(clean(text, 1000));
 };
 

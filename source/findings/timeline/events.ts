@@ -10,7 +10,6 @@ import {
 import { linkState } from '../../cluster/link-states.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { hasStaleData } from '../../cluster/members/removed-peers.ts';
-import { withoutRetry } from '../../host/connection-problem.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type PeerState, wasRead } from '../../host/peer-state.ts';
 import { describeHealth } from '../index.ts';
@@ -127,11 +126,7 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
     const isStarting = is === 'ready' && peerStatus(now, next) === 'degraded';
     const kind = ABSENCE_BY_STATE[is];
     events.push({
-      ...peerEvent(
-        next,
-        id,
-        isStarting ? started : { tone, text: error ? `${text}. ${withoutRetry(error)}` : text },
-      ),
+      ...peerEvent(next, id, isStarting ? started : { tone, text: error ? `${text}. ${error}` : text }),
       ...(kind && { absence: { kind, groups: [[id]] } }),
     });
   }

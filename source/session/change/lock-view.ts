@@ -27,23 +27,20 @@ type NotFreeLock =
   /** An unfinished change: its console is gone. */
   | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly whose: LockOwner }
   /** `isNewer`: a later release wrote it, so it can't be unlocked here. */
-  | { readonly kind: 'broken' | 'too-few' | 'unknown'; readonly why: string; readonly isNewer?: true };
+  | { readonly kind: 'broken'; readonly why: string; readonly isNewer?: true }
+  /** `summary`: `why` without the reason of each peer. */
+  | { readonly kind: 'too-few' | 'unknown'; readonly why: string; readonly summary?: string };
 
 /** Whether the lock keeps new changes out: it is held, was left by an unfinished change, or is unreadable. */
 export const isLocked = (lock: LockView): boolean => ['held', 'left-behind', 'broken'].includes(lock.kind);
-
-/** Drops the address from the message of a refused login, so that it is the same for all hosts. */
-const withoutAddress = (what: string): string =>
-  what.replace(/^(\S+)@\S+ did not let us log in/, 'login as $1 refused');
 
 /** Formats messages about hosts as lines such as `h1 h2: MESSAGE`. Hosts with the same message share a line. */
 export const groupMessagesByText = (
   said: readonly (readonly [host: string, what: string])[],
 ): readonly string[] =>
-  [...Map.groupBy(said, ([, what]) => withoutAddress(what))].map(([common, same]) => {
-    const [first, ...others] = new Set(same.map(([, what]) => what));
-    return `${same.map(([host]) => host).join(' ')}: ${others.length === 0 ? first : common}`;
-  });
+  [...Map.groupBy(said, ([, what]) => what)].map(
+    ([what, same]) => `${same.map(([host]) => host).join(' ')}: ${what}`,
+  );
 
 /** Turns the lock's status into what is shown. `me`: this console's `user@host`, and its lock session if it has one. */
 export const buildLockView = (
@@ -74,9 +71,11 @@ export const buildLockView = (
     case 'too-few': {
       const { have, need } = decision.ofMembers ?? decision;
       const missing = groupMessagesByText([...decision.missing]).join('; ');
+      const summary = `${have} of the ${need} peers needed can be locked`;
       return {
         kind: decision.unknown.length > 0 ? 'unknown' : 'too-few',
-        why: `${have} of the ${need} peers needed can be locked: ${missing}`,
+        why: `${summary}: ${missing}`,
+        summary,
         evidence,
       };
     }

@@ -13,7 +13,6 @@ import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { collectFindings, describeHealth } from '../../findings/index.ts';
 import { isKnownVerdict, judgeCluster, type Verdict, verdicts } from '../../findings/verdict.ts';
-import { withoutRetry } from '../../host/connection-problem.ts';
 import { loginWaitsFor } from '../../host/host-state.ts';
 import {
   formatLockOwner,
@@ -112,7 +111,7 @@ const summarizeSilent = ({ cluster: name, peers }: ClusterView, verdict: Verdict
       text: verdict === 'no-login' ? 'not checked: the login failed' : 'no peer answers',
     },
     ...nothingKnown,
-    details: why ? [plain(clean(withoutRetry(why.text), 500))] : [],
+    details: why ? [plain(clean(why.text, 500))] : [],
   };
 };
 

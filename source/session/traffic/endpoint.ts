@@ -3,7 +3,6 @@ import { formatTimeout } from '../../base/text/formatting.ts';
 import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { DnsResult, TestedPair } from '../../cluster/traffic/traffic-test.ts';
-import { withoutRetry } from '../../host/connection-problem.ts';
 import type { ChangingShell } from '../../ports.ts';
 import type { Command, Outcome } from '../../remote/command.ts';
 import { explainShellError, wantsPassword } from '../../remote/shell-errors.ts';
@@ -39,7 +38,7 @@ const keepAliveInterval: Millis = 5_000;
 
 /** Says why an endpoint ended before it was up. */
 const describeEarlyEnd = (outcome: Outcome): EndpointStart => {
-  if ('why' in outcome) return { kind: 'failed', because: withoutRetry(outcome.why.text) };
+  if ('why' in outcome) return { kind: 'failed', because: outcome.why.text };
   if (wantsPassword(outcome.stderr))
     return { kind: 'failed', because: 'it needs root, and sudo wants a password', wantsPassword: true };
   const said = redactUnknownWords(clean(outcome.stderr.trim().split('\n').at(-1) ?? '', 200));

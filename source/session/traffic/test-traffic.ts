@@ -10,7 +10,6 @@ import {
   type TestedHost,
   type TrafficTest,
 } from '../../cluster/traffic/traffic-test.ts';
-import { withoutRetry } from '../../host/connection-problem.ts';
 import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { TEST_RANGE } from '../../remote/traffic.ts';
@@ -35,7 +34,7 @@ const whyNotTestable = (id: HostAddress, view: ClusterView): string | null => {
   if (host && currentReport(host) !== null) return null;
   if (host?.poll?.kind !== 'silent') return 'weave does not answer there';
   const { layer, kind, text } = host.poll.why;
-  if (layer === 'ssh') return withoutRetry(text);
+  if (layer === 'ssh') return text;
   return kind === 'refused' ? 'weave is stopped there' : 'weave does not answer there';
 };
 

@@ -57,7 +57,8 @@ const logInAnew: LogIn = async (peer, parts, signal) => {
   const theirs = await logInBySystemSsh(peer, fallbackReason, parts, signal);
   if (theirs.kind === 'open') return theirs;
   const { kind, text } = theirs.why;
-  if (kind === 'closed') return { ...ours, why: { ...ours.why, text: `${ours.why.text} ${text}` } };
+  if (kind === 'closed')
+    return { ...ours, why: { ...ours.why, text: `${ours.why.text} ${text}`, sharedText: undefined } };
   // The question of `ssh` may be about a key that ssh2 can't use, or follow such a key, as a one-time code does. Kerberos
   // doesn't count: distributions turn it on, and logins by password must not cost a process for each host.
   const onlySshCanAsk =
@@ -118,13 +119,14 @@ const logInOver = (
       resolve(result);
     };
     const fail = (why: ConnectionProblem, fallbackReason?: string) => {
+      const keys = `Keys: ${notes.join('; ')}.`;
       if (hostKey !== null) {
         const { question, ...problem } = hostKey;
         settle({ kind: 'problem', ...problem, needsPerson: nobodyAsked && question !== null });
       } else if (why.kind === 'auth')
         settle({
           kind: 'problem',
-          why: { ...why, text: `${why.text} Keys: ${notes.join('; ')}.` },
+          why: { ...why, text: `${why.text} ${keys}`, sharedText: `login as ${peer.user} refused. ${keys}` },
           needsPerson: nobodyAsked && auth.needsPerson(),
           fallbackReason: auth.fallbackReason(),
         });

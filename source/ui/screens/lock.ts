@@ -120,7 +120,7 @@ function describeLock(context: ScreenContext, view: LockView): LockText {
         lines: [
           ...head('Too few peers can be locked: no change can start'),
           // Why a peer can't be locked stands beside its name.
-          ...inside(view.evidence.length > 0 ? endSentence(view.why.replace(/: .*/, '')) : view.why),
+          ...inside(endSentence(view.summary ?? view.why)),
         ],
       };
   }

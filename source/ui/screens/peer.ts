@@ -2,6 +2,7 @@ import { formatCount, formatPercent, formatTimeAgo } from '../../base/text/forma
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
 import { collectFindings } from '../../findings/index.ts';
+import { textWithCountdown } from '../../host/connection-problem.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from '../../host/host-facts.ts';
 import { currentReading } from '../../host/host-state.ts';
 import type { Known } from '../../host/probe-fields.ts';
@@ -43,7 +44,7 @@ export function weaveFields(
   const share = ipam.share === null ? '' : ` (${formatPercent(ipam.share)})`;
   const owned = ipam.owned === null ? 'not known' : `${formatCount(ipam.owned)}${share}`;
   return [
-    ...(poll?.kind === 'silent' ? [['error', poll.why.text, 'critical'] as const] : []),
+    ...(poll?.kind === 'silent' ? [['error', textWithCountdown(poll.why), 'critical'] as const] : []),
     ...(poll?.kind === 'garbled' ? [['bad reply', poll.why, 'critical'] as const] : []),
     ...(poll?.kind !== 'report' && lastReport !== null
       ? [['', `last report ${formatTimeAgo(model.now - lastReport.at)}`, 'warning'] as const]

@@ -62,7 +62,8 @@ it('starts and stops nothing, and each host can be skipped', () => {
 
 it('warns of a host without SSH by the same words each time: an accepted warning must stay accepted', () => {
   const said = [2, 7].map((seconds) => {
-    const now = world({ h3: notInspected('h3', `${host('h3')}: timed out. Next try in ${seconds} s.`) });
+    const why = { kind: 'timeout', layer: 'ssh', text: 'Timed out.', nextTryIn: seconds * 1000 } as const;
+    const now = world({ h3: { kind: 'none', at: 100_000, host: host('h3'), why } });
     return runPreconditions(stepOf(sync, 'preflight'), now).find(
       ({ check }) => check === `reached:${host('h3')}`,
     );

@@ -58,7 +58,7 @@ const worlds: Readonly<Record<string, readonly HostState[]>> = {
     'h4',
     'h5',
   ]),
-  'a host without SSH': lastIs(watch(address(4), silent({ text: 'SSH timed out. Next try in 3 s.' }))),
+  'a host without SSH': lastIs(watch(address(4), silent({ text: 'SSH timed out.', nextTryIn: 3000 }))),
   'a host without weave': lastIs(stopped(4, bareHost)),
   'weave does not respond': lastIs(watch(address(4), mute)),
   'a closed port': lastIs(reports(4, { sees: [4], connections: [] })),
