@@ -1,11 +1,4 @@
-import {
-  type Known,
-  knownFact,
-  type ProbeFields,
-  parseInteger,
-  splitFirstWord,
-  unknownFact,
-} from './probe-fields.ts';
+import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 
 /** The Linux bridge `weave`, to which the containers of a host are linked. */
 type Bridge = { readonly state: 'up' | 'down'; readonly mtu: number } | { readonly state: 'missing' };
@@ -42,7 +35,7 @@ const readBridge = (fields: ProbeFields): Known<Bridge> => {
   if (state === 'missing') return knownFact({ state });
   return (state === 'up' || state === 'down') && mtu !== null
     ? knownFact({ state, mtu })
-    : unknownFact(fields.why('bridge'));
+    : fields.unknown('bridge');
 };
 
 const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
@@ -56,7 +49,7 @@ const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
         position: parseInteger(position) ?? 0,
         target,
       })
-    : unknownFact(fields.why('firewall'));
+    : fields.unknown('firewall');
 };
 
 const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)|datapath) (down|off-bridge|missing)$/;

@@ -1,5 +1,5 @@
 import { clean } from '../base/text/clean.ts';
-import { type Known, knownFact, type ProbeFields, parseInteger, unknownFact } from './probe-fields.ts';
+import { type Known, knownFact, type ProbeFields, parseInteger } from './probe-fields.ts';
 
 /** The ways onto the weave network: weave's Docker API proxy, `weave attach`, or weave's Docker network plugin. */
 export const attachMethods = ['proxy', 'attach', 'plugin'] as const;
@@ -67,10 +67,8 @@ const readContainer = (line: string): Container | readonly [] => {
 
 /** Reads the containers from the probe's output; undefined for an older snapshot, which has none. */
 export const readContainers = (fields: ProbeFields): Known<HostContainers> | undefined => {
-  if (fields.first('containers-known') !== 'yes') {
-    const why = fields.why('containers');
-    return why === undefined ? undefined : unknownFact(why);
-  }
+  if (fields.first('containers-known') !== 'yes')
+    return fields.why('containers') === undefined ? undefined : fields.unknown('containers');
   const ids = (field: string) => (fields.first(field) ?? '').split(' ').filter(isId);
   const isConfirmed = (id: string) => fields.all('unlinked-confirmed').some((whole) => whole.startsWith(id));
   const unlinked = fields.all('unlinked-container').flatMap((line) => {

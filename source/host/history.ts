@@ -2,6 +2,7 @@ import type { Millis } from '../base/time.ts';
 import type { PeerName } from '../weave/peer-report.ts';
 import type { HostFacts } from './host-facts.ts';
 import { type Known, knownFact, ProbeFields, parseInteger, unknownFact } from './probe-fields.ts';
+import { describeReason } from './reasons.ts';
 import { readUnitEvents, type UnitEvent, type UnitMessage } from './unit-events.ts';
 
 /** The first and the last line of the output of `scripts/history.sh`. */
@@ -53,15 +54,6 @@ const EARLIEST = Date.UTC(2014, 0);
 
 /** A smaller difference between two clocks is only the delay of the network. */
 const MIN_SKEW: Millis = 2000;
-
-/** The reasons that the script gives by a word, as clauses. */
-const REASONS: ReadonlyMap<string | undefined, string> = new Map([
-  ['cannot', 'this user may not read it'],
-  ['missing', 'there is no journalctl'],
-  ['slow', 'journalctl took more than 4 s'],
-  ['foreign-folder', 'other users can write to its folder'],
-  ['foreign-file', 'its folder has files of other users'],
-]);
 
 /** The moment at which a host's history was read, and its facts then. `skew`: the clock of the host minus ours. */
 export type HistoryMoment = {
@@ -151,7 +143,7 @@ function readUnit(fields: ProbeFields, moment: HistoryMoment): HostHistory['unit
     runKey: runKey(moment.facts),
     bootedAt: timeOf('Userspace') ?? kernelStart,
     events: withContainerStart(events, moment),
-    ...(why !== undefined && { noJournal: REASONS.get(why) ?? 'the host did not say why' }),
+    ...(why !== undefined && { noJournal: describeReason('history', why) ?? 'the host did not say why' }),
   };
 }
 
@@ -167,7 +159,9 @@ export function readHistory(
   const fields = new ProbeFields(lines.slice(begin + 1, end));
   const why = fields.why('change');
   const changes =
-    why === undefined ? knownFact(fields.all('change').slice(-MAX_LINES)) : unknownFact(REASONS.get(why));
+    why === undefined
+      ? knownFact(fields.all('change').slice(-MAX_LINES))
+      : unknownFact(describeReason('history', why));
   return {
     ...(parts.includes('past') && { past: readPast(fields, moment) }),
     ...(parts.includes('unit') && { unit: readUnit(fields, moment) }),

@@ -268,12 +268,9 @@ export const describeUnitFailure = (
   return `systemd says: “${state}”.${lastLine === null ? '' : ` Its log ends: “${lastLine}”.`}`;
 };
 
-/**
- * Whether Docker is installed on a host but doesn't run, as opposed to hanging or refusing this user. The text is the reason
- * that remote/scripts/probe/container.sh prints in that case.
- */
+/** Whether Docker is installed on a host but doesn't run, as opposed to hanging or refusing this user. */
 export const isDockerDown = ({ container }: HostFacts): boolean =>
-  !container.known && container.because === 'docker does not answer on this host';
+  !container.known && container.reason === 'docker-down';
 
 /** The command that starts Docker. */
 export const START_DOCKER = 'systemctl start docker';

@@ -1,14 +1,15 @@
 import { decodeLossless } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
+import { describeReason, type ProbeReason } from './reasons.ts';
 
 /** Matches a line of the probe's output: `= FIELD TEXT`, or `! FIELD REASON` for a fact that is not known. */
 export const FIELD_LINE = /^([=!]) ([a-z-]+) ?(.*)$/s;
 
-/** A fact, or the reason why it is not known. Unknown never means absent or failed. */
+/** A fact, or why it is not known: `because` for people, and the probe's `reason` word for logic. Unknown never means absent or failed. */
 export type Known<T> =
   | { readonly known: true; readonly value: T }
-  | { readonly known: false; readonly because: string };
+  | { readonly known: false; readonly because: string; readonly reason?: ProbeReason };
 
 /** The first line of the probe's output. Without it, the output doesn't come from the probe. */
 export const HOST_BEGIN = 'weave-console-host 1';
@@ -66,15 +67,25 @@ export class ProbeFields {
     return this.#values.get(name)?.[0];
   }
 
-  /** Returns the reason that the probe gave for not knowing a field. */
+  /** Returns the reason that the script gave for not knowing a field, as `WORD DATA`. */
   why(name: string): string | undefined {
     return this.#reasons.get(name) || undefined;
+  }
+
+  /** Returns why a field of the probe is not known. Snapshots of earlier releases have a clause in place of a reason. */
+  unknown(name: string): Known<never> {
+    const given = this.why(name);
+    const why = given === 'docker does not answer on this host' ? 'docker-down' : (given ?? '');
+    const because = describeReason('probe', why);
+    return because
+      ? { known: false, because, reason: splitFirstWord(why)[0] as ProbeReason }
+      : unknownFact(given);
   }
 
   /** Returns the first text of a field, made safe to print, or why it is not known. */
   text(name: string): Known<string> {
     const value = this.first(name);
-    return value ? knownFact(clean(value, 300)) : unknownFact(this.why(name));
+    return value ? knownFact(clean(value, 300)) : this.unknown(name);
   }
 
   /** Returns a file that the probe printed, with a dot behind its last byte. Null if it can't be written back exactly. */

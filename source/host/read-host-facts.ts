@@ -38,7 +38,7 @@ export type ReadHostFacts =
 
 const readUnit = (fields: ProbeFields): Known<UnitFacts> => {
   const lines = fields.all('unit');
-  if (lines.length === 0) return unknownFact(fields.why('unit'));
+  if (lines.length === 0) return fields.unknown('unit');
   const properties = new Map(lines.map((line) => splitFirstWord(line.replace('=', ' '))));
   const word = (name: string) => clean(properties.get(name) ?? '', 300);
   return knownFact({
@@ -59,7 +59,7 @@ const readContainer = (fields: ProbeFields): Known<ContainerFacts> => {
   if (line === undefined)
     return fields.first('container-absent') === 'yes'
       ? knownFact({ status: 'absent', exitCode: null, restartPolicy: null })
-      : unknownFact(fields.why('container'));
+      : fields.unknown('container');
   const json = tryParseJson(`[${line.replace(/\} (\{|null)/, '},$1')}]`);
   if (!Array.isArray(json)) return unknownFact('docker inspect did not print JSON');
   const [state, policy] = json;
@@ -139,7 +139,7 @@ const routeDestinations = (fields: ProbeFields, isOverWeave: boolean): readonly 
 const readRoutes = (fields: ProbeFields): Known<readonly string[]> =>
   fields.first('routes-known') === 'yes'
     ? knownFact(routeDestinations(fields, false))
-    : unknownFact(fields.why('routes'));
+    : fields.unknown('routes');
 
 const readSshPath = (fields: ProbeFields): Pick<HostFacts, 'sshPath'> => {
   const ends = fields.first('ssh-connection')?.split(' ').filter(isIpv4);
@@ -148,7 +148,7 @@ const readSshPath = (fields: ProbeFields): Pick<HostFacts, 'sshPath'> => {
 
 /** Reads the tombstones. One unreadable line makes all of them unknown: a missing one could let rmpeer run twice. */
 const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
-  if (fields.first('reclaimed-known') !== 'yes') return unknownFact(fields.why('reclaimed'));
+  if (fields.first('reclaimed-known') !== 'yes') return fields.unknown('reclaimed');
   const lines = fields.all('reclaimed').filter((line) => line.trim() !== '');
   if (lines.length > MAX_TOMBSTONES)
     return unknownFact(`the file of reclaimed peers there has more than ${MAX_TOMBSTONES} lines`);

@@ -2,6 +2,7 @@ import { clean } from '../base/text/clean.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
 import { reasonMayBeAlive } from '../host/connection-problem.ts';
 import { parseInteger, splitFirstWord } from '../host/probe-fields.ts';
+import { describeReason } from '../host/reasons.ts';
 import type { Outcome } from '../remote/command.ts';
 import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../remote/lock/files.ts';
 import { explainShellError } from '../remote/shell-errors.ts';
@@ -60,20 +61,7 @@ export type SwapResult =
   | { readonly kind: (typeof SWAP_WORDS)[number] | 'unsent' | 'maybe' }
   | { readonly kind: 'cannot'; readonly why: string };
 
-/** The message for each error word that the lock's scripts print. */
-const REASONS: Readonly<Record<string, string>> = {
-  'no-flock': 'this host has no flock (package util-linux); nothing was changed',
-  'no-bash': 'this host has no bash, and its sh has no read -t; nothing was changed',
-  'foreign-file':
-    'a file of the lock is not a regular file, or belongs to another user. Nothing was changed. Check /run/weave-console and /var/lib/weave-console there',
-  'foreign-folder':
-    'a folder of the lock (runtimeDir, stateDir) is a link, or not only root may write there. Nothing was changed. Check it',
-  cannot: 'this account may not use the lock there: it needs root or sudo; nothing was changed',
-  flock: 'the file system of runtimeDir knows no flock; set runtimeDir to a local one',
-  failed: 'the record could not be written (disk full or read-only?); the old one is unchanged',
-};
-
-const reasonFor = (word: string): string => REASONS[word] ?? `it said ${clean(word, 80)}`;
+const reasonFor = (word: string): string => describeReason('lock', word) ?? `it said ${clean(word, 80)}`;
 
 /** Returns the reason why a script of the lock gave no usable answer. */
 export const whyNoAnswer = (outcome: Outcome): string => {

@@ -7,22 +7,8 @@ import { scripts } from './scripts.ts';
 import { unitName } from './unit.ts';
 import { requireChangeId } from './weave.ts';
 
-/** The exit codes of the scripts that edit files: see `scripts/lib/edit.sh`. None is 73, which the fence of the lock uses. */
-export const editExit = {
-  changed: 65,
-  noFolder: 66,
-  readOnly: 67,
-  noSpace: 68,
-  noTool: 69,
-  unsure: 70,
-  stopped: 71,
-  cutInput: 72,
-} as const;
-
-/** The exit codes after which the file is unchanged. */
-export const fileUnchangedCodes: readonly number[] = Object.values(editExit).filter(
-  (code) => code !== editExit.unsure,
-);
+/** The exit codes after which the file is unchanged: see `scripts/lib/edit.sh`. */
+export const fileUnchangedCodes: readonly number[] = [65];
 
 /** Builds a command that edits a file. `base` is the sha256 that the file must still have, or `missing`. */
 const editCommand = (name: string, script: string, args: readonly string[], base: string, text?: Secret) => {

@@ -5,20 +5,8 @@ import { EXIT_FENCED } from './lock/files.ts';
 import { scripts } from './scripts.ts';
 import { requireChangeId, requirePeerName, requireWeaveAddress, weaveSetupArguments } from './weave.ts';
 
-/** Exit code: the tombstones could not be written, and are unchanged. */
-export const EXIT_TOMBSTONES_UNWRITTEN = 74;
-
-/**
- * Exit code: the command refused because of the host's tombstones, and left them unchanged. Either another change may
- * have run rmpeer for the dead peer, or this change's tombstone is missing or names another host to run rmpeer.
- */
-export const EXIT_TOMBSTONE_CONFLICT = 78;
-
 /** The exit codes after which the tombstones are unchanged. */
-export const tombstonesUnchangedCodes: readonly number[] = [
-  EXIT_TOMBSTONES_UNWRITTEN,
-  EXIT_TOMBSTONE_CONFLICT,
-];
+export const tombstonesUnchangedCodes: readonly number[] = [78];
 
 /** A tombstone to write. `executor` is the address of the peer that runs rmpeer. Unusual characters in `nickname` are dropped. */
 type NewTombstone = Pick<Tombstone, 'name' | 'address' | 'nickname' | 'run'> & { readonly executor: string };
@@ -60,16 +48,8 @@ export const thenRemoveTombstones = (
   args: [...command.args, peer.stateDir, ...checkedNames(names)],
 });
 
-/** Exit code: weave sees the peer, or didn't say whom it sees, so rmpeer didn't run. */
-export const EXIT_PEER_MAY_BE_ALIVE = 77;
-
 /** The exit codes after which rmpeer certainly didn't run. */
-export const rmpeerNotRunCodes: readonly number[] = [
-  EXIT_FENCED,
-  EXIT_TOMBSTONES_UNWRITTEN,
-  EXIT_PEER_MAY_BE_ALIVE,
-  EXIT_TOMBSTONE_CONFLICT,
-];
+export const rmpeerNotRunCodes: readonly number[] = [EXIT_FENCED, ...tombstonesUnchangedCodes];
 
 /**
  * Builds the command that takes over the addresses of a dead peer. It refuses if weave sees that peer, or without a tombstone

@@ -54,7 +54,7 @@ import {
   watch,
 } from '../support/watches.ts';
 
-const noDocker = { container: { known: false, because: 'docker does not answer on this host' } } as const;
+const noDocker = { container: { known: false, because: 'docker is down', reason: 'docker-down' } } as const;
 
 type Peers = Readonly<Record<number, Over>>;
 

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
 import { type Command, commandLine, isSameCommand, revealInput } from '../../source/remote/command.ts';
 import {
-  editExit,
   fileUnchangedCodes,
   retireEnvironmentFile,
   writeEnvironmentFile,
@@ -48,10 +47,8 @@ describe('commands that edit files', () => {
     expect(make).toThrow(RangeError);
   });
 
-  it('have exit codes of their own. After all but one, the file is unchanged', () => {
-    const codes = Object.values(editExit);
-    expect(new Set([...codes, EXIT_FENCED]).size).toBe(codes.length + 1);
-    expect(codes.filter((code) => !fileUnchangedCodes.includes(code))).toEqual([editExit.unsure]);
+  it('never refuse with the exit code of the fence', () => {
+    expect(fileUnchangedCodes).not.toContain(EXIT_FENCED);
   });
 
   it('differ if only their input differs', () => {

@@ -193,7 +193,7 @@ describe('the firewall', () => {
     ['without root', { id: 'echo 1000' }, 'that needs root'],
     ['if iptables-save fails', { 'iptables-save': 'exit 1' }, 'iptables-save failed'],
   ])('is not known %s', (_, stubs, because) => {
-    expect(read({ stubs }).path?.firewall).toEqual({ known: false, because });
+    expect(read({ stubs }).path?.firewall).toMatchObject({ known: false, because });
   });
 
   const DNS = '-A INPUT -i docker0 -p udp -m udp --dport 53 -j ACCEPT';

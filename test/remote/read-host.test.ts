@@ -114,9 +114,9 @@ it('reads all facts of a documented host', () => {
       settings: { PEERS: '', WEAVE_MTU: '1400' },
     },
     ...notAsked,
-    routes: { known: false, because: 'this host has no ip command' },
+    routes: { known: false, because: 'this host has no ip command', reason: 'no-tool' },
     start: { ...noStartFacts, docker: { version: '28.5.2', oldestApi: '1.24' } },
-    path: expect.objectContaining({ bridge: { known: false, because: 'ip link failed' } }),
+    path: expect.objectContaining({ bridge: { known: false, because: 'ip link failed', reason: 'failed' } }),
     containers: expect.objectContaining({ known: false }),
     tools: ['docker', 'systemctl', 'timeout', 'sha256sum', 'awk'],
     reclaimed: { known: true, value: [] },
@@ -134,15 +134,15 @@ describe('what is unknown', () => {
         peer: { machineIdFile: '/nowhere/id', weave: '/nowhere/weave' },
       }),
     ).toMatchObject({
-      unit: because('this host has no systemctl'),
-      container: because('this host has no docker'),
-      machineId: because('/nowhere/id is not there'),
-      scriptVersion: because('/nowhere/weave is not there'),
+      unit: because('this host has no systemctl command'),
+      container: because('this host has no docker command'),
+      machineId: because('/nowhere/id does not exist'),
+      scriptVersion: because('/nowhere/weave does not exist'),
       file: { state: 'missing', peers: null, settings: {} },
       tools: ['awk'],
     });
     expect(read({ peer: { environmentFile: '/etc' } }).file.state).toBe('unreadable');
-    expect(read({ stubs: stubs({ systemctl: 'exit 1' }) }).unit).toEqual(
+    expect(read({ stubs: stubs({ systemctl: 'exit 1' }) }).unit).toMatchObject(
       because('systemctl show ended with exit code 1'),
     );
   });
@@ -156,7 +156,7 @@ describe('what is unknown', () => {
   ])('is the container if docker does this: %s', (docker, because) => {
     const facts = read({ stubs: stubs({ docker, systemctl: 'exit 1' }) });
     expect(isDockerDown(facts)).toBe(docker === 'exit 1');
-    expect(facts.container).toEqual(
+    expect(facts.container).toMatchObject(
       because === null
         ? { known: true, value: { status: 'absent', exitCode: null, restartPolicy: null } }
         : { known: false, because },

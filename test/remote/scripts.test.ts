@@ -2,9 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { HISTORY_BEGIN, HISTORY_END } from '../../source/host/history.ts';
 import { HOST_BEGIN, HOST_END } from '../../source/host/probe-fields.ts';
+import { REASONS } from '../../source/host/reasons.ts';
 import { assembleScript } from '../../source/remote/assemble-script.ts';
 import { BYTES_FOLLOW } from '../../source/remote/command.ts';
-import { editExit } from '../../source/remote/edit-file.ts';
+import { fileUnchangedCodes } from '../../source/remote/edit-file.ts';
 import {
   EXIT_FENCED,
   FENCE_WORD,
@@ -13,12 +14,7 @@ import {
   RECORD_WORD,
 } from '../../source/remote/lock/files.ts';
 import { scripts } from '../../source/remote/scripts.ts';
-import {
-  EXIT_PEER_MAY_BE_ALIVE,
-  EXIT_TOMBSTONE_CONFLICT,
-  EXIT_TOMBSTONES_UNWRITTEN,
-  rmpeerNotRunCodes,
-} from '../../source/remote/tombstones.ts';
+import { rmpeerNotRunCodes, tombstonesUnchangedCodes } from '../../source/remote/tombstones.ts';
 import { EXIT_HOST_UNCHANGED, loadImages, previewDownload } from '../../source/remote/upgrade.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART } from '../../source/remote/weave.ts';
 import { NAME_ALIAS } from '../../source/weave/harmless-patterns.ts';
@@ -69,13 +65,10 @@ describe('TypeScript and the scripts agree', () => {
     ['lockRead', `emit ${LOCK_WORD} 1`],
     ['lockRead', `emit ${LOCK_WORD} end`],
     ['lockSwap', `echo "${RECORD_WORD} $1"`],
-    ['weaveReset', `exit ${EXIT_WOULD_RESTART};`],
-    ['weaveWipe', `exit ${EXIT_WEAVE_MAY_RUN}\n`],
-    ['weaveRmpeer', `exit ${EXIT_PEER_MAY_BE_ALIVE}\n`],
+    ['weaveReset', `refuse ${EXIT_WOULD_RESTART} unit-restarts`],
+    ['weaveWipe', `refuse ${EXIT_WEAVE_MAY_RUN} weave-runs`],
     ['weaveRmpeer', `case $code in ${rmpeerNotRunCodes.join(' | ')}) exit 1`],
-    ['tombstoneAdd', `fail() { abort ${EXIT_TOMBSTONES_UNWRITTEN} `],
-    ['tombstoneAdd', `conflict() { abort ${EXIT_TOMBSTONE_CONFLICT} `],
-    ['scriptPlace', `exit ${EXIT_HOST_UNCHANGED};`],
+    ['scriptPlace', `refuse ${EXIT_HOST_UNCHANGED} script-differs`],
     ['scriptPlace', download.script.replace(/.*exec (.*)"\$1"/, '$1')],
     ['imagesPull', `exit ${EXIT_HOST_UNCHANGED};`],
     ['imagesLoad', `exit ${EXIT_HOST_UNCHANGED}\n`],
@@ -83,9 +76,40 @@ describe('TypeScript and the scripts agree', () => {
     ['imagesSend', `echo ${BYTES_FOLLOW} `],
   ])('%s has %j', (name, text) => expect(scripts[name]).toContain(text));
 
-  it('on the exit codes of an edit', () => {
-    const codes = (scripts.unitWrite + scripts.fileRetire).matchAll(/(?:refuse|exit) (\d\d)/g);
-    expect(new Set([...codes].map(([, code]) => Number(code)))).toEqual(new Set(Object.values(editExit)));
+  const { lockFence, lockLeaseLaunch, lockRead, lockRelease, lockSwap } = scripts;
+  const lock = lockLeaseLaunch + lockRead + lockRelease + lockSwap;
+  const unknownField = /(?:emit_unknown|["']!) \S+ ([\w-]+)|why="?(cannot|foreign-\w+)/g;
+  /** The answers of the lock that are no error. */
+  const lockResults = ['swapped', 'differs', 'no-lease', 'running', 'guarded', 'held', 'over'];
+
+  it.each<[keyof typeof REASONS, string, RegExp]>([
+    ['probe', scripts.probeUpgrade, unknownField],
+    ['history', scripts.history, unknownField],
+    [
+      'lock',
+      lock,
+      /(?<!lock )\b(?:end|refuse|reply|emit cannot|echo weave-console-lease) ([\w-]+)|why="?([\w-]+)/g,
+    ],
+    ['fence', lockFence, /refuse ([\w-]+)/g],
+    ['command', Object.values(scripts).join(''), /(?:refuse \d+|explain) ([\w-]+)/g],
+  ])('on the reasons of the group %s', (group, text, pattern) => {
+    const words = new Set([...text.matchAll(pattern)].map(([, word, other]) => word ?? other));
+    if (group === 'lock') for (const word of lockResults) words.delete(word);
+    expect(words).toEqual(new Set(Object.keys(REASONS[group])));
+  });
+
+  it('that scripts print no sentences', () => {
+    const sentence =
+      /\b(?:echo|printf?|refuse \d+|explain|emit_unknown \S+) [^|;\n]*\b(?:is|was|has|does|could|may) no.*/g;
+    expect(Object.values(scripts).join('').match(sentence)).toBeNull();
+  });
+
+  it.each([
+    ['an edit', scripts.unitWrite + scripts.fileRetire, [...fileUnchangedCodes, 70]],
+    ['tombstones', scripts.tombstoneAdd + scripts.weaveRmpeer, tombstonesUnchangedCodes],
+  ])('on the exit codes of %s', (_, text, expected) => {
+    const codes = [...text.matchAll(/(?:refuse|exit) (\d\d)/g)].map(([, code]) => Number(code));
+    expect(new Set(codes)).toEqual(new Set(expected));
   });
 });
 

@@ -18,8 +18,6 @@ import { writeEnvironmentFile } from '../../source/remote/edit-file.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
 import {
   addTombstone,
-  EXIT_TOMBSTONE_CONFLICT,
-  EXIT_TOMBSTONES_UNWRITTEN,
   removeTombstones,
   thenRemoveTombstones,
   tombstonesUnchangedCodes,
@@ -74,9 +72,9 @@ describe('a mark', () => {
 
   it.each([
     ['is written beside one of another change', 'run0 10.0.0.12 marked', 0],
-    ['is refused if another change ran rmpeer', 'run0 10.0.0.12 begun', EXIT_TOMBSTONE_CONFLICT],
-    ['is refused if another change may have run rmpeer', 'run0', EXIT_TOMBSTONE_CONFLICT],
-    ['is refused if this change has one for another host', 'run1 10.0.0.12 marked', EXIT_TOMBSTONE_CONFLICT],
+    ['is refused if another change ran rmpeer', 'run0 10.0.0.12 begun', 78],
+    ['is refused if another change may have run rmpeer', 'run0', 78],
+    ['is refused if this change has one for another host', 'run1 10.0.0.12 marked', 78],
   ])('%s', (_, rest, status) => {
     const line = `${NAME} 10.0.0.15 h5 1 ${rest}\n`;
     write(line);
@@ -126,11 +124,11 @@ describe('a mark', () => {
     ]) {
       const full = `trap '' XFSZ; ulimit -f 0; ${commandLine(command, { sudo: false })}`;
       const { status, stderr } = run(command, full, { PATH: `${folder.path}:${process.env.PATH}` });
-      expect(stderr).toContain('is the disk full, or read-only? It is what it was.');
-      expect(status).toBe(EXIT_TOMBSTONES_UNWRITTEN);
+      expect(stderr).toContain('marks-unwritten');
+      expect(status).toBe(78);
       expect(file()).toBe(line);
     }
-    expect(tombstonesUnchangedCodes).toContain(EXIT_TOMBSTONES_UNWRITTEN);
+    expect(tombstonesUnchangedCodes).toContain(78);
     expect([readdirSync(state()), existsSync(join(folder.path, 'ran'))]).toEqual([['reclaimed'], false]);
   });
 
@@ -165,13 +163,13 @@ describe('reading marks', () => {
   it('knows nothing if one line can’t be read', () => {
     write(`${NAME} 10.0.0.15 h5 1 a\n???\n`);
     const because = 'the file of reclaimed peers there has a line that can not be read';
-    expect(marksRead()).toEqual({ known: false, because });
+    expect(marksRead()).toMatchObject({ known: false, because });
   });
 
   it('knows nothing if the folder can’t be opened', needs('an ordinary account'), () => {
     write(`${NAME} 10.0.0.15 h5 1 a\n`);
     chmodSync(state(), 0o000);
-    expect(marksRead()).toEqual({ known: false, because: `this user may not look into ${state()}` });
+    expect(marksRead()).toMatchObject({ known: false, because: `this user may not read ${state()}` });
     chmodSync(state(), 0o700);
   });
 });

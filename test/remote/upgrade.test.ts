@@ -45,9 +45,9 @@ const openHost = (stubs = {}) => {
 };
 
 it.each([
-  ['another checksum', script.slice(0, 300), script, ''],
-  ['a syntax error', `${script}case`, `${script}case`, ''],
-  ["weave.new can't be written", script, script, "trap '' XFSZ; ulimit -f 0; "],
+  ['script-differs', script.slice(0, 300), script, ''],
+  ['script-invalid', `${script}case`, `${script}case`, ''],
+  ['script-unwritten', script, script, "trap '' XFSZ; ulimit -f 0; "],
 ])('leaves the host as it was: %s', (why, sent, planned, limits) => {
   const { peer, send, files } = openHost();
   expect(send(placeScript(peer, digestOf(planned), { input: new Secret(sent) }), limits)).toMatchObject({

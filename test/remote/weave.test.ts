@@ -4,13 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { setBridgeMtu } from '../../source/remote/bridge.ts';
 import { type Command, commandLine } from '../../source/remote/command.ts';
-import {
-  EXIT_PEER_MAY_BE_ALIVE,
-  EXIT_TOMBSTONE_CONFLICT,
-  EXIT_TOMBSTONES_UNWRITTEN,
-  rmpeerNotRunCodes,
-  weaveRmpeer,
-} from '../../source/remote/tombstones.ts';
+import { rmpeerNotRunCodes, weaveRmpeer } from '../../source/remote/tombstones.ts';
 import { hasPlainUnitPaths, unitDisable, unitRestart, unitStop, unitText } from '../../source/remote/unit.ts';
 import {
   EXIT_WEAVE_MAY_RUN,
@@ -136,7 +130,7 @@ describe('right before a command runs, its script', () => {
 
   it('says that prime changed nothing because docker is stopped', () => {
     const { code, stderr } = run(weavePrime(host()), { code: 125, docker: 'exit 1' });
-    expect(stderr).toBe('Docker is stopped on this host. Start it first.\n');
+    expect(stderr).toBe('weave-console-reason docker-down\n');
     expect(primeNotStartedCodes).toContain(code);
   });
 
@@ -165,29 +159,29 @@ describe('right before a command runs, its script', () => {
   });
 
   it.each([
-    ['sees the peer again', `printf '12:e0:96:5c:ff:26(h1)\\n${NAME}(h5)\\n'`, `sees ${NAME} again`],
-    ['isn’t ready and sees the peer', `printf '${NAME}(h5)\\n' >&2; exit 1`, `sees ${NAME} again`],
-    ['doesn’t answer', 'echo "weave container is not running (ps)." >&2; exit 1', 'does not tell whom'],
+    ['sees the peer again', `printf '12:e0:96:5c:ff:26(h1)\\n${NAME}(h5)\\n'`, `peer-alive ${NAME}`],
+    ['isn’t ready and sees the peer', `printf '${NAME}(h5)\\n' >&2; exit 1`, `peer-alive ${NAME}`],
+    ['doesn’t answer', 'echo "weave container is not running (ps)." >&2; exit 1', 'peers-unknown'],
   ])('doesn’t run rmpeer if weave %s', (_, status, why) => {
     const lines = [mark('run1', 'marked')];
     const result = rmpeer(status, lines);
-    expect(result).toMatchObject({ code: EXIT_PEER_MAY_BE_ALIVE, called: null, marks: lines });
+    expect(result).toMatchObject({ code: 78, called: null, marks: lines });
     expect(result.stderr).toContain(why);
   });
 
   it.each<[string, readonly string[] | null, string]>([
-    ['there are no marks', null, 'is not there'],
-    ['this change has no mark', [mark('run0', 'marked')], 'has no mark of'],
-    ['its mark names another host', [mark('run1', 'marked', '10.0.0.12')], 'has another mark of'],
-    ['another change ran it', [mark('run0', 'begun'), mark('run1', 'marked')], 'has another mark of'],
+    ['there are no marks', null, 'mark-missing'],
+    ['this change has no mark', [mark('run0', 'marked')], 'mark-missing'],
+    ['its mark names another host', [mark('run1', 'marked', '10.0.0.12')], 'mark-conflict'],
+    ['another change ran it', [mark('run0', 'begun'), mark('run1', 'marked')], 'mark-conflict'],
     [
       'another change may have run it',
       [mark('run1', 'marked'), `${NAME} 10.0.0.15 h5 1 run0`],
-      'has another mark of',
+      'mark-conflict',
     ],
   ])('doesn’t run rmpeer if %s', (_, lines, why) => {
     const result = rmpeer(others, lines);
-    expect(result).toMatchObject({ code: EXIT_TOMBSTONE_CONFLICT, called: null, marks: lines });
+    expect(result).toMatchObject({ code: 78, called: null, marks: lines });
     expect(result.stderr).toContain(why);
   });
 
@@ -195,7 +189,7 @@ describe('right before a command runs, its script', () => {
     mkdirSync(join(folder.path, '.reclaimed.new'));
     const lines = [mark('run1', 'marked')];
     expect(rmpeer(others, lines)).toMatchObject({
-      code: EXIT_TOMBSTONES_UNWRITTEN,
+      code: 78,
       called: null,
       marks: lines,
     });

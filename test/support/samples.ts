@@ -1,7 +1,6 @@
 import { withRecord } from '../../source/change/history/record.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { LockEvidence } from '../../source/lock/consent.ts';
-import { editExit } from '../../source/remote/edit-file.ts';
 import type { LockView } from '../../source/session/change/lock-view.ts';
 import type { Screen } from '../../source/ui/ui-state.ts';
 import { all, bareHost, down, file, hosts, stoppedHost, withLook } from './host-mesh.ts';
@@ -201,9 +200,7 @@ export const changes = {
       (one) => one.pass(12),
     ),
   failed: () =>
-    then(adding().until(list, 'ready'), yes, (one) =>
-      one.ends(ended(editExit.changed, 'the file was changed meanwhile')),
-    ),
+    then(adding().until(list, 'ready'), yes, (one) => one.ends(ended(65, 'the file was changed meanwhile'))),
   'failed-maybe': () =>
     then(
       adding().until('launch', 'ready'),

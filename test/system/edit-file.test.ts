@@ -20,12 +20,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
 import { type Command, commandLine, revealInput } from '../../source/remote/command.ts';
-import {
-  editExit,
-  retireEnvironmentFile,
-  writeEnvironmentFile,
-  writeUnit,
-} from '../../source/remote/edit-file.ts';
+import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../source/remote/edit-file.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { needs } from '../support/requirements.ts';
 
@@ -114,12 +109,13 @@ describe('what the file is besides its bytes', () => {
   });
 });
 
-/** Refused: by this code and word, in a sentence that says that nothing was changed. */
-const refused = (result: ReturnType<typeof run>, code: number, word: string, said: RegExp) => {
-  expect([result.status, result.stdout]).toEqual([code, `weave-console-edit refused ${word}\n`]);
-  expect(result.stderr.trim()).toMatch(said);
-  expect(result.stderr.trim()).toMatch(/ Nothing was changed\.$/);
-};
+/** Expects that the script printed nothing but this reason, and exited with this code. */
+const refused = (result: ReturnType<typeof run>, word: string) =>
+  expect(result).toEqual({
+    status: 65,
+    stdout: '',
+    stderr: expect.stringMatching(`^weave-console-reason ${word}( .*)?\n$`),
+  });
 
 const content = () => readdirSync(folder).map((name) => [name, readFileSync(at(name), 'utf8')]);
 
@@ -127,27 +123,27 @@ describe('a file that must not be replaced now', () => {
   it('has changed since it was looked at', () => {
     writeFileSync(at(), 'PEERS=y\n');
     const result = run(write());
-    refused(result, editExit.changed, 'changed', /is not what it was/);
+    refused(result, 'file-changed');
     expect(content()).toEqual([['weave', 'PEERS=y\n']]);
   });
 
   it('was taken for missing, and is there; or the other way about', () => {
     writeFileSync(at(), '');
-    refused(run(write(peer(), 'missing')), 65, 'changed', /look again/);
+    refused(run(write(peer(), 'missing')), 'file-changed');
     rmSync(at());
-    refused(run(write(peer(), digest(''))), 65, 'changed', /look again/);
+    refused(run(write(peer(), digest(''))), 'file-changed');
     expect(content()).toEqual([]);
   });
 
   it('is a folder', () => {
     mkdirSync(at());
-    refused(run(write(peer(), digest(''))), 65, 'changed', /look again/);
+    refused(run(write(peer(), digest(''))), 'file-changed');
   });
 
   it('has no folder', () => {
     const gone = inventoryPeer({ environmentFile: at('none/weave') });
     const result = run(write(gone, digest('')));
-    refused(result, editExit.noFolder, 'no-folder', /The folder .*none is not there/);
+    refused(result, 'no-folder');
   });
 
   it('is read only for this user', needs('root'), () => {
@@ -155,7 +151,7 @@ describe('a file that must not be replaced now', () => {
     writeFileSync(at(), 'PEERS=x\n');
     chmodSync(at(), 0o444);
     const result = run(write(), { uid: NOBODY });
-    refused(result, editExit.readOnly, 'read-only', /may not be written/);
+    refused(result, 'read-only');
     expect(content()).toEqual([['weave', 'PEERS=x\n']]);
   });
 
@@ -163,7 +159,7 @@ describe('a file that must not be replaced now', () => {
     writeFileSync(at(), 'PEERS=x\n');
     chownSync(at(), NOBODY, NOBODY);
     const result = run(write(), { uid: NOBODY });
-    refused(result, editExit.readOnly, 'read-only', /No file can be made/);
+    refused(result, 'read-only');
     expect(content()).toEqual([['weave', 'PEERS=x\n']]);
   });
 
@@ -172,7 +168,7 @@ describe('a file that must not be replaced now', () => {
   it('can not be copied, for want of space', () => {
     const text = `PEERS=x\n# ${'long '.repeat(1_000)}\n`;
     writeFileSync(at(), text);
-    refused(run(write(peer(), digest(text)), full), editExit.noSpace, 'no-space', /is the disk full\?/);
+    refused(run(write(peer(), digest(text)), full), 'no-space');
     expect(content()).toEqual([['weave', text]]);
   });
 
@@ -180,7 +176,7 @@ describe('a file that must not be replaced now', () => {
     writeFileSync(at(), 'old');
     const text = new Secret('x'.repeat(5_000));
     const result = run(writeEnvironmentFile(peer(), digest('old'), 'r1', text), full);
-    refused(result, editExit.noSpace, 'no-space', /is the disk full\?/);
+    refused(result, 'no-space');
     expect(content()).toEqual([['weave', 'old']]);
   });
 });
@@ -192,7 +188,7 @@ describe('a whole file by standard input', () => {
 
   it('writes exactly the bytes, for root alone', () => {
     const result = run(writeEnvironmentFile(peer(), 'missing', 'r1', text));
-    expect(result).toEqual({ status: 0, stdout: 'weave-console-edit done\n', stderr: '' });
+    expect(result).toEqual({ status: 0, stdout: '', stderr: '' });
     expect([readFileSync(at(), 'utf8'), statSync(at()).mode & 0o777]).toEqual([secret, 0o600]);
   });
 
@@ -204,16 +200,16 @@ describe('a whole file by standard input', () => {
   });
 
   it.each([
-    ['cut', input.slice(0, -5), /did not arrive whole/],
-    ['longer than it says', `${input}more`, /did not arrive whole/],
-    ['without its length', 'PEERS="a"\n', /The content did not arrive\./],
-    ['empty', '', /The content did not arrive\./],
-  ])('leaves all as it is when what arrives is %s', (_, arriving, said) => {
+    ['cut', input.slice(0, -5)],
+    ['longer than it says', `${input}more`],
+    ['without its length', 'PEERS="a"\n'],
+    ['empty', ''],
+  ])('leaves all as it is when what arrives is %s', (_, arriving) => {
     writeFileSync(at(), 'old');
     const result = run(writeEnvironmentFile(peer(), digest('old'), 'r1', text), {
       instead: `${digest('old')}\n${arriving}`,
     });
-    refused(result, editExit.cutInput, 'cut-input', said);
+    refused(result, 'input-cut');
     expect(content()).toEqual([['weave', 'old']]);
   });
 
@@ -221,13 +217,13 @@ describe('a whole file by standard input', () => {
     ['nothing', ''],
     ['only the content', 'PEERS="a"\n'],
     ['something else', `${'z'.repeat(64)}\n${input}`],
-  ])('changes nothing when %s says what the file must still be', (_, instead) => {
+  ])('changes nothing when %s arrives in place of the checksum', (_, instead) => {
     writeFileSync(at(), 'old');
     for (const command of [
       writeEnvironmentFile(peer(), digest('old'), 'r1', text),
       retireEnvironmentFile(peer(), digest('old'), 'r1'),
     ])
-      refused(run(command, { instead }), editExit.cutInput, 'cut-input', /must still be did not arrive/);
+      refused(run(command, { instead }), 'input-cut');
     expect(content()).toEqual([['weave', 'old']]);
   });
 
@@ -235,7 +231,7 @@ describe('a whole file by standard input', () => {
     writeFileSync(at(), secret);
     const { ino, ctimeMs } = statSync(at());
     const result = run(writeEnvironmentFile(peer(), digest(secret), 'r1', text));
-    expect(result).toEqual({ status: 0, stdout: 'weave-console-edit done\n', stderr: '' });
+    expect(result).toEqual({ status: 0, stdout: '', stderr: '' });
     expect(statSync(at())).toMatchObject({ ino, ctimeMs });
     expect(readdirSync(folder)).toEqual(['weave']);
   });
@@ -337,7 +333,7 @@ describe('a file with a password', () => {
     );
     const one = inventoryPeer({ environmentFile: file });
     const result = run(writeEnvironmentFile(one, digest('old'), 'r1', new Secret('new')), { before });
-    refused(result, editExit.noSpace, 'no-space', /could not be kept beside it/);
+    refused(result, 'no-space');
     expect(readdirSync(at(etc))).toEqual(['weave']);
   });
 });
@@ -349,11 +345,11 @@ describe('taking a file away', () => {
     writeFileSync(at(), 'PEERS=x\n');
     expect(retire(digest('PEERS=x\n'))).toMatchObject({
       status: 0,
-      stdout: 'weave-console-edit done\n',
+      stdout: '',
     });
     expect(content()).toEqual([['weave.weave-console-r1', 'PEERS=x\n']]);
     expect(retire('missing').status).toBe(0);
-    refused(retire(digest('PEERS=x\n')), editExit.changed, 'changed', /look again/);
+    refused(retire(digest('PEERS=x\n')), 'file-changed');
   });
 
   it('overwrites nothing that was kept before', () => {
@@ -392,7 +388,7 @@ describe('writing the unit', () => {
     chmodSync(own(), 0o640);
     expect(replace(digest('old\n'))).toEqual({
       status: 0,
-      stdout: 'weave-console-edit done\n',
+      stdout: '',
       stderr: '',
     });
     expect([readFileSync(own(), 'utf8'), statSync(own()).mode & 0o777]).toEqual([theirs, 0o640]);
@@ -425,14 +421,14 @@ describe('writing the unit', () => {
   });
 
   it.each([
-    ['that somebody changed', 'newer\n', () => digest('old\n'), undefined, 'changed', /look again/],
-    ['by half a content', 'old\n', () => digest('old\n'), '99\n[Service]\n', 'cut-input', /whole/],
-    ['by nothing', 'old\n', () => digest('old\n'), '', 'cut-input', /did not arrive/],
-  ])('leaves one alone %s', (_, text, base, input, word, said) => {
+    ['that somebody changed', 'newer\n', () => digest('old\n'), undefined, 'file-changed'],
+    ['by half a content', 'old\n', () => digest('old\n'), '99\n[Service]\n', 'input-cut'],
+    ['by nothing', 'old\n', () => digest('old\n'), '', 'input-cut'],
+  ])('leaves one alone %s', (_, text, base, input, word) => {
     systemctl(own());
     writeFileSync(own(), text);
     const result = replace(base(), input);
-    refused(result, word === 'changed' ? editExit.changed : editExit.cutInput, word, said);
+    refused(result, word);
     expect([readFileSync(own(), 'utf8'), existsSync(at('asked'))]).toEqual([text, false]);
     expect(readdirSync(at('etc/systemd/system'))).toEqual(['weave.service']);
   });
@@ -440,7 +436,7 @@ describe('writing the unit', () => {
   it('has systemd read one that it does not know yet, and leaves it alone', () => {
     systemctl('');
     writeFileSync(own(), 'old\n');
-    refused(replace('missing'), editExit.changed, 'changed', /look again/);
+    refused(replace('missing'), 'file-changed');
     expect([readFileSync(own(), 'utf8'), readFileSync(at('asked'), 'utf8')]).toEqual([
       'old\n',
       'daemon-reload\n',
@@ -450,14 +446,14 @@ describe('writing the unit', () => {
   it('writes nothing when systemd does not say where it reads units', () => {
     systemctl('');
     writeFileSync(at('bin/systemctl'), '#!/bin/sh\necho UnitPath=/run/systemd/system\n', { mode: 0o755 });
-    refused(replace('missing'), editExit.noTool, 'no-folder', /does not say where/);
+    refused(replace('missing'), 'no-unit-folder');
   });
 
   it('touches no unit of a package', () => {
     const packaged = at('usr-lib-weave.service');
     writeFileSync(packaged, 'old\n');
     systemctl(packaged);
-    refused(replace(digest('old\n')), editExit.noTool, 'no-folder', /not the administrator's place/);
+    refused(replace(digest('old\n')), 'packaged-unit');
     expect([readFileSync(packaged, 'utf8'), existsSync(at('asked'))]).toEqual(['old\n', false]);
   });
 });

@@ -145,7 +145,7 @@ describe('the reading of a host', () => {
     expect(inspected(null)).toMatchObject({
       file: { state: 'missing', digest: null, peers: null, writable: true, obstacle: null },
       leftovers: { container: null, volume: null, bridge: null },
-      routes: { known: false, because: 'ip route list failed' },
+      routes: { known: false, because: 'ip route list failed', reason: 'failed' },
     });
     stubs({ docker: 'echo web', ip: '[ "$5" = lo ]' });
     expect(inspected(null).leftovers).toEqual({ container: false, volume: false, bridge: false });

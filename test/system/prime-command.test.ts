@@ -79,7 +79,7 @@ describe.concurrent.each(shells)('weave prime, by %s', (shell) => {
       folder,
     );
     expect(blocked).toMatchObject({ code: 0, stderr: '', rests: [] });
-    expect(blocked.stdout).toBe('weave prime waits for more peers; it goes on by itself on this host.\n');
+    expect(blocked.stderr).toBe('weave-console-reason prime-waits\n');
     expect(existsSync(done)).toBe(false);
     process.kill(-blocked.pid, 'SIGHUP');
     writeFileSync(go, '');

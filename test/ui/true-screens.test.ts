@@ -87,7 +87,8 @@ it.each(['auth', 'timeout'] as const)('advises no removal if all peers fail by %
   const peers = five.map(host);
   const status = await readLockStatus(peers, peers, (id) => {
     const text = kind === 'auth' ? `ops@${id}:22 did not let us log in.` : 'No answer.';
-    return parsePeerLock({ kind: 'unsent', why: { kind, layer: 'ssh', text } });
+    const sharedText = kind === 'auth' ? 'login as ops refused.' : undefined;
+    return parsePeerLock({ kind: 'unsent', why: { kind, layer: 'ssh', text, sharedText } });
   });
   expect(lockPage(buildLockView(status, { who: '', session: null }), (id) => id, { color: false })).toEqual([
     'lock not known',

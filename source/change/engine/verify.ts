@@ -1,6 +1,6 @@
 import { clean } from '../../base/text/clean.ts';
-import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
+import { describeOutputLine, describeReason } from '../../host/reasons.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
@@ -32,18 +32,13 @@ const lastErrorLine = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>)
   const line = `${stdout}\n${stderr}`
     .split('\n')
     .findLast((one) => one.trim() !== '' && !one.includes('docker run --help'));
-  return redactUnknownWords(clean(line ?? '', 300).trim());
+  return describeOutputLine(clean(line ?? '', 300).trim());
 };
 
 /** Returns the sentence that says why the lock's fence on the host `on` refused a command. */
 const describeFenceRefusal = (outcome: Outcome, on: string): string =>
-  ({
-    record: `The lock on ${on} no longer belongs to this console, so the command did not run there.`,
-    lease: `The lock on ${on} had ended when the command came, so it did not run there.`,
-    busy: `A command that was sent before still runs on ${on}, so this one did not run there. Wait for it to end, then try again.`,
-    'no-flock': `${on} has no flock (util-linux), which the lock needs, so the command did not run there.`,
-    other: `The lock on ${on} could not be confirmed (no reason given), so the command did not run there.`,
-  })[fenceRefusal(outcome) ?? 'other'];
+  describeReason('fence', `${fenceRefusal(outcome)} ${on}`) ??
+  `The lock on ${on} could not be confirmed (no reason given), so the command did not run there.`;
 
 /** Returns why the command certainly changed nothing, or null if it ran or may have run. */
 const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | null): string | null => {

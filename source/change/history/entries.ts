@@ -1,6 +1,6 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
 import { addClusterOptions } from '../../base/text/printed-commands.ts';
-import { redactUnknownWords } from '../../base/text/secret.ts';
+import { describeOutputLine } from '../../host/reasons.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
 import { undoInstruction } from '../describe/effects.ts';
@@ -122,9 +122,7 @@ const maxColumns = 400;
 export const redactedOutput = (outcome: Outcome): readonly string[] => {
   if (outcome.kind === 'unsent') return [];
   const text = outcome.kind === 'lost' ? outcome.stdout : `${outcome.stdout}${outcome.stderr}`;
-  return text.trim() === ''
-    ? []
-    : cleanLines(text, maxLines, maxColumns).map((line) => redactUnknownWords(line));
+  return text.trim() === '' ? [] : cleanLines(text, maxLines, maxColumns).map(describeOutputLine);
 };
 
 /** Says why a command has no exit code; empty if it has one. */

@@ -1,4 +1,5 @@
 import { Secret } from '../../base/text/secret.ts';
+import { REASONS } from '../../host/reasons.ts';
 import { type Command, changes, type Outcome, revealInput } from '../command.ts';
 import { scripts } from '../scripts.ts';
 import { type Claim, EXIT_FENCED, FENCE_WORD, inputLines, type LockFolders, leasePaths } from './files.ts';
@@ -18,7 +19,7 @@ export const fence = (
   return changes(`fenced-${name}`, scripts.lockFence, args, timeout + 5_000, { input, feed, showsOutput });
 };
 
-const REFUSALS = ['lease', 'record', 'busy', 'no-flock'] as const;
+const REFUSALS = Object.keys(REASONS.fence) as (keyof typeof REASONS.fence)[];
 
 /** Returns why the fence blocked a command. Null if the command ran, or if the outcome didn't come from the fence. */
 export const fenceRefusal = (outcome: Outcome): (typeof REFUSALS)[number] | null => {

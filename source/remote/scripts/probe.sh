@@ -85,8 +85,8 @@ emit_first_line() {
   line=
   { IFS= read -r line || [ -n "$line" ]; } <"$2" || [ -z "$sudo" ] || line=$($sudo head -n 1 -- "$2")
   if [ -n "$line" ]; then emit "$1" "$line"
-  elif path_exists "$2"; then emit_unknown "$1" "$2 is empty or may not be read"
-  else emit_unknown "$1" "$2 is not there"; fi
+  elif path_exists "$2"; then emit_unknown "$1" empty "$2"
+  else emit_unknown "$1" missing "$2"; fi
 }
 
 # Prints the version of the weave script. Sets $release.
@@ -95,9 +95,9 @@ emit_script_version() {
     release=$version
     emit script-version "$version"
   elif path_exists "$weave"; then
-    emit_unknown script-version "$weave has no SCRIPT_VERSION line, or may not be read"
+    emit_unknown script-version no-version "$weave"
   else
-    emit_unknown script-version "$weave is not there"
+    emit_unknown script-version missing "$weave"
     [ -n "$will_start" ] && ! has "$weave" && emit script-missing "$weave"
   fi
 }
@@ -108,12 +108,12 @@ emit_tombstones() {
   path_exists "$file"
   case $? in
   1) emit reclaimed-known yes; return ;;
-  2) emit_unknown reclaimed "this user may not look into $state_dir"; return ;;
+  2) emit_unknown reclaimed unreadable "$state_dir"; return ;;
   esac
   if text=$($sudo head -c 65536 -- "$file"); then
     emit reclaimed-known yes
     [ -z "$text" ] || emit reclaimed "$text"
-  else emit_unknown reclaimed "$file may not be read by this user"; fi
+  else emit_unknown reclaimed unreadable "$file"; fi
 }
 
 # Prints the time of the host. It pads the nanoseconds itself: `date` of uutils 0.8 ignores a width and drops leading zeros,

@@ -2,6 +2,7 @@
 # Arguments, output and exit code are those of report.sh. If weave doesn't run, it ends as curl would.
 
 . ./lib/export-settings.sh
+. ./lib/reason.sh
 
 export_settings "$6" "$7"
 container=${WEAVE_CONTAINER_NAME:-weave}
@@ -15,7 +16,7 @@ done
 
 # Under Kubernetes or as Docker's plugin, weave may run although there is no such container.
 case $names$(docker plugin ls --format '{{.Name}} {{.Enabled}}' 2>/dev/null) in
-*k8s_weave_* | *net-plugin*' true'*) echo 'Install curl there.' >&2; exit 1 ;;
+*k8s_weave_* | *net-plugin*' true'*) refuse 1 no-curl ;;
 esac
 printf '\n000 %s\n' "$5"
 exit 7

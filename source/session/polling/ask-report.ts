@@ -1,10 +1,10 @@
 import { MAX_REPORT_BYTES } from '../../base/limits.ts';
 import { clean } from '../../base/text/clean.ts';
-import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { ReportTransport } from '../../host/host-state.ts';
 import { formatHostPort, type HostConfig } from '../../host/inventory.ts';
+import { describeOutputLine } from '../../host/reasons.ts';
 import type { PeerLink } from '../../ports.ts';
 import { ACCEPT_JSON, FULL_PATH, projectionPath, reportCommand } from '../../remote/report.ts';
 
@@ -94,7 +94,7 @@ export const askByCurl = async (
     return { kind, via, why: { kind: problem, layer: 'weave', text } };
   }
   const output =
-    redactUnknownWords(clean((outcome.stderr || outcome.stdout).slice(0, 400), 160)) || 'nothing';
+    describeOutputLine(clean((outcome.stderr || outcome.stdout).slice(0, 400), 160)) || 'nothing';
   const ended = outcome.kind === 'exited' ? `exit code ${code}` : `killed by ${clean(outcome.signal, 40)}`;
   const text = `This account can't ask weave on ${peer.host} (${ended}; it said: ${output}).`;
   return {

@@ -1,6 +1,5 @@
 import type { Result } from '../../../source/demo/programs/command.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
-import { editExit } from '../../../source/remote/edit-file.ts';
 import type { Log } from '../log.ts';
 import { type Host, unwrap } from '../world/host.ts';
 import { type Change, type History, lockFileOn, named } from './history.ts';
@@ -67,7 +66,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
       },
       ran: ({ stdout, code }: Result) => {
         // The file stayed as it was, so nothing is half done.
-        if (isFirst && code === editExit.changed) history.inFlight.delete(change.id);
+        if (isFirst && code === 65) history.inFlight.delete(change.id);
         // A host that joins anew has its old name, and may die again.
         if (name === 'unit-enable-now' && code === 0) reclaimed.delete(host.weaver?.name ?? '');
         const [, peer] = /taken over from (\S+)/.exec(stdout) ?? [];

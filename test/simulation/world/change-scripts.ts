@@ -2,12 +2,15 @@ import { hostPaths } from '../../../source/demo/machine/files.ts';
 import { INACTIVE, type Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
-import { editExit } from '../../../source/remote/edit-file.ts';
-import { EXIT_PEER_MAY_BE_ALIVE, EXIT_TOMBSTONE_CONFLICT } from '../../../source/remote/tombstones.ts';
+import type { REASONS } from '../../../source/host/reasons.ts';
 import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
 import { modeOf, rewrite } from './files.ts';
 import { call, linesOf, type Script, sha256 } from './programs.ts';
 import { upgradeScripts } from './upgrade-scripts.ts';
+
+/** Models `refuse` of `lib/reason.sh`. */
+const refuse = (code: number, word: keyof typeof REASONS.command, data = ''): Result =>
+  result(code, '', `weave-console-reason ${word} ${data}\n`);
 
 /** Without content in the input, the file goes. The first edit of the change `id` keeps the old one. */
 const swapFile = (
@@ -17,7 +20,7 @@ const swapFile = (
 ): Result => {
   const [base, size, ...lines] = input.split('\n');
   const [old, content, backup] = [files.read(path), lines.join('\n'), `${path}.weave-console-${id}`];
-  if (base !== (old === null ? 'missing' : sha256(old))) return result(editExit.changed);
+  if (base !== (old === null ? 'missing' : sha256(old))) return refuse(65, 'file-changed', path);
   if (content === old && (mode !== 'private' || modeOf(files, path) === '600')) return result(0);
   if (old !== null && !files.has(backup)) rewrite(files, backup, old, modeOf(files, path));
   if (mode === 'private') files.write(path, content, 0o600);
@@ -104,20 +107,21 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     Promise.race([call(machine, 'weave', 'prime'), machine.sleep(5_000).then(() => result(0))]),
   'weave-reset': reset,
   'weave-wipe': (machine, args) =>
-    runningWeaver(machine.host) ? result(EXIT_WEAVE_MAY_RUN) : reset(machine, args),
+    runningWeaver(machine.host) ? refuse(EXIT_WEAVE_MAY_RUN, 'weave-runs') : reset(machine, args),
   'unmark-reclaimed': unmark,
   'mark-reclaimed': (machine, [_state, name, address, nickname, run, on]) => {
     const { all, conflicts, own } = findMark(machine, name, run, on);
-    if (conflicts) return result(EXIT_TOMBSTONE_CONFLICT);
+    if (conflicts) return refuse(78, 'mark-conflict', name);
     const seconds = Math.floor((machine.world.epoch + machine.world.now) / 1000);
     return putMarks(machine, own ? all : [...all, [name, address, nickname, seconds, run, on, 'marked']]);
   },
   'weave-rmpeer': async (machine, args) => {
     const [name = '', run, on] = args.slice(5);
     const seen = await call(machine, 'weave', 'status', 'peers');
-    if (seen.code !== 0 || `\n${seen.stdout}`.includes(`\n${name}(`)) return result(EXIT_PEER_MAY_BE_ALIVE);
+    if (seen.code !== 0 || `\n${seen.stdout}`.includes(`\n${name}(`))
+      return refuse(78, seen.code === 0 ? 'peer-alive' : 'peers-unknown', name);
     const { all, conflicts, own } = findMark(machine, name, run, on);
-    if (conflicts || !own) return result(EXIT_TOMBSTONE_CONFLICT);
+    if (conflicts || !own) return refuse(78, conflicts ? 'mark-conflict' : 'mark-missing', name);
     own[STATE] = 'begun';
     putMarks(machine, all);
     return call(machine, 'weave', 'rmpeer', name);

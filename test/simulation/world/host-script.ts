@@ -136,7 +136,7 @@ export const hostScript = async (
     is('hostname', host.name) + is('user', 'root') + is('uid', '0'),
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
-    machine.dockerRuns ? '' : '! container docker does not answer on this host\n',
+    machine.dockerRuns ? '' : '! container docker-down\n',
     container ? is('container', container) : machine.dockerRuns ? flag('container-absent', true) : '',
     runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',
     runningWeaver(host)?.options.variables?.WEAVE_DEBUG ? flag('container-debug', true) : '',

@@ -1,10 +1,9 @@
 # Adds a tombstone in the state `marked`. There is one for each peer name and change, so a second call changes nothing.
 #
 # Arguments:  state folder; name, address and nickname of the dead peer; id of the change; address of the peer that runs rmpeer.
-# Exit codes: 74  the file could not be written
-#             78  another change may have run rmpeer for this peer, or our own mark names another host
+# Exit code:  see lib/tombstones.sh. It refuses if another change may have run rmpeer for this peer, or our own mark names another host
 
-state=$1 name=$2 address=$3 nickname=$4 run=$5 on=$6 suffix=
+state=$1 name=$2 address=$3 nickname=$4 run=$5 on=$6
 
 . ./lib/tombstones.sh
 
@@ -18,7 +17,7 @@ END { exit clash ? 11 : ours ? 10 : 12 }'
 case $? in
 12) ;;
 10) exit 0 ;;
-11) conflict "has another mark of $name, under which rmpeer was run or may have been" ;;
+11) refuse 78 mark-conflict "$name" ;;
 *) fail ;;
 esac
 

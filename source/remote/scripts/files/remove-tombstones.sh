@@ -1,9 +1,9 @@
 # Removes all tombstones of some peers.
 #
 # Arguments: state folder, peer names.
-# Exit code: 74 if the file could not be written.
+# Exit code: 78 if the file could not be written.
 
-state=$1 suffix=
+state=$1
 shift
 
 . ./lib/tombstones.sh

@@ -10,8 +10,7 @@ file=$1 id=$2 mode=
 
 exec </dev/null
 check_file
-if [ "$base" = missing ]; then reply "done"; exit 0; fi
+[ "$base" != missing ] || exit 0
 [ ! -e "$backup" ] || backup=$backup.retired
-mv -- "$real" "$backup" 2>/dev/null || refuse 67 read-only "$real could not be moved."
-sync -- "$dir" 2>/dev/null || sync
-reply "done"
+mv -- "$real" "$backup" 2>/dev/null || refuse 65 read-only "$real"
+sync -- "$dir" 2>/dev/null || sync || :

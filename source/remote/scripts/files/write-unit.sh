@@ -13,15 +13,12 @@ if [ "$base" = missing ]; then
   for folder in $(systemctl show -p UnitPath </dev/null | sed -n 's/^UnitPath=//p'); do
     case $folder in */etc/systemd/system) file=$folder/$unit; break ;; esac
   done
-  [ -n "$file" ] || refuse 69 no-folder "systemd does not say where it reads units from."
+  [ -n "$file" ] || refuse 65 no-unit-folder
   # There is a unit that systemd hasn't loaded. The write will refuse, and the reload lets the next probe find the unit.
   [ ! -e "$file" ] || systemctl daemon-reload </dev/null
 else
   file=$(systemctl show -p FragmentPath -- "$unit" </dev/null | sed -n 's/^FragmentPath=//p')
-  case $file in
-  */etc/systemd/system/"$unit") ;;
-  *) refuse 69 no-folder "systemd reads $unit from ${file:-nowhere}, which is not the administrator's place for it." ;;
-  esac
+  case $file in */etc/systemd/system/"$unit") ;; *) refuse 65 packaged-unit "$unit" ;; esac
 fi
 
 write_file

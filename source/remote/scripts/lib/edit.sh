@@ -6,26 +6,15 @@
 #
 # Needs:      $file, $id (of the change), $mode (for a new file).
 # Input:      $base on one line. As an argument, all users of the host could read it, and guess the password in the file by it.
-# Output:     `weave-console-edit done`, `… refused REASON` or `… unsure`.
-# Exit codes: 65  the file is not what it was      69  a tool is missing
-#             66  its folder is missing            70  the file may have been replaced
-#             67  it can't be written              71  a signal stopped the script
-#             68  the disk is full                 72  the input is cut off
-#             After all but 70 the file is unchanged.
+# Output:     a reason, if it fails.
+# Exit codes: 65 if the file is unchanged, 70 if it may have been replaced.
+
+. ./lib/reason.sh
 
 umask 077
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C
 export PATH LC_ALL
-
-reply() { echo "weave-console-edit $1"; }
-
-# refuse CODE REASON MESSAGE: exits while the file is still unchanged.
-refuse() {
-  reply "refused $2"
-  printf '%s\n' "$3 Nothing was changed." >&2
-  exit "$1"
-}
 
 # Prints the sha256 of its input, or nothing if the host has no tool for it.
 digest() {
@@ -49,13 +38,12 @@ check_file() {
   # shellcheck disable=SC2034 # Only lib/write.sh needs it.
   new=$dir/.${real##*/}.weave-console-$id
   backup=$real.weave-console-$id
-  [ -n "$(digest </dev/null)" ] ||
-    refuse 69 no-tool "This host has no sha256sum, openssl or shasum, without which a file can't be replaced safely."
+  [ -n "$(digest </dev/null)" ] || refuse 65 no-checksum-tool
   [ "$base" != missing ] || [ -z "$mode" ] || (umask 022; mkdir -p -- "$dir") 2>/dev/null
-  [ -d "$dir" ] || refuse 66 no-folder "The folder $dir is not there."
-  is_unchanged || refuse 65 changed "$file is not what it was when it was looked at: look again."
+  [ -d "$dir" ] || refuse 65 no-folder "$dir"
+  is_unchanged || refuse 65 file-changed "$file"
 }
 
 base=
 IFS= read -r base
-case $base in missing) ;; '' | *[!0-9a-f]*) refuse 72 cut-input "What the file must still be did not arrive." ;; esac
+case $base in missing) ;; '' | *[!0-9a-f]*) refuse 65 input-cut ;; esac

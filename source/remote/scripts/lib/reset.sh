@@ -1,5 +1,6 @@
 # The end of weave/reset.sh and weave/wipe.sh: runs `weave "$@"`, leaves the unit inactive, and exits.
 
+. ./lib/reason.sh
 . ./lib/unit-override.sh
 
 exec </dev/null
@@ -7,9 +8,7 @@ exec </dev/null
 # With `Restart=`, systemd would launch weave again while its data is being deleted.
 case $(unit_property Restart) in
 no | '') ;;
-*)
-  override_unit Restart=no && [ "$(unit_property Restart)" = no ] ||
-    { echo "Restart= of $unit could not be turned off: nothing was reset." >&2; exit 75; } ;;
+*) override_unit Restart=no && [ "$(unit_property Restart)" = no ] || refuse 75 unit-restarts "$unit" ;;
 esac
 
 "$weave" "$@" || exit

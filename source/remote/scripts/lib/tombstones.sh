@@ -2,23 +2,17 @@
 #
 #   PEER-NAME ADDRESS NICKNAME UNIX-TIME CHANGE-ID ADDRESS-THAT-RUNS-RMPEER marked|begun
 #
-# Needs:      $state, and $suffix, which is added to error messages.
+# Needs:      $state.
 # Sets:       $old, the content of the file.
-# Exit codes: 74  the file could not be written, and is unchanged
-#             78  the marks don't allow to go on, and are unchanged
+# Exit code:  78 if the file can't be written, or the marks don't allow to go on. The file is then unchanged.
+
+. ./lib/reason.sh
 
 exec </dev/null
 umask 077
 file=$state/reclaimed new=$state/.reclaimed.new
 
-# abort CODE PROBLEM: removes the new file, and exits.
-abort() {
-  rm -f -- "$new"
-  printf '%s\n' "$file $2 is what it was.$suffix" >&2
-  exit "$1"
-}
-fail() { abort 74 "could not be written: is the disk full, or read-only? It"; }
-conflict() { abort 78 "$1: it"; }
+fail() { rm -f -- "$new"; refuse 78 marks-unwritten "$file"; }
 
 # print_lines TEXT: prints the text with a line end, or nothing if it is empty.
 print_lines() { [ -z "$1" ] || printf '%s\n' "$1"; }

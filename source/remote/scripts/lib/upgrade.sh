@@ -1,7 +1,6 @@
 # Helpers of the scripts that install a release of weave. Their exit code 78 says that the host is as it was.
 
-# refuse MESSAGE
-refuse() { echo "$1" >&2; exit 78; }
+. ./lib/reason.sh
 
 # has_sha256 FILE SHA256
 has_sha256() { sum=$({ sha256sum || openssl dgst -sha256 -r; } 2>/dev/null <"$1"); [ "${sum%% *}" = "$2" ]; }

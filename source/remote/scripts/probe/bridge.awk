@@ -130,13 +130,13 @@ section == "running" && $1 ~ /^[0-9a-f]+$/ {
 }
 
 END {
-  if (!known["links"]) print "! bridge ip link failed"
+  if (!known["links"]) print "! bridge failed ip link"
   else print "= bridge", or_else(bridge, "missing")
   if (bridge != "" && !has_router_link) print "= router-link vethwe-bridge missing"
   count = first_line(proc "/sys/net/netfilter/nf_conntrack_count")
   if (count != "") print "= conntrack", count, first_line(proc "/sys/net/netfilter/nf_conntrack_max")
-  if (!known["running"]) { print "! containers Docker does not list them for this user"; exit }
-  if (!known["links"] || (total && first_line(proc "/1/cgroup") == "")) { print "! containers this user may not see their links"; exit }
+  if (!known["running"]) { print "! containers unlisted"; exit }
+  if (!known["links"] || (total && first_line(proc "/1/cgroup") == "")) { print "! containers links-hidden"; exit }
   print "= containers-known yes"
   for (at = 1; at <= total; at++) {
     id = running[at]

@@ -11,9 +11,9 @@ running_option() {
 
 # Prints what the host's firewall does with packets between containers, and with their lookups.
 emit_firewall() {
-  if [ "$uid" != 0 ] && [ -z "$sudo" ]; then emit_unknown firewall 'that needs root'; return; fi
+  if [ "$uid" != 0 ] && [ -z "$sudo" ]; then emit_unknown firewall needs-root; return; fi
   is_running || return
-  has iptables-save || { emit_unknown firewall 'the host has no iptables-save'; return; }
+  has iptables-save || { emit_unknown firewall no-tool iptables-save; return; }
   running_option dns-listen-address
   case $config in *"$nl- --no-dns$nl"*) dns= ;; *) dns=$value ;; esac
   running_option docker-bridge

@@ -33,8 +33,8 @@ emit() {
   esac
 }
 
-# emit_unknown FIELD REASON: prints why a fact is unknown.
-emit_unknown() { printf '! %s %s\n' "$1" "$2"; }
+# emit_unknown FIELD WORD [DATA]: prints why a fact is unknown. host/reasons.ts has the text for each word.
+emit_unknown() { printf '! %s %s\n' "$1" "$2${3:+ $3}"; }
 
 # emit_exact FIELD TEXT: prints a text so that no byte is lost. One that isn't ASCII travels as hex, in FIELD-hex.
 emit_exact() {

@@ -21,21 +21,21 @@ use_unit_settings() {
 # Prints the state of the container, or why there is none. Sets $state (JSON) and $config (a line for each argument and variable).
 # If it lists the containers, it sets $containers and $listed.
 emit_container() {
-  if ! has docker; then emit_unknown container 'this host has no docker'; emit_platform; return; fi
+  if ! has docker; then emit_unknown container no-tool docker; emit_platform; return; fi
   # Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
   state=$($docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
   code=$? config=$nl${state#*"$nl"}
   state=${state%%"$nl"*}
-  case $code in 124 | 137 | 143) emit_unknown container 'docker did not answer within 4 s'; return ;; esac
+  case $code in 124 | 137 | 143) emit_unknown container docker-slow; return ;; esac
   emit_docker_version &
   if [ "$code" = 0 ]; then emit container "$state"; emit_running_password; emit_running_arguments; return; fi
   if containers=$($docker ps -a --format '{{.Names}}'); then
     listed=yes
-    if has_container "$container"; then emit_unknown container "docker inspect ended with exit code $code"
+    if has_container "$container"; then emit_unknown container inspect-failed "$code"
     else emit container-absent yes; fi
   elif [ -z "$sudo" ] && [ -S /var/run/docker.sock ] && [ ! -w /var/run/docker.sock ]; then
-    emit_unknown container 'this user may not talk to docker'
-  else emit_unknown container 'docker does not answer on this host'; fi
+    emit_unknown container docker-denied
+  else emit_unknown container docker-down; fi
   emit_platform
 }
 

@@ -79,7 +79,7 @@ $1 == "-A" { gsub(/"([^"\\]|\\.)*"/, "text"); rules[$2, ++size[$2]] = $0 }
 $0 == "end" { is_whole = 1 }
 
 END {
-  if (!is_whole) { print "! firewall iptables-save failed"; exit }
+  if (!is_whole) { print "! firewall failed iptables-save"; exit }
   # Without this setting, packets that stay on a bridge never meet iptables.
   getline is_filtered < (proc "/sys/net/bridge/bridge-nf-call-iptables")
   verdict = is_filtered == 1 ? judge("FORWARD", "weave", range, range) : "accepts"

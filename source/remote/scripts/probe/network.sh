@@ -1,9 +1,9 @@
 # Part of probe.sh: routes, names, and whether the ports of other hosts can be reached.
 
 emit_routes() {
-  if ! has ip; then emit_unknown routes 'this host has no ip command'
+  if ! has ip; then emit_unknown routes no-tool ip
   elif routes=$(ip route list); then emit routes-known yes; [ -z "$routes" ] || emit route "$routes"
-  else emit_unknown routes 'ip route list failed'; fi
+  else emit_unknown routes failed 'ip route list'; fi
 }
 
 # resolve NAME: sets $address, and returns 2 if weave won't find the name. Weave has Go's own resolver: it asks /etc/hosts and DNS,

@@ -99,13 +99,13 @@ search_units() {
 
 # Prints the state and the directives of weave's unit.
 emit_unit() {
-  if ! has systemctl; then emit_unknown unit 'this host has no systemctl'; emit platform no-systemd; return; fi
+  if ! has systemctl; then emit_unknown unit no-tool systemctl; emit platform no-systemd; return; fi
   case $unit in *.*) ;; *) unit=$unit.service ;; esac
   read_unit "$unit"
   case $unit_state in
   *LoadState=*) ;;
   *)
-    emit_unknown unit "systemctl show ended with exit code $show_code"
+    emit_unknown unit show-failed "$show_code"
     [ -d /run/systemd/system ] || emit platform no-systemd
     return ;;
   esac

@@ -16,12 +16,12 @@ set -C
 
 if [ -n "$address" ]; then
   why=$({ curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000 "$address" >"$draft"; } 2>&1) ||
-    refuse "The download failed: $why"
+    refuse 78 download-failed "${why%%[![:print:]]*}"
 else
-  why=$({ $timeout cat >"$draft"; } 2>&1) || refuse "$file can't be written: ${why##*: }"
+  why=$({ $timeout cat >"$draft"; } 2>&1) || refuse 78 script-unwritten "${why##*: }"
 fi
 
-has_sha256 "$draft" "$sha256" || refuse "The script arrived with another checksum than in the plan, and was not kept."
-sh -n "$draft" 2>/dev/null || refuse "The script has a syntax error, and was not kept. It may be cut off."
+has_sha256 "$draft" "$sha256" || refuse 78 script-differs
+sh -n "$draft" 2>/dev/null || refuse 78 script-invalid
 chmod 755 "$draft" && mv -f -- "$draft" "$file" || exit 78
 sync "$file" 2>/dev/null || :

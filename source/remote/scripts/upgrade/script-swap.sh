@@ -9,8 +9,7 @@ next=$1 kept=$2 sha256=$3
 
 . ./lib/upgrade.sh
 
-has_sha256 "$weave" "$sha256" || has_sha256 "$next" "$sha256" ||
-  refuse "$next is gone or has another checksum now. The script was not replaced."
+has_sha256 "$weave" "$sha256" || has_sha256 "$next" "$sha256" || refuse 78 script-gone "$next"
 
 # `weave launch` removes its stopped container, but aborts at one of another image name. The data is in `weavedb`.
 docker rm "$container" >/dev/null 2>&1

@@ -7,6 +7,7 @@
 #             1   a link refused the MTU
 
 . ./lib/weave-setup.sh
+. ./lib/reason.sh
 
 mtu=$1 format=$2
 
@@ -14,8 +15,8 @@ PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 set -f
 exec </dev/null
 
-command -v nsenter >/dev/null || { echo 'nsenter is missing. Nothing was changed.' >&2; exit 69; }
-docker version >/dev/null 2>&1 || { echo 'Docker does not answer. Nothing was changed.' >&2; exit 69; }
+command -v nsenter >/dev/null || refuse 69 no-nsenter
+docker version >/dev/null 2>&1 || refuse 69 docker-down
 
 links=$(ip -o link show) || exit 1
 # A host without a bridge gets the MTU from weave's next start.

@@ -1,12 +1,13 @@
 # Starts `weave prime` in the background, and waits 5 s for it. It can block for hours, and nothing may hold the fence so long.
 #
 # Arguments:  those of lib/weave-setup.sh.
-# Output:     weave's, or a line that says that it still waits.
+# Output:     weave's, or the reason `prime-waits`.
 # Exit codes: 0   weave is primed, or still waits for more peers
 #             70  there is no temporary folder, and weave wasn't asked
 #             otherwise weave's
 
 . ./lib/weave-setup.sh
+. ./lib/reason.sh
 
 # The output goes to deleted files, so there is nothing to clean up later.
 folder=$(umask 077; mktemp -d) || exit 70
@@ -28,7 +29,7 @@ for _ in 1 2 3 4 5; do
   code=$?
   cat <&4
   cat <&6 >&2
-  [ "$code" != 125 ] || docker version >/dev/null 2>&1 || echo 'Docker is stopped on this host. Start it first.' >&2
+  [ "$code" != 125 ] || docker version >/dev/null 2>&1 || explain docker-down
   exit "$code"
 done
-echo 'weave prime waits for more peers; it goes on by itself on this host.'
+explain prime-waits

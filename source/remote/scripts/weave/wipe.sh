@@ -7,16 +7,11 @@
 #             otherwise weave's
 
 . ./lib/weave-setup.sh
+. ./lib/reason.sh
 
 if running=$(docker inspect -f '{{.State.Running}}' --type container "$container" 2>/dev/null); then :
 elif docker version >/dev/null 2>&1; then running=absent
-else
-  echo 'Docker does not answer on this host: nothing was wiped.' >&2
-  exit 76
-fi
-if [ "$running" = true ]; then
-  echo 'Weave runs on this host: nothing was wiped.' >&2
-  exit 76
-fi
+else refuse 76 docker-down; fi
+[ "$running" != true ] || refuse 76 weave-runs
 
 . ./lib/reset.sh

@@ -1,0 +1,109 @@
+import { redactUnknownWords } from '../base/text/secret.ts';
+
+/**
+ * The text for each reason that a remote script reports. A reason is a word, followed by data for `%s`, such as a path.
+ * Snapshots store the words of `probe` and `lock`, so these never change their meaning.
+ */
+export const REASONS = {
+  /** Why a fact is unknown, as a clause. The probe prints `! FIELD WORD DATA`. */
+  probe: {
+    missing: '%s does not exist',
+    unreadable: 'this user may not read %s',
+    empty: '%s is empty, or this user may not read it',
+    'no-version': '%s has no SCRIPT_VERSION line, or this user may not read it',
+    'no-tool': 'this host has no %s command',
+    failed: '%s failed',
+    'show-failed': 'systemctl show ended with exit code %s',
+    'inspect-failed': 'docker inspect ended with exit code %s',
+    'needs-root': 'that needs root',
+    'docker-down': 'docker does not answer on this host',
+    'docker-slow': 'docker did not answer within 4 s',
+    'docker-denied': 'this user may not talk to docker',
+    unlisted: 'Docker does not list them for this user',
+    'links-hidden': 'this user may not see their links',
+  },
+  /** Why a part of a host's history is unknown, as a clause. */
+  history: {
+    cannot: 'this user may not read it',
+    missing: 'there is no journalctl',
+    slow: 'journalctl took more than 4 s',
+    'foreign-folder': 'other users can write to its folder',
+    'foreign-file': 'its folder has files of other users',
+  },
+  /** Why the lock of a peer can't be used. The text follows the name of the peer. */
+  lock: {
+    'no-flock': 'this host has no flock (package util-linux); nothing was changed',
+    'no-bash': 'this host has no bash, and its sh has no read -t; nothing was changed',
+    'foreign-file':
+      'a file of the lock is not a regular file, or belongs to another user. Nothing was changed. Check /run/weave-console and /var/lib/weave-console there',
+    'foreign-folder':
+      'a folder of the lock (runtimeDir, stateDir) is a link, or not only root may write there. Nothing was changed. Check it',
+    cannot: 'this account may not use the lock there: it needs root or sudo; nothing was changed',
+    flock: 'the file system of runtimeDir does not support flock; set runtimeDir to a local one',
+    failed: 'the record could not be written (disk full or read-only?); the old one is unchanged',
+  },
+  /** Why the lock's fence did not run a command. The data is the host. */
+  fence: {
+    record: 'The lock on %s no longer belongs to this console, so the command did not run there.',
+    lease: 'The lock on %s had ended when the command came, so it did not run there.',
+    busy: 'A command that was sent before still runs on %s, so this one did not run there. Wait for it to end, then try again.',
+    'no-flock': 'The lock needs flock (util-linux), which %s lacks, so the command did not run there.',
+  },
+  /** What a command reports by `scripts/lib/reason.sh`: what happened, whether anything changed, and what to do. */
+  command: {
+    'file-changed': 'Somebody edited %s meanwhile, so it was not replaced. Try again for a new diff.',
+    'input-cut': 'The checksum or content was not fully received. The file is unchanged. Try again.',
+    'no-checksum-tool': 'The file is unchanged: the host has no sha256sum, openssl or shasum. Install one.',
+    'no-folder': 'The folder %s does not exist, so no file was written. Create it first.',
+    'read-only': '%s is not writable. The file is unchanged. Check for a read-only mount or chattr +i.',
+    'no-space': 'There is no room to write %s. The file is unchanged. Free some disk space.',
+    'no-attributes':
+      'The new %s could not get its owner and mode. The file is unchanged. Check that its file system supports them.',
+    'read-back-differs':
+      'The file was replaced, but now differs from what was written. Check it. Any earlier content is in %s.',
+    'no-unit-folder':
+      'systemd does not list /etc/systemd/system in its UnitPath, so no unit was written. Install the unit by hand.',
+    'packaged-unit': 'The unit is unchanged, because %s is not in /etc/systemd/system. Copy it there.',
+    'marks-unwritten': 'The list of removed peers, %s, is unchanged: is its disk full or read-only?',
+    'mark-missing':
+      'This change has not marked %s as removed on this host, so rmpeer did not run. Start the removal again.',
+    'mark-conflict':
+      'Another removal of %s may have run rmpeer, so this one stopped. Check who owns its addresses now.',
+    'peer-alive': 'Weave sees %s again, so rmpeer did not run. The peer is alive: check its host.',
+    'peers-unknown': 'Weave did not list its peers, so rmpeer did not run. Check that weave runs.',
+    'unit-restarts': 'Weave was not reset: Restart= of %s could not be turned off. Is /run writable?',
+    'weave-runs': 'Weave is running, so it was not reset. Stop it first.',
+    'docker-down': 'Docker does not answer, so the command changed nothing. Start Docker first.',
+    'no-nsenter': 'The host has no nsenter (util-linux), so the MTU is unchanged. Install it first.',
+    'no-curl': 'The host has no curl, and no container of weave that has one. Install curl.',
+    'prime-waits': 'weave prime waits for more peers, and continues in the background.',
+    'download-failed': 'The download failed, and nothing was installed: %s',
+    'script-unwritten': 'The new weave script could not be written, and was not installed: %s',
+    'script-differs': 'The weave script was discarded: its checksum differs from the plan. Try again.',
+    'script-invalid': 'The weave script was discarded: it has a syntax error. Is its source complete?',
+    'script-gone': '%s is missing or has changed, so it was not installed. Start the upgrade again.',
+  },
+} as const satisfies Record<string, Record<string, string>>;
+
+/** A word by which the probe says why a fact is unknown. */
+export type ProbeReason = keyof typeof REASONS.probe;
+
+/** Returns the text for a reason, given as `WORD DATA` and safe to print. Undefined if the word is unknown. */
+export const describeReason = (group: keyof typeof REASONS, reason: string): string | undefined => {
+  const [word, ...data] = reason.split(' ');
+  const text = Object.entries(REASONS[group]).find(([known]) => known === word)?.[1];
+  return text?.replace('%s', () => data.join(' '));
+};
+
+/** A reason in a command's output. A login banner or the name of a host may stand before it. */
+const REASON_LINE = /^(.*?)weave-console-(reason|fence) (\S+)(.*)$/;
+
+/** Returns a cleaned line of a command's output for people. A reason becomes its sentence, and all remote text is redacted. */
+export const describeOutputLine = (line: string): string => {
+  const [, before = '', kind, word = '', data = ''] = REASON_LINE.exec(line) ?? [];
+  const text =
+    kind === 'fence'
+      ? describeReason('fence', `${word} this host`)
+      : describeReason('command', word + redactUnknownWords(data));
+  return text === undefined ? redactUnknownWords(line) : redactUnknownWords(before) + text;
+};
