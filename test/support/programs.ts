@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 const variable = 'WEAVE_CONSOLE_BUILT';
@@ -12,6 +13,8 @@ export const testPrograms = {
 export const programsLieIn = (folder: string): void => {
   process.env[variable] = folder;
 };
+
+export const areProgramsBuilt = (): boolean => existsSync(process.env[variable] ?? '');
 
 /** The file for node of a program that `build-programs.ts` has built once for all tests. */
 export const built = (name: 'cli' | keyof typeof testPrograms): string => {
