@@ -17,6 +17,7 @@ import {
   unitPlace,
 } from '../support/change-state.ts';
 import { addresses } from '../support/change-test.ts';
+import { byDepth } from '../support/depth.ts';
 import { killConsoles, type Point, pointsOf } from '../support/kill-consoles.ts';
 
 let site: Site;
@@ -190,8 +191,11 @@ const runs = Object.entries(cases).flatMap(([title, one]) => [
     : []),
 ]);
 
+/** Each kill costs a lease. This run has few, and among them the command that must never run twice. */
+const sample = runs.filter(([, { change }]) => change.kind === 'reclaim-peer');
+
 describe('a change whose consoles are killed one after the other', () => {
-  it.each(runs)(
+  it.each(byDepth({ sample, full: runs }))(
     '%s',
     async (_, { change, demo, prepare, points, expects, onNews, commands, expectState }) => {
       site = await openSite(demo);

@@ -2,6 +2,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { withPlayers } from '../simulation/players.ts';
 import { parseSchedule } from '../simulation/schedule.ts';
 import type { Player, RunResult } from '../simulation/search.ts';
+import { sampleEvery } from '../support/depth.ts';
 
 let play: Player;
 beforeAll(async () => {
@@ -82,7 +83,8 @@ it.each<Case>([
 
     const firstCommand = moments.findIndex((moment) => moment.startsWith('logged:'));
     const failures: string[] = [];
-    for (const moment of moments) {
+    // A command has three moments, so that every seventh is each of them by turns.
+    for (const moment of sampleEvery(7, moments)) {
       // Before the first command there is nothing to resume, and the lock counts as free.
       const sequel = moments.indexOf(moment) < firstCommand ? change.replace('anna', 'ben') : 'resume ben';
       const schedule = scheduleWith(`${moment} crash anna`, `${moment.split('+')[0]}+1s ${sequel}`);

@@ -1,8 +1,13 @@
 import { expect, it } from 'vitest';
+import { byDepth } from '../support/depth.ts';
 import { trySchedules } from '../support/lock-schedules.ts';
 
-// `npm run test:crash` tries thousands.
-it('never has two holders or two sessions that may send commands, on random schedules', () => {
-  expect(() => trySchedules(200, { rude: false })).not.toThrow();
-  expect(() => trySchedules(200, { rude: true })).not.toThrow();
+const SCHEDULES = Number(process.env.LOCK_SCHEDULES ?? byDepth({ sample: 200, full: 2_200 }));
+
+it(`has one holder at most on ${SCHEDULES} schedules in which leases live as long as they should`, () => {
+  expect(() => trySchedules(SCHEDULES, { rude: false })).not.toThrow();
+});
+
+it(`lets one at most change anything on ${SCHEDULES} schedules in which leases also end unheard`, () => {
+  expect(() => trySchedules(SCHEDULES, { rude: true })).not.toThrow();
 });

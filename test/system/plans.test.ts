@@ -18,6 +18,7 @@ import { collectFindings } from '../../source/findings/index.ts';
 import type { RemoteShell } from '../../source/ports.ts';
 import { commandLine } from '../../source/remote/command.ts';
 import { pollOnce } from '../../source/session/polling/poll-once.ts';
+import { sampleEvery } from '../support/depth.ts';
 import { planDifferences } from '../support/plan-differences.ts';
 
 /**
@@ -101,11 +102,10 @@ const steady = (text: string, root: string): string =>
 describe('plans', () => {
   // The first scenario replaces it, since `-u` writes the files only after the last one.
   let healthy = readFileSync('test/golden/plans/healthy.txt', 'utf8');
-  it.each(
-    scenarioNames.filter(
-      (name) => !['big', 'slow-links', 'old-weave', 'containers', 'cut-off', 'moved-host'].includes(name),
-    ),
-  )('%s', async (scenario: ScenarioName) => {
+  const scenarios = scenarioNames.filter(
+    (name) => !['big', 'slow-links', 'old-weave', 'containers', 'cut-off', 'moved-host'].includes(name),
+  );
+  it.each(sampleEvery(4, scenarios))('%s', async (scenario: ScenarioName) => {
     // Its time goes slowly, so that a busy machine sees the links in the same state as a quick one.
     // With seed 7 it depends on the order of the targets which clone is forgotten.
     demo = await startDemo({ scenario, seed: scenario === 'clones' ? 8 : 7, speed: 0.2 });

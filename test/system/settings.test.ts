@@ -14,6 +14,7 @@ import { drive } from '../support/change-driver.ts';
 import type { Site } from '../support/change-site.ts';
 import { environmentOf } from '../support/change-state.ts';
 import { addresses, begin, changeTest, resume, run, unfinished } from '../support/change-test.ts';
+import { fullOnly } from '../support/depth.ts';
 
 const { openSite, openConsole } = changeTest();
 const three = addresses(3);
@@ -72,7 +73,7 @@ const blocks = async (kind: ChangeKind, args: Arguments = {}): Promise<string> =
   return open.map(({ because, level, mandatory }) => `${level}${mandatory ? '!' : ''} ${because}`).join('\n');
 };
 
-describe('password', () => {
+describe('password', fullOnly, () => {
   it('arrives byte for byte in private files, is in no log or command line, and is removed again by --off', async () => {
     const site = await openSite({ peers: 3 });
     const anna = openConsole();
@@ -259,7 +260,7 @@ describe('set', () => {
   });
 });
 
-describe('a plan', () => {
+describe('a plan', fullOnly, () => {
   const withOptions = (site: Site) =>
     editAll(site, hostPaths.unit, (text) => text.replace('$PEERS', '$OPTIONS $PEERS'));
   it.each<[string, ChangeKind, Arguments, (site: Site) => unknown, string]>([

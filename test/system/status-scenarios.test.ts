@@ -5,6 +5,7 @@ import type { Stage } from '../../source/demo/stage.ts';
 import type { StatusDocument } from '../../source/findings/json/status-schema.ts';
 import { replaceProgram } from '../support/change-site.ts';
 import { runCli } from '../support/cli.ts';
+import { sampleEvery } from '../support/depth.ts';
 import { byPeer, fixes, found, readStatus } from '../support/status.ts';
 
 type Expected = {
@@ -214,7 +215,7 @@ describe('status --once --json', () => {
     expect([...Object.keys(table), 'big'].sort()).toEqual([...scenarioNames].sort());
   });
 
-  it.each(Object.entries(table))('%s', async (scenario, expected) => {
+  it.each(sampleEvery(4, Object.entries(table)))('%s', async (scenario, expected) => {
     const { code, document } = await look(scenario as ScenarioName);
     const { quorum, findings } = document;
     expect({

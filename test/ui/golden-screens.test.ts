@@ -1,15 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { width } from '../../source/base/text/width.ts';
 import { toAscii } from '../../source/ui/text/glyphs.ts';
+import { byDepth } from '../support/depth.ts';
 import { modelOf, recorded } from '../support/models.ts';
 import { five } from '../support/recorded-changes.ts';
 import { screens } from '../support/samples.ts';
 import { frame, plain, type Shown } from '../support/scenes.ts';
 
+type Size = readonly [columns: number, rows: number];
 const sizes = [
   [80, 24],
   [140, 40],
 ] as const;
+const small: readonly Size[] = [
+  [60, 20],
+  [40, 12],
+  [20, 6],
+];
 const names = Object.keys(screens);
 const made = new Map<string, Shown>();
 const shown = (name: string): Shown => {
@@ -27,7 +34,10 @@ describe.each(names)('the screen %s', (name) => {
   });
 
   it('fits any terminal, and says the same in colour and in ASCII', () => {
-    for (const [columns, rows] of [...sizes, [60, 20], [200, 60], [40, 12], [20, 6]] as const) {
+    for (const [columns, rows] of byDepth<readonly Size[]>({
+      sample: small,
+      full: [...sizes, ...small, [200, 60]],
+    })) {
       const lines = frame(shown(name), columns, rows).map(plain);
       expect(lines.length).toBe(rows - 1);
       for (const line of lines) expect([line, width(line) <= columns]).toEqual([line, true]);
