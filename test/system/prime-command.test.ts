@@ -78,7 +78,7 @@ describe.concurrent.each(shells)('weave prime, by %s', (shell) => {
       `while [ ! -e ${go} ]; do sleep 1; done; echo here && echo there >&2 && : >${done}`,
       folder,
     );
-    expect(blocked).toMatchObject({ code: 0, stderr: '', rests: [] });
+    expect(blocked).toMatchObject({ code: 0, stdout: '', rests: [] });
     expect(blocked.stderr).toBe('weave-console-reason prime-waits\n');
     expect(existsSync(done)).toBe(false);
     process.kill(-blocked.pid, 'SIGHUP');
