@@ -45,7 +45,7 @@ const fullOnly = [
   'test/demo/recorded/answers.test.ts',
   'test/journeys/{clusters,faults,logins,suspend,terminals}.test.ts',
   'test/system/{add-several,create,heal,minority,move,prime,remove-dead,reset,restart,sync}.test.ts',
-  'test/system/{locked-out,rehearse,setups,setups-property,snapshot,timeline}.test.ts',
+  'test/system/{locked-out,manual,rehearse,setups,setups-property,snapshot,timeline}.test.ts',
   'test/system/{real-sshd,simulated-scripts,ssh-servers,sudo-rs,whole-question}.test.ts',
 ];
 
@@ -112,6 +112,8 @@ export default defineConfig({
           include: below(folders),
           exclude: without(),
           globalSetup: 'test/support/build-programs.ts',
+          // A console polls for as long as its test takes, so more tests at a time are more work.
+          maxConcurrency: isSample ? 2 : 5,
           testTimeout: 600_000,
           expect: { poll: { timeout: 150_000 } },
         },

@@ -5,7 +5,6 @@ import { changeKindsByCommand } from '../../source/cli/change/plan.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import { runCli } from '../support/cli.ts';
-import { sampleEvery } from '../support/depth.ts';
 import { temporaryFolder } from '../support/keys.ts';
 import { type Example, examples } from '../support/manual.ts';
 
@@ -44,7 +43,7 @@ const acceptMovedHosts = (configFile: string): void => {
 const runnable = examples.filter(({ line }) => !interactive.test(line) && !notForTheDemo.test(line));
 
 describe.concurrent('the commands of the manual', () => {
-  it.for(sampleEvery(3, [...Map.groupBy(runnable, ({ scenario }) => scenario)]))(
+  it.for([...Map.groupBy(runnable, ({ scenario }) => scenario)])(
     'work on the demo: $0',
     async ([scenario, all], { expect }) => {
       const demo = await startDemo({ scenario: scenario as ScenarioName, seed: 7 });

@@ -14,6 +14,7 @@ import { fileOn, folderOn, type Site } from '../support/change-site.ts';
 import { unitPlace } from '../support/change-state.ts';
 import { begin, changeTest } from '../support/change-test.ts';
 import { runCli } from '../support/cli.ts';
+import { fullOnly } from '../support/depth.ts';
 import { LINES, leaksIn, plantIn, SECRET_SEED } from '../support/planted-secrets.ts';
 import { openScreen } from '../support/screen.ts';
 import { sudoWithPassword } from '../support/sudo.ts';
@@ -195,7 +196,7 @@ const expectNothing = (
   }
 };
 
-describe('secrets of every kind', () => {
+describe('secrets of every kind', fullOnly, () => {
   it('stay in their files when peers are created, removed, added, restarted and synced', async () => {
     const { at, hosts, change, told, files, digests } = await opened('fresh-hosts');
     const [h1 = '', h2 = '', h3 = '', h4 = ''] = hosts;
