@@ -1,7 +1,8 @@
 import { majorityOf } from '../base/majority.ts';
 import { memoize } from '../base/memoize.ts';
-import { listNames } from '../base/text/formatting.ts';
-import { addClusterOptions } from '../base/text/printed-commands.ts';
+import { listHosts } from '../base/text/formatting.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../base/text/message.ts';
+import { render } from '../base/text/render.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName, nameWithAddress } from '../cluster/describe/peer-status.ts';
@@ -36,8 +37,9 @@ const hasNoWeaveData = (id: HostAddress, { peers, outside, space }: ClusterView)
 };
 
 /** Returns why a host can't be worked on from this config, or null if it can. */
-const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): string | null => {
-  if (!inventory.hosts.some(({ address }) => address === id)) return `${id} is not in the config here.`;
+const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): Message | null => {
+  if (!inventory.hosts.some(({ address }) => address === id))
+    return msg`${hostRef(id)} is not in the config here.`;
   const partners = view.elsewhere.get(id)?.map((one) => hostDisplayName(view, one));
   return partners
     ? `${nameWithAddress(view, id)} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`
@@ -45,14 +47,14 @@ const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): 
 };
 
 /** Returns why these hosts can't be added: one is named twice, is a peer already, or belongs elsewhere. Null if they can. */
-const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): string | null => {
+const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): Message | null => {
   const { inventory, view } = known;
   const isPeer = (id: HostAddress) => view.peers.some((peer) => peer.id === id);
-  const reason = (id: HostAddress, at: number): string | null => {
+  const reason = (id: HostAddress, at: number): Message | null => {
     if (ids.indexOf(id) < at) return `${nameWithAddress(view, id)} is named twice.`;
     const twin = view.duplicates.find((same) => same.includes(id))?.find((other) => other !== id);
     if (twin !== undefined && !isPeer(id))
-      return `${id} and ${twin} are the same machine${isPeer(twin) ? ', which is a peer already' : ''}.`;
+      return msg`${hostRef(id)} and ${hostRef(twin)} are the same machine${isPeer(twin) ? ', which is a peer already' : ''}.`;
     return (
       foreignHostReason(id, known) ??
       (isPeer(id) ? `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.` : null)
@@ -62,25 +64,25 @@ const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): strin
 };
 
 /** Returns why the peer `old` can't be replaced by the host `next`, or null if it can. */
-const replacementReason = (old: HostAddress, next: HostAddress, known: KnownCluster): string | null => {
+const replacementReason = (old: HostAddress, next: HostAddress, known: KnownCluster): Message | null => {
   const { inventory, view } = known;
   const peer = view.peers.find(({ id }) => id === old);
   const name = nameWithAddress(view, old);
   if (peer === undefined)
-    return `${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. To add a host: weave-console add ${next}`;
+    return msg`${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. To add a host: ${consoleCommand('add', hostRef(next))}`;
   if (next !== old) return newHostsReason([next], known);
   return runsWeave(peer.host)
     ? `${name} can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`
     : null;
 };
 
-/** Does the work of `impossibleReason`, without the cluster's options in the commands that it suggests. */
+/** Does the work of `impossibleReason`, and leaves its message to be rendered. */
 const findImpossibleReason = (
   kind: ChangeKind,
   target: HostAddress | null,
   known: KnownCluster,
   newHosts: readonly HostAddress[] = [],
-): string | null => {
+): Message | null => {
   const {
     inventory: { cluster },
     view,
@@ -92,14 +94,14 @@ const findImpossibleReason = (
   });
   // One odd host may still be removed, and a prime needs no unit.
   if (foreign[0] && foreign.length >= majorityOf(view.peers.length) && !worksOnAnyPlatform)
-    return describeUnsupportedPlatform(foreign[0].platform, listNames(foreign));
+    return describeUnsupportedPlatform(foreign[0].platform, listHosts(foreign));
   if (scope === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
   if (targetsOldName(kind, target))
     return findOldNames(view).some(({ name }) => name === target)
       ? null
-      : `${target} is in use, or owns no addresses.`;
+      : msg`${hostRef(target)} is in use, or owns no addresses.`;
   if (!takesNewHosts(procedures[kind], newHosts.length))
     return `${command}: ${newHosts.length === 0 ? 'which new host?' : 'too many hosts.'}`;
   if (scope === 'spare') return newHostsReason([target, ...newHosts], known);
@@ -109,7 +111,7 @@ const findImpossibleReason = (
   const isMember = view.peers.some(({ id }) => id === target);
   const name = nameWithAddress(view, target);
   if (!isMember && scope === 'member')
-    return `${name} is not a peer of ${cluster}. To add it: weave-console add ${target}`;
+    return msg`${name} is not a peer of ${cluster}. To add it: ${consoleCommand('add', hostRef(target))}`;
   if (!isMember && effect !== undefined && hasNoWeaveData(target, view))
     return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${effect === 'resets' ? 'reset' : 'remove'}.`;
   if (effect === 'removes' && isMember && view.peers.length === 1)
@@ -121,9 +123,9 @@ const findImpossibleReason = (
  * Returns why this kind of change can't apply to this target, such as adding a host that is a peer already. Null if it
  * can.
  */
-export const impossibleReason: typeof findImpossibleReason = (kind, target, cluster, newHosts) => {
-  const why = findImpossibleReason(kind, target, cluster, newHosts);
-  return why && addClusterOptions(why, cluster.view.naming);
+export const impossibleReason = (...given: Parameters<typeof findImpossibleReason>): string | null => {
+  const why = findImpossibleReason(...given);
+  return why && render(why, { clusterOptions: given[2].view.naming });
 };
 
 /**
@@ -188,7 +190,7 @@ export const preCheckBlockReason = (
   kind: ChangeKind,
   target: HostAddress | null,
   words: readonly string[] = [],
-): string | null => {
+): Message | null => {
   const hosts = allHosts(view).map(({ peer }) => peer);
   const spec = procedures[kind];
   const id = target ?? (spec.scope === 'cluster' ? null : spec.defaultTarget?.(view)) ?? null;
@@ -196,11 +198,12 @@ export const preCheckBlockReason = (
   try {
     params = spec.params?.resolveFromView?.(assignWords(spec.params.args, words).args, view);
   } catch (error) {
-    if (error instanceof UsageProblem) return error.message;
+    if (error instanceof UsageProblem) return error.text;
     throw error;
   }
-  const plan = planChange(kind, id, { inventory: { cluster: view.cluster, hosts }, view }, params);
-  if (typeof plan === 'string') return plan;
+  const cluster = { inventory: { cluster: view.cluster, hosts }, view };
+  const plan = planChange(kind, id, cluster, params);
+  if (typeof plan === 'string') return findImpossibleReason(kind, id, cluster);
   const [first] = plan.steps(plan.initialState);
   const results = runChecks(first?.preconditions.filter((one) => !one.onlyInPlan) ?? [], polledContext(view));
   const refusal = results.find(

@@ -1,3 +1,4 @@
+import type { Message } from '../base/text/message.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { MemberSelection } from '../cluster/members/members.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../host/inventory.ts';
@@ -30,13 +31,13 @@ export type TargetedInput<Params = unknown> = ProcedureInput<Params> & {
 
 /** The title and steps of one change, as a procedure builds them. */
 export type Checklist = {
-  readonly title: string;
+  readonly title: Message;
   /** The title in its place if `step` has nothing to do, such as `Start h2` for a restart of a stopped peer. */
-  readonly titleWithout?: { readonly step: string; readonly title: string };
+  readonly titleWithout?: { readonly step: string; readonly title: Message };
   /** The steps may depend on the saved state, but their ids, number and order must not. The first is a `preCheck`. */
   readonly steps: (saved: SavedState) => readonly Step[];
   /** Lines that the plan shows below the title. */
-  readonly about?: readonly string[];
+  readonly about?: readonly Message[];
   /** Returns further lines for the plan, which depend on what the hosts say. */
   readonly aboutHosts?: (context: CheckContext) => readonly string[];
   /** The choice that the plan offers. It opens the plan again with `args` in place of the same arguments. */
@@ -50,9 +51,9 @@ export type Checklist = {
     readonly isPossible?: (saved: SavedState) => boolean;
   };
   /** What a person must remember when the change is done. */
-  readonly afterwards?: string;
+  readonly afterwards?: Message;
   /** How to undo the finished change, if that is not done by undoing each step. */
-  readonly undo?: string;
+  readonly undo?: Message;
   /** The host that the change is about, if that is not the target of the input. */
   readonly target?: HostAddress | null;
   /** The hosts that the change may read and change. By default these are the members and the target. */

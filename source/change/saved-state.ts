@@ -115,7 +115,7 @@ export const hostState = defineState({
   targetsToForget: listField('targets'),
 });
 
-/** What the final check leaves to a person, as lines for the end of the change. An indented line is a command. */
+/** What the final check leaves to a person, as the log stores it. */
 export const endState = defineState({
   trafficFaults: listField('end-traffic'),
   /** Why the traffic or the containers of some hosts are not known. */

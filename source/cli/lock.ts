@@ -100,11 +100,11 @@ export const lockPage = (
   nameOf: HostNameLookup,
   options: CommonOptions,
 ): readonly string[] => {
-  if (view.kind === 'free') return [lockLine(view, nameOf)];
+  if (view.kind === 'free') return [lockLine(view, { host: nameOf })];
   const isUnfinished = view.kind === 'left-behind';
   const record = 'record' in view ? view.record : null;
   const lines = [
-    view.kind === 'unknown' || view.kind === 'too-few' ? 'lock not known' : lockLine(view, nameOf),
+    view.kind === 'unknown' || view.kind === 'too-few' ? 'lock not known' : lockLine(view, { host: nameOf }),
   ];
   if (record !== null) {
     const { id, startedAt, version } = record;

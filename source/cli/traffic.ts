@@ -1,6 +1,7 @@
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { hostDisplayName, withHostNames } from '../cluster/describe/peer-status.ts';
+import { renderForView } from '../cluster/describe/names.ts';
+import { hostDisplayName } from '../cluster/describe/peer-status.ts';
 import {
   describeTraffic,
   describeUntested,
@@ -56,7 +57,7 @@ const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): read
     '',
     ...formatTable(rows.map((row) => row.map(({ text }) => text))),
     legend,
-    ...describeUntested(test).flatMap((text) => ['', withHostNames(view, text)]),
+    ...describeUntested(test).flatMap((text) => ['', renderForView(view, text)]),
     ...trafficFindings(view, test).flatMap((finding) => findingLines(finding, view, lock)),
   ];
 };

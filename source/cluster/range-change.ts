@@ -1,4 +1,5 @@
 import { mostCommon } from '../base/majority.ts';
+import { type Message, msg } from '../base/text/message.ts';
 import { isSameRange } from '../host/address.ts';
 import type { Host } from '../host/host-state.ts';
 import { nextRange } from '../host/startup/next-launch.ts';
@@ -27,8 +28,8 @@ export const findRangeChange = (
 };
 
 /** Describes a change of the IP range in one sentence: the range in the config files, and the one in use. `on` names the hosts. */
-export const describeRangeChange = ({ inUse, next }: RangeChange, on: string): string =>
-  `The files on ${on} give weave ${next === '' ? 'no IP range' : `the IP range ${next}`}, but the cluster runs with ${inUse}.`;
+export const describeRangeChange = ({ inUse, next }: RangeChange, on: Message): Message =>
+  msg`The files on ${on} give weave ${next === '' ? 'no IP range' : `the IP range ${next}`}, but the cluster runs with ${inUse}.`;
 
 /** Returns the sentence that says how to undo a change of the range. */
 export const restoreRangeAdvice = ({ inUse }: RangeChange): string =>

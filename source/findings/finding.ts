@@ -1,4 +1,12 @@
 import { clean } from '../base/text/clean.ts';
+import {
+  commandLines,
+  consoleCommand,
+  hostRef,
+  type Message,
+  msg,
+  type PastedCommand,
+} from '../base/text/message.ts';
 import { adoptCluster } from '../change/procedures/adopt.ts';
 import { createCluster } from '../change/procedures/create.ts';
 import { healSplit } from '../change/procedures/heal.ts';
@@ -52,7 +60,7 @@ export type Fix = {
 };
 
 /**
- * A finding as a `report…` function returns it: before addresses are replaced by names, and before its suggested change is
+ * A finding as a `report…` function returns it: before its messages are rendered, and before its suggested change is
  * checked. `table.ts` declares the ids.
  */
 export type RawFinding<Id extends string = string> = {
@@ -60,7 +68,7 @@ export type RawFinding<Id extends string = string> = {
   readonly severity: Severity;
   /** The hosts that it is about; may be empty. */
   readonly peers: readonly HostAddress[];
-  readonly title: string;
+  readonly title: Message;
   /** What differs between the peers, such as `PEERS`, if the title says that something differs. */
   readonly setting?: string;
   /** The words that tell it from other findings with its id, in any order; by default `peers`. Its age is kept by them. */
@@ -70,19 +78,15 @@ export type RawFinding<Id extends string = string> = {
   /** The names and addresses of the hosts that it is about, if the config lacks them. */
   readonly aliases?: readonly string[];
   /** The cause, or the evidence. */
-  readonly because: string;
+  readonly because: Message;
   /** What the user should do. */
-  readonly remedy: string;
-  /** The remedy again, with each command on a line of its own. Screens and `status` show these instead. */
-  readonly steps?: readonly string[];
+  readonly remedy: Message;
   /** Set if another finding has the cause of this one, and the repair. */
   readonly isEffect?: true;
   /** The change that would help. */
   readonly suggestedChange?: Fix;
   /** The peers with the cause, if not all of `peers`. */
   readonly culprits?: readonly HostAddress[];
-  /** Set if the texts are about addresses, which must then not be replaced by host names. */
-  readonly isVerbatim?: boolean;
 };
 
 /** Whether weave on this host made a cluster of its own: none of the owners in its ring is in a ring of the members. */
@@ -188,8 +192,8 @@ export const findMember = (
 export const excerpt = (text: string): string => `“${clean(text, 160)}”`;
 
 /** Formats the error of a link, as in `h1 says of h3: “connection refused”`. */
-export const linkErrorText = ({ from, to, info }: LinkFault): string =>
-  `${from} says of ${to}: ${excerpt(info)}`;
+export const linkErrorText = ({ from, to, info }: LinkFault): Message =>
+  msg`${hostRef(from)} says of ${hostRef(to)}: ${excerpt(info)}`;
 
 /** Returns the end of a broken link that is likely its cause: the one that is stopped, or that fewer peers see. */
 export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): HostAddress => {
@@ -222,35 +226,23 @@ export const peersAtFault = (context: FindingContext, links: readonly BrokenLink
 export const suggestChange = (kind: Fix['kind'], target: HostAddress | null | undefined): Fix | undefined =>
   target === undefined ? undefined : { kind, target };
 
-/**
- * Returns the advice `now` as lines to show: the finding's `steps` if it has any and `now` is its `remedy`. Any other
- * advice, such as that during a lock, is one line.
- */
-export const remedyLines = ({ remedy, steps }: RawFinding, now: string): readonly string[] =>
-  steps && now === remedy ? steps : [now];
-
 /** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
-export const fixCommand = ({ kind, target, args = [] }: Fix): string => {
+export const fixCommand = ({ kind, target, args = [] }: Fix) => {
   const { command, variant } = procedures[kind];
-  return ['weave-console', command, variant ? `--${variant.flag}` : [], target ?? [], args].flat().join(' ');
+  return consoleCommand(
+    command,
+    ...(variant ? [`--${variant.flag}`] : []),
+    ...(target ? [hostRef(target)] : []),
+    ...args,
+  );
 };
 
 /** The most commands that advice lists. */
 const MAX_COMMANDS = 10;
 
-/** Returns the `remedy` and `steps` of a finding whose advice ends in commands to paste, each on a line of its own. */
-export const adviceWithCommands = (
-  advice: string,
-  commands: readonly string[],
-): Pick<RawFinding, 'remedy' | 'steps'> => {
-  if (commands.length === 0) return { remedy: advice };
-  const shown = commands.slice(0, MAX_COMMANDS);
-  const rest =
-    commands.length > shown.length
-      ? [`${commands.length - shown.length} more are shown once these are done.`]
-      : [];
-  return {
-    remedy: [advice, shown.join('; '), ...rest].join(' '),
-    steps: [advice, ...shown.map((command) => `  ${command}`), ...rest],
-  };
+/** Returns advice that ends in commands to paste, each on a line of its own. */
+export const adviceWithCommands = (advice: Message, commands: readonly PastedCommand[]): Message => {
+  const more = commands.length - MAX_COMMANDS;
+  const rest = more > 0 ? `${more} more are shown once these are done.` : '';
+  return msg`${advice}${commandLines(commands.slice(0, MAX_COMMANDS))}${rest}`;
 };

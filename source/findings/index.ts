@@ -1,17 +1,16 @@
 import { memoize } from '../base/memoize.ts';
 import { plural } from '../base/text/formatting.ts';
-import { addClusterOptions } from '../base/text/printed-commands.ts';
 import type { Millis } from '../base/time.ts';
 import { preCheckBlockReason } from '../change/planning.ts';
 import { createCluster } from '../change/procedures/create.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import { type ClusterView, changedHosts, changesMembers } from '../cluster/cluster-view.ts';
+import { renderForView } from '../cluster/describe/names.ts';
 import {
   describePeer,
   displayName,
   type Severity,
   type StatusText,
-  withHostNames,
 } from '../cluster/describe/peer-status.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
 import { findMoves } from '../cluster/members/moves.ts';
@@ -34,7 +33,9 @@ import {
 } from './table.ts';
 
 /** A problem of the cluster as the user sees it: what is wrong, why, and what to do. */
-export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'isVerbatim'> & {
+export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'title' | 'because'> & {
+  readonly title: string;
+  readonly because: string;
   /** Its identity from one view to the next: its id and its subject, so that it doesn't depend on the wording. */
   readonly key: string;
   /** The suggested change, set only if its checks allow it now, so that it can be offered. */
@@ -101,18 +102,18 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
     ...foundBy(trafficFinders),
     ...foundBy(latentFinders),
   ];
-  const named = (text: string): string => addClusterOptions(withHostNames(view, text), view.naming);
+
   const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked'> => {
     const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target, suggestedChange.args);
-    return why === null ? { fix: suggestedChange } : { blocked: named(why) };
+    return why === null ? { fix: suggestedChange } : { blocked: renderForView(view, why) };
   };
   return findings
     .sort((a, b) => SEVERITY_RANK[a.severity] - SEVERITY_RANK[b.severity])
-    .map(({ culprits: _, isVerbatim, subject, ...one }) => ({
+    .map(({ culprits: _, subject, ...one }) => ({
       ...one,
       key: [one.id, ...(subject ?? one.peers).toSorted()].join(' '),
-      ...(!isVerbatim && { title: named(one.title), because: named(one.because), remedy: named(one.remedy) }),
-      ...(one.steps && { steps: one.steps.map(named) }),
+      title: renderForView(view, one.title),
+      because: renderForView(view, one.because),
       ...(one.suggestedChange && offer(one.suggestedChange)),
     }));
 });

@@ -1,9 +1,8 @@
 import { endSentence } from '../base/text/formatting.ts';
-import { addClusterOptions } from '../base/text/printed-commands.ts';
+import { commandLines, type Message, messageKey, partsOf } from '../base/text/message.ts';
 import type { Procedure } from '../change/procedure.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { withHostNames } from '../cluster/describe/peer-status.ts';
-import { fixCommand, remedyLines } from './finding.ts';
+import { fixCommand } from './finding.ts';
 import { collectFindings, type Finding } from './index.ts';
 
 /** Returns the worst finding, as the likely cause of a blocked plan. One that this very plan is meant to fix doesn't count. */
@@ -17,19 +16,22 @@ export const findLikelyCause = (
 
 /**
  * Returns the lines that name the likely cause of a blocked plan, and what to do about it. A check only sees that a link or
- * a peer is missing; the findings know why. A line that begins with a space is a command.
+ * a peer is missing; the findings know why.
  */
 export const describeLikelyCause = (
   view: ClusterView,
   plan: Pick<Procedure, 'kind' | 'target'>,
-): readonly string[] => {
+): readonly Message[] => {
   const finding = findLikelyCause(view, plan);
   if (finding === undefined) return [];
   const { title, remedy, fix } = finding;
-  const command = fix && addClusterOptions(withHostNames(view, fixCommand(fix)), view.naming);
+  const command = fix && fixCommand(fix);
+  const isSaid = partsOf(remedy).some(
+    (part) => command && messageKey({ parts: [part] }) === messageKey(command),
+  );
   return [
     `The cause may be this finding: ${endSentence(title)}`,
-    ...remedyLines(finding, remedy),
-    ...(command && !remedy.includes(command) ? [`  ${command}`] : []),
+    remedy,
+    ...(command && !isSaid ? [commandLines([command])] : []),
   ];
 };

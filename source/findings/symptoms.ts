@@ -1,5 +1,6 @@
 import { groupsBy } from '../base/majority.ts';
-import { listNames, namesWithVerb } from '../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../base/text/formatting.ts';
+import { allHostRefs, msg } from '../base/text/message.ts';
 import type { Millis } from '../base/time.ts';
 import { describePeer, peerStatus } from '../cluster/describe/peer-status.ts';
 import { linkState } from '../cluster/link-states.ts';
@@ -56,14 +57,14 @@ const reportNotReady = (context: FindingContext): readonly Found[] => {
   return [
     ...findingAbout(starting, {
       id: 'not-ready',
-      title: `Weave is still starting on ${listNames(starting)}`,
+      title: msg`Weave is still starting on ${listHosts(starting)}`,
       because: 'Its report says that it is not ready.',
       remedy: 'If this stays, read its log: docker logs weave.',
     }),
     ...findingAbout(bare, {
       id: 'not-ready',
       subject: ['no-ipam', ...bare],
-      title: `${namesWithVerb(bare, 'allocates', 'allocate')} no addresses`,
+      title: msg`${hostsWithVerb(bare, 'allocates', 'allocate')} no addresses`,
       because: 'Weave runs there without IP address allocation.',
       remedy: 'Check --ipalloc-range in its launch options.',
     }),
@@ -110,8 +111,8 @@ const reportByState = (context: FindingContext, ids: readonly HostAddress[]): re
     findingAbout(same, {
       ...(BY_STATE[same[0].state] ?? UNEXPLAINED),
       ...(peerStatus(same[0], context) === 'down'
-        ? { symptom: 'down', title: `${namesWithVerb(same, 'is', 'are')} down` }
-        : { title: `${listNames(same)}: ${describePeer(same[0], context).text}` }),
+        ? { symptom: 'down', title: msg`${hostsWithVerb(same, 'is', 'are')} down` }
+        : { title: msg`${listHosts(same)}: ${describePeer(same[0], context).text}` }),
     }),
   );
 };
@@ -167,7 +168,7 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
         id: 'being-changed',
         severity: 'info',
         subject: changing,
-        title: `A change is under way on ${changing.join(' ')}`,
+        title: msg`A change is under way on ${allHostRefs(changing)}`,
         because: 'The peer is not ready meanwhile.',
         remedy: 'Wait until the change is finished.',
       },

@@ -1,3 +1,6 @@
+import { hostRef, type Message, msg } from '../base/text/message.ts';
+import { render } from '../base/text/render.ts';
+
 /** The ways in which a connection can fail. `status --json` prints these ids. */
 export const problemKinds = [
   'refused',
@@ -18,6 +21,8 @@ export type ConnectionProblem = {
   readonly kind: ConnectionProblemKind;
   /** What happened, on which host, and what to do. */
   readonly text: string;
+  /** The same with the host as a part, if weave didn't answer. A finding names the host in it. It is not stored. */
+  readonly message?: Message;
   /** A text without the host's address. Beside a list of hosts, it lets those with the same problem share a line. */
   readonly sharedText?: string;
   /** `weave`: SSH works, but weave didn't answer. */
@@ -57,3 +62,14 @@ export const loginRefusal = /permission denied \(|too many authentication failur
 /** Whether a host, or a jump host on the way to it, has refused a login. fail2ban counts these. */
 export const isRefusedLogin = ({ kind, text, waitsFor }: ConnectionProblem): boolean =>
   waitsFor === undefined && (kind === 'auth' || loginRefusal.test(text));
+
+/** Creates the problem that weave did not answer at `endpoint` on a host that SSH has reached. */
+export const weaveProblem = (
+  kind: ConnectionProblemKind,
+  endpoint: string,
+  on: string,
+  what: string,
+): ConnectionProblem => {
+  const message = msg`${endpoint} on ${hostRef(on)} ${what}`;
+  return { kind, layer: 'weave', text: render(message), message };
+};

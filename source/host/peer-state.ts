@@ -1,4 +1,5 @@
 import { endSentence } from '../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../base/text/message.ts';
 import type { Millis } from '../base/time.ts';
 import { ipamPhase, type PeerReport } from '../weave/peer-report.ts';
 import { type ConnectionProblem, reasonMayBeAlive } from './connection-problem.ts';
@@ -98,7 +99,7 @@ export const runsWeave = (host: HostState): boolean =>
  * that is cut off looks the same.
  */
 export type Liveness =
-  | { readonly state: 'unknown'; readonly why: string }
+  | { readonly state: 'unknown'; readonly why: Message }
   | { readonly state: 'alive' | 'unread' | 'dead' };
 
 /**
@@ -113,7 +114,7 @@ export const assessLiveness = (
   if (report !== null || isSeen) return { state: 'alive' };
   if (problem !== null) {
     const doubt = reasonMayBeAlive(problem);
-    const why = `${id} ${doubt}, so it may live: ${endSentence(problem.text)}`;
+    const why = msg`${hostRef(id)} ${doubt}, so it may live: ${endSentence(problem.text)}`;
     return doubt === null ? { state: 'dead' } : { state: 'unknown', why };
   }
   if (facts === null) return { state: 'unread' };
@@ -121,7 +122,7 @@ export const assessLiveness = (
     return { state: 'alive' };
   return container && unit
     ? { state: 'dead' }
-    : { state: 'unknown', why: `Whether weave runs on ${id} is not known.` };
+    : { state: 'unknown', why: msg`Whether weave runs on ${hostRef(id)} is not known.` };
 };
 
 /** Decides whether a peer is alive or dead from its latest poll and reading, and from the peers that see it. */

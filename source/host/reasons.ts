@@ -1,3 +1,5 @@
+import { type Message, msg } from '../base/text/message.ts';
+import { render } from '../base/text/render.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
 
 /**
@@ -42,12 +44,15 @@ export const REASONS = {
     flock: 'the file system of runtimeDir does not support flock; set runtimeDir to a local one',
     failed: 'the record could not be written (disk full or read-only?); the old one is unchanged',
   },
-  /** Why the lock's fence did not run a command. The data is the host. */
+  /** Why the lock's fence did not run a command on a host. */
   fence: {
-    record: 'The lock on %s no longer belongs to this console, so the command did not run there.',
-    lease: 'The lock on %s had ended when the command came, so it did not run there.',
-    busy: 'A command that was sent before still runs on %s, so this one did not run there. Wait for it to end, then try again.',
-    'no-flock': 'The lock needs flock (util-linux), which %s lacks, so the command did not run there.',
+    record: (on: Message) =>
+      msg`The lock on ${on} no longer belongs to this console, so the command did not run there.`,
+    lease: (on: Message) => msg`The lock on ${on} had ended when the command came, so it did not run there.`,
+    busy: (on: Message) =>
+      msg`A command that was sent before still runs on ${on}, so this one did not run there. Wait for it to end, then try again.`,
+    'no-flock': (on: Message) =>
+      msg`The lock needs flock (util-linux), which ${on} lacks, so the command did not run there.`,
   },
   /** What a command reports by `scripts/lib/reason.sh`: what happened, whether anything changed, and what to do. */
   command: {
@@ -83,17 +88,24 @@ export const REASONS = {
     'script-invalid': 'The weave script was discarded: it has a syntax error. Is its source complete?',
     'script-gone': '%s is missing or has changed, so it was not installed. Start the upgrade again.',
   },
-} as const satisfies Record<string, Record<string, string>>;
+} as const;
 
 /** A word by which the probe says why a fact is unknown. */
 export type ProbeReason = keyof typeof REASONS.probe;
 
 /** Returns the text for a reason, given as `WORD DATA` and safe to print. Undefined if the word is unknown. */
-export const describeReason = (group: keyof typeof REASONS, reason: string): string | undefined => {
+export const describeReason = (
+  group: Exclude<keyof typeof REASONS, 'fence'>,
+  reason: string,
+): string | undefined => {
   const [word, ...data] = reason.split(' ');
   const text = Object.entries(REASONS[group]).find(([known]) => known === word)?.[1];
   return text?.replace('%s', () => data.join(' '));
 };
+
+/** Returns why the fence on a host refused a command. Undefined if the word is unknown. */
+export const describeFence = (word: string | null, on: Message): Message | undefined =>
+  Object.entries(REASONS.fence).find(([known]) => known === word)?.[1](on);
 
 /** A reason in a command's output. A login banner or the name of a host may stand before it. */
 const REASON_LINE = /^(.*?)weave-console-(reason|fence) (\S+)(.*)$/;
@@ -103,7 +115,7 @@ export const describeOutputLine = (line: string): string => {
   const [, before = '', kind, word = '', data = ''] = REASON_LINE.exec(line) ?? [];
   const text =
     kind === 'fence'
-      ? describeReason('fence', `${word} this host`)
+      ? describeFence(word, 'this host')
       : describeReason('command', word + redactUnknownWords(data));
-  return text === undefined ? redactUnknownWords(line) : redactUnknownWords(before) + text;
+  return text === undefined ? redactUnknownWords(line) : redactUnknownWords(before) + render(text);
 };

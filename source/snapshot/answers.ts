@@ -17,7 +17,10 @@ const linesBetween = (stdout: string, first: string, last: string): readonly str
 
 /** Converts the result of a poll to the form that a snapshot stores. `json` is the raw report. */
 export const storedReport = (poll: PollResult, json: string): SnapshotHost['report'] => {
-  if (poll.kind === 'silent') return { problem: poll.why };
+  if (poll.kind === 'silent') {
+    const { message: _, ...problem } = poll.why;
+    return { problem };
+  }
   const { via } = poll;
   return poll.kind === 'garbled' ? { via, garbled: poll.why } : { via, took: Math.round(poll.took), json };
 };

@@ -2,6 +2,7 @@ import http, { type Agent, type ClientRequestArgs, type IncomingMessage } from '
 import type { Duplex } from 'node:stream';
 import { MAX_REPORT_BYTES } from '../base/limits.ts';
 import type { ConnectionProblemKind } from '../host/connection-problem.ts';
+import { weaveProblem } from '../host/connection-problem.ts';
 import { formatHostPort } from '../host/inventory.ts';
 import type { Tunnel, TunnelAnswer } from '../ports.ts';
 import { administrativelyProhibited, type ChannelError, openChannel } from './channel-socket.ts';
@@ -34,13 +35,14 @@ export const createTunnel = (connection: Connection): Tunnel => {
     ...[to, { path, headers = {}, timeout, maxBytes = MAX_REPORT_BYTES }]: Parameters<Tunnel['get']>
   ): Promise<TunnelAnswer | 'stale'> =>
     new Promise((resolve) => {
-      const name = `${formatHostPort(to)} on ${where}`;
+      const problem = (kind: ConnectionProblemKind, what: string) =>
+        weaveProblem(kind, formatHostPort(to), where, what);
       const settle = (answer: TunnelAnswer | 'stale') => {
         cancel();
         resolve(answer);
       };
       const fail = (kind: ConnectionProblemKind, text: string) => {
-        settle({ kind: 'failed', why: createProblem(kind, `${name} ${text}`, 'weave') });
+        settle({ kind: 'failed', why: problem(kind, text) });
         request.destroy();
       };
       const notWeave = (why: string) => fail('protocol', `did not answer as weave does: ${why}.`);
@@ -84,11 +86,7 @@ export const createTunnel = (connection: Connection): Tunnel => {
                 'refused',
                 `${where} does not let this account reach ${to.host}:${to.port} by forwarding (AllowTcpForwarding, or permitopen of its key).`,
               )
-            : createProblem(
-                'refused',
-                `${name} refused the connection: weave does not listen there.`,
-                'weave',
-              );
+            : problem('refused', 'refused the connection: weave does not listen there.');
           settle({ kind: 'closed-port', prohibited: isProhibited, why });
         } else if (lost) settle({ kind: 'failed', why: lost });
         else if (error.code !== 'ECONNRESET') notWeave('what answers there is not an HTTP server');

@@ -14,7 +14,8 @@ export const neededAttention = ({ panel, change, state, model: { view } }: Scree
   if (panel === null || (change?.run.ended?.how === 'paused' && !change.run.pausing)) return null;
   if (panel.kind === 'busy') return 'wait';
   const what = panel.kind === 'decision' ? 'decide' : panel.title.replace(/:.*/, '');
-  return `${what}: ${panel.lines[0]?.text.replace(/^[✔✖▲?] /, '')}`;
+  const [first] = panel.lines;
+  return `${what}: ${first?.text.slice(first.label?.length)}`;
 };
 
 /** After a wait of this length, a person is probably looking at something else. */

@@ -1,4 +1,5 @@
 import { closestMatch } from 'leven';
+import { consoleCommand, type Message, msg } from '../base/text/message.ts';
 
 /**
  * What applies a changed setting: a `restart` of one peer after the other, a restart of all peers `together`, the same with a new
@@ -53,12 +54,12 @@ export const weaveSettings: ReadonlyMap<string, WeaveSetting> = new Map<string, 
   ['WEAVEEXEC_DOCKER_ARGS', { rollout: 'restart' }],
 ]);
 
-const USE_UPGRADE = 'It chooses the images of weave, which must fit its script. Use weave-console upgrade.';
+const USE_UPGRADE = msg`It chooses the images of weave, which must fit its script. Use ${consoleCommand('upgrade')}.`;
 const LOSES_CONTAINER = 'With it, the stop of the unit would no longer find the weave that runs.';
 
 /** The variables that `set` refuses, each with the reason and what to do instead. */
-export const refusedSettings: readonly (readonly [name: RegExp, why: string])[] = [
-  [/^(?:WEAVE_)?PEERS$/, 'It says who is a peer. Use weave-console add, remove or replace.'],
+export const refusedSettings: readonly (readonly [name: RegExp, why: Message])[] = [
+  [/^(?:WEAVE_)?PEERS$/, msg`It says who is a peer. Use ${consoleCommand('add')}, remove or replace.`],
   [
     /^(?:WEAVE_)?(?:IPALLOC_(?:RANGE|DEFAULT_SUBNET)|IP_?RANGE)$/,
     'With another IP range, weave deletes its address data and every container needs a new address. Create a new cluster instead.',

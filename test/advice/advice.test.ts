@@ -1,13 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { takesNewHosts } from '../../source/change/procedure.ts';
 import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
+import { findingLines } from '../../source/cli/status/page.ts';
 import { scenarioNames } from '../../source/demo/scenario-names.ts';
-import { type Finding, findingsInWorkOrder } from '../../source/findings/index.ts';
+import { collectFindings, type Finding, findingsInWorkOrder } from '../../source/findings/index.ts';
+import { findingTable } from '../../source/findings/table.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
+import { textOf } from '../support/messages.ts';
 import { type Plan, readPlan } from './changes.ts';
 import { adviceOfFinding, adviceOfPlan, followAndWait, unblock } from './follow.ts';
 import { openSite, type Site } from './site.ts';
-import { faults, mistakes, type Row, scenarios } from './situations.ts';
+import { faults, mistakes, notFollowed, type Row, scenarios } from './situations.ts';
+import { changeByCommand, printedCommand } from './starts.ts';
 
 // Advice is a promise: a person who does what a finding or a blocked plan says, and nothing else, gets rid of it.
 
@@ -21,7 +25,7 @@ const cureAll = async (site: Site): Promise<void> => {
     const worst = findings.find(({ isEffect }) => !isEffect);
     if (worst === undefined) return expect(findings).toEqual([]);
     const advice = adviceOfFinding(site, worst);
-    expect(site.followed.at(-1), `${worst.title}. ${worst.remedy}`).not.toBe(advice.name);
+    expect(site.followed.at(-1), `${worst.title}. ${textOf(worst.remedy)}`).not.toBe(advice.name);
     expect(site.followed.length, site.followed.join(', ')).toBeLessThan(8);
     await followAndWait(site, advice);
   }
@@ -70,6 +74,30 @@ const keepsPromises = async (open: () => Promise<Site>, row: Row, withPlans = fa
   }
   first.close();
 };
+
+/** Returns the changes that the commands in all findings and blocked plans start when they are pasted. */
+const pastedChanges = async (site: Site) => {
+  const { view } = await site.findings().then(site.session.snapshot);
+  const lines = [
+    ...collectFindings(view).flatMap((one) => findingLines(one, view, { kind: 'free' })),
+    ...(await blockedPlans(site)).flatMap((plan) => plan.lines),
+  ];
+  const commands = lines.flatMap((line) => printedCommand([line])?.replace('HOST', 'h1') ?? []);
+  const changes = commands.filter((one) => one !== 'sync').map((one) => changeByCommand(site, one));
+  site.close();
+  return changes;
+};
+
+describe('if two peers are called web, each printed command starts the same change', () => {
+  it.each(['dead-peer', 'stopped-peer', 'returned-peer', 'seeded-apart'] as const)(
+    'in the scenario %s',
+    async (name) => {
+      const usual = await pastedChanges(await openSite(name));
+      expect(usual).not.toEqual([]);
+      expect(await pastedChanges(await openSite(name, 5, { h4: 'web', h5: 'web' }))).toEqual(usual);
+    },
+  );
+});
 
 describe('the advice of all findings and blocked plans helps in the scenario', () => {
   it.each(scenarioNames)('%s', (name) =>
@@ -143,5 +171,15 @@ describe('there is a row', () => {
     site.close();
     const verbs = site.faults.items().map(({ id }) => id.replace(/ .*/, ''));
     expect([...new Set(verbs)].sort()).toEqual(Object.keys(faults).sort());
+  });
+
+  it('or a reason for each finding', () => {
+    const rows = [scenarios, faults]
+      .flatMap((all) => Object.values(all))
+      .concat(Object.values(mistakes).map(({ row }) => row));
+    const followed = new Set(rows.flat().map((one) => one.replace(/:.*/, '')));
+    expect([...followed, ...Object.values(notFollowed).flat()].sort()).toEqual(
+      Object.keys(findingTable).sort(),
+    );
   });
 });

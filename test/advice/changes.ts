@@ -1,3 +1,4 @@
+import { render } from '../../source/base/text/render.ts';
 import type { CheckRecord } from '../../source/change/checks/check.ts';
 import { blocksToShow } from '../../source/change/describe/blocked.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
@@ -6,6 +7,7 @@ import { chooseKind, procedures } from '../../source/change/procedures/index.ts'
 import { optionalReason } from '../../source/change/steps/step.ts';
 import { describeLikelyCause } from '../../source/findings/likely-cause.ts';
 import type { ActiveChange, ChangeRequest } from '../../source/session/change/model.ts';
+import { plainLines } from '../support/messages.ts';
 import { pasteAll } from './shell.ts';
 import type { Site } from './site.ts';
 
@@ -60,7 +62,7 @@ export const readPlan = async (site: Site, request: ChangeRequest): Promise<Plan
 const accept = (site: Site, change: ActiveChange): readonly string[] =>
   (panelOf(site, change).accepts ?? []).map(({ check, because }) => {
     change.send({ kind: 'acknowledged', check });
-    return because;
+    return render(because);
   });
 
 /** How long a step may stay as it is before the person gives up, in ms. */
@@ -94,12 +96,12 @@ export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[
       change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group: true });
     }
     const warnings = phase.phase === 'blocked' ? (panelOf(site, change).accepts ?? []) : [];
-    if (warnings.some(({ because, mandatory }) => !mandatory && accepted.includes(because)))
+    if (warnings.some(({ because, mandatory }) => !mandatory && accepted.includes(render(because))))
       throw fail('A warning of the plan comes again.');
     const lost = warnings.find(({ check, details }) => check === 'containers-back' && details);
     if (lost === undefined) late.push(...accept(site, change));
     else {
-      await pasteAll(site, lost.details ?? []);
+      await pasteAll(site, plainLines(...(lost.details ?? [])));
       await site.clock.sleep(15_000);
       if (currentUnresolvedChecks(change.snapshot().run).some(({ details }) => details))
         throw fail('Its commands did not help.');

@@ -1,6 +1,7 @@
+import { formatLine, renderLines } from '../../source/base/text/render.ts';
 import { typedWords } from '../../source/cli/change/arguments.ts';
-import { withHostNames } from '../../source/cluster/describe/peer-status.ts';
-import { remedyLines } from '../../source/findings/finding.ts';
+import { viewNames } from '../../source/cluster/describe/names.ts';
+import { hostDisplayName } from '../../source/cluster/describe/peer-status.ts';
 import type { Finding } from '../../source/findings/index.ts';
 import { findLikelyCause } from '../../source/findings/likely-cause.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
@@ -18,10 +19,9 @@ export const commandOf = (
   { session }: Site,
   { kind, target, newHosts = [], args = {} }: ChangeRequest,
 ): string =>
-  withHostNames(
-    session.snapshot().view,
-    typedWords({ kind, hosts: target === null ? [] : [target, ...newHosts], args }).join(' '),
-  );
+  typedWords({ kind, hosts: target === null ? [] : [target, ...newHosts], args })
+    .map((word) => hostDisplayName(session.snapshot().view, word))
+    .join(' ');
 
 /** Returns the advice to run a change. If its plan is blocked, the person follows the advice there first. */
 const toRun = (site: Site, request: ChangeRequest, waiting: readonly string[]): Advice => {
@@ -50,8 +50,9 @@ const toPaste = (site: Site, lines: readonly string[], on?: string): Advice => (
 
 /** Returns what a finding tells a person to do: its key, else its commands, else its work by hand. */
 export const adviceOfFinding = (site: Site, finding: Finding, waiting: readonly string[] = []): Advice => {
-  const { remedy, blocked, peers, id } = finding;
-  const lines = remedyLines(finding, remedy);
+  const { blocked, peers, id } = finding;
+  const lines = renderLines(finding.remedy, viewNames(site.session.snapshot().view)).map(formatLine);
+  const remedy = lines.join(' ');
   const keyed = changeByKey(site, finding);
   if (keyed !== null) return toRun(site, keyed.request, waiting);
   const command = printedCommand([blocked ?? '', ...lines]);

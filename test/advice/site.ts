@@ -34,7 +34,11 @@ const serverOf = (route: Route) =>
 export const MUTE_LASTS = 300_000;
 
 /** A scenario of the demo and a console on it, in memory and in simulated time. Nothing reaches a disk, a shell or a socket. */
-export const openSite = async (scenario: ScenarioName, peers = 5) => {
+export const openSite = async (
+  scenario: ScenarioName,
+  peers = 5,
+  hostnames: Readonly<Record<string, string>> = {},
+) => {
   const stage = new Stage(seededRandom(8), Date.UTC(2026, 0, 1), '');
   const { world } = stage;
   const machines = Array.from({ length: peers + (scenario === 'fresh-hosts' ? 0 : 1) }, (_, at) => {
@@ -44,6 +48,7 @@ export const openSite = async (scenario: ScenarioName, peers = 5) => {
       new MemoryFiles(''),
       '2.8.1',
     );
+    Object.assign(machine.host, { name: hostnames[machine.host.id] ?? machine.host.name });
     machine.writeIds();
     machine.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
     (at < peers ? stage.peers : stage.spares).push(machine);

@@ -287,3 +287,27 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     row: ['tcp-refused: remove-dead h2', 'list-drift: sync h1', 'list-drift: sync h1'],
   },
 };
+
+/** The findings whose advice no row follows, by the reason. A new finding needs a row above, or a place here. */
+export const notFollowed: Readonly<Record<string, readonly string[]>> = {
+  'it passes by itself, or gives way to the finding of its cause': [
+    'link-missing',
+    'not-ready',
+    'being-changed',
+  ],
+  'it is mended in the config of the console': ['other-cluster'],
+  'another tool runs weave, or a person must rewrite the unit': ['unsupported-setup', 'setup-unclear'],
+  'the simulated hosts cannot show it': [
+    'dns-blocked',
+    'dns-fails',
+    'traffic-lossy',
+    'traffic-tcp-blocked',
+    'clock-skew',
+    'link-refused',
+    'tcp-timeout',
+    'file-misread',
+    'list-unresolvable',
+    'range-overlap',
+    'address-wait',
+  ],
+};

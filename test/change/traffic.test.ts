@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { msg } from '../../source/base/text/message.ts';
 import { type CheckContext, runChecks } from '../../source/change/checks/check.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { endState, type SavedState } from '../../source/change/saved-state.ts';
@@ -6,6 +7,7 @@ import { trafficOf } from '../../source/change/steps/step.ts';
 import type { TrafficTest } from '../../source/cluster/traffic/traffic-test.ts';
 import type { Container, HostContainers } from '../../source/host/containers.ts';
 import { container, containersOf, failing, trafficTestOf } from '../support/containers.ts';
+import { plainLines } from '../support/messages.ts';
 import { changeOf, five, maintenanceOf, worldAt } from '../support/steps.ts';
 import { host, stepOf } from '../support/world.ts';
 
@@ -27,7 +29,7 @@ const said = (step: string, check: string, context: CheckContext, procedure = re
     stepOf(procedure, step, context.saved).preconditions.filter(({ id }) => id === check),
     context,
   );
-  return named([`${result?.level}: ${result?.because}`, ...(result?.details ?? [])].join('\n'));
+  return named(plainLines(msg`${result?.level}: ${result?.because}`, ...(result?.details ?? [])).join('\n'));
 };
 
 it.each<[ChangeKind, string | null, string]>([

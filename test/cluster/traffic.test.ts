@@ -4,6 +4,7 @@ import { failureTitle, groupFailures } from '../../source/cluster/traffic/failur
 import { choosePairs } from '../../source/cluster/traffic/sample.ts';
 import { type TrafficTest, trafficVerdict } from '../../source/cluster/traffic/traffic-test.ts';
 import { failing, trafficTestOf } from '../support/containers.ts';
+import { textOf } from '../support/messages.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index);
 const five = ['h1', 'h2', 'h3', 'h4', 'h5'];
@@ -95,5 +96,5 @@ it.each<[string, TrafficTest, string[]]>([
     ["Containers on h2 can't reach other hosts"],
   ],
 ])('names the cause of failures of %s', (_, test, expected) => {
-  expect(groupFailures(test).map(failureTitle)).toEqual(expected);
+  expect(groupFailures(test).map(failureTitle).map(textOf)).toEqual(expected);
 });

@@ -1,9 +1,11 @@
 import { globSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { render } from '../../source/base/text/render.ts';
 import { statusExitCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
+import { renderForView } from '../../source/cluster/describe/names.ts';
 import { describeQuorum, describeRow } from '../../source/cluster/describe/peer-status.ts';
 import { fixCommand } from '../../source/findings/finding.ts';
 import {
@@ -697,7 +699,7 @@ const textOf = (worlds: Readonly<Record<string, ClusterView>>): string =>
       ...collectFindings(built).flatMap(({ id, severity, title, because, remedy, fix, blocked }) => [
         `  ${severity} ${id}: ${title}`,
         `    ${because}`,
-        `    ${remedy}${fix ? ` [${fixCommand(fix)}]` : ''}`,
+        `    ${renderForView(built, remedy)}${fix ? ` [${render(fixCommand(fix))}]` : ''}`,
         ...(blocked ? [`    blocked: ${blocked}`] : []),
       ]),
     ])

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { render } from '../../source/base/text/render.ts';
 import { runChecks } from '../../source/change/checks/check.ts';
 import { isPlanBlocked, planPage } from '../../source/change/describe/plan.ts';
 import { planChange } from '../../source/change/planning.ts';
@@ -8,6 +9,7 @@ import { collectFindings } from '../../source/findings/index.ts';
 import { configuredMtu } from '../../source/host/startup/next-launch.ts';
 import { withoutFalseDifferences } from '../../source/snapshot/comparable-launch.ts';
 import { recordedWorld, recording } from '../setups/recordings.ts';
+import { textOf } from '../support/messages.ts';
 import { stepOf } from '../support/world.ts';
 
 /** The arguments of a real container that was launched with WEAVE_NO_FASTDP and no option. */
@@ -209,7 +211,7 @@ describe('another IP range in the files', () => {
       const { world, procedure } = planned({ files: RANGE }, kind);
       const results = runChecks(procedure.steps({})[0]?.preconditions ?? [], world);
       const text = [
-        ...new Set(results.flatMap(({ level, because }) => (level === 'block' ? because : []))),
+        ...new Set(results.flatMap(({ level, because }) => (level === 'block' ? render(because) : []))),
       ].join(' ');
       expect(isPlanBlocked(procedure, world)).toBe(true);
       expect(text.match(/give weave the IP range 10\.50\.0\.0\/16/g)).toHaveLength(1);
@@ -225,7 +227,7 @@ describe('another IP range in the files', () => {
   it('fails the start at once, by a report from after the start', () => {
     const { world, procedure } = planned(startedWrong, 'restart-peer');
     const reason = (since: number) => stepOf(procedure, 'start').wait.failFastReason?.(world, since);
-    expect(reason(0)).toContain(
+    expect(textOf(reason(0))).toContain(
       'started with the IP range 10.50.0.0/16, but the other peers run with 10.32.0.0/12',
     );
     expect(reason(2000)).toBeNull();

@@ -5,7 +5,6 @@ import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import { describeJoining } from '../../source/cluster/members/joining.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
-import { remedyLines } from '../../source/findings/finding.ts';
 import { collectFindings, describeHealth } from '../../source/findings/index.ts';
 import { viewChanges } from '../../source/findings/timeline/events.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
@@ -13,6 +12,7 @@ import type { HostState } from '../../source/host/host-state.ts';
 import type { Connection } from '../../source/weave/peer-report.ts';
 import { all, down, file, hosts, known, mute, stoppedHost, withLook } from '../support/host-mesh.ts';
 import { address, entry, failed, live, mesh, name, type Over, others, ring } from '../support/mesh.ts';
+import { shownFindings } from '../support/messages.ts';
 import { contradictionIn } from '../support/verdict.ts';
 import { clusterOf } from '../support/watched-bench.ts';
 import { silent, unitFacts, watch } from '../support/watches.ts';
@@ -217,8 +217,8 @@ describe('a single look', () => {
   });
 
   it('names the clone with fewer links, and gives each command a line', () => {
-    const [finding] = collectFindings(view(mesh(3, { 0: { name: name(2), connections: [] } })));
-    expect(finding && remedyLines(finding, finding.remedy)).toEqual([
+    const [finding] = shownFindings(view(mesh(3, { 0: { name: name(2), connections: [] } })));
+    expect(finding?.remedy).toEqual([
       'Give a a new machine-id, and reset it. Its containers lose the weave network. Run there:',
       '  systemctl stop weave.service',
       '  weave stop',

@@ -7,6 +7,7 @@ import { fileObstacle } from '../../source/host/startup/start-obstacles.ts';
 import { launchVariable } from '../../source/host/startup/startup.ts';
 import { type ProbeOptions, readHostCommand } from '../../source/remote/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
+import { textOf } from '../support/messages.ts';
 import { stubHost } from '../support/stub-host.ts';
 
 /** Each character of `file` and `unit` is one byte. */
@@ -109,7 +110,12 @@ it.each([
   ['the password', 'PEERS=a\nWEAVE_PASSWORD=x # new\n', /changes the password, so do it on all hosts/],
 ])('says what a comment after %s does', (_, text, sentence) => {
   const parts = Object.values(fileObstacle(read({}, text)) ?? {});
-  expect(parts.map((part) => (typeof part === 'function' ? part('h1') : part)).join(' ')).toMatch(sentence);
+  expect(
+    parts
+      .map((part) => (typeof part === 'function' ? part('h1') : part))
+      .map(textOf)
+      .join(' '),
+  ).toMatch(sentence);
 });
 
 it('keeps every byte of both files', () => {

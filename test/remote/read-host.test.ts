@@ -7,6 +7,7 @@ import type { HostConfig } from '../../source/host/inventory.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
+import { textOf } from '../support/messages.ts';
 import { needs } from '../support/requirements.ts';
 import { stubHost } from '../support/stub-host.ts';
 import { noStartFacts, notAsked, unasked } from '../support/watches.ts';
@@ -209,7 +210,9 @@ it.each([
   const reading = inspectionOf('h1', {
     facts: read({ stubs: stubs({ id, sudo }), peer: { sudo: 'passwordless' } }),
   });
-  expect(canRunAsRoot(reading.host)[1]?.run(worldOf({ readings: [reading] })).because).toContain(advice);
+  expect(textOf(canRunAsRoot(reading.host)[1]?.run(worldOf({ readings: [reading] })).because)).toContain(
+    advice,
+  );
 });
 
 describe('secrets', () => {

@@ -1,7 +1,9 @@
-import { runChecks } from '../../source/change/checks/check.ts';
+import { render } from '../../source/base/text/render.ts';
+import { resultKey, runChecks } from '../../source/change/checks/check.ts';
 import { stepsSkippedTogether } from '../../source/change/engine/run-steps.ts';
 import { optionalReason, receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
+import { textOf } from '../support/messages.ts';
 import type { Turn } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';
@@ -44,7 +46,7 @@ export const drive = async (
     lock = run.lock;
     if (now === place) return;
     [place, since] = [now, process.now()];
-    log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${phase.why}` : ''}`);
+    log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${textOf(phase.why)}` : ''}`);
     if (run.ended?.how === 'finished') history.finished(turn.change);
     // A yes for later steps ends at the first fault.
     if (['blocked', 'failed', 'uncertain'].includes(phase?.phase ?? '')) turn.permits = [];
@@ -52,7 +54,7 @@ export const drive = async (
     if (run.isGivenUp && turn.givesUp) history.end(turn.change.id);
     if (phase?.phase !== 'running' || !step || !run.context) return;
     turn.objections = runChecks(step.preconditions, run.context).flatMap(({ level, because }) =>
-      level === 'pass' || (level === 'warn' && accepted.has(because)) ? [] : because,
+      level === 'pass' || (level === 'warn' && accepted.has(render(because))) ? [] : render(because),
     );
   };
 
@@ -88,11 +90,13 @@ export const drive = async (
     if (process.random() < 0.1) change.send({ kind: 'confirmed', confirmationId: run.lastNumber, typed });
 
     const open = 'checks' in phase ? phase.checks.filter(({ level }) => level !== 'pass') : [];
-    for (const { check, level, because } of phase.phase === 'blocked' ? open : []) {
-      if (level !== 'warn' || run.acknowledged.get(`${step.id}/${check}`) === because) continue;
-      accepted.add(because);
+    for (const result of phase.phase === 'blocked' ? open : []) {
+      const { check, level, because } = result;
+      const known = run.acknowledged.get(`${step.id}/${check}`);
+      if (level !== 'warn' || (known && resultKey(known) === resultKey(result))) continue;
+      accepted.add(render(because));
       history.accepted.add(check);
-      log.say(`${turn.who} accepts: ${because}`);
+      log.say(`${turn.who} accepts: ${textOf(because)}`);
       change.send({ kind: 'acknowledged', check });
     }
     if (screen().phase?.phase !== phase.phase || screen().run.at !== run.at) return;
@@ -107,7 +111,10 @@ export const drive = async (
       return change.send({ kind: 'retry' });
     }
     const why = () =>
-      `${place}: ${open.flatMap(({ because, details = [] }) => [because, ...details]).join(' ')}`;
+      `${place}: ${open
+        .flatMap(({ because, details = [] }) => [because, ...details])
+        .map(textOf)
+        .join(' ')}`;
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
     if (skips && !isUnderWay && waited > 3_000 && optionalReason(step, run.context) !== null) {
       log.count('people', 'skipped');

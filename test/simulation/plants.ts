@@ -51,7 +51,7 @@ export const plants = {
   // The end of a change keeps quiet about a fault that was there before it.
   'quiet-end': {
     file: 'source/change/steps/prove-traffic.ts',
-    right: 'test && describeTrafficFaults(test, context)',
+    right: 'test ? describeTrafficFaults(test, context) : []',
     wrong: '[]',
   },
   'password-on-record': {

@@ -1,7 +1,9 @@
+import { render } from '../../source/base/text/render.ts';
 import type { CheckRecord } from '../../source/change/checks/check.ts';
 import { unresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
 import { optionalReason } from '../../source/change/steps/step.ts';
 import type { ActiveChange, ChangeState } from '../../source/session/change/model.ts';
+import { textOf } from './messages.ts';
 
 /** How the human in front of the checklist behaves. */
 export type Human = {
@@ -43,15 +45,15 @@ export type Driven = {
 /** The checklist as text, for the message of a failure. */
 const screenText = ({ run, steps, output }: ChangeState): string =>
   [
-    `${run.procedure.title}, run ${run.id}, lock ${run.lock.kind}`,
+    `${textOf(run.procedure.title)}, run ${run.id}, lock ${run.lock.kind}`,
     ...steps.map((step, index) => {
       const phase = run.phases[index];
       const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
       return [
-        `${index === run.at ? '>' : ' '} ${step.id}: ${phase?.phase} ${phase !== undefined && 'why' in phase ? phase.why : ''}`,
+        `${index === run.at ? '>' : ' '} ${step.id}: ${phase?.phase} ${textOf(phase !== undefined && 'why' in phase ? phase.why : '')}`,
         ...checks
           .filter(({ level }) => level !== 'pass')
-          .map((one) => `      ${one.level} ${one.check}: ${one.because}`),
+          .map((one) => `      ${one.level} ${one.check}: ${textOf(one.because)}`),
       ].join('\n');
     }),
     ...output.slice(-10).map((line) => `  | ${line}`),
@@ -156,7 +158,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
           } else if (first?.level === 'warn') {
             if (!expects.some((one) => is(one)(first))) {
               if (performance.now() - stuckSince > 30_000)
-                fail(`Nobody expected this warning: ${first.because}`);
+                fail(`Nobody expected this warning: ${textOf(first.because)}`);
             } else maintenance.send({ kind: 'acknowledged', check: first.check });
           } else if (first !== undefined && is(human.pausesAt)(first)) {
             maintenance.send({ kind: 'pause' });
@@ -170,7 +172,10 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
           tell(human.onVerifying);
           return;
         case 'uncertain': {
-          uncertain.set(step.id, [phase.why, ...phase.checks.map(({ because }) => because)].join(' '));
+          uncertain.set(
+            step.id,
+            [phase.why, ...phase.checks.map(({ because }) => because)].map(textOf).join(' '),
+          );
           if (phase.checks.length === 0) {
             if (stuck) fail('What is uncertain is not looked at.');
             return;
@@ -187,7 +192,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
         }
         case 'failed':
           // A machine that stalled let the lease go: nothing was sent, so a person tries again.
-          if (phase.changed === 'no' && /^It was not sent/.test(phase.why) && unsent < 20) {
+          if (phase.changed === 'no' && /^It was not sent/.test(render(phase.why)) && unsent < 20) {
             if (run.lock.kind === 'held') {
               unsent += 1;
               maintenance.send({ kind: 'retry' });

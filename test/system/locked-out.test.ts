@@ -6,6 +6,7 @@ import { documentedUnit, hostPaths } from '../../source/demo/machine/files.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
 import { collectFindings } from '../../source/findings/index.ts';
 import { pasteAll } from '../advice/shell.ts';
+import { plainLines } from '../support/messages.ts';
 
 // The hosts of test/advice can't hide a password in a unit, so this advice is followed on the demo, with the real scripts.
 
@@ -33,8 +34,9 @@ it('tells how to mend another --password by hand where the units have the list, 
   };
 
   const [worst] = await findings();
-  expect(worst?.steps?.[0]).toMatch(/^The console cannot repair this\. Edit the unit .* on h3 by hand/);
+  const advice = plainLines(worst?.remedy ?? '');
+  expect(advice[0]).toMatch(`on ${h3.host.address} by hand`);
   giveUnit(h3, 'the-password');
-  await pasteAll(demo, worst?.steps ?? [], 'h3');
+  await pasteAll(demo, advice, 'h3');
   expect(await findings()).toMatchObject([{ id: 'not-uniform', fix: { kind: 'adopt' } }]);
 });

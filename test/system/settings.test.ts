@@ -15,6 +15,7 @@ import type { Site } from '../support/change-site.ts';
 import { environmentOf } from '../support/change-state.ts';
 import { addresses, begin, changeTest, resume, run, unfinished } from '../support/change-test.ts';
 import { fullOnly } from '../support/depth.ts';
+import { textOf } from '../support/messages.ts';
 
 const { openSite, openConsole } = changeTest();
 const three = addresses(3);
@@ -70,7 +71,9 @@ const blocks = async (kind: ChangeKind, args: Arguments = {}): Promise<string> =
   await waitUntil(maintenance, () => maintenance.snapshot().run.phases[0]?.phase !== 'checking' || null);
   const open = currentUnresolvedChecks(maintenance.snapshot().run);
   maintenance.send({ kind: 'pause' });
-  return open.map(({ because, level, mandatory }) => `${level}${mandatory ? '!' : ''} ${because}`).join('\n');
+  return open
+    .map(({ because, level, mandatory }) => `${level}${mandatory ? '!' : ''} ${textOf(because)}`)
+    .join('\n');
 };
 
 describe('password', fullOnly, () => {

@@ -1,14 +1,28 @@
-/** Ends a text with exactly one full stop, unless it ends in `?` or `!`. */
-export const endSentence = (text: string): string => {
-  const bare = text.replace(/[.\s]*$/, '');
-  return /[?!]$/.test(bare) ? bare : `${bare}.`;
+import { hostRef, joinMessages, type Message, msg, partsOf } from './message.ts';
+
+/** A plain string for a string, and otherwise any message. */
+type SameKind<Text extends Message> = Text extends string ? string : Message;
+
+/** Changes the words at one end of a message. A name or a command there stays as it is. */
+const changeEnd = <Text extends Message>(text: Text, at: 0 | -1, change: (words: string) => string) => {
+  const parts = partsOf(text);
+  const end = parts.at(at);
+  if (typeof end === 'string')
+    return joinMessages([{ parts: parts.with(at, change(end)) }]) as SameKind<Text>;
+  return (at === 0 ? text : msg`${text}${change('')}`) as SameKind<Text>;
 };
 
+/** Ends a text with exactly one full stop, unless it ends in `?` or `!`. */
+export const endSentence = <Text extends Message>(text: Text) =>
+  changeEnd(text, -1, (words) => words.replace(/[.\s]*$/, '').replace(/(?<![?!])$/, '.'));
+
 /** Puts the first letter in lower case, to use a title inside a sentence: `update PEERS on h1`. */
-export const lowerFirst = (title: string): string => title.charAt(0).toLowerCase() + title.slice(1);
+export const lowerFirst = <Text extends Message>(title: Text) =>
+  changeEnd(title, 0, (words) => words.charAt(0).toLowerCase() + words.slice(1));
 
 /** Puts the first letter in upper case. */
-export const upperFirst = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const upperFirst = <Text extends Message>(text: Text) =>
+  changeEnd(text, 0, (words) => words.charAt(0).toUpperCase() + words.slice(1));
 
 /** Formats a share from 0 to 1 as a percentage of at most four characters. Only exactly 0 gives 0%, and only 1 gives 100%. */
 export const formatPercent = (share: number): string => {
@@ -47,18 +61,27 @@ export const plural = (n: number, one: string, many = `${one}s`): string =>
 export const errorMessage = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);
 
-type Named = string | { readonly id: string };
-
 /** The most names that a sentence lists. */
 const MAX_LISTED = 8;
 
-/** Lists names, or the ids of hosts, for a sentence: `h1 h2 h3`. A list of more than eight ends in `and 9 more`. */
-export const listNames = (hosts: readonly Named[]): string => {
-  const ids = hosts.map((one) => (typeof one === 'string' ? one : one.id));
-  return ids.length <= MAX_LISTED
-    ? ids.join(' ')
-    : `${ids.slice(0, MAX_LISTED - 1).join(' ')} and ${ids.length - MAX_LISTED + 1} more`;
-};
+/** Lists names for a sentence: `h1 h2 h3`. A list of more than eight ends in `and 9 more`. */
+export const listNames = <Name extends Message>(names: readonly Name[]) =>
+  joinMessages(
+    names.length <= MAX_LISTED
+      ? names
+      : [...names.slice(0, MAX_LISTED - 1), `and ${names.length - MAX_LISTED + 1} more`],
+  ) as SameKind<Name>;
+
+/** A host, or its address. */
+type Addressed = string | { readonly id: string };
+
+/** Lists hosts for a sentence, as `listNames` does. */
+export const listHosts = (hosts: readonly Addressed[]): Message =>
+  listNames(hosts.map((one) => hostRef(typeof one === 'string' ? one : one.id)));
+
+/** Lists hosts, followed by the singular or plural form of a verb: `h1 answers`, `h1 h2 answer`. */
+export const hostsWithVerb = (hosts: readonly Addressed[], one: string, many: string): Message =>
+  msg`${listHosts(hosts)} ${hosts.length === 1 ? one : many}`;
 
 /** Lists all names, as `h1-h5` if they are three or more of one word with numbers that count up. */
 export const formatNameRange = (names: readonly string[]): string => {
@@ -68,5 +91,5 @@ export const formatNameRange = (names: readonly string[]): string => {
 };
 
 /** Lists names, followed by the singular or plural form of a verb: `h1 answers`, `h1 h2 answer`. */
-export const namesWithVerb = (hosts: readonly Named[], one: string, many: string): string =>
-  `${listNames(hosts)} ${hosts.length === 1 ? one : many}`;
+export const namesWithVerb = (names: readonly string[], one: string, many: string): string =>
+  `${listNames(names)} ${names.length === 1 ? one : many}`;

@@ -1,3 +1,12 @@
+import {
+  commandLines,
+  hostRef,
+  joinMessages,
+  type Message,
+  messageKey,
+  msg,
+  uniqueMessages,
+} from '../../base/text/message.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
@@ -29,15 +38,17 @@ export type CheckLevel = 'pass' | 'warn' | 'block' | 'unknown';
 type CheckResult = {
   readonly level: CheckLevel;
   /** The explanation for the user, which names the hosts. */
-  readonly because: string;
-  /** Further lines that are shown under the explanation. One that begins with a space is a command that can be pasted. */
-  readonly details?: readonly string[];
+  readonly because: Message;
+  /** What is shown under the explanation, such as commands that can be pasted. */
+  readonly details?: readonly Message[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
   /** Set if the change is not meant for this case at all. Other failures then only follow from that, and are not shown. */
   readonly isWrongChange?: true;
   /** Set if the result is unknown only because the host has not been read yet. */
   readonly unread?: true;
+  /** The explanations of the results that this one was merged from. */
+  readonly merged?: readonly Message[];
 };
 
 /** A fact that a host reports only on request, because reading it is slow or reveals secrets. */
@@ -57,7 +68,7 @@ export type HostRead = {
 export type Check = {
   readonly id: string;
   /** The statement that is true if the check passes. */
-  readonly title: string;
+  readonly title: Message;
   /** Set if nobody can override the check, because what it prevents can't be undone. */
   readonly mandatory?: true;
   /** Set if polling doesn't read what the check needs. It then has no effect on which change a finding offers. */
@@ -74,25 +85,25 @@ export type Check = {
 /** The result of one run of a check, with the id (`check`) and the title of that check. */
 export type CheckRecord = CheckResult & {
   readonly check: string;
-  readonly title: string;
+  readonly title: Message;
   readonly mandatory: boolean;
 };
 
 /** What a check finds: null if all is well, a sentence that blocks, or a result with its own level. */
-export type CheckIssue = CheckResult | string | null;
+export type CheckIssue = CheckResult | Message | null;
 
 /** Returns a result that lets the step go on. */
-export const pass = (because: string): CheckResult => ({ level: 'pass', because });
+export const pass = (because: Message): CheckResult => ({ level: 'pass', because });
 /** Returns a result that a person must accept before the step goes on. */
-export const warn = (because: string): CheckResult => ({ level: 'warn', because });
+export const warn = (because: Message): CheckResult => ({ level: 'warn', because });
 /** Returns a result that stops the step. */
-export const block = (because: string): CheckResult => ({ level: 'block', because });
+export const block = (because: Message): CheckResult => ({ level: 'block', because });
 /** Returns a result that stops a change which is not meant for this case. Its sentence names the one that is. */
-export const wrongChange = (because: string): CheckResult => ({ ...block(because), isWrongChange: true });
+export const wrongChange = (because: Message): CheckResult => ({ ...block(because), isWrongChange: true });
 /** Returns the result for a condition that could not be checked. It stops the step, too. */
-export const inconclusive = (because: string): CheckResult => ({ level: 'unknown', because });
+export const inconclusive = (because: Message): CheckResult => ({ level: 'unknown', because });
 /** Returns an unknown result whose only cause is that the host has not been read yet. */
-export const unreadResult = (because: string): CheckResult => ({ ...inconclusive(because), unread: true });
+export const unreadResult = (because: Message): CheckResult => ({ ...inconclusive(because), unread: true });
 
 /** Returns the result with the commands that mend it by hand on the host `on`, each on a line of its own. */
 export const withCommands = (result: CheckResult, on: string, commands: readonly string[]): CheckResult =>
@@ -100,14 +111,18 @@ export const withCommands = (result: CheckResult, on: string, commands: readonly
     ? result
     : {
         ...result,
-        details: [...(result.details ?? []), `Run on ${on}:`, ...commands.map((one) => `  ${one}`)],
+        details: [...(result.details ?? []), msg`Run on ${hostRef(on)}:${commandLines(commands)}`],
       };
 
+/** Whether an issue is only a sentence, which blocks. */
+export const isSentence = (issue: CheckIssue): issue is Message =>
+  typeof issue === 'string' || (issue !== null && 'parts' in issue);
+
 const asResult = (issue: Exclude<CheckIssue, null>): CheckResult =>
-  typeof issue === 'string' ? block(issue) : issue;
+  isSentence(issue) ? block(issue) : issue;
 
 /** Creates a check. `title` is the statement that it checks, and `run` returns what is wrong, or null to pass. */
-export const check = (id: string, title: string, run: (context: CheckContext) => CheckIssue): Check => ({
+export const check = (id: string, title: Message, run: (context: CheckContext) => CheckIssue): Check => ({
   id,
   title,
   run: (context) => asResult(run(context) ?? pass(title)),
@@ -153,7 +168,7 @@ export const checkFactory =
   (
     subject: Subject,
     id: string,
-    title: string,
+    title: Message,
     run: (fact: Fact, context: CheckContext) => CheckIssue,
   ): Check =>
     readsHosts(
@@ -179,17 +194,15 @@ export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null =
   const wrong = worstFirst.flatMap((level) => results.filter((one) => one.level === level));
   const [first] = wrong;
   if (!first) return null;
-  const sentences = [...new Set(wrong.map(({ because }) => because))];
+  const sentences = uniqueMessages(wrong.map(({ because }) => because));
   const shown =
     sentences.length > mostSentences + 1
       ? [...sentences.slice(0, mostSentences), `${sentences.length - mostSentences} more like this.`]
       : sentences;
-  const details = [...new Set(wrong.flatMap((one) => one.details?.join('\n') ?? []))].slice(0, mostSentences);
-  return {
-    ...first,
-    because: shown.join(' '),
-    ...(details.length > 0 && { details: details.flatMap((lines) => lines.split('\n')) }),
-  };
+  const details = uniqueMessages(wrong.flatMap((one) => one.details ?? [])).slice(0, mostSentences);
+
+  const merged = wrong.flatMap((one) => one.merged ?? one.because);
+  return { ...first, because: joinMessages(shown), merged, ...(details.length > 0 && { details }) };
 };
 
 /**
@@ -198,7 +211,7 @@ export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null =
  */
 export const combineChecks = (
   id: string,
-  title: string,
+  title: Message,
   checks: readonly Check[] | ((context: CheckContext) => readonly Check[]),
 ): Check =>
   withReads(
@@ -216,6 +229,10 @@ export const runChecks = (checks: readonly Check[], context: CheckContext): read
     mandatory: one.mandatory === true,
     ...one.run(context),
   }));
+
+/** Returns a string that is equal for results that say the same in all their parts. */
+export const resultKey = ({ because, details = [] }: CheckResult, exceptHost?: HostAddress): string =>
+  messageKey([because, ...details], exceptHost);
 
 /** Whether every check passed without a warning, which the result of a step requires. */
 export const allPass = (checks: readonly CheckRecord[]): boolean =>

@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import { endSentence } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
@@ -103,7 +104,9 @@ export const whyNotRead = ({ problem }: CheckedHost): string =>
 
 /** Returns the result of a check that can't decide, because the host can't be read or has not been read yet. */
 export const unreadableHostIssue = (host: CheckedHost): CheckIssue =>
-  (host.problem === null ? unreadResult : inconclusive)(`${host.id} can't be read: ${whyNotRead(host)}`);
+  (host.problem === null ? unreadResult : inconclusive)(
+    msg`${hostRef(host.id)} can't be read: ${whyNotRead(host)}`,
+  );
 
 /** Runs `run` on the facts of a host. Returns an unknown result if the host was not read. */
 export const checkHostFacts = (

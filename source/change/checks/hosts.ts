@@ -1,3 +1,4 @@
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { CLOCK_LIMIT, clockRule, clockSpread } from '../../cluster/rules/consistency-rules.ts';
 import { leftoverNames } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -19,9 +20,9 @@ import { checkHostFacts, lookUpHost, readableHosts, unreadableHostIssue, whyNotR
 import { checkRule } from './reports.ts';
 import { checkUnitFacts } from './service/service.ts';
 
-/** Returns the subject for the title of a check: the address of a single host, or else "Every host". */
-export const titleSubject = (hosts: readonly HostAddress[]): string =>
-  hosts.length === 1 ? `${hosts[0]}` : 'Every host';
+/** Returns the subject for the title of a check: a single host, or else "Every host". */
+export const titleSubject = (hosts: readonly HostAddress[]): Message =>
+  hosts.length === 1 ? hostRef(hosts[0]) : 'Every host';
 
 /**
  * Creates one check that runs on each host. Of several hosts it skips the unreadable ones, which `hostsReachable`
@@ -30,7 +31,7 @@ export const titleSubject = (hosts: readonly HostAddress[]): string =>
 export const checkEachHost = (
   hosts: readonly HostAddress[],
   id: string,
-  title: string,
+  title: Message,
   run: (context: CheckContext, host: HostAddress) => CheckIssue,
 ): Check =>
   readsHosts(
@@ -48,15 +49,15 @@ const unreachableIssue = (context: CheckContext, id: HostAddress, level = block,
   const host = lookUpHost(context, id);
   if (host.facts !== null) return null;
   return host.problem === null
-    ? unreadResult(`${id} was not checked yet.`)
-    : level(`${id} can't be reached: ${whyNotRead(host)}${more}`);
+    ? unreadResult(msg`${hostRef(id)} was not checked yet.`)
+    : level(msg`${hostRef(id)} can't be reached: ${whyNotRead(host)}${more}`);
 };
 
 /** Checks that every host can be reached and read. */
 export const hostsReachable = (hosts: readonly HostAddress[]): Check =>
   readsHosts(
     hosts,
-    check('host-reached', `${titleSubject(hosts)} can be reached`, (context) =>
+    check('host-reached', msg`${titleSubject(hosts)} can be reached`, (context) =>
       mergeIssues(hosts.map((id) => unreachableIssue(context, id))),
     ),
   );
@@ -68,24 +69,26 @@ export const hostsReachable = (hosts: readonly HostAddress[]): Check =>
 export const warnIfUnreachable = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check(`reached:${id}`, `${id} can be reached`, (context) =>
+    check(`reached:${id}`, msg`${hostRef(id)} can be reached`, (context) =>
       unreachableIssue(context, id, warn, ' Its files stay as they are.'),
     ),
   );
 
 /** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */
 export const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
-  checkEachHost(hosts, 'root', `${titleSubject(hosts)} runs commands as root`, (context, id) =>
+  checkEachHost(hosts, 'root', msg`${titleSubject(hosts)} runs commands as root`, (context, id) =>
     checkHostFacts(context, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
       if (!root && sudo !== true) {
         const why =
           sudo === null
             ? 'the config says "sudo": "never"'
             : (explainShellError(sudoSaid, user) ?? `sudo refused, and said: ${sudoSaid}`);
-        return `${user || 'This account'} can't become root on ${id}: ${why}.`;
+        return msg`${user || 'This account'} can't become root on ${hostRef(id)}: ${why}.`;
       }
       const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));
-      return missing.length === 0 ? null : `${id} has no ${missing.join(' and no ')}. Install it first.`;
+      return missing.length === 0
+        ? null
+        : msg`${hostRef(id)} has no ${missing.join(' and no ')}. Install it first.`;
     }),
   );
 
@@ -98,9 +101,9 @@ export const canRunAsRoot = (...hosts: readonly HostAddress[]): readonly Check[]
 
 /** Checks that Docker answers on every host. */
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
-  checkEachHost(hosts, 'docker', `${titleSubject(hosts)} runs docker`, (context, id) =>
+  checkEachHost(hosts, 'docker', msg`${titleSubject(hosts)} runs docker`, (context, id) =>
     checkHostFacts(context, id, ({ leftovers }) =>
-      leftovers.container === null ? `Docker doesn't answer on ${id}. Start it first.` : null,
+      leftovers.container === null ? msg`Docker doesn't answer on ${hostRef(id)}. Start it first.` : null,
     ),
   );
 
@@ -109,20 +112,22 @@ export const leftoversIssue = (context: CheckContext, id: HostAddress, advice: s
   checkHostFacts(context, id, ({ leftovers: parts, container }) => {
     const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
     const there = leftoverNames(left, true);
-    if (there.length > 0) return `${id} still has ${there.join(', ')}.${advice}`;
+    if (there.length > 0) return msg`${hostRef(id)} still has ${there.join(', ')}.${advice}`;
     const open = leftoverNames(left, null);
-    return open.length > 0 ? inconclusive(`Whether ${id} still has ${open.join(', ')} is not known.`) : null;
+    return open.length > 0
+      ? inconclusive(msg`Whether ${hostRef(id)} still has ${open.join(', ')} is not known.`)
+      : null;
   });
 
 /** Checks that a reset has left nothing of weave on the host, and that its unit is not active. */
 export const weaveFullyRemoved = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('nothing-left', `Nothing of weave is left on ${id}`, (context) =>
+    check('nothing-left', msg`Nothing of weave is left on ${hostRef(id)}`, (context) =>
       mergeIssues([
         leftoversIssue(context, id, ''),
         checkUnitFacts(context, id, ({ active }) =>
-          active === 'active' ? `The unit of ${id} is still active.` : null,
+          active === 'active' ? msg`The unit of ${hostRef(id)} is still active.` : null,
         ),
       ]),
     ),
@@ -136,7 +141,7 @@ export const clocksInSync = (ids: readonly HostAddress[]): Check =>
       const asked = readableHosts(context, ids);
       const result = checkRule(clockRule, asked, { level: warn }).run(context);
       return clockSpread(asked.map((id) => lookUpHost(context, id))) >= CLOCK_LIMIT
-        ? `${result.because} Weave refuses a link if the clocks differ by more than 15 min.`
+        ? msg`${result.because} Weave refuses a link if the clocks differ by more than 15 min.`
         : result;
     }),
   );

@@ -1,4 +1,5 @@
-import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
+import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import type { HostReport } from '../../cluster/ipam/owners.ts';
 import { describeProblems, failedResults, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -28,8 +29,8 @@ export const noAnswerIssue = (
   const { report, silence } = lookUpHost(context, id);
   if (report !== null) return null;
   return silence === null
-    ? unreadResult(`Weave on ${id} was not checked just now.`)
-    : level(`Weave on ${id} doesn't answer: ${silence}.${more}`);
+    ? unreadResult(msg`Weave on ${hostRef(id)} was not checked just now.`)
+    : level(msg`Weave on ${hostRef(id)} doesn't answer: ${silence}.${more}`);
 };
 
 /** Returns a function that creates checks of one peer's report. `level` makes the result if that peer doesn't answer. */
@@ -73,7 +74,7 @@ export const checkAllReports = (
 ): CheckIssue => {
   const silent = presentPeers(context, others).filter((id) => lookUpHost(context, id).report === null);
   return silent.length > 0
-    ? inconclusive(`${namesWithVerb(silent, "doesn't", "don't")} answer now.`)
+    ? inconclusive(msg`${hostsWithVerb(silent, "doesn't", "don't")} answer now.`)
     : checkAvailableReports(context, presentPeers(context, others), run);
 };
 
@@ -99,10 +100,10 @@ export const checkRule = (
         return inconclusive(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
       const results = rule.check(toRuleContext(context), asked);
       if (failedResults(results).length > 0)
-        return level(`${describeProblems(rule, results).join(' ')} ${rule.action}`);
+        return level(msg`${joinMessages(describeProblems(rule, results))} ${rule.action}`);
       const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
       return open.length === 0 || (rule.from === 'weave' && open.length < results.length)
         ? null
-        : doubt(`${rule.subject} on ${listNames(open)} is not known.`);
+        : doubt(msg`${rule.subject} on ${listHosts(open)} is not known.`);
     }),
   );

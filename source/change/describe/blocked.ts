@@ -1,3 +1,4 @@
+import { hasPart, hostRef, hostsIn, type Message, messageKey, msg } from '../../base/text/message.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
@@ -6,7 +7,7 @@ import { type Step, trafficOf } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import {
   choiceAction,
-  indentedLine,
+  type DraftPanel,
   leaveAction,
   line,
   lockHintLines,
@@ -31,48 +32,50 @@ export const blocksToShow = (blocks: readonly CheckRecord[]): readonly CheckReco
     ({ length }) => length > 0,
   ) ?? blocks;
 
+/** Returns one result for each different explanation. */
+export const distinctResults = (checks: readonly CheckRecord[]): readonly CheckRecord[] => [
+  ...new Map(checks.map((one) => [messageKey(one.because), one])).values(),
+];
+
 /** Whether a blocking check already tells the user what to run: a weave-console command, or shell commands for a host. */
 export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
-  blocks.some(({ because, details }) => details !== undefined || /weave-console (?!history)/.test(because));
+  blocks.some(({ because, details }) => details !== undefined || hasPart(because, 'command'));
 
 /** What the panel of a blocked step needs to know from outside the change. */
 export type BlockedOptions = {
   /** Whether a panel fits on the screen. Warnings that don't fit are shown after the others. */
   readonly fits?: (panel: Panel) => boolean;
   /** Returns the lines about the finding that may be why a plan is blocked. */
-  readonly likelyCause?: () => readonly string[];
+  readonly likelyCause?: () => readonly Message[];
 };
 
 /** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, its warnings. */
-export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: BlockedOptions): Panel => {
+export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: BlockedOptions): DraftPanel => {
   const open = currentUnresolvedChecks(run);
   const isPlan = run.lock.kind === 'none';
   const leave = leaveAction(run);
   const blocks = open.filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warningsPanel(run, fits);
-  const asksPerson = run.procedure.hosts.some(({ address }) => {
-    const problem = run.context && lookUpHost(run.context, address).problem;
-    return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));
-  });
-  if (asksPerson) return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
+  const asksPerson = (id: string) =>
+    run.context && lookUpHost(run.context, id).problem?.waitsFor === 'person';
+  if (blocks.some(({ because }) => hostsIn(because).some(asksPerson)))
+    return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
   const shown = blocksToShow(blocks);
-  const sentences = new Map(shown.map((one) => [one.because, one.details]));
+  const said = distinctResults(shown).map(({ because, details = [] }) => [because, ...details]);
   const cause = isPlan && !hasOwnAdvice(shown.slice(0, MOST_SENTENCES)) ? (likelyCause?.() ?? []) : [];
   const started = trafficOf(step)?.only;
   const headline = started
-    ? `Weave runs on ${started}, but its traffic is not proved`
-    : `${isPlan ? titleOfChange(run) : step.title}: not possible now`;
+    ? msg`Weave runs on ${hostRef(started)}, but its traffic is not proved`
+    : msg`${isPlan ? titleOfChange(run) : step.title}: not possible now`;
   return panel(
     'bad',
     isPlan ? 'blocked: nothing was changed' : 'blocked',
     [
-      line(`✖ ${headline}`, { tone: 'critical' }),
+      line(headline, { tone: 'critical', label: '✖ ' }),
       '',
-      ...[...sentences]
-        .slice(0, MOST_SENTENCES)
-        .flatMap(([text, details]) => [indentedLine(text), ...detailLines(details)]),
+      ...detailLines(said.slice(0, MOST_SENTENCES).flat()),
       ...(cause.length === 0 ? [] : ['', ...detailLines(cause)]),
-      ...lockHintLines(run, [...sentences].flat(2).join(' ')),
+      ...lockHintLines(run, said.flat()),
       '',
       isPlan
         ? 'Checked every few seconds. Nothing runs before you start it.'

@@ -1,5 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
+import { msg } from '../../base/text/message.ts';
 import { type Command, commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { fence } from '../../remote/lock/fence.ts';
 import { withPlannedState } from '../engine/open-run.ts';
@@ -7,12 +8,18 @@ import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { buildStages, stagesToConfirm, stepsTitle } from '../engine/stages.ts';
 import { type Step, stepCommands } from '../steps/step.ts';
-import { collapsedFileLines, effectLines, formatStepHosts, verbatimLine } from './effects.ts';
-import { indentedLine, line, linesWithHostNames, type PanelLine } from './panel.ts';
-import { formatForDisplay } from './titles.ts';
+import { collapsedFileLines, effectLines, formatStepHosts } from './effects.ts';
+import {
+  type DraftLine,
+  indentedLine,
+  line,
+  type PanelLine,
+  renderPanelLines,
+  verbatimLine,
+} from './panel.ts';
 
 /** A part of the page that shows what is sent. */
-type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
+type Section<Line = DraftLine> = { readonly title: string; readonly lines: readonly Line[] };
 
 /** Splits a script into panel lines that are never wrapped. */
 const scriptLines = (text: string): readonly PanelLine[] =>
@@ -78,9 +85,9 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
 };
 
 /** Describes a group of steps for people: its title, its purpose and its effects. */
-const summaryLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
-  line(formatForDisplay(run, `${stepsTitle(run, steps)}. ${steps[0]?.why ?? ''}`)),
-  ...linesWithHostNames(run, effectLines(run, steps)).filter(({ text }) => text !== ''),
+const summaryLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] => [
+  line(msg`${stepsTitle(run, steps)}. ${steps[0]?.why ?? ''}`),
+  ...effectLines(run, steps).filter(({ text }) => text !== ''),
   ...steps
     .filter((step) => step.action.kind === 'command' && describeInvocation(run, step).length === 0)
     .map((step) => indentedLine(`The command for ${formatStepHosts(run, [step])} is not known yet.`)),
@@ -91,7 +98,10 @@ const summaryLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
  * While the run is at its first step, the page covers all stages that the operator confirms. `output`: what the change's
  * commands have printed so far.
  */
-export const commandSections = (given: Run, output: readonly string[] = []): readonly Section[] => {
+export const commandSections = (
+  given: Run,
+  output: readonly string[] = [],
+): readonly Section<PanelLine>[] => {
   const run = withPlannedState(given);
   const all = allSteps(run);
   const stages = buildStages(run);
@@ -111,5 +121,5 @@ export const commandSections = (given: Run, output: readonly string[] = []): rea
     { title: 'NEW FILES', lines: collapsedFileLines(run, groups.flat()) },
     ...scriptSections(run, groups.flat()),
     ...(hasRun ? [] : [printed]),
-  ].filter(({ lines }) => lines.length > 0);
+  ].flatMap(({ title, lines }) => (lines.length > 0 ? { title, lines: renderPanelLines(run, lines) } : []));
 };

@@ -1,4 +1,5 @@
 import { endSentence, lowerFirst } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
@@ -9,11 +10,10 @@ import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../hist
 import { type Step, trafficOf } from '../steps/step.ts';
 import { type BlockedOptions, blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
-import { leaveAction, line, linesWithHostNames, type Panel, panel } from './panel.ts';
+import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } from './panel.ts';
 import { planPanel } from './plan.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
-import { formatForDisplay } from './titles.ts';
 
 /** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
 const currentStepPanel = (
@@ -21,7 +21,7 @@ const currentStepPanel = (
   steps: readonly Step[],
   now: Millis,
   { ticket = '', ...options }: PanelOptions,
-): Panel => {
+): DraftPanel => {
   const run = before.lock.kind === 'none' ? withPlannedState(before) : before;
   const step = steps[run.at];
   const phase = run.phases[run.at];
@@ -35,7 +35,7 @@ const currentStepPanel = (
     return panel('warning', 'lock not confirmed', [text], [leave]);
   }
   const stage = currentStage(run);
-  const checking = (): Panel => {
+  const checking = (): DraftPanel => {
     // While a group is confirmed, the picture stays the same from host to host.
     if (run.confirmedGroup !== null && stage && run.at > stage.first && hostCount(stage.steps) > 1)
       return runningPanel(run, step, stage, null);
@@ -45,7 +45,7 @@ const currentStepPanel = (
         ? 'Checking all hosts once more before the first step.'
         : trafficOf(step)
           ? 'Testing with real packets whether containers can reach other hosts.'
-          : `Checking before the next step: ${lowerFirst(stage?.title ?? step.title)}`;
+          : msg`Checking before the next step: ${lowerFirst(stage?.title ?? step.title)}`;
     return panel('busy', 'checking', [text], [leave]);
   };
   switch (phase.phase) {
@@ -89,20 +89,10 @@ export const describeChange = (
 ): Panel => {
   const { starting = null, log = [], keepsLog = true, lock = null } = about;
   const record = run.ended && buildChangeRecord(log);
-  if (record !== null) return endedPanel(reconcileWithLock(record, lock), keepsLog);
+  if (record !== null) return renderPanel(run, endedPanel(reconcileWithLock(record, lock), keepsLog));
   const shown = currentStepPanel(run, steps, now, about);
   // While a plan is being started, it offers no actions, so that it can't be confirmed twice.
-  const { kind, title, lines, actions, below, accepts }: Panel =
-    starting === null
-      ? shown
-      : { ...shown, kind: 'busy', lines: [...shown.lines.slice(0, -1), line(`${starting}…`)], actions: [] };
-  const say = (text: string): string => formatForDisplay(run, text);
-  return {
-    kind,
-    title: say(title),
-    lines: linesWithHostNames(run, lines),
-    actions: actions.map((one) => ({ ...one, does: say(one.does), label: say(one.label) })),
-    below: below.map((text) => (text.startsWith(' ') ? text : say(text))),
-    accepts,
-  };
+  if (starting === null) return renderPanel(run, shown);
+  const lines = [...shown.lines.slice(0, -1), line(`${starting}…`)];
+  return renderPanel(run, { ...shown, kind: 'busy', lines, actions: [] });
 };

@@ -1,47 +1,37 @@
 import { type Group, groupsBy } from '../../base/majority.ts';
 import { endSentence } from '../../base/text/formatting.ts';
-import type { StyledText } from '../../cluster/describe/peer-status.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import { type Message, pathRef } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import type { CheckContext } from '../checks/check.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/stages.ts';
+import { commandOf, receivingHosts, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
 import {
-  commandOf,
-  receivingHosts,
-  type Step,
-  stepCommands,
-  stepDiff,
-  stepHosts,
-  undoKind,
-} from '../steps/step.ts';
-import { indentedLine, line, linesWithHostNames, type PanelLine } from './panel.ts';
-import { hostName } from './titles.ts';
+  type DraftLine,
+  indentedLine,
+  line,
+  type PanelLine,
+  renderPanelLines,
+  verbatimLine,
+} from './panel.ts';
+import { hostName, renderForRun } from './titles.ts';
 
-/** Builds an indented panel line for a command or a line of a file: it is never wrapped, and keeps its addresses. */
-export const verbatimLine = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
-  line(text, { tone, indent: 2, keep: true });
-
-/** Builds the panel lines for the details of a check's result. A command among them is kept as it is. */
-export const detailLines = (details: readonly string[] = []): readonly PanelLine[] =>
-  details.map((text) => (text.startsWith(' ') ? verbatimLine(text) : indentedLine(text)));
+/** Builds the panel lines for the details of a check's result. */
+export const detailLines = (details: readonly Message[] = []): readonly DraftLine[] =>
+  details.map((text) => indentedLine(text));
 
 const diffLine = (text: string): PanelLine =>
   verbatimLine(text, text.startsWith('+') ? 'good' : text.startsWith('-') ? 'warning' : 'plain');
 
-/** Returns the path of a file under /etc without the folder in which the demo cluster keeps its hosts. */
-export const stripDemoFolder = (path: string): string => path.replace(/^.*(?=\/etc\/)/, '');
+/** Returns the path of the file that a step changes, as its host sees it. */
+export const shownPath = (run: Run, step: Step): string | undefined => {
+  const file = commandOf(step)?.file;
+  return file && renderForRun(run, pathRef(step.on ?? '', file.path));
+};
 
 /** Returns the names of the hosts that `steps` run on, separated by spaces. */
 export const formatStepHosts = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
   [...new Set(steps.flatMap(stepHosts))].map((on) => hostName(run, on)).join(' ');
-
-/** Returns the path of the file that a step changes, as it is shown. */
-export const shownPath = (step: Step): string | undefined => {
-  const file = commandOf(step)?.file;
-  return file && stripDemoFolder(file.path);
-};
 
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
 const stepDiffLines = (run: Run, step: Step): readonly string[] =>
@@ -56,7 +46,7 @@ const wellKnownFileName = ({ context }: Run, step: Step): string | null =>
   (context && commandOf(step)?.file?.knownAs?.(context)) ?? null;
 
 /** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
-const stepEffectLines = (run: Run, step: Step): readonly PanelLine[] => {
+const stepEffectLines = (run: Run, step: Step): readonly DraftLine[] => {
   if (step.action.kind === 'human') return [indentedLine(endSentence(step.action.instruction))];
   const diff = stepDiffLines(run, step);
   if (isCollapsedFile(run, step, diff))
@@ -76,19 +66,19 @@ export const hasKnownEffect = (run: Run, step: Step): boolean => stepEffectLines
 
 /** Groups the steps that have the same effect on the same file. */
 const groupByEffect = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
-  groupsBy(steps, (step) => JSON.stringify([shownPath(step) ?? '', stepEffectLines(run, step)]));
+  groupsBy(steps, (step) => JSON.stringify([shownPath(run, step) ?? '', stepEffectLines(run, step)]));
 
 /** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
 export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
   groupByEffect(run, steps).map(([step, ...same]) => ({
     hosts: [step, ...same].flatMap((one) => receivingHosts(one, run.context)),
-    ...(commandOf(step)?.file && { file: shownPath(step) }),
-    lines: linesWithHostNames(run, stepEffectLines(run, step)).map(({ text }) => text),
+    ...(commandOf(step)?.file && { file: shownPath(run, step) }),
+    lines: renderPanelLines(run, stepEffectLines(run, step)).map(({ text }) => text),
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
   }));
 
 /** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. */
-export const effectLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
+export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>
   groupByEffect(run, steps).flatMap((same) => {
     const [first] = same;
     const effect = stepEffectLines(run, first);
@@ -97,7 +87,7 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly PanelLin
     const together = first.on === null && receivers.length > 1 ? ', at the same time' : '';
     const each = same.length > 1 ? ', the same change on each' : '';
     const head = commandOf(first)?.file
-      ? [indentedLine(`${shownPath(first)} on ${hosts}${each}:`), line('')]
+      ? [indentedLine(`${shownPath(run, first)} on ${hosts}${each}:`), line('')]
       : same.length > 1 || hostCount(steps) > 1
         ? [indentedLine(`on ${hosts}${together}:`)]
         : [];
@@ -107,37 +97,10 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly PanelLin
   });
 
 /** Returns the full content of the new files for which the question shows only a line count. */
-export const collapsedFileLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
+export const collapsedFileLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>
   steps.flatMap((step) => {
     const diff = stepDiffLines(run, step);
     return isCollapsedFile(run, step, diff)
-      ? [line(`${shownPath(step) ?? ''} on ${formatStepHosts(run, [step])}:`), ...diff.map(diffLine)]
+      ? [line(`${shownPath(run, step) ?? ''} on ${formatStepHosts(run, [step])}:`), ...diff.map(diffLine)]
       : [];
   });
-
-/** Returns the sentence that says how to undo a step. Its paths lack the folder in which the demo cluster keeps its hosts. */
-export const undoInstruction = ({ undo }: Step, context: CheckContext | null): string =>
-  (typeof undo === 'string' ? undo : context === null ? '' : undo(context)).replaceAll(
-    /\/\S+\/hosts\/\w+(?=\/)/g,
-    '',
-  );
-
-/**
- * Returns lines on how to undo the commands in `done`, the last one first, with one text for the same command on
- * several hosts. A line that begins with a space is a command. If a command can't be undone, returns only the sentence that says so.
- */
-export const undoSentences = (
-  done: readonly { readonly on: HostAddress; readonly undo: string }[],
-): readonly string[] => {
-  // If one command can't be undone, only that is said: undoing the others would leave the cluster half changed.
-  const final = done.findLast(({ undo }) => undoKind(undo) === 'impossible');
-  if (final !== undefined) return [final.undo];
-  const work = done.filter(({ undo }) => undoKind(undo) !== 'none');
-  const bySentence = Map.groupBy(work.length > 0 ? work : done, ({ on, undo }) =>
-    undo.replace(/(?<=\b[Oo]n )\S*\w/g, (word) => (word === on ? '\0' : word)),
-  );
-  return [...bySentence]
-    .map(([sentence, same]) => sentence.split('\0').join([...new Set(same.map(({ on }) => on))].join(' ')))
-    .reverse()
-    .flatMap((text) => text.split('\n'));
-};

@@ -1,6 +1,16 @@
+import { formatLine } from '../../base/text/render.ts';
+import { titleWithoutAddresses } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
-import { verbatimLine } from './effects.ts';
-import { indentedLine, line, type Panel, type PanelLine, panel, panelAction } from './panel.ts';
+import {
+  type DraftLine,
+  type DraftPanel,
+  indentedLine,
+  line,
+  type Panel,
+  panel,
+  panelAction,
+  verbatimLine,
+} from './panel.ts';
 import { formatLabeledValue, type LabeledValue, recordFacts } from './record.ts';
 
 /** The panel's kind, title and advice for each way in which a change can end. */
@@ -45,24 +55,27 @@ const doneFacts = ({ steps, opened, doneElsewhere }: ChangeRecord): readonly Lab
   ];
 };
 
+const factLine = ([name, value]: LabeledValue): DraftLine =>
+  indentedLine(value, 'plain', formatLabeledValue([name, '']));
+
 /** Returns the row that says how to undo a change, with each command on a line of its own. */
-const undoLines = ({ undo }: ChangeRecord): readonly PanelLine[] =>
-  undo.map((text, index) => {
-    if (text.startsWith(' ')) return verbatimLine(text);
-    return index === 0 ? indentedLine(formatLabeledValue(['Undo', text])) : line(text, { indent: 16 });
+const undoLines = ({ undo }: ChangeRecord): readonly DraftLine[] =>
+  undo.map((one, index) => {
+    if (one.isCommand) return verbatimLine(formatLine(one));
+    return index === 0 ? factLine(['Undo', one.text]) : line(one.text, { indent: 16 });
   });
 
 /**
  * Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change.
  * `keepsLog` is false in a rehearsal, whose log is discarded.
  */
-export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
+export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel => {
   const { problems } = record;
   const [kind, title, advice] = problems
     ? (['warning', 'finished with problems'] as const)
     : endings[record.end];
   const isDone = record.end === 'finished';
-  const said = `${record.title.replace(/ \([^)]*\)/g, '')}: ${record.result}.`;
+  const said = `${titleWithoutAddresses(record.title)}: ${record.result}.`;
   const facts: readonly LabeledValue[] = [
     ...recordFacts(record),
     ...(isDone ? doneFacts(record) : []),
@@ -73,15 +86,15 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
     title,
     [
       problems
-        ? line(`▲ ${said}`, { tone: 'warning' })
+        ? line(said, { tone: 'warning', label: '▲ ' })
         : isDone
-          ? line(`✔ ${said}${record.isProved ? ' Containers can talk.' : ''}`, { tone: 'good' })
+          ? line(`${said}${record.isProved ? ' Containers can talk.' : ''}`, { tone: 'good', label: '✔ ' })
           : said,
       ...(problems
-        ? ['', ...problems.lines.map((text) => (text.startsWith(' ') ? verbatimLine(text) : text))]
+        ? ['', ...problems.lines.map((one) => (one.isCommand ? verbatimLine(formatLine(one)) : one.text))]
         : []),
       '',
-      ...facts.map((fact) => indentedLine(formatLabeledValue(fact))),
+      ...facts.map(factLine),
       ...(isDone ? undoLines(record) : []),
       ...(advice === undefined ? [] : ['', advice]),
       ...(record.managed

@@ -1,3 +1,5 @@
+import { hasPart, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { formatLine, render, renderLines } from '../../base/text/render.ts';
 import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import { canRestore } from '../engine/rollback.ts';
@@ -10,30 +12,49 @@ import {
   stepsSkippedTogether,
 } from '../engine/run-steps.ts';
 import { optionalReason, type Step } from '../steps/step.ts';
-import { formatForDisplay, hostName } from './titles.ts';
+import { runNames } from './titles.ts';
 
-/** One line of a panel. */
-export type PanelLine = StyledText & {
+/** One line of a panel. It has a message while the panel is built, and text once `renderPanelLines` has written it. */
+export type PanelLine<Text = string> = {
+  readonly tone: StyledText['tone'];
+  readonly text: Text;
+  /** The symbol or label at the start of `text`. The rest wraps beside it. */
+  readonly label?: string;
   readonly indent?: number;
-  /** Marks a command or a line of a file: it is never wrapped, and its addresses are not replaced with names. */
+  /** Marks a command or a line of a file, which is never wrapped between words. */
   readonly keep?: true;
   /** Text at the right edge, such as the elapsed time. */
   readonly right?: string;
 };
 
-/** Builds a panel line, in the plain tone unless `given` has another. */
-export const line = (text: string, given: Partial<PanelLine> = {}): PanelLine => ({
+/** A panel line that is not rendered yet. */
+export type DraftLine = PanelLine<Message>;
+
+/** Builds a panel line, in the plain tone unless `given` has another. Its `label` is put before the text. */
+export const line = (text: Message, given: Partial<PanelLine> = {}): DraftLine => ({
   tone: 'plain',
-  text,
   ...given,
+  text: msg`${given.label ?? ''}${text}`,
 });
 /** Builds a panel line that is indented by two columns. */
-export const indentedLine = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
-  line(text, { tone, indent: 2 });
+export const indentedLine = (text: Message, tone: StyledText['tone'] = 'plain', label?: string): DraftLine =>
+  line(text, { tone, indent: 2, label });
 
-/** Replaces host addresses with names in panel lines, except in commands and lines of files. */
-export const linesWithHostNames = (run: Run, lines: readonly PanelLine[]): readonly PanelLine[] =>
-  lines.map((one) => (one.keep ? one : { ...one, text: formatForDisplay(run, one.text) }));
+/** Builds an indented panel line for a command or a line of a file. */
+export const verbatimLine = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine => ({
+  tone,
+  text,
+  indent: 2,
+  keep: true,
+});
+
+/** Renders panel lines with the names of the change's hosts. A command in one gets a line of its own. */
+export const renderPanelLines = (run: Run, lines: readonly DraftLine[]): readonly PanelLine[] =>
+  lines.flatMap((one) =>
+    renderLines(one.text, runNames(run)).map((part) =>
+      part.isCommand ? verbatimLine(formatLine(part)) : { ...one, text: part.text },
+    ),
+  );
 
 /** What a person can do with a change. The screen maps it to keys. */
 export type ChangeAction =
@@ -55,43 +76,58 @@ export type ChangeAction =
   | 'close';
 
 /** An action that a panel offers, with its descriptions. */
-export type PanelAction = {
+export type PanelAction<Text = Message> = {
   readonly action: ChangeAction;
   /** The description in the panel. Empty if the key bar is enough. */
-  readonly does: string;
+  readonly does: Text;
   /** The label in the key bar, in at most three words. */
-  readonly label: string;
+  readonly label: Text;
 };
 
 /** The box on the change screen that shows what matters now: a question, a result, or what the change waits for. */
-export type Panel = {
+export type Panel<Text = string> = {
   readonly kind: 'plan' | 'decision' | 'busy' | 'warning' | 'unknown' | 'bad' | 'good';
-  readonly title: string;
-  readonly lines: readonly PanelLine[];
-  readonly actions: readonly PanelAction[];
+  readonly title: Text;
+  readonly lines: readonly PanelLine<Text>[];
+  readonly actions: readonly PanelAction<Text>[];
   /** Text for the line under the panel. */
-  readonly below: readonly string[];
+  readonly below: readonly PanelLine<Text>[];
   /** The warnings that the panel shows. Its `accept` action accepts these, and no others. */
   readonly accepts?: readonly CheckRecord[];
 };
 
-/** Builds a panel. Strings among `lines` become plain lines. */
+/** A panel that is not rendered yet. */
+export type DraftPanel = Panel<Message>;
+
+/** Builds a panel. Messages among `lines` become plain lines. */
 export const panel = (
   kind: Panel['kind'],
-  title: string,
-  lines: readonly (string | PanelLine)[],
+  title: Message,
+  lines: readonly (Message | DraftLine)[],
   actions: readonly PanelAction[],
-  below: readonly string[] = [],
-): Panel => ({
+  below: readonly DraftLine[] = [],
+): DraftPanel => ({
   kind,
   title,
-  lines: lines.map((one) => (typeof one === 'string' ? line(one) : one)),
+  lines: lines.map((one) => (typeof one === 'string' || 'parts' in one ? line(one) : one)),
   actions,
   below,
 });
 
+/** Renders a panel with the names of the change's hosts. */
+export const renderPanel = (run: Run, draft: DraftPanel): Panel => {
+  const say = (text: Message) => render(text, runNames(run));
+  return {
+    ...draft,
+    title: say(draft.title),
+    lines: renderPanelLines(run, draft.lines),
+    actions: draft.actions.map(({ action, does, label }) => ({ action, does: say(does), label: say(label) })),
+    below: renderPanelLines(run, draft.below),
+  };
+};
+
 /** Builds an action for a panel. `does` is shown in the panel, `label` in the key bar. */
-export const panelAction = (action: ChangeAction, does: string, label = does): PanelAction => ({
+export const panelAction = (action: ChangeAction, does: Message, label = does): PanelAction => ({
   action,
   does,
   label,
@@ -110,7 +146,7 @@ export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] =
   if (canRestore(run))
     return [panelAction('back', 'roll back: restore the old files and settings', 'roll back')];
   return canRollBack(run)
-    ? [panelAction('back', `end the upgrade, and plan the rollback of ${on}`, 'roll back')]
+    ? [panelAction('back', msg`end the upgrade, and plan the rollback of ${hostRef(on)}`, 'roll back')]
     : [];
 };
 /** Returns the action that opens a plan again with the choice that it offers; empty if it offers none, or has started. */
@@ -125,8 +161,8 @@ export const cancelAction = panelAction('cancel', 'cancel');
  */
 export const skipAction = (run: Run, step: Step, many = false): readonly PanelAction[] => {
   const why = optionalReason(step, run.context);
-  const who = many && stepsSkippedTogether(run, step).length === 1 ? ` ${hostName(run, step.on ?? '')}` : '';
-  return why === null ? [] : [panelAction('skip', `skip${who}: ${why}`, 'skip')];
+  const who = many && stepsSkippedTogether(run, step).length === 1 ? msg` ${hostRef(step.on)}` : '';
+  return why === null ? [] : [panelAction('skip', msg`skip${who}: ${why}`, 'skip')];
 };
 
 /**
@@ -134,8 +170,8 @@ export const skipAction = (run: Run, step: Step, many = false): readonly PanelAc
  * or if `advice` suggests none. With `canGoOn` they advise to finish this change, and otherwise to leave it. The hint is
  * kept out of the check's text, because a warning whose text changes must be accepted again.
  */
-export const lockHintLines = (run: Run, advice: string, canGoOn = false): readonly string[] => {
-  if (run.lock.kind === 'none' || !/weave-console (?!history)|sync (?:the )?config/i.test(advice)) return [];
+export const lockHintLines = (run: Run, advice: readonly Message[], canGoOn = false): readonly string[] => {
+  if (run.lock.kind === 'none' || !advice.some((text) => hasPart(text, 'command', 'change'))) return [];
   const leave = needsNoResume(run)
     ? 'Free it first: p.'
     : 'Repair by hand, or leave this one half done: pause (p), then force unlock (l, x).';

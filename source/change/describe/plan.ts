@@ -1,4 +1,6 @@
 import { plural } from '../../base/text/formatting.ts';
+import { allHostRefs, type Message, msg } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import { width } from '../../base/text/width.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import type { CheckContext, CheckRecord } from '../checks/check.ts';
@@ -8,23 +10,23 @@ import type { Run } from '../engine/run.ts';
 import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
 import { commandOf, optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
-import { blocksToShow, hasOwnAdvice } from './blocked.ts';
+import { blocksToShow, distinctResults, hasOwnAdvice } from './blocked.ts';
 import { detailLines, effectLines, hasKnownEffect, shownPath } from './effects.ts';
 import {
   cancelAction,
   choiceAction,
+  type DraftPanel,
   line,
-  linesWithHostNames,
-  type Panel,
   panel,
   panelAction,
+  renderPanelLines,
 } from './panel.ts';
-import { formatForDisplay, fullTitle } from './titles.ts';
+import { fullTitle, renderForRun } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
 /** Names the files or the command of a stage. The first file has its full path, the others only their names. */
 const stageSummary = (run: Run, { steps }: Stage): string => {
-  const [file, ...more] = new Set(steps.flatMap((step) => shownPath(step) ?? []));
+  const [file, ...more] = new Set(steps.flatMap((step) => shownPath(run, step) ?? []));
   if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
   const [first] = steps;
   if (first?.action.kind === 'human') return optionalReason(first, run.context) === null ? '' : 'optional';
@@ -40,25 +42,25 @@ const stageSummary = (run: Run, { steps }: Stage): string => {
 /** Returns the rows of a plan, one per stage. The turns at the end of a rolling change share a row, so that it fits 24 lines. */
 const planRows = (run: Run, stages: readonly Stage[]) => {
   const from = stages.findLastIndex(({ steps }) => !steps[0]?.group?.isTurn) + 1;
-  const later = stages.slice(from + 1).map(({ steps }) => steps[0]?.on);
+  const later = stages.slice(from + 1).flatMap(({ steps }) => steps[0]?.on ?? []);
   return stages.slice(0, from + 1).map((stage, index) => {
     const isShared = index === from && later.length > 0;
     return {
       number: `${index + 1}${isShared ? `-${stages.length}` : ''}`,
-      title: formatForDisplay(run, `${stage.title}${isShared ? `, then ${later.join(' ')}` : ''}`),
+      title: renderForRun(run, msg`${stage.title}${isShared ? msg`, then ${allHostRefs(later)}` : ''}`),
       work: stageSummary(run, stage),
     };
   });
 };
 
 /** Returns the lines that a plan shows below its title. */
-const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: Run): readonly string[] => [
+const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: Run): readonly Message[] => [
   ...about,
   ...((context && aboutHosts?.(context)) ?? []),
 ];
 
 /** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
-export const planPanel = (run: Run, ticket: string | null): Panel => {
+export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
   const stages = stagesToConfirm(buildStages(run));
   const rows = planRows(run, stages);
   const widest = Math.max(...rows.map(({ title }) => width(title)));
@@ -70,7 +72,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
   const accepted = groupWarnings(run, checks).length;
   const overridden = checks.filter(({ level }) => level === 'block' || level === 'unknown').length;
   const facts = [
-    `✔ ${passed} checks passed`,
+    `${passed} checks passed`,
     ...(accepted === 0 ? [] : [`${plural(accepted, 'warning')} accepted`]),
     ...(overridden === 0 ? [] : [`${overridden} overridden`]),
   ];
@@ -93,7 +95,9 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
         return line(`${number}  ${title}${work}`.trimEnd(), { indent: 2, keep: true });
       }),
       '',
-      `${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps${rest}.`}`,
+      line(`${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps${rest}.`}`, {
+        label: '✔ ',
+      }),
       ...(ticket === null ? [] : [`Ticket or reason: ${ticket || 'none'}`]),
     ],
     stages.length === 0 && !isLocal
@@ -111,7 +115,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
 const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): readonly string[] => {
   const { action } = step;
   if (action.kind === 'check-only') return ['Nothing runs: this step only checks.'];
-  if (action.kind === 'human') return [`By hand: ${action.instruction}`];
+  if (action.kind === 'human') return [`By hand: ${render(action.instruction)}`];
   const commands = stepCommands(step, context);
   if (commands.length === 0)
     return [`Not known yet: it depends on what ${stepHosts(step).join(' ')} says then.`];
@@ -129,23 +133,23 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
 const checkSummaryLines = (
   run: Run,
   checks: readonly CheckRecord[],
-  likelyCause: readonly string[],
+  likelyCause: readonly Message[],
 ): readonly string[] => {
   const failed = checks.filter(({ level }) => level === 'block' || level === 'unknown');
   const shown = failed.some(({ isWrongChange }) => isWrongChange) ? blocksToShow(failed) : failed;
+  const below = (texts?: readonly Message[]) =>
+    renderPanelLines(run, detailLines(texts)).map(({ text }) => `  ${text}`);
   const resultLines = (sign: string, { because, details }: CheckRecord) => [
-    formatForDisplay(run, `${sign} ${because}`),
-    ...linesWithHostNames(run, detailLines(details)).map(({ text }) => `  ${text}`),
+    `${sign} ${renderForRun(run, because)}`,
+    ...below(details),
   ];
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
-    [
-      ...new Map(shown.filter((one) => one.level === level).map((one) => [one.because, one])).values(),
-    ].flatMap((one) => resultLines(sign, one));
+    distinctResults(shown.filter((one) => one.level === level)).flatMap((one) => resultLines(sign, one));
   const passed = checks.filter(({ level }) => level === 'pass').length;
   return [
     ...sentences('block', '✖ blocked:'),
     ...sentences('unknown', '? not known:'),
-    ...(failed.length === 0 || hasOwnAdvice(shown) ? [] : likelyCause.map((text) => `  ${text}`)),
+    ...(failed.length === 0 || hasOwnAdvice(shown) ? [] : below(likelyCause)),
     ...groupWarnings(run, checks).flatMap(({ shown: warning, alsoOf }) => [
       ...resultLines('▲ warning:', warning),
       ...(alsoOf.length === 0 ? [] : [`  The same is true of ${alsoOf.join(' ')}.`]),
@@ -169,7 +173,7 @@ const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
 export const planPage = (
   procedure: Procedure,
   context: CheckContext,
-  likelyCause: readonly string[] = [],
+  likelyCause: readonly Message[] = [],
 ): readonly string[] => {
   const run = plannedRun(procedure, context);
   const steps = procedure.steps(run.saved);
@@ -178,18 +182,18 @@ export const planPage = (
   const skipped = steps.filter((step) => step.on !== null && !shown.includes(step)).length;
   return [
     `${fullTitle(run)}?`,
-    ...aboutLines(run).map((line) => `  ${formatForDisplay(run, line)}`),
+    ...aboutLines(run).map((line) => `  ${renderForRun(run, line)}`),
     '',
     ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause),
     '',
     ...stages.flatMap((stage) => [
-      `${stageNumber(stages, stage) ?? ' '}  ${formatForDisplay(run, stage.title)}${stage.note && ` (${stage.note})`}`,
+      `${stageNumber(stages, stage) ?? ' '}  ${renderForRun(run, stage.title)}${stage.note && ` (${stage.note})`}`,
       ...effectLines(
         run,
         stage.steps.filter((step) => hasKnownEffect(run, step)),
       )
         .filter(({ text }) => text !== '')
-        .map(({ text, keep }) => `     ${keep ? `  ${text}` : formatForDisplay(run, text)}`.trimEnd()),
+        .map(({ text, keep }) => `     ${keep ? '  ' : ''}${renderForRun(run, text)}`.trimEnd()),
       ...stage.steps.flatMap(({ confirmWord }) =>
         confirmWord === undefined ? [] : [`     You type ${confirmWord} to confirm.`],
       ),
@@ -207,7 +211,7 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
     const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
     const unnumbered = step.action.kind === 'check-only' ? '(automatic)' : '(no change needed)';
     return [
-      `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${step.title}${step.action.kind === 'check-only' ? '' : ` [on ${stepHosts(step).join(' ')}]`}`,
+      `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${render(step.title)}${step.action.kind === 'check-only' ? '' : ` [on ${stepHosts(step).join(' ')}]`}`,
       ...commandLines(procedure, step, { ...context, saved }),
       '',
     ];

@@ -1,4 +1,5 @@
 import { endSentence, formatDuration, formatTimeout, lowerFirst } from '../../base/text/formatting.ts';
+import { hostRef, messageKey, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { succeeded } from '../../remote/command.ts';
 import type { CheckRecord } from '../checks/check.ts';
@@ -9,13 +10,13 @@ import { allSteps, isOnlyWatching, needsNoResume } from '../engine/run-steps.ts'
 import { isHostByHost, type Stage } from '../engine/stages.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 import {
+  type DraftLine,
+  type DraftPanel,
   indentedLine,
   leaveAction,
   line,
   lockHintLines,
-  type Panel,
   type PanelAction,
-  type PanelLine,
   panel,
   panelAction,
   rollbackAction,
@@ -26,18 +27,21 @@ import { hostName } from './titles.ts';
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
 /** Returns one line per distinct check. `open`: the symbol in front of a check that doesn't pass yet. */
-const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonly PanelLine[] =>
-  [...new Map(checks.map((one) => [one.level === 'pass' ? one.title : one.because, one])).values()].map(
-    ({ level, title, because }) =>
-      level === 'pass'
-        ? indentedLine(`✔ ${title}`, 'good')
-        : indentedLine(`${open} ${because}`, level === 'unknown' ? 'info' : 'plain'),
+const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonly DraftLine[] =>
+  [
+    ...new Map(
+      checks.map((one) => [messageKey(one.level === 'pass' ? one.title : one.because), one]),
+    ).values(),
+  ].map(({ level, title, because }) =>
+    level === 'pass'
+      ? indentedLine(title, 'good', '✔ ')
+      : indentedLine(because, level === 'unknown' ? 'info' : 'plain', `${open} `),
   );
 
 const BAR_WIDTH = 30;
 
 /** Shows the progress of a running command: its latest line, or a bar for a transfer. */
-const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
+const progressLines = (phase: StepPhase | undefined): readonly DraftLine[] => {
   const progress = phase?.phase === 'running' ? phase.progress : undefined;
   if (progress === undefined) return [];
   if ('line' in progress) return [indentedLine(progress.line), line('')];
@@ -52,7 +56,7 @@ export const runningPanel = (
   step: Step,
   stage: Stage | undefined,
   elapsed: Millis | null,
-): Panel => {
+): DraftPanel => {
   const group =
     stage !== undefined && isHostByHost(stage.steps) && step.on !== null
       ? stage.steps.filter(({ on }) => on !== null)
@@ -65,7 +69,7 @@ export const runningPanel = (
     return `${mark} ${on === null ? '' : hostName(run, on)}`;
   });
   const done = indexes.filter((index) => index < run.at && !isSkipped(index)).length;
-  const title = group.length > 0 ? `${stage?.title}: ${done} of ${group.length} done` : step.title;
+  const title = group.length > 0 ? msg`${stage?.title ?? ''}: ${done} of ${group.length} done` : step.title;
   const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
   const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
@@ -101,7 +105,12 @@ const waitingAdvice = (
 };
 
 /** Builds the panel of a step that waits for its postconditions, after its command or during a manual action. */
-export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Panel => {
+export const verifyingPanel = (
+  run: Run,
+  step: Step,
+  phase: PhaseOf<'verifying'>,
+  now: Millis,
+): DraftPanel => {
   const isManual = step.action.kind === 'human';
   const progress = run.context && step.wait.progress?.(run.context);
   const says = run.context === null || progress ? undefined : stepCommand(step, run.context)?.says;
@@ -109,14 +118,22 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
   const facts = [
     ...checkStatusLines(phase.checks, '◐'),
     ...(held
-      ? [indentedLine(`◐ true for ${held}, must stay true for ${formatTimeout(step.wait.stableFor)}`, 'info')]
+      ? [
+          indentedLine(
+            `true for ${held}, must stay true for ${formatTimeout(step.wait.stableFor)}`,
+            'info',
+            '◐ ',
+          ),
+        ]
       : []),
     ...(progress?.waitsFor ?? []).map((text) => indentedLine(text)),
   ];
   const help = progress?.help ?? null;
   const start = isOnlyWatching(run) ? help?.start : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
-  const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lowerFirst(step.title)}.`;
+  const head = says
+    ? `${says} ended${onHost(run, step)}. ${doing}.`
+    : msg`${doing}: ${lowerFirst(step.title)}.`;
   const how = start ? ' (R)' : help?.start ? ' by hand, with systemctl' : '';
   const next = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now);
   return panel(
@@ -127,7 +144,7 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
       '',
       ...facts,
       ...(facts.length > 0 ? [''] : []),
-      help === null ? next : line(`${help.text}${how}. Until then it waits.`, { tone: 'warning' }),
+      help === null ? next : line(msg`${help.text}${how}. Until then it waits.`, { tone: 'warning' }),
     ],
     [
       // Nothing was sent for a manual step, so it can still be skipped.
@@ -135,21 +152,27 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
       ...(commandOf(step)?.weave && canRestore(run) ? rollbackAction(run, step) : []),
       ...(start === undefined
         ? []
-        : [panelAction('start', `stop watching, and start ${start}`, `start ${start}`)]),
+        : [
+            panelAction(
+              'start',
+              msg`stop watching, and start ${hostRef(start)}`,
+              msg`start ${hostRef(start)}`,
+            ),
+          ]),
       { ...leaveAction(run), ...(help === null && { does: '' }) },
     ],
   );
 };
 
 /** Builds the panel of a step whose result is unknown: its command may or may not have run. */
-export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): Panel => {
+export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): DraftPanel => {
   const checks = checkStatusLines(phase.checks, '?');
   const what = step.on === null ? 'the result' : hostName(run, step.on);
   return panel(
     'unknown',
     'result unknown: it may have run',
     [
-      `? ${step.title}: ${phase.why}`,
+      line(msg`${step.title}: ${phase.why}`, { label: '? ' }),
       '',
       ...checks,
       ...(checks.length > 0 ? [''] : []),
@@ -172,7 +195,7 @@ const logAction = ({ context }: Run, { on, wait }: Step): readonly PanelAction[]
     : [];
 
 /** Builds the panel of a failed step: why it failed, whether it changed anything, and the ways to continue. */
-export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Panel => {
+export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): DraftPanel => {
   const earlier = allSteps(run).findLast(
     ({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id),
   );
@@ -181,13 +204,13 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Pan
     'bad',
     `failed: ${phase.changed === 'no' ? nothing : 'something may have changed'}${onHost(run, step)}`,
     [
-      line(`✖ ${step.title}`, { tone: 'critical' }),
+      line(step.title, { tone: 'critical', label: '✖ ' }),
       '',
       indentedLine(endSentence(phase.why)),
       ...(earlier && phase.changed === 'no'
-        ? [indentedLine(`Before it: ${earlier.title}. That is not undone.`)]
+        ? [indentedLine(msg`Before it: ${earlier.title}. That is not undone.`)]
         : []),
-      ...lockHintLines(run, phase.why),
+      ...lockHintLines(run, [phase.why]),
     ],
     [
       panelAction('check', 'check again, then ask', 'check again'),

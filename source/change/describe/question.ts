@@ -1,21 +1,25 @@
-import { listNames, lowerFirst } from '../../base/text/formatting.ts';
+import { groupsBy } from '../../base/majority.ts';
+import { listHosts, lowerFirst } from '../../base/text/formatting.ts';
+import { type Message, messageKey, msg } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
-import { isHostByHost, stepsTitle } from '../engine/stages.ts';
-import { commandOf, partialRetryTitle, type Step, undoKind } from '../steps/step.ts';
-import { effectLines, effectsForLog, formatStepHosts, undoInstruction, undoSentences } from './effects.ts';
+import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/stages.ts';
+import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
+import { mergeUndos } from '../steps/undo.ts';
+import { effectLines, effectsForLog, formatStepHosts } from './effects.ts';
 import {
+  type DraftPanel,
   indentedLine,
   leaveAction,
-  type Panel,
+  line,
   panel,
   panelAction,
   rollbackAction,
   skipAction,
 } from './panel.ts';
-import { formatForDisplay, hostName, shortTitle } from './titles.ts';
+import { hostName, renderForRun } from './titles.ts';
 
 type Ready = PhaseOf<'ready'>;
 
@@ -24,8 +28,13 @@ const askedSteps = (run: Run, step: Step, { shown }: Ready): readonly Step[] =>
   step.confirmWord !== undefined ? [step] : allSteps(run).filter(({ id }) => shown.has(id));
 
 /** Returns the title of the question about these steps, of which `step` is the first. */
-const questionTitle = (run: Run, step: Step, asked: readonly Step[]): string =>
+const questionTitle = (run: Run, step: Step, asked: readonly Step[]): Message =>
   partialRetryTitle(step, run.context) ?? stepsTitle(run, asked);
+
+/** Returns the answer to that question for the key bar: `start h6`, `update PEERS`. */
+const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message =>
+  (hasGroupTitle(run, asked) ? step.group?.label?.(hostCount(asked)) : step.label) ??
+  lowerFirst(stepsTitle(run, asked));
 
 /**
  * Builds the log's record of a confirmation: the question and the effects that were confirmed. `covered` has the ids of the
@@ -42,7 +51,7 @@ export const buildConfirmation = (
   const later = confirmed.filter((one) => !asked.includes(one));
   const rest = later.length > 0 ? `, then ${formatStepHosts(run, later)} without asking` : '';
   return {
-    question: formatForDisplay(run, `${questionTitle(run, step, asked)}${rest}?`),
+    question: renderForRun(run, msg`${questionTitle(run, step, asked)}${rest}?`),
     shown: effectsForLog(run, confirmed),
     ...(step.confirmWord !== undefined && { typed: step.confirmWord }),
     ...(!covered && isHostByHost(asked) && { only: step.on ?? '' }),
@@ -50,40 +59,42 @@ export const buildConfirmation = (
 };
 
 /** Says why these steps are needed, if they are the fallback of steps that have failed. */
-const failureLines = (run: Run, steps: readonly Step[]): readonly string[] => {
+const failureLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
   const failures = allSteps(run).flatMap((one, at) => {
     const [fallback, phase] = [commandOf(one)?.fallback, run.phases[at]];
     return phase?.phase === 'skipped' && phase.failure && steps.some(({ id }) => id === fallback?.step)
-      ? { id: one.on ?? '', text: `could not ${fallback?.couldNot}: ${phase.failure}` }
+      ? { id: one.on ?? '', text: msg`could not ${fallback?.couldNot}: ${phase.failure}` }
       : [];
   });
-  return [...Map.groupBy(failures, ({ text }) => text)].flatMap(([text, same]) => [
-    `${listNames(same)} ${text}`,
+  return groupsBy(failures, ({ text }) => messageKey(text)).flatMap((same) => [
+    msg`${listHosts(same)} ${same[0].text}`,
     '',
   ]);
 };
 
 /** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
-export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
+export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel => {
   const isTyped = step.confirmWord !== undefined;
   const group = askedSteps(run, step, phase);
   const many = isHostByHost(group) && group.every(({ on }) => on !== null);
   const later = formatStepHosts(run, laterTurns(run, step, phase.shown));
   const host = hostName(run, step.on ?? '');
   const title = questionTitle(run, step, group);
-  const undo = undoSentences(
-    group.map((one) => ({ on: one.on ?? '', undo: undoInstruction(one, run.context) })),
-  );
-  const isIrreversible = undo.some((text) => undoKind(text) === 'impossible');
+  const undos = group.map((one) => ({ on: one.on ?? '', ...stepUndo(one, run.context) }));
+  const isIrreversible = undos.some(({ kind }) => kind === 'impossible');
   const weight = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
     isTyped || isIrreversible ? `your decision: ${weight}` : 'your decision',
-    [`${title}?`, '', ...failureLines(run, group), ...effectLines(run, group), indentedLine(step.why)],
+    [msg`${title}?`, '', ...failureLines(run, group), ...effectLines(run, group), indentedLine(step.why)],
     [
       step.action.kind === 'human'
-        ? panelAction('yes', step.action.when, step.action.when.replace(/:.*$/, ''))
-        : panelAction('yes', `${lowerFirst(title)}${many ? ', one after the other' : ''}`, shortTitle(title)),
+        ? panelAction('yes', step.action.when, step.label ?? step.action.when)
+        : panelAction(
+            'yes',
+            msg`${lowerFirst(title)}${many ? ', one after the other' : ''}`,
+            answerLabel(run, step, group),
+          ),
       ...(many ? [panelAction('first', `only ${host}, then ask again`, `only ${host}`)] : []),
       ...(later
         ? [panelAction('rest', `and then ${later} without asking; stop at the first fault`, 'all the rest')]
@@ -92,6 +103,6 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
       ...skipAction(run, step, many),
       { ...leaveAction(run), does: '' },
     ],
-    isTyped ? [] : undo.map((text, index) => (index === 0 ? `Undo: ${text}` : text)),
+    isTyped ? [] : mergeUndos(undos).map((text, index) => line(msg`${index === 0 ? 'Undo: ' : ''}${text}`)),
   );
 };

@@ -1,5 +1,6 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
 import { formatDuration, formatNameRange, plural } from '../../base/text/formatting.ts';
+import { formatLine } from '../../base/text/render.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { buildChangeRecord, type ChangeRecord } from '../history/record.ts';
@@ -81,26 +82,20 @@ const shownLines = ({ shown }: Confirmed): readonly string[] =>
   ]);
 
 /** Says where the commands of a step were sent, and which checks verified its result. */
-const verificationLines = ({ hosts, confirmed, verified }: RecordedStep): readonly string[] => {
+const verificationLines = ({
+  hosts,
+  confirmed,
+  verified,
+  verifiedOnEach,
+}: RecordedStep): readonly string[] => {
   const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
   if (verified.length === 0) return sent;
   // A step that only checks also lists what was accepted or overridden.
   if (hosts.length + confirmed.length === 0) return [`Checks run: ${verified.length}`];
-  const alike = hosts.map((host) =>
-    verified.flatMap((text) => {
-      const words = text.split(/([^\w.-]|\.(?!\w))/);
-      return words.includes(host) ? words.map((word) => (word === host ? 'each' : word)).join('') : [];
-    }),
-  );
-  const [first = []] = alike;
-  const isSameOnAll =
-    hosts.length > 1 &&
-    first.length * hosts.length === verified.length &&
-    alike.every((own) => own.join() === first.join());
   return [
     ...sent,
-    isSameOnAll
-      ? `Verified on ${formatNameRange(hosts)}: ${first.join('; ')}`
+    verifiedOnEach
+      ? `Verified on ${formatNameRange(hosts)}: ${verifiedOnEach.join('; ')}`
       : `Verified: ${verified.join('; ')}`,
   ];
 };
@@ -124,7 +119,7 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
       ...openEndFacts(record),
       ['Continue', record.resume ?? ''],
     ]).map((fact) => `  ${formatLabeledValue(fact)}`),
-    ...(record.problems ? ['', ...record.problems.lines] : []),
+    ...(record.problems ? ['', ...record.problems.lines.map(formatLine)] : []),
     '',
     ...timeline(record).flatMap((step) => {
       if ('text' in step) return `${formatRecordTime(record, step.at)}  ${step.text}`;
@@ -140,7 +135,7 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
         ...details.map((line) => `            ${line}`),
       ];
     }),
-    ...(record.undo.length > 0 ? ['', 'Undo', ...record.undo.map((text) => `  ${text}`)] : []),
+    ...(record.undo.length > 0 ? ['', 'Undo', ...record.undo.map((one) => `  ${formatLine(one)}`)] : []),
     ...managedFilesAdvice(record),
   ].map((line) => clean(line));
 
@@ -193,8 +188,8 @@ export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
   ),
   ...(record.resume === undefined ? [] : [`- **Continue:** ${codeSpan(record.resume)}`]),
   '',
-  ...(record.undo.length === 0 ? [] : markdownBlock('Undo', record.undo)),
-  ...(record.problems ? markdownBlock('Still to do', record.problems.lines) : []),
+  ...(record.undo.length === 0 ? [] : markdownBlock('Undo', record.undo.map(formatLine))),
+  ...(record.problems ? markdownBlock('Still to do', record.problems.lines.map(formatLine)) : []),
   '| time | step | result |',
   '|---|---|---|',
   ...timeline(record).map((step) => {

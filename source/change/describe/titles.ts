@@ -1,7 +1,10 @@
-import { lowerFirst } from '../../base/text/formatting.ts';
-import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { memoize } from '../../base/memoize.ts';
+import type { Message } from '../../base/text/message.ts';
+import { type Names, render } from '../../base/text/render.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
+import { viewNames } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
+import { pathOnHost } from '../../cluster/host-layout.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
@@ -23,50 +26,30 @@ export const hostName = ({ context, procedure, saved }: Run, id: HostAddress): s
   return (id === procedure.target && changeState.read(saved).confirmWord) || id;
 };
 
-/** Rewords an accepted warning for the record: `Accept only if it is stopped` becomes `Accepted on the condition that it is stopped`. */
-export const rewordAsAccepted = (warning: string): string =>
-  warning.replace(/\bAccept(?: only)? if /, 'Accepted on the condition that ');
-
-/** Shortens a step's title to a label for the key bar: `start h6`, `update PEERS`, `remove mark`. */
-export const shortTitle = (title: string): string =>
-  lowerFirst(title)
-    .replace(/ weave on /, ' ')
-    .replace(/(?::| (?:on|of|to|from|as|at|that)) .*$/, '')
-    .replace(' the ', ' ');
-
-/** Whether the address between `left` and `right` is part of a longer one, or belongs to a command that takes no names. */
-const mustKeepAddress = (left: string, right: string): boolean =>
-  /^[.:]?\d/.test(right) ||
-  /\bssh-keygen -R '?\[?$/.test(left) ||
-  /\d\.?$|\b(?:old|new) address $|\bweave-console move (?:\S+ )?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(
-    left,
-  );
-
 /** Returns `[address, name]` for each host of a change that has a name. */
 export const hostNamePairs = (run: Run): readonly (readonly [HostAddress, string])[] =>
   run.procedure.hosts
     .map(({ address }) => [address, hostName(run, address)] as const)
     .filter(([address, name]) => name !== address);
 
-/** Replaces the host addresses in `text` with their `names`. */
-export const replaceAddresses = (names: ReturnType<typeof hostNamePairs>, text: string): string =>
-  names.reduce(
-    (rest, [address, name]) =>
-      rest.includes(address)
-        ? rest
-            .replaceAll(`${name} (${address})`, () => name)
-            .split(address)
-            .reduce((left, right) => left + (mustKeepAddress(left, right) ? address : name) + right)
-        : rest,
-    text,
-  );
+/** Returns how the messages of a change are written: its own hosts by name, and any other by address. */
+export const runNames = memoize((run: Run): Names => {
+  const names = new Map(hostNamePairs(run));
+  const cluster = run.context && viewNames(run.context.view);
+  return {
+    host: (id) => names.get(id) ?? id,
+    argument: (id) => (names.has(id) && cluster?.argument(id)) || id,
+    path: (on, path) =>
+      pathOnHost(path, run.procedure.hosts.find(({ address }) => address === on)?.layout?.root),
+    clusterOptions: cluster?.clusterOptions,
+  };
+});
 
-/** Prepares a text for display: replaces host addresses with names, and adds the cluster's options to the commands in it. */
-export const formatForDisplay = (run: Run, text: string): string =>
-  addClusterOptions(replaceAddresses(hostNamePairs(run), text), run.context?.view.naming);
+/** Renders a message of a change as one line. */
+export const renderForRun = (run: Run, message: Message): string => render(message, runNames(run));
 
 /** Returns the title of a change: `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
-export const titleOfChange = (run: Run): string => {
+export const titleOfChange = (run: Run): Message => {
   const { title, titleWithout, rollback } = run.procedure;
   if (rollback && isRollingBack(run)) return rollback.title;
   if (titleWithout === undefined || run.context === null) return title;
@@ -77,12 +60,13 @@ export const titleOfChange = (run: Run): string => {
 /** Returns the title of a change with the name and the address of each host that it is about: `Add h6 (10.0.0.16)`. */
 export const fullTitle = (run: Run): string => {
   const hosts = changedHosts(run.procedure);
-  return titleOfChange(run).replace(/\S*\w/g, (word) => {
-    const name = hosts.includes(word) ? hostName(run, word) : word;
-    return name === word ? word : `${name} (${word})`;
-  });
+  const host = (id: HostAddress) => {
+    const name = hosts.includes(id) ? hostName(run, id) : id;
+    return name.includes(id) ? name : `${name} (${id})`;
+  };
+  return render(titleOfChange(run), { host });
 };
 
 /** Returns the title of the current stage, or of the current step if it is in none, with host names. */
 export const currentStageTitle = (run: Run): string =>
-  formatForDisplay(run, (currentStage(run) ?? currentStep(run))?.title ?? '');
+  renderForRun(run, (currentStage(run) ?? currentStep(run))?.title ?? '');

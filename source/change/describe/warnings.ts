@@ -1,19 +1,22 @@
+import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { plural } from '../../base/text/formatting.ts';
-import type { CheckRecord } from '../checks/check.ts';
+import { hostsIn, msg } from '../../base/text/message.ts';
+import { type CheckRecord, resultKey } from '../checks/check.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { detailLines } from './effects.ts';
 import {
+  type DraftPanel,
   indentedLine,
   leaveAction,
   line,
-  linesWithHostNames,
   lockHintLines,
   type Panel,
   panel,
   panelAction,
+  renderPanel,
 } from './panel.ts';
-import { fullTitle, hostName } from './titles.ts';
+import { hostName, titleOfChange } from './titles.ts';
 
 /** One warning as a person sees it: a sentence, the other hosts of which it is true, and all results that it stands for. */
 type Warning = {
@@ -22,53 +25,42 @@ type Warning = {
   readonly results: readonly CheckRecord[];
 };
 
-/** Matches a word that may be the address of a host, without the punctuation after it. */
-const WORD = /[\w.:%-]*\w/g;
-
-const fullText = ({ because, details = [] }: CheckRecord): string => [because, ...details].join('\n');
-
-/** Returns, for each host that a text names, the text with a blank in the place of that host. */
-const textsWithoutOneHost = (text: string, hosts: ReadonlySet<string>) =>
-  [...new Set(text.match(WORD))]
-    .filter((word) => hosts.has(word))
-    .map((host) => ({ host, pattern: text.replace(WORD, (word) => (word === host ? '\0' : word)) }));
-
 /** Returns the warnings among `checks`. Results that say the same, or differ only in one host, are one warning. */
 export const groupWarnings = (run: Run, checks: readonly CheckRecord[]): readonly Warning[] => {
-  const hosts = new Set(run.procedure.hosts.map(({ address }) => address));
-  const byText = Map.groupBy(
+  const sayings = groupsBy(
     checks.filter(({ level }) => level === 'warn'),
-    fullText,
+    (one) => resultKey(one),
   );
-  const variants = [...byText.keys()].flatMap((text) =>
-    textsWithoutOneHost(text, hosts).map((one) => ({ ...one, text })),
-  );
+  const variants = sayings.flatMap((results) => {
+    const [{ because, details = [] }] = results;
+    const hosts = new Set([because, ...details].flatMap(hostsIn));
+    return [...hosts].map((host) => ({ results, host, pattern: resultKey(results[0], host) }));
+  });
   const byPattern = Map.groupBy(variants, ({ pattern }) => pattern);
-  const left = new Set(byText.keys());
-  return [...byText].flatMap(([text, results]) => {
-    const [shown] = results;
-    if (!left.delete(text) || shown === undefined) return [];
+  const left = new Set(sayings);
+  return sayings.flatMap((results) => {
+    if (!left.delete(results)) return [];
     const [alike = []] = variants
-      .filter((one) => one.text === text)
-      .map(({ pattern }) => (byPattern.get(pattern) ?? []).filter((one) => left.has(one.text)))
-      .sort((a, b) => b.length - a.length);
-    for (const one of alike) left.delete(one.text);
+      .filter((one) => one.results === results)
+      .map(({ pattern }) => (byPattern.get(pattern) ?? []).filter((one) => left.has(one.results)))
+      .sort(largestFirst);
+    for (const one of alike) left.delete(one.results);
     return {
-      shown,
+      shown: results[0],
       alsoOf: alike.map(({ host }) => hostName(run, host)),
-      results: [...results, ...alike.flatMap((one) => byText.get(one.text) ?? [])],
+      results: [...results, ...alike.flatMap((one) => one.results)],
     };
   });
 };
 
-/** Returns the text of all warnings that wait to be accepted. It is empty if there are none. */
-export const openWarningsText = (run: Run): string =>
+/** Returns a key for all warnings that wait to be accepted. It is empty if there are none. */
+export const openWarningsKey = (run: Run): string =>
   currentUnresolvedChecks(run)
-    .flatMap((one) => (one.level === 'warn' ? fullText(one) : []))
+    .flatMap((one) => (one.level === 'warn' ? resultKey(one) : []))
     .join('\n');
 
 const warningLines = ({ shown, alsoOf }: Warning) => [
-  line(`▲ ${shown.because}`, { tone: 'warning' }),
+  line(shown.because, { tone: 'warning', label: '▲ ' }),
   ...detailLines(shown.details),
   ...(alsoOf.length === 0 ? [] : [indentedLine(`The same is true of ${alsoOf.join(' ')}.`)]),
 ];
@@ -77,9 +69,9 @@ const warningLines = ({ shown, alsoOf }: Warning) => [
  * Builds the panel that shows the open warnings together, and asks to accept them. It has only as many as `fits` allows,
  * so that one key never accepts what isn't on the screen; the others come next.
  */
-export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => true): Panel => {
+export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => true): DraftPanel => {
   const open = groupWarnings(run, currentUnresolvedChecks(run));
-  const withFirst = (count: number): Panel => {
+  const withFirst = (count: number): DraftPanel => {
     const shown = open.slice(0, count);
     const accepts = shown.flatMap(({ results }) => results);
     const what = count === 1 ? '' : count === 2 ? ' both' : ` all ${count}`;
@@ -88,15 +80,19 @@ export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => 
       'warning',
       `${count < open.length ? `${count} of ` : ''}${plural(open.length, 'warning')}`,
       [
-        ...(run.lock.kind === 'none' ? [`${fullTitle(run)}?`, ''] : []),
+        ...(run.lock.kind === 'none' ? [msg`${titleOfChange(run)}?`, ''] : []),
         ...shown.flatMap((one, index) => [...(index === 0 ? [] : ['']), ...warningLines(one)]),
-        ...lockHintLines(run, accepts.map(fullText).join(' '), true),
+        ...lockHintLines(
+          run,
+          accepts.flatMap(({ because, details = [] }) => [because, ...details]),
+          true,
+        ),
       ],
       [panelAction('accept', `accept${what}${next}`, 'accept'), leaveAction(run)],
     );
-    return { ...built, lines: linesWithHostNames(run, built.lines), accepts };
+    return { ...built, accepts };
   };
   let count = 1;
-  while (count < open.length && fits(withFirst(count + 1))) count += 1;
+  while (count < open.length && fits(renderPanel(run, withFirst(count + 1)))) count += 1;
   return withFirst(count);
 };

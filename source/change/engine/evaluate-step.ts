@@ -1,8 +1,10 @@
+import { allHostRefs, type Message, messageKey, msg } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
-import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
+import { type CheckContext, type CheckRecord, resultKey, runChecks } from '../checks/check.ts';
 import {
   commandOf,
   isAlreadyDone,
@@ -50,7 +52,7 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
   if (laterWarnings && checks.every(({ level }) => level === 'pass' || level === 'warn'))
     return [...checks, ...laterWarnings(context)];
   if (step.action.kind !== 'command' || stepCommand(step, context) !== null) return checks;
-  const because = `What is known of ${stepHosts(step).join(' ')} is not enough to build its command.`;
+  const because = msg`What is known of ${allHostRefs(stepHosts(step))} is not enough to build its command.`;
   return [
     ...checks,
     { check: 'command', title: 'The command can be made', mandatory: true, level: 'unknown', because },
@@ -58,14 +60,17 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
 };
 
 /**
- * Whether the operator has accepted this warning: the same bytes on any host, or the same sentence in this step or in the
+ * Whether the operator has accepted this warning: the same bytes on any host, or the same parts in this step or in the
  * pre-check. A mandatory check guards what can't be undone, so it warns again at its own step.
  */
-const isAccepted = (run: Run, step: Step, { check, because, about, mandatory }: CheckRecord): boolean => {
+const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
+  const { check, about, mandatory } = warning;
   if (about !== undefined) return run.accepted.some((one) => one.same(about));
   const [own, first = step] = [stepCheckKey(step, check), allSteps(run)[0]];
   const keys = mandatory ? [own] : [own, stepCheckKey(first, check), stepCheckKey(first, own)];
-  return keys.some((key) => run.acknowledged.get(key) === because);
+  return keys
+    .flatMap((key) => run.acknowledged.get(key) ?? [])
+    .some((one) => resultKey(one) === resultKey(warning));
 };
 
 /**
@@ -75,7 +80,7 @@ const isAccepted = (run: Run, step: Step, { check, because, about, mandatory }: 
 const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): boolean =>
   [...run.overridden].some(
     ([name, override]) =>
-      override.because === because &&
+      messageKey(override.because) === messageKey(because) &&
       (step.action.kind === 'check-only' ? name === stepCheckKey(step, check) : name.endsWith(`/${check}`)),
   );
 
@@ -104,7 +109,9 @@ const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): b
   a.length === b.length &&
   a.every(
     (one, index) =>
-      one.check === b[index]?.check && one.level === b[index]?.level && one.because === b[index]?.because,
+      one.check === b[index]?.check &&
+      one.level === b[index]?.level &&
+      resultKey(one) === resultKey(b[index]),
   );
 
 /**
@@ -125,7 +132,7 @@ export const executeStep = (
         { ...run, doneByHand: new Map(run.doneByHand).set(step.id, now) },
         { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null },
       ),
-      journalEffect({ kind: 'said', step: step.id, words: action.when, confirmed }),
+      journalEffect({ kind: 'said', step: step.id, words: render(action.when), confirmed }),
       readHostsEffect(step),
     );
   const [on] = receivingHosts(step, run.context);
@@ -157,7 +164,7 @@ export const skipStep = (
   run: Run,
   step: Step,
   context: CheckContext,
-  reason: string,
+  reason: Message,
   hasFailed = false,
 ): RunUpdate =>
   completeStep(
@@ -165,7 +172,7 @@ export const skipStep = (
     step,
     context,
     { phase: 'skipped', ...(hasFailed && { failure: reason }) },
-    { kind: 'skipped', step: step.id, check: '', reason },
+    { kind: 'skipped', step: step.id, check: '', reason: render(reason) },
   );
 
 /**

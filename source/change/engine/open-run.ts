@@ -1,3 +1,4 @@
+import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import type { CheckContext } from '../checks/check.ts';
@@ -49,7 +50,7 @@ export const openRun = (
   };
   return withEffects(
     run,
-    ...[...run.acknowledged].map(([name, because]) => entry('acknowledged', name, because)),
+    ...[...run.acknowledged].map(([name, { because }]) => entry('acknowledged', name, render(because))),
     ...[...run.overridden].map(([name, { reason }]) => entry('override', name, reason)),
     ...effects,
   );

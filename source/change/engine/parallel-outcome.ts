@@ -1,3 +1,5 @@
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
@@ -5,21 +7,24 @@ import { fenceRefusal } from '../../remote/lock/fence.ts';
 /** How the command of a parallel step ended on one host. */
 export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome };
 
+/** The outcome of a step's command. `doubts` says on which of several hosts it did not run, or may not have. */
+export type StepOutcome = Outcome | (Extract<Outcome, { kind: 'lost' }> & { readonly doubts: Message });
+
 const didNotRun = ({ outcome }: HostOutcome): boolean =>
   outcome.kind === 'unsent' || fenceRefusal(outcome) !== null;
 
-const describeDoubt = (one: HostOutcome): string | readonly [] => {
+const describeDoubt = (one: HostOutcome): Message | readonly [] => {
   const { on, outcome } = one;
   const why = 'why' in outcome ? outcome.why.text : 'the lock there refused it.';
-  if (didNotRun(one)) return `It did not run on ${on}: ${why}`;
-  return outcome.kind === 'lost' ? `Its result on ${on} is not known: ${why}` : [];
+  if (didNotRun(one)) return msg`It did not run on ${hostRef(on)}: ${why}`;
+  return outcome.kind === 'lost' ? msg`Its result on ${hostRef(on)} is not known: ${why}` : [];
 };
 
 /**
  * Merges the outcomes of a parallel step into one. Only if no host ran the command does that say so. If some ran it and others
  * did not, or may not have, the outcome is `lost`: then the step is uncertain, and only a person repeats it.
  */
-export const mergeOutcomes = (all: readonly [HostOutcome, ...HostOutcome[]]): Outcome => {
+export const mergeOutcomes = (all: readonly [HostOutcome, ...HostOutcome[]]): StepOutcome => {
   const [first] = all;
   if (all.length === 1 || all.every(didNotRun)) return first.outcome;
   const failed = all.filter(({ outcome }) => !succeeded(outcome));
@@ -32,9 +37,9 @@ export const mergeOutcomes = (all: readonly [HostOutcome, ...HostOutcome[]]): Ou
         : [],
     )
     .join('');
-  const doubts = all.flatMap(describeDoubt);
-  if (doubts.length > 0)
-    return { kind: 'lost', stdout, why: { kind: 'closed', layer: 'ssh', text: doubts.join(' ') } };
+  const doubts = joinMessages(all.flatMap(describeDoubt));
+  if (doubts !== '')
+    return { kind: 'lost', stdout, doubts, why: { kind: 'closed', layer: 'ssh', text: render(doubts) } };
   const took = Math.max(...all.map(({ outcome }) => ('took' in outcome ? outcome.took : 0)));
   // No single exit code may stand for "nothing was changed" here, since other hosts have run the command.
   return { kind: 'exited', code: failed.length > 0 ? 1 : 0, stdout, stderr: '', took };

@@ -1,3 +1,5 @@
+import type { Message } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext, CheckRecord } from '../checks/check.ts';
@@ -184,13 +186,13 @@ export const markStepVerified = (
     kind: 'verified',
     step: step.id,
     already,
-    because: checks.map((one) => one.because),
+    because: checks.map((one) => render(one.because)),
   };
   return completeStep(run, step, context, { phase: 'done', already, took }, entry);
 };
 
 /** Why a step failed or is uncertain, with its last check results. */
-type StepProblem = { readonly why: string; readonly checks?: readonly CheckRecord[] };
+type StepProblem = { readonly why: Message; readonly checks?: readonly CheckRecord[] };
 
 /** Puts the current step into a failed or uncertain phase, and cancels its group's confirmation and a requested pause. */
 const withProblemPhase = (run: Run, phase: StepPhase): Run =>
@@ -203,10 +205,10 @@ export const markStepFailed = (
   now: Millis,
   { why, checks = [], changed }: StepProblem & { readonly changed: 'no' | 'maybe' },
 ): RunUpdate => {
-  const because = checks.filter(({ level }) => level !== 'pass').map((one) => one.because);
+  const because = checks.filter(({ level }) => level !== 'pass').map((one) => render(one.because));
   return withEffects(
     withProblemPhase(run, { phase: 'failed', since: now, why, checks, changed }),
-    journalEffect({ kind: 'not-verified', step: step.id, why, because }),
+    journalEffect({ kind: 'not-verified', step: step.id, why: render(why), because }),
   );
 };
 
@@ -219,7 +221,7 @@ export const markStepUncertain = (
 ): RunUpdate =>
   withEffects(
     withProblemPhase(run, { phase: 'uncertain', since: now, why, checks }),
-    journalEffect({ kind: 'uncertain', step: step.id, why }),
+    journalEffect({ kind: 'uncertain', step: step.id, why: render(why) }),
     readHostsEffect(step),
   );
 

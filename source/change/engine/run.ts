@@ -1,3 +1,4 @@
+import type { Message } from '../../base/text/message.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -8,6 +9,7 @@ import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { HostCommand } from '../steps/action.ts';
 import type { Step } from '../steps/step.ts';
+import type { StepOutcome } from './parallel-outcome.ts';
 
 /** A phase with the time at which the step entered it, and the latest check results. */
 type CheckedPhase<Name> = {
@@ -41,7 +43,7 @@ export type StepPhase =
       readonly progress?: Progress;
     }
   /** The command may have run: the connection broke, or nobody could see the result. */
-  | (CheckedPhase<'uncertain'> & { readonly why: string })
+  | (CheckedPhase<'uncertain'> & { readonly why: Message })
   /** The action is over, and the step waits for its postconditions. */
   | (CheckedPhase<'verifying'> & {
       /** How the command ended. Null for manual work, or if the outcome was never seen. */
@@ -51,11 +53,11 @@ export type StepPhase =
       /** Since when the postconditions pass without a break. Null if they don't pass. */
       readonly heldSince: Millis | null;
     })
-  | (CheckedPhase<'failed'> & { readonly why: string; readonly changed: 'no' | 'maybe' })
+  | (CheckedPhase<'failed'> & { readonly why: Message; readonly changed: 'no' | 'maybe' })
   /** `already`: nothing had to run. `took`: from the command to its verified result. */
   | { readonly phase: 'done'; readonly already: boolean; readonly took?: Millis }
   /** `failure`: the error of its command, if a later step does the work in another way. */
-  | { readonly phase: 'skipped'; readonly failure?: string };
+  | { readonly phase: 'skipped'; readonly failure?: Message };
 
 /** The variant of `StepPhase` with this name. */
 export type PhaseOf<Name extends StepPhase['phase']> = Extract<StepPhase, { phase: Name }>;
@@ -80,12 +82,12 @@ export type Run = {
   readonly at: number;
   /** The phase of each step, by index. */
   readonly phases: readonly StepPhase[];
-  /** The sentences of accepted warnings, by `STEP/CHECK`. A warning whose sentence changes must be accepted again. */
-  readonly acknowledged: ReadonlyMap<string, string>;
+  /** The accepted warnings, by `STEP/CHECK`. A warning must be accepted again if any of its parts changes. */
+  readonly acknowledged: ReadonlyMap<string, CheckRecord>;
   /** The file contents whose warning was accepted. The acceptance covers every host that gets the same bytes. */
   readonly accepted: readonly Secret[];
   /** The overridden checks, by `STEP/CHECK`: the check's sentence (`because`) and the operator's `reason`. */
-  readonly overridden: ReadonlyMap<string, { readonly because: string; readonly reason: string }>;
+  readonly overridden: ReadonlyMap<string, { readonly because: Message; readonly reason: string }>;
   readonly lock: LockState;
   /** The highest confirmation id or attempt number so far. No number is used twice. */
   readonly lastNumber: number;
@@ -121,7 +123,7 @@ export type RunEvent =
     }
   | { readonly kind: 'acknowledged'; readonly check: string }
   | { readonly kind: 'overridden'; readonly check: string; readonly reason: string; readonly typed: string }
-  | { readonly kind: 'outcome'; readonly attempt: number; readonly outcome: Outcome }
+  | { readonly kind: 'outcome'; readonly attempt: number; readonly outcome: StepOutcome }
   /** Check again. After a failure the step starts anew, and is confirmed again. */
   | { readonly kind: 'retry' }
   | { readonly kind: 'skip'; readonly reason: string }

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../base/text/formatting.ts';
+import type { Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
 import { commandOf, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
@@ -10,7 +11,7 @@ import { allSteps } from './run-steps.ts';
  * step.
  */
 export type Stage = {
-  readonly title: string;
+  readonly title: Message;
   readonly steps: readonly Step[];
   /** The index of its first step among all steps of the run. */
   readonly first: number;
@@ -43,17 +44,15 @@ export const hostCount = (steps: readonly Step[]): number => new Set(steps.flatM
 export const isHostByHost = (steps: readonly Step[]): boolean =>
   hostCount(steps.filter(({ on }) => on !== null)) > 1;
 
-/**
- * Returns one title for steps of the same group. This is the first step's own title if it has no group, is alone in its
- * group, or if `steps` cover only one of the group's several hosts. Otherwise it is the group's title.
- */
-export const stepsTitle = (run: Run, steps: readonly Step[]): string => {
-  const [first] = steps;
-  if (first?.group === undefined) return first?.title ?? '';
-  const group = allSteps(run).filter((one) => one.group?.id === first.group?.id);
-  const isOneOfMany = hostCount(steps) === 1 && hostCount(group) > 1;
-  return group.length === 1 || isOneOfMany ? first.title : first.group.title(hostCount(steps));
+/** Whether these steps go by their group's title: not if the group has only one step, or they cover one of its several hosts. */
+export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
+  const group = allSteps(run).filter((one) => one.group && one.group.id === steps[0]?.group?.id);
+  return group.length > 1 && !(hostCount(steps) === 1 && hostCount(group) > 1);
 };
+
+/** Returns one title for steps of the same group: that of the group, or else that of the first. */
+export const stepsTitle = (run: Run, steps: readonly Step[]): Message =>
+  (hasGroupTitle(run, steps) ? steps[0]?.group?.title(hostCount(steps)) : steps[0]?.title) ?? '';
 
 /** Returns the `note` of a stage with these steps and phases. */
 const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
@@ -63,7 +62,9 @@ const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string
   if (isHostByHost(steps) && !isWaiting) return `${over}/${steps.length}`;
   const took = phases.reduce((sum, one) => sum + ((one.phase === 'done' && one.took) || 0), 0);
   if (took > 0 && over === steps.length) return formatDuration(Math.max(1_000, took));
-  return isWaiting && steps.every(({ optional }) => typeof optional === 'string') ? 'optional' : '';
+  return isWaiting && steps.every(({ optional }) => optional !== undefined && typeof optional !== 'function')
+    ? 'optional'
+    : '';
 };
 
 /**

@@ -1,3 +1,4 @@
+import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { buildConfirmation } from '../describe/question.ts';
@@ -71,8 +72,8 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
   const warning = checks.find((one) => one.check === check && one.level === 'warn');
   if (warning === undefined || run.context === null) return withEffects(run);
-  const { because: reason, about } = warning;
-  const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), reason);
+  const [reason, about] = [render(warning.because), warning.about];
+  const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), warning);
   const accepted = about === undefined ? run.accepted : [...run.accepted, about];
   const decided = { ...run, acknowledged, accepted };
   return logAndRecheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason }, now);

@@ -1,12 +1,15 @@
 import { clean } from '../../base/text/clean.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
-import { describeOutputLine, describeReason } from '../../host/reasons.ts';
+import { describeFence, describeOutputLine } from '../../host/reasons.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
 import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
 import { skipStep } from './evaluate-step.ts';
+import type { StepOutcome } from './parallel-outcome.ts';
 import type { EventOf, PhaseOf, Run } from './run.ts';
 import {
   areHostsReadSince,
@@ -36,12 +39,12 @@ const lastErrorLine = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>)
 };
 
 /** Returns the sentence that says why the lock's fence on the host `on` refused a command. */
-const describeFenceRefusal = (outcome: Outcome, on: string): string =>
-  describeReason('fence', `${fenceRefusal(outcome)} ${on}`) ??
-  `The lock on ${on} could not be confirmed (no reason given), so the command did not run there.`;
+const describeFenceRefusal = (outcome: Outcome, on: string): Message =>
+  describeFence(fenceRefusal(outcome), hostRef(on)) ??
+  msg`The lock on ${hostRef(on)} could not be confirmed (no reason given), so the command did not run there.`;
 
 /** Returns why the command certainly changed nothing, or null if it ran or may have run. */
-const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | null): string | null => {
+const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | null): Message | null => {
   if (outcome.kind === 'unsent') return `It was not sent: ${outcome.why.text}`;
   if (outcome.kind !== 'exited') return null;
   if (outcome.code === EXIT_FENCED)
@@ -65,19 +68,28 @@ export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: 
 };
 
 /** Moves the step on by its command's outcome: to failed, uncertain, skipped or verifying. */
-const applyOutcome = (before: Run, step: Step, outcome: Outcome, began: Millis, now: Millis): RunUpdate => {
+const applyOutcome = (
+  before: Run,
+  step: Step,
+  outcome: StepOutcome,
+  began: Millis,
+  now: Millis,
+): RunUpdate => {
   const why = unchangedReason(outcome, step, before.context);
   if (why !== null) {
     const [run, effects] = markStepFailed(before, step, now, { why, changed: 'no' });
     if (fenceRefusal(outcome) !== 'record' || run.lock.kind === 'lost') return [run, effects];
     return withEffects(
-      { ...run, lock: { kind: 'lost', why } },
+      { ...run, lock: { kind: 'lost', why: render(why) } },
       ...effects,
-      journalEffect({ kind: 'lock', state: 'lost', why }),
+      journalEffect({ kind: 'lock', state: 'lost', why: render(why) }),
     );
   }
   const run = { ...before, sent: new Set(before.sent).add(step.id) };
-  if (outcome.kind === 'lost') return markStepUncertain(run, step, now, { why: outcome.why.text });
+  if (outcome.kind === 'lost')
+    return markStepUncertain(run, step, now, {
+      why: 'doubts' in outcome ? outcome.doubts : outcome.why.text,
+    });
   const skipsAt = run.lock.kind === 'held' ? commandOf(step)?.fallback?.code : undefined;
   if (outcome.kind === 'exited' && outcome.code === skipsAt && run.context !== null)
     return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed', true);
@@ -151,9 +163,9 @@ export const verifyStep = (
   // What was read before the command ran proves nothing.
   const missing = isRead ? checks.filter(({ level }) => level !== 'pass') : [];
   const how = describeHowStepRan(phase.outcome, step);
-  const what = missing.map(({ because }) => because).join(' ') || 'its hosts could not be read.';
+  const what = joinMessages(missing.map(({ because }) => because)) || 'its hosts could not be read.';
   const isUnknown = missing.every(({ level }) => level === 'unknown');
-  const why = `${how} and its result ${isUnknown ? 'could not be checked in time' : 'is still missing'}: ${what}`;
+  const why = msg`${how} and its result ${isUnknown ? 'could not be checked in time' : 'is still missing'}: ${what}`;
   return isUnknown
     ? markStepUncertain(run, step, now, { why, checks })
     : markStepFailed(run, step, now, { why, checks, changed: 'maybe' });

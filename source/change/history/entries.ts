@@ -1,29 +1,36 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
-import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import type { Message } from '../../base/text/message.ts';
+import { formatLine, renderLines } from '../../base/text/render.ts';
 import { describeOutputLine } from '../../host/reasons.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
-import { undoInstruction } from '../describe/effects.ts';
-import { currentStageTitle, fullTitle, hostNamePairs } from '../describe/titles.ts';
+import { currentStageTitle, fullTitle, hostNamePairs, runNames } from '../describe/titles.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run, RunEffect, RunJournalEntry } from '../engine/run.ts';
 import { currentStep, hasChangedNothing, needsNoResume } from '../engine/run-steps.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
-import { nothingToUndo } from '../steps/step.ts';
+import { stepUndo } from '../steps/step.ts';
+import { nothingToUndo } from '../steps/undo.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames } from './record.ts';
 
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
 type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
 
+/** Renders a message for the log: hosts keep their addresses, and a command has a line of its own. */
+const loggedText = (run: Run, message: Message | null | undefined): string | undefined => {
+  const { path, clusterOptions } = runNames(run);
+  return message
+    ? renderLines(message, { path, clusterOptions }).map(formatLine).join('\n')
+    : (message ?? undefined);
+};
+
 /** Returns what the final check has left to a person; undefined if containers can talk, and all are back. */
-const remainingProblems = ({ saved, context }: Run) => {
+const remainingProblems = ({ saved }: Run) => {
   const { trafficFaults = [], lostContainers = [], untested = [] } = endState.read(saved);
-  const lines = [...trafficFaults, ...untested, ...lostContainers].map((line) =>
-    addClusterOptions(line, context?.view.naming),
-  );
+  const lines = [...trafficFaults, ...untested, ...lostContainers];
   const kind = trafficFaults.length > 0 ? 'traffic' : lostContainers.length > 0 ? 'containers' : 'untested';
   return lines.length > 0 ? ({ kind, lines } as const) : undefined;
 };
@@ -33,10 +40,13 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   const { procedure, context, ended } = run;
   if (ended?.how === 'finished')
     return {
-      remember: isRollingBack(run) ? undefined : procedure.afterwards,
+      remember: isRollingBack(run) ? undefined : loggedText(run, procedure.afterwards),
       problems: remainingProblems(run),
       proved: (endState.read(run.saved).trafficFaults && !remainingProblems(run)) || undefined,
-      undo: isRollingBack(run) ? nothingToUndo('the change was rolled back') : procedure.undo,
+      undo: loggedText(
+        run,
+        isRollingBack(run) ? nothingToUndo('the change was rolled back').text : procedure.undo,
+      ),
       managed: context
         ? managedLines(
             context,
@@ -47,7 +57,9 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
     };
   if (ended?.how === 'lost-lock') return { handover: buildHandover(run, log) };
   const remember =
-    (context && !hasChangedNothing(run) && currentStep(run)?.wait.progress?.(context).stillRuns) || undefined;
+    context && !hasChangedNothing(run)
+      ? loggedText(run, currentStep(run)?.wait.progress?.(context).stillRuns)
+      : undefined;
   return needsNoResume(run)
     ? { released: true, remember }
     : { handover: buildHandover(run, log), resume, remember };
@@ -61,7 +73,7 @@ const withDetails = (note: RunJournalEntry, run: Run): RunJournalEntry => {
   if (note.kind === 'uncertain' && note.step === currentStep(run)?.id)
     return { ...note, title: currentStageTitle(run) };
   return note.kind === 'override'
-    ? { ...note, problem: run.overridden.get(`${note.step}/${note.check}`)?.because }
+    ? { ...note, problem: loggedText(run, run.overridden.get(`${note.step}/${note.check}`)?.because) }
     : note;
 };
 
@@ -71,7 +83,7 @@ export const buildLogEntry = (
   run: Run,
   moment: EntryContext,
 ): JournalEntry => {
-  const known = new Map(loggedHostNames(moment.log));
+  const known = loggedHostNames(moment.log);
   const names = hostNamePairs(run).filter(([address]) => !known.has(address));
   const stamp = { at: moment.at, run: run.id, ...(names.length > 0 && { names: Object.fromEntries(names) }) };
   switch (effect.kind) {
@@ -98,7 +110,7 @@ export const buildLogEntry = (
         says: command.says,
         command: commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }),
         confirmed,
-        undo: current && undoInstruction(current, run.context),
+        undo: current && loggedText(run, stepUndo(current, run.context).text),
       };
     }
     case 'close':

@@ -1,8 +1,9 @@
+import { msg } from '../../base/text/message.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { type Handover, shortenForHandover } from '../../journal/handover.ts';
 import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record.ts';
 import { formatStepHosts } from '../describe/effects.ts';
-import { hostNamePairs, replaceAddresses } from '../describe/titles.ts';
+import { renderForRun } from '../describe/titles.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
@@ -27,7 +28,7 @@ export const summarizeProgress = (run: Run): Progress => {
   const stages = buildStages(run).filter(
     ({ steps: [first] }) => !first || !trafficOf(first) || first.id === FINAL_CHECK_ID,
   );
-  const names = hostNamePairs(run);
+
   const titles = (state: keyof Progress) =>
     shortenForHandover(
       stages
@@ -36,10 +37,10 @@ export const summarizeProgress = (run: Run): Progress => {
           if (part.length === steps.length) return title;
           // A title such as "Set the MTU and restart 5 peers" would claim too much for a part of its steps, so these keep their own.
           return hostCount(part) > 1 && steps.every(({ on }) => on !== null)
-            ? `${stepsTitle(run, part)} (${formatStepHosts(run, part)})`
+            ? msg`${stepsTitle(run, part)} (${formatStepHosts(run, part)})`
             : part.map((step) => step.title);
         })
-        .map((title) => replaceAddresses(names, title)),
+        .map((title) => renderForRun(run, title)),
     );
   return {
     done: titles('done'),

@@ -1,21 +1,31 @@
 import { memoize } from '../../base/memoize.ts';
 import { upperFirst } from '../../base/text/formatting.ts';
+import type { Message } from '../../base/text/message.ts';
+import { render, renderLines, type TextLine } from '../../base/text/render.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import type { LockRecord } from '../../lock/record.ts';
-import { undoSentences } from '../describe/effects.ts';
-import { replaceAddresses, rewordAsAccepted } from '../describe/titles.ts';
 import { describeChangeKind, findProcedure, isChangeKind } from '../procedures/index.ts';
+import { mergeUndos, type Undo } from '../steps/undo.ts';
+import {
+  type LoggedNames,
+  nameInTitle,
+  readLoggedText,
+  readLoggedUndo,
+  rewordAsAccepted,
+} from './logged-text.ts';
 import { loggedSteps, type RecordedStep } from './steps.ts';
 
 type Log = readonly JournalEntry[];
+
+const MOVED_ON = 'finished or unlocked';
 
 /** The text for each way in which a change can end. */
 const resultTexts = {
   finished: 'done',
   paused: 'paused, not finished',
-  'moved-on': 'paused, then finished or unlocked',
+  'moved-on': `paused, then ${MOVED_ON}`,
   untouched: 'stopped before anything was changed',
   resting: 'paused, lock released',
   unwatched: 'stopped watching',
@@ -60,30 +70,36 @@ export type ChangeRecord = {
   readonly accepted: readonly string[];
   /** Peers that did not answer when a person decided to go on without a majority. */
   readonly missing: readonly string[];
-  /** The sentences that say how to undo the change. */
-  readonly undo: readonly string[];
+  /** How to undo the change. */
+  readonly undo: readonly TextLine[];
   readonly handover?: Handover;
   /** The command that resumes the change. */
   readonly resume?: string;
   /** Whether its final check has proved that containers can talk. Earlier releases didn't test that. */
   readonly isProved?: boolean;
-  /** What is still wrong after its last step. An indented line is a command. */
-  readonly problems?: { readonly kind: keyof typeof problemTexts; readonly lines: readonly string[] };
+  /** What is still wrong after its last step.  */
+  readonly problems?: { readonly kind: keyof typeof problemTexts; readonly lines: readonly TextLine[] };
   /** What a person must still do or know afterwards. */
   readonly remember?: string;
   /** A sentence, and the lines to put into the tool that manages the changed files. */
   readonly managed?: { readonly advice: string; readonly lines: readonly string[] };
 };
 
-/** Returns `[address, name]` for each host that a log names. */
-export const loggedHostNames = (log: Log): readonly (readonly [HostAddress, string])[] =>
-  log.flatMap((entry) => {
-    if (entry.names !== undefined) return Object.entries(entry.names);
-    // Earlier releases name one host, at the end of the title: `h6 (10.0.0.16)`.
-    const [, name, address] =
-      (entry.kind === 'closed' && / (\S+) \(([^)]+)\)$/.exec(entry.title ?? '')) || [];
-    return name === undefined || address === undefined ? [] : [[address, name] as const];
-  });
+/** Returns the name of each host that a log names. */
+export const loggedHostNames = (log: Log): LoggedNames =>
+  new Map(
+    log.flatMap((entry) =>
+      entry.names ? Object.entries(entry.names) : entry.kind === 'closed' ? nameInTitle(entry.title) : [],
+    ),
+  );
+
+/** Returns the functions that read a text of a log, and that write it with the names of its hosts. */
+const textsOf = (log: Log) => {
+  const names = loggedHostNames(log);
+  const host = (id: HostAddress) => names.get(id) ?? id;
+  const read = (text: string) => readLoggedText(names, text);
+  return { names, host, read, say: (text: string) => render(read(text), { host }) };
+};
 
 /** Returns everyone who started or resumed a change, as `user@host`, including those known only from a handover. */
 export const loggedOperators = (log: Log): readonly string[] => [
@@ -104,30 +120,29 @@ const foreignHandovers = (log: Log): readonly Handover[] =>
 
 /** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
 export const loggedAcceptances = (log: Log): readonly string[] => {
-  const names = loggedHostNames(log);
+  const { say } = textsOf(log);
   const own = log.flatMap((entry) => {
-    if (entry.kind === 'acknowledged') return replaceAddresses(names, rewordAsAccepted(entry.reason));
+    if (entry.kind === 'acknowledged') return say(rewordAsAccepted(entry.reason));
     if (entry.kind !== 'override') return [];
-    const said =
-      entry.problem === undefined ? '' : ` (The check said: ${replaceAddresses(names, entry.problem)})`;
-    return `Overridden: ${replaceAddresses(names, entry.check)}. Reason: ${entry.reason}${said}`;
+    const said = entry.problem === undefined ? '' : ` (The check said: ${say(entry.problem)})`;
+    return `Overridden: ${entry.check.replace(/(?<=:).*/, say)}. Reason: ${entry.reason}${said}`;
   });
   return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...own])];
 };
 
 /** Returns how to undo the commands in a log. A command that certainly changed nothing is left out. */
-const loggedUndoSentences = (log: Log): readonly string[] => {
-  const sent: { on: HostAddress; undo: string }[] = [];
+const loggedUndos = (log: Log, names: LoggedNames): readonly Message[] => {
+  const sent: (Undo & { on: HostAddress })[] = [];
   let last: (typeof sent)[number] | null = null;
   for (const entry of log) {
     if (entry.kind === 'arrived') last = null;
     if (entry.kind === 'not-verified' && entry.changed === 'no' && last !== null) sent.pop();
     if (entry.kind === 'intent' && entry.undo !== undefined) {
-      last = { on: entry.on, undo: entry.undo };
+      last = { on: entry.on, ...readLoggedUndo(names, entry.undo) };
       sent.push(last);
     }
   }
-  return undoSentences(sent);
+  return mergeUndos(sent);
 };
 
 /** Returns when and by whom a change was started, paused and resumed. Its final end is left out. */
@@ -159,13 +174,16 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const isReleased =
     closed?.released ??
     (closed?.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent);
-  const isUntouched = loggedUndoSentences(log).length === 0;
+  const { names, host, read, say } = textsOf(log);
+  const linesOf = (texts: readonly Message[]) => texts.flatMap((text) => renderLines(text, { host }));
+  const undos = loggedUndos(log, names);
   const left = findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
-  const end = isReleased ? (isUntouched ? 'untouched' : left) : (closed?.how ?? 'open');
-  const names = loggedHostNames(log);
-  const say = (text: string) => replaceAddresses(names, text);
+  const end = isReleased ? (undos.length === 0 ? 'untouched' : left) : (closed?.how ?? 'open');
+
   const { procedure, target, newHosts } = opened;
-  const words = say(isChangeKind(procedure) ? describeChangeKind(procedure, target, newHosts) : procedure);
+  const words = isChangeKind(procedure)
+    ? describeChangeKind(procedure, target && host(target), newHosts?.map(host))
+    : procedure;
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
   const undo =
     doneElsewhere.length > 0 ? ['Read the log of the earlier steps first: they may not allow it.'] : [];
@@ -176,7 +194,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     isProved: closed?.proved,
     problems: closed?.problems && {
       ...closed.problems,
-      lines: closed.problems.lines.map((text) => (text.startsWith(' ') ? text : say(text))),
+      lines: linesOf(closed.problems.lines.map(read)),
     },
     opened,
     epoch: sessions.at(-1)?.epoch,
@@ -184,21 +202,16 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     people: loggedOperators(log),
     turns: loggedTurns(log),
     doneElsewhere,
-    steps: loggedSteps(log, say),
+    steps: loggedSteps(log, read, host),
     exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
     accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
-    undo:
-      closed?.undo === undefined
-        ? [...undo, ...loggedUndoSentences(log).map((text) => (text.startsWith(' ') ? text : say(text)))]
-        : [say(closed.undo)],
+    undo: linesOf(closed?.undo === undefined ? [...undo, ...undos] : [read(closed.undo)]),
     handover: closed?.handover,
     resume: closed?.resume,
     remember: closed?.remember && say(closed.remember),
     managed: closed?.managed && {
-      advice: say(
-        `Put this into ${closed.managed.tool}, or its next run will undo the change (as on ${closed.managed.host})`,
-      ),
+      advice: `Put this into ${closed.managed.tool}, or its next run will undo the change (as on ${host(closed.managed.host)})`,
       lines: closed.managed.lines,
     },
   };
@@ -218,9 +231,7 @@ export const reconcileWithLock = (record: ChangeRecord, lock: ObservedLock): Cha
   const isSame = holder && holder.id === record.opened.lock;
   if (isSame && holder.epoch <= (record.epoch ?? holder.epoch)) return record;
   const how = record.end === 'paused' ? 'paused' : 'interrupted';
-  const result = isSame
-    ? `${how}, then resumed by ${holder.who}`
-    : resultTexts['moved-on'].replace('paused', how);
+  const result = `${how}, then ${isSame ? `resumed by ${holder.who}` : MOVED_ON}`;
   return { ...record, end: 'moved-on', result, handover: undefined, resume: undefined };
 };
 

@@ -1,3 +1,5 @@
+import { hostsIn, type Message, messageKey, replaceHost } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import { FINAL_CHECK_ID } from '../steps/step.ts';
 
@@ -22,6 +24,8 @@ export type RecordedStep = {
   readonly output: readonly string[];
   /** The checks that showed its result. */
   readonly verified: readonly string[];
+  /** The same checks, once and with `each` for the host, if all of its several hosts had the same. */
+  readonly verifiedOnEach?: readonly string[];
 };
 
 /** A log entry, and who was at the console when it was written. */
@@ -49,11 +53,21 @@ const entryResult = (entry: JournalEntry): { readonly text: string; readonly fin
   }
 };
 
+/** Returns the checks of the first host with `each` in its place, if they stand for all `verified` checks of several hosts. */
+const sameOnEachHost = (verified: readonly Message[], hosts: readonly string[]) => {
+  const [first = [], ...others] = hosts.map((on) =>
+    verified.flatMap((text) => (hostsIn(text).includes(on) ? replaceHost(text, on, 'each') : [])),
+  );
+  const isSame = others.every((own) => messageKey(own) === messageKey(first));
+  return others.length > 0 && isSame && first.length * hosts.length === verified.length ? first : undefined;
+};
+
 /** Merges the log entries that belong to one title into a step. The latest result of each step id counts. */
 const buildRecordedStep = (
   title: string,
   entries: readonly AttributedEntry[],
-  say: (text: string) => string,
+  read: (text: string) => Message,
+  host: (id: string) => string,
 ): RecordedStep => {
   const results = entries.flatMap((entry) => {
     const result = entryResult(entry);
@@ -74,10 +88,19 @@ const buildRecordedStep = (
       const isUnsent = next?.kind === 'outcome' && next.attempt === entry.attempt && next.how === 'unsent';
       return entry.kind === 'intent' && !isUnsent ? entry : [];
     });
+  const hosts = [...new Set(sent.map(({ on }) => on))];
+  const verified = [
+    ...new Set(
+      entries.flatMap((entry) => (entry.kind === 'verified' && !entry.already ? entry.because : [])),
+    ),
+  ].map(read);
   return {
     title,
     result:
-      say([...texts].map((text) => (isPartly && text === 'done' ? 'partly done' : text)).join('; ')) ||
+      render(
+        read([...texts].map((text) => (isPartly && text === 'done' ? 'partly done' : text)).join('; ')),
+        { host },
+      ) ||
       (entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID)
         ? 'not passed'
         : 'not started'),
@@ -85,29 +108,27 @@ const buildRecordedStep = (
     wasDone: !isOpen && [...latest.values()].some(({ entry }) => entry.kind === 'verified' && !entry.already),
     wasSkipped: [...latest.values()].some(({ entry }) => entry.kind === 'skipped'),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
-    hosts: [...new Set(sent.map(({ on }) => say(on)))],
+    hosts: hosts.map(host),
     confirmed: entries.flatMap((entry) => {
       if (!('confirmed' in entry) || entry.confirmed === undefined) return [];
       const { confirmed, at, by } = entry;
-      const shown = confirmed.shown.map((one) => ({ ...one, hosts: one.hosts.map(say) }));
-      return { ...confirmed, shown, only: confirmed.only && say(confirmed.only), at, who: by };
+      const shown = confirmed.shown.map((one) => ({ ...one, hosts: one.hosts.map(host) }));
+      return { ...confirmed, shown, only: confirmed.only && host(confirmed.only), at, who: by };
     }),
     commands: [...new Set(sent.flatMap(({ says }) => says ?? []))],
     output: entries.flatMap((entry) =>
       entry.kind === 'outcome' ? [entry.why, entry.output].filter((text) => text !== '') : [],
     ),
-    verified: [
-      ...new Set(
-        entries.flatMap((entry) => (entry.kind === 'verified' && !entry.already ? entry.because : [])),
-      ),
-    ].map(say),
+    verified: verified.map((text) => render(text, { host })),
+    verifiedOnEach: sameOnEachHost(verified, hosts)?.map((text) => render(text, { host })),
   };
 };
 
-/** Returns the steps in a log, except those that needed no change. `say` replaces host addresses in a text with names. */
+/** Returns the steps in a log, except those that needed no change. `read` parses a text of it, and `host` names a host. */
 export const loggedSteps = (
   log: readonly JournalEntry[],
-  say: (text: string) => string,
+  read: (text: string) => Message,
+  host: (id: string) => string,
 ): readonly RecordedStep[] => {
   const steps: { readonly title: string; readonly entries: AttributedEntry[] }[] = [];
   let by = '';
@@ -116,13 +137,16 @@ export const loggedSteps = (
     if (entry.kind === 'opened') by = `${entry.who}@${entry.host}`;
     if ((entry.kind === 'arrived' || entry.kind === 'uncertain') && entry.step !== current) {
       current = entry.step;
-      const title = say(entry.title ?? entry.step);
+      const title =
+        entry.title === undefined
+          ? entry.step.replace(/(?<=:).*/, host)
+          : render(read(entry.title), { host });
       if (title !== steps.at(-1)?.title) steps.push({ title, entries: [] });
     }
     steps.at(-1)?.entries.push({ ...entry, by });
   }
   // The plan leaves out what needs no change, too.
   return steps
-    .map(({ title, entries }) => buildRecordedStep(title, entries, say))
+    .map(({ title, entries }) => buildRecordedStep(title, entries, read, host))
     .filter(({ result, hosts }) => result !== unchanged || hosts.length > 0);
 };

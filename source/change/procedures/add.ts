@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { joinCluster } from '../steps/join.ts';
@@ -14,9 +15,9 @@ const buildChecklist = ({ id: run, target, newHosts, others: members }: Targeted
   const ids = hostAddresses(join.hosts);
   const isSingle = newHosts.length === 0;
   return {
-    title: `Add ${listNames(ids)}`,
+    title: msg`Add ${listHosts(ids)}`,
     hosts: [...members, ...join.hosts],
-    undo: `Remove ${listNames(ids)} again${isSingle ? '' : ', one after the other'}: d in the console.`,
+    undo: msg`Remove ${listHosts(ids)} again${isSingle ? '' : ', one after the other'}: d in the console.`,
     steps: (saved) => [
       preCheck({
         why: `The cluster must be healthy, and ${isSingle ? 'the' : 'each'} new host clean and reachable.`,

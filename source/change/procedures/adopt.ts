@@ -1,3 +1,4 @@
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitTakeOver } from '../../remote/take-over.ts';
 import { unitName } from '../../remote/unit.ts';
@@ -38,14 +39,13 @@ import { environmentFileEdit } from '../steps/files.ts';
 import {
   finalCheck,
   hostAddresses,
-  nothingToUndo,
   perPeerFields,
   preCheck,
   type Step,
   step,
   waitUpTo,
 } from '../steps/step.ts';
-import { undoByCommands } from '../steps/undo.ts';
+import { nothingToUndo, undoByCommands } from '../steps/undo.ts';
 import { unitFileEdit } from '../steps/unit.ts';
 
 /** One host to adopt, with the id of the run and the function that plans its new files. */
@@ -59,13 +59,18 @@ type AdoptedHost = {
 const adoptStepFields = (
   name: string,
   { host: { address: id } }: AdoptedHost,
-  title: (who: string) => string,
+  title: (who: Message) => Message,
+  label: string,
 ) => ({
-  ...perPeerFields(name, id, title),
+  ...perPeerFields(name, id, title, () => label),
   autoSkipReason: (saved: SavedState) =>
-    changeState.read(saved).absentPeers?.includes(id) ? `${id} is away: adopt again when it is back` : null,
+    changeState.read(saved).absentPeers?.includes(id)
+      ? msg`${hostRef(id)} is away: adopt again when it is back`
+      : null,
   optional: (context: CheckContext) =>
-    lookUpHost(context, id).problem === null ? null : `${id} is away: adopt again when it is back`,
+    lookUpHost(context, id).problem === null
+      ? null
+      : msg`${hostRef(id)} is away: adopt again when it is back`,
 });
 
 /** Returns the step that writes the environment file with the complete peer list. */
@@ -80,7 +85,7 @@ const listFileStep = (adopted: AdoptedHost): Step => {
     },
   });
   return step({
-    ...adoptStepFields('file', adopted, (who) => `Write the list of peers on ${who}`),
+    ...adoptStepFields('file', adopted, (who) => msg`Write the list of peers on ${who}`, 'write list'),
     why: 'Nothing restarts. Weave reads the file at its next start.',
     undo,
     preconditions: [
@@ -106,7 +111,7 @@ const writeUnitStep = (adopted: AdoptedHost): Step => {
     );
   });
   return step({
-    ...adoptStepFields('unit', adopted, (who) => `Write the unit on ${who}`),
+    ...adoptStepFields('unit', adopted, (who) => msg`Write the unit on ${who}`, 'write unit'),
     why: 'It launches weave with the list from that file. Nothing restarts.',
     ...edit,
     preconditions: canRunAsRoot(id),
@@ -129,7 +134,12 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
     return after ? pendingTakeOver(context, id, after) : null;
   };
   return step({
-    ...adoptStepFields('take-over', adopted, (who) => `Hand weave over to the unit on ${who}`),
+    ...adoptStepFields(
+      'take-over',
+      adopted,
+      (who) => msg`Hand weave over to the unit on ${who}`,
+      'hand weave over',
+    ),
     why: 'Weave keeps running. From now on systemd starts it at boot, not Docker.',
     preconditions: [...canRunAsRoot(id), unitLoaded(id), unitMatchesRunningWeave(id)],
     action: commandAction((context) => {
@@ -164,7 +174,7 @@ const missingTargets = (context: CheckContext, id: HostAddress): readonly string
 const connectToAllStep = (adopted: AdoptedHost): Step => {
   const id = adopted.host.address;
   return step({
-    ...adoptStepFields('connect', adopted, (who) => `Connect ${who} to all peers`),
+    ...adoptStepFields('connect', adopted, (who) => msg`Connect ${who} to all peers`, 'connect'),
     why: 'The running weave gets the complete list, too. Its links stay.',
     optional: 'harmless, the next restart does the same',
     action: commandAction((context) => {
@@ -174,8 +184,10 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
         : null;
     }),
     postconditions: [
-      check(`targets:${id}`, `${id} connects to all peers`, (context) =>
-        missingTargets(context, id).length === 0 ? null : `${id} doesn't connect to all peers by itself yet.`,
+      check(`targets:${id}`, msg`${hostRef(id)} connects to all peers`, (context) =>
+        missingTargets(context, id).length === 0
+          ? null
+          : msg`${hostRef(id)} doesn't connect to all peers by itself yet.`,
       ),
     ],
     undo: nothingToUndo('weave connect holds only until the next start'),

@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import { rangesOverlap } from '../../host/address.ts';
 import { withLaunchOption, withVariable } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
@@ -39,7 +40,7 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
             const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, chosen)) : [];
             return taken.length === 0
               ? null
-              : `The route to ${listNames(taken)} on ${id} overlaps ${chosen}. Choose another --range.`;
+              : msg`The route to ${listNames(taken)} on ${hostRef(id)} overlaps ${chosen}. Choose another --range.`;
           }),
         ),
       ),
@@ -57,10 +58,10 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
       return mergeIssues([
         ranged.length === 0
           ? null
-          : `The files on ${listNames(ranged)} set another IP range. Take it out there, or leave out --range.`,
+          : msg`The files on ${listHosts(ranged)} set another IP range. Take it out there, or leave out --range.`,
         keyed.length === 0
           ? null
-          : `The files on ${listNames(keyed)} set a password already. Take it out there, or create the cluster without a new one.`,
+          : msg`The files on ${listHosts(keyed)} set a password already. Take it out there, or create the cluster without a new one.`,
       ]);
     },
   );
@@ -121,7 +122,7 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
               const others = reports.filter(({ report }) => report.ipam?.range !== range);
               return others.length === 0
                 ? null
-                : `Weave on ${listNames(others)} runs with another IP range than ${range}.`;
+                : msg`Weave on ${listHosts(others)} runs with another IP range than ${range}.`;
             }),
           ]
         : []),

@@ -1,4 +1,5 @@
 import { majorityOf } from '../../base/majority.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import { possibleInitialEntries } from '../../cluster/members/list-entries.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
@@ -61,6 +62,7 @@ import { copyEnvironmentFileStep } from '../steps/files.ts';
 import { primeStep } from '../steps/prime.ts';
 import { startWeaveFields } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
+import { undoByHand } from '../steps/undo.ts';
 import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
 import { choosesNetwork, createParams, type NetworkChoice } from './params/create.ts';
@@ -123,13 +125,21 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoi
             list: () => list,
             edit: network.edit,
             why: 'Every host gets the same PEERS and settings.',
-            group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
+            group: {
+              id: 'files',
+              title: (hosts) => `Write PEERS on ${hosts} hosts`,
+              label: () => 'write PEERS',
+            },
             ...skipIfUnreachable(host.address, ids, away),
           }),
         ),
         ...members.map((host) =>
           installUnitStep(run, host, {
-            group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },
+            group: {
+              id: 'units',
+              title: (hosts) => `Install the unit on ${hosts} hosts`,
+              label: () => 'install unit',
+            },
             ...skipIfUnreachable(host.address, ids, away),
           }),
         ),
@@ -175,7 +185,7 @@ const skipIfUnreachable = (
   ids: readonly HostAddress[],
   away: readonly HostAddress[],
 ): Partial<Step> => {
-  const why = `${id} can't be reached; give it the same files before weave starts there`;
+  const why = msg`${hostRef(id)} can't be reached; give it the same files before weave starts there`;
   if (away.includes(id)) return { optional: why };
   const isLost = (context: CheckContext) => lookUpHost(context, id).problem !== null;
   const isMajority = ids.length - away.length - 1 >= majorityOf(ids.length);
@@ -199,7 +209,11 @@ const firstStartStep = (
     // No link is certain before all hosts run, so only the final check tests traffic.
     action: commandAction(() => unitEnableNow(host)),
     why: 'It connects to the others. Nobody has addresses before the prime.',
-    group: { id: 'starts', title: (hosts) => `Start weave on ${hosts} hosts` },
+    group: {
+      id: 'starts',
+      title: (hosts) => `Start weave on ${hosts} hosts`,
+      label: (hosts) => `start ${hosts} hosts`,
+    },
     ...skipIfUnreachable(id, ids, away),
     preconditions: [
       ...canRunAsRoot(id),
@@ -214,7 +228,9 @@ const firstStartStep = (
       noRingYet(ids),
     ],
     postconditions: [unitRuns(id), weaveAnswers(id)],
-    undo: `On ${id}: systemctl disable --now ${unitName(host.unit)}, then weave reset --force.`,
+    undo: undoByHand(
+      msg`On ${hostRef(id)}: systemctl disable --now ${unitName(host.unit)}, then weave reset --force.`,
+    ),
   });
 };
 

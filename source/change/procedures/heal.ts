@@ -1,4 +1,5 @@
-import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
 import { findSides } from '../../cluster/ipam/sides.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostConfig } from '../../host/inventory.ts';
@@ -42,7 +43,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
   const kept = hostAddresses(staying);
   const all = [...kept, ...reset];
   const split = { kept, reset };
-  const names = listNames(reset);
+  const names = listHosts(reset);
   const keptIsSound = [
     keptSideHasAddresses(split),
     mandatory(sameRing(kept, { byTokens: true })),
@@ -52,12 +53,12 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
     joinChecks({ peer, others: kept, absent: reset.filter((id) => id !== peer.address) });
   return {
     title: 'Heal the split',
-    about: [`Reset ${names}. Keep ${listNames(kept)}, where weave keeps running.`],
+    about: [msg`Reset ${names}. Keep ${listHosts(kept)}, where weave keeps running.`],
     hosts: [...staying, ...side],
     resetHosts: reset,
     steps: (saved) => [
       preCheck({
-        why: `The kept side must agree, and ${names} must be able to join it.`,
+        why: msg`The kept side must agree, and ${names} must be able to join it.`,
         preconditions: [
           sidesAsPlanned(split),
           ...keptIsSound,
@@ -67,7 +68,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
           mandatory(hostsReachable(reset)),
           ...canRunAsRoot(...reset).filter((one) => one.onlyInPlan),
           onlyInPlan(dockerRuns(...reset)),
-          combineChecks('under-unit', `The unit runs weave on ${names}`, reset.map(managedBySystemd)),
+          combineChecks('under-unit', msg`The unit runs weave on ${names}`, reset.map(managedBySystemd)),
           peersComeFromFile(reset, { isComplete: false }),
           ...willStart(reset),
           onlyInPlan(reachesRunningPeers(reset, kept)),
@@ -86,14 +87,14 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
       ...staying.map((peer) => completePeerListStep(run, peer, all, 'it only dials fewer peers')),
       checkStep({
         id: 'give-up-side',
-        title: `Confirm the reset of ${names}`,
+        title: msg`Confirm the reset of ${names}`,
         why: 'The next steps stop weave there, delete its data, and start it again.',
         preconditions: keptIsSound,
         confirmWord: changeState.read(saved).confirmWord ?? reset[0] ?? '',
         action: {
           kind: 'human',
-          instruction: `Check that you can do without the containers on ${names}. They lose their weave addresses for good.`,
-          when: `${namesWithVerb(reset, 'is', 'are')} the side to reset`,
+          instruction: msg`Check that you can do without the containers on ${names}. They lose their weave addresses for good.`,
+          when: msg`${hostsWithVerb(reset, 'is', 'are')} the side to reset`,
         },
       }),
       ...side.map((peer) => {
@@ -101,7 +102,12 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
         return stopStep(
           { peer, others: kept },
           {
-            ...perPeerFields('stop', id, (who) => `Stop weave on ${who}`),
+            ...perPeerFields(
+              'stop',
+              id,
+              (who) => msg`Stop weave on ${who}`,
+              (who) => msg`stop ${who}`,
+            ),
             why: 'The whole side stops first, so that none of it can hand the old data back.',
             preconditions: [
               ...keptIsSound,
@@ -119,7 +125,12 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
       }),
       ...side.map((peer, at) =>
         wipeStep(peer, {
-          ...perPeerFields('wipe', peer.address, (who) => `Reset weave on ${who}`),
+          ...perPeerFields(
+            'wipe',
+            peer.address,
+            (who) => msg`Reset weave on ${who}`,
+            (who) => msg`reset ${who}`,
+          ),
           preconditions: [...keptIsSound, sideStopped(reset.slice(at), split)],
           postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
         }),
@@ -128,7 +139,12 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
         joinAfterWipeStep(
           { peer, others: [...kept, ...reset.slice(0, at)] },
           {
-            ...perPeerFields('start', peer.address, (who) => `Start weave on ${who}`),
+            ...perPeerFields(
+              'start',
+              peer.address,
+              (who) => msg`Start weave on ${who}`,
+              (who) => msg`start ${who}`,
+            ),
             why: 'It joins the kept side, and gets the address data from there.',
             preconditions: [...keptIsSound, oldDataGone(reset.slice(at), split), ...canJoin(peer)],
             // The final check tests the traffic and lists the containers of the whole side at once.
@@ -140,7 +156,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
         preconditions: [
           combineChecks(
             'unit-runs',
-            `Weave runs on ${names}`,
+            msg`Weave runs on ${names}`,
             reset.map((id) => unitRuns(id)),
           ),
           ...clusterSettled(all, sameRing(all, { byTokens: true })),

@@ -1,4 +1,5 @@
 import { clean } from '../../base/text/clean.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { portSuffix } from '../../host/address.ts';
 import { type HostConfig, withNewAddress } from '../../host/inventory.ts';
@@ -24,6 +25,7 @@ import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { replaceInPeerListStep, skipIfAbsent } from '../steps/correct-peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck, requireHost, type Step, step } from '../steps/step.ts';
+import { undoByHand } from '../steps/undo.ts';
 import { type MoveParams, moveParams } from './params/move.ts';
 
 /** Returns the steps that make a running weave dial the new address instead of the old one. All are confirmed together. */
@@ -32,7 +34,11 @@ const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
   const on = peer.address;
   const common = {
     on,
-    group: { id: 'redial', title: (hosts: number) => `Update the connections of ${hosts} peers` },
+    group: {
+      id: 'redial',
+      title: (hosts: number) => `Update the connections of ${hosts} peers`,
+      label: () => 'update connections',
+    },
     why: 'Weave dials the new address instead of the old one. No link is closed.',
     optional: 'harmless, the next restart does the same',
     autoSkipReason: skipIfAbsent(on),
@@ -43,21 +49,23 @@ const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
     step({
       ...common,
       id: `connect:${on}`,
-      title: `Connect ${on} to the new address`,
+      title: msg`Connect ${hostRef(on)} to the new address`,
+      label: msg`connect ${hostRef(on)}`,
       action: commandAction((context) => weaveConnect(peer, to + port(context))),
       postconditions: [dialsNewAddress(on, moved)],
-      undo: `weave forget ${to} on ${on}.`,
+      undo: undoByHand(msg`weave forget ${to} on ${hostRef(on)}.`),
     }),
     step({
       ...common,
       id: `forget:${on}`,
-      title: `Disconnect ${on} from the old address`,
+      title: msg`Disconnect ${hostRef(on)} from the old address`,
+      label: msg`disconnect ${hostRef(on)}`,
       action: commandAction((context) => {
         const targets = targetsAt(context, on, from);
         return weaveForget(peer, targets.length > 0 ? targets : [from]);
       }),
       postconditions: [forgotOldAddress(on, moved)],
-      undo: `weave connect ${from} on ${on}.`,
+      undo: undoByHand(msg`weave connect ${from} on ${hostRef(on)}.`),
     }),
   ];
 };
@@ -79,7 +87,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
       const name = lookUpHost(context, id).facts?.hostname;
       return name ? [`The host at the new address is called ${clean(name, 80)}.`] : [];
     },
-    undo: `If the host gets its old address back: weave-console move ${to} ${from}`,
+    undo: msg`If the host gets its old address back: ${consoleCommand('move', to, from)}`,
     hosts,
     ...(id === to && { addressChange: { from, to } }),
     steps: () => [

@@ -1,4 +1,5 @@
 import { memoize } from '../../base/memoize.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { Secret } from '../../base/text/secret.ts';
 import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
 import { compareNumerically } from '../../host/release.ts';
@@ -65,6 +66,7 @@ const buildChecklist = (
     return hasArrived(context) ? (written ? new Secret(written) : undefined) : password.substitute;
   });
   const verb = password ? 'Write the new password' : 'Remove the password';
+  const label = password ? 'write new password' : 'remove password';
   const restart = restartTogether(members, 'It would keep the old password, and be cut off.');
   const result = [passwordInUse(all), linksEncrypted(all, password !== null)];
   const check = preCheck({
@@ -85,9 +87,10 @@ const buildChecklist = (
       editSettingsSteps(run, peer, {
         name: 'password',
         undo: undoByRollback,
-        title: `${verb} on ${peer.address}`,
+        title: msg`${verb} on ${hostRef(peer.address)}`,
+        label: label,
         why: 'Nothing restarts yet. Until the next step, a peer that reboots is cut off.',
-        group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers` },
+        group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers`, label: () => label },
         edit: (context) => (wanted(context) === undefined ? null : assignPassword(wanted(context) ?? null)),
         ...(password && {
           editReads: password.secret ? [] : readsOn([first], 'backups'),
@@ -123,8 +126,8 @@ const buildChecklist = (
         'The password is only in the environment file of each peer. The backups beside it have the old one, if there was one.',
     }),
     undo: password
-      ? 'weave-console password --ask-password, and type the old one from a backup of the environment file. If there was none: weave-console password --off.'
-      : 'weave-console password.',
+      ? msg`${consoleCommand('password', '--ask-password')}, and type the old one from a backup of the environment file. If there was none: ${consoleCommand('password', '--off')}.`
+      : msg`${consoleCommand('password')}.`,
     steps: () => steps,
     rollback: {
       title: 'Roll back the change of the password',

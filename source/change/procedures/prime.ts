@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import {
   atMostOneRing,
@@ -26,7 +27,7 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
   const [id, ids] = [target.address, hostAddresses(members)];
   const ready = [weaveAnswers(id), atMostOneRing(ids)];
   return {
-    title: `Prime ${id}`,
+    title: msg`Prime ${hostRef(id)}`,
     needsNoResume: true,
     steps: () => [
       preCheck({

@@ -1,3 +1,4 @@
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
@@ -23,11 +24,11 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const ids = hostAddresses(plan.others);
   const dead = reclaimDeadPeer(plan);
   return {
-    title: `Remove dead peer ${id}`,
-    afterwards: `${dead.reminder} To put another host in its place, add that one. Next time, one change does both: weave-console replace OLD NEW.`,
+    title: msg`Remove dead peer ${hostRef(id)}`,
+    afterwards: msg`${dead.reminder} To put another host in its place, add that one. Next time, one change does both: ${consoleCommand('replace', 'OLD', 'NEW')}.`,
     steps: (saved) => [
       preCheck({
-        why: `Nobody may see ${id} any more, and all other peers must agree on its addresses.`,
+        why: msg`Nobody may see ${hostRef(id)} any more, and all other peers must agree on its addresses.`,
         preconditions: dead.preconditions,
         saveState: (context) => ({
           ...dead.saveState(context),
@@ -38,7 +39,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ...forgetSteps(plan, saved),
       dead.disableAgain,
       finalCheck({
-        why: `If ${id} ever comes back, reset it first: weave-console reset ${id}.`,
+        why: msg`If ${hostRef(id)} ever comes back, reset it first: ${consoleCommand('reset', hostRef(id))}.`,
         preconditions: [
           ...dead.nameIsGone(plan.others),
           ...dead.hostStaysOut,

@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import { clusterHealthy, clusterSettled } from '../checks/addresses/addresses.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
@@ -21,10 +22,10 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const ids = hostAddresses(plan.others);
   const leave = leaveCluster(plan.target, ids);
   return {
-    title: `Remove ${id}`,
+    title: msg`Remove ${hostRef(id)}`,
     steps: (saved) => [
       preCheck({
-        why: `The other peers must be able to take over the addresses of ${id}.`,
+        why: msg`The other peers must be able to take over the addresses of ${hostRef(id)}.`,
         preconditions: [
           ...leave.handoverChecks,
           ...warnOfAbsentPeers(ids),

@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
 import { mandatory } from '../checks/check.ts';
 import { noPeerSeesDeadHost } from '../checks/membership/dead-host.ts';
@@ -24,12 +25,14 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const join = joinCluster({ run, members: others, newHosts, leaving: isReinstalled ? undefined : id });
   const dead = reclaimDeadPeer(plan, isReinstalled);
   return {
-    title: isReinstalled ? `Replace ${id} with its new installation` : `Replace dead peer ${id} with ${next}`,
+    title: isReinstalled
+      ? msg`Replace ${hostRef(id)} with its new installation`
+      : msg`Replace dead peer ${hostRef(id)} with ${hostRef(next)}`,
     hosts: [...others, ...ifMoved([target]), ...join.hosts],
     afterwards: isReinstalled ? undefined : dead.reminder,
     steps: (saved) => [
       preCheck({
-        why: `Nobody may see the old peer any more, and ${next} must be clean and reachable.`,
+        why: msg`Nobody may see the old peer any more, and ${hostRef(next)} must be clean and reachable.`,
         preconditions: [
           ...dead.preconditions,
           majorityAnswers(ids),

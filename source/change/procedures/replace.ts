@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import { checkOfHost } from '../checks/check.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { canHandOverAddresses, runsForHandover } from '../checks/network/links.ts';
@@ -19,12 +20,14 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const remaining = [...others, ...join.hosts];
   const leave = leaveCluster(target, hostAddresses(remaining));
   return {
-    title: `Replace ${id} with ${next}`,
-    about: [`${next} joins first. ${id} is not touched until ${next} is linked and its traffic is tested.`],
+    title: msg`Replace ${hostRef(id)} with ${hostRef(next)}`,
+    about: [
+      msg`${hostRef(next)} joins first. ${hostRef(id)} is not touched until ${hostRef(next)} is linked and its traffic is tested.`,
+    ],
     hosts: [...others, target, ...join.hosts],
     steps: (saved) => [
       preCheck({
-        why: `The cluster must be healthy, ${next} clean and reachable, and ${id} able to leave.`,
+        why: msg`The cluster must be healthy, ${hostRef(next)} clean and reachable, and ${hostRef(id)} able to leave.`,
         preconditions: [
           runsForHandover(id),
           // The only peer of a cluster hands its addresses over to the new one.

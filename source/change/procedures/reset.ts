@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
@@ -49,15 +50,8 @@ import { commandAction } from '../steps/action.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
 import { joinChecks, stopStep } from '../steps/restart.ts';
-import {
-  finalCheck,
-  hostAddresses,
-  nothingToUndo,
-  perPeerFields,
-  preCheck,
-  type Step,
-  step,
-} from '../steps/step.ts';
+import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
+import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 
 /**
@@ -81,10 +75,10 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   });
   const sameOwners = sameRing(all, { byTokens: true });
   return {
-    title: `Reset stale peer ${id}`,
+    title: msg`Reset stale peer ${hostRef(id)}`,
     steps: (saved) => [
       preCheck({
-        why: `The other peers must agree, and ${id} must differ from them.`,
+        why: msg`The other peers must agree, and ${hostRef(id)} must differ from them.`,
         preconditions: [
           ...othersAreSound,
           othersAreMajority(stale),
@@ -137,8 +131,9 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       member
         ? joinAfterWipeStep(restart, {
             preconditions: [...othersAreSound, weaveFullyRemoved(id), ...joinChecks(restart)],
-            title: `Start weave on ${id} to rejoin the cluster`,
-            why: `${id} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
+            title: msg`Start weave on ${hostRef(id)} to rejoin the cluster`,
+            label: msg`start ${hostRef(id)}`,
+            why: msg`${hostRef(id)} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
           })
         : retireEnvironmentFileStep(plan),
       ...rest.map((peer) => removeTombstonesStep(peer, id)),
@@ -168,9 +163,14 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
 const removeTombstonesStep = (peer: HostConfig, id: HostAddress): Step => {
   const on = peer.address;
   return step({
-    ...perPeerFields('unmark', on, (who) => `Unmark ${id} as removed on ${who}`),
+    ...perPeerFields(
+      'unmark',
+      on,
+      (who) => msg`Unmark ${hostRef(id)} as removed on ${who}`,
+      () => msg`unmark ${hostRef(id)}`,
+    ),
     why: 'Its stale data is gone, so nobody needs a warning any more.',
-    optional: `a peer with the mark keeps warning of ${id}`,
+    optional: msg`a peer with the mark keeps warning of ${hostRef(id)}`,
     preconditions: [...canRunAsRoot(on), lockHeldOn(on)],
     action: commandAction(
       (context) => {

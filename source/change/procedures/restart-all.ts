@@ -1,6 +1,7 @@
 import { defineProcedure } from '../procedure.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
-import { finalCheck, nothingToUndo, preCheck } from '../steps/step.ts';
+import { finalCheck, preCheck } from '../steps/step.ts';
+import { nothingToUndo } from '../steps/undo.ts';
 import { maintenanceChoice, restartParams } from './params/restart.ts';
 
 /** Restarts every peer, one after the other. */
@@ -18,7 +19,7 @@ export const restartAllPeers = defineProcedure({
     return {
       title: 'Restart all peers',
       choice: maintenanceChoice(params.pauseForReboot),
-      undo: nothingToUndo(),
+      undo: nothingToUndo().text,
       steps: (saved) => [
         preCheck({
           why: 'All peers must be up and agree. Until then, no peer is stopped.',

@@ -6,7 +6,8 @@ import { passwordInUse } from '../checks/config/password.ts';
 import { checkRule } from '../checks/reports.ts';
 import { defineProcedure } from '../procedure.ts';
 import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
-import { finalCheck, hostAddresses, nothingToUndo, preCheck } from '../steps/step.ts';
+import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { nothingToUndo } from '../steps/undo.ts';
 
 /** Restarts all peers at the same time, for files with which a peer could not rejoin the others alone. */
 export const restartAllTogether = defineProcedure({
@@ -40,7 +41,7 @@ export const restartAllTogether = defineProcedure({
     return {
       title: 'Restart all peers together',
       about: [OUTAGE],
-      undo: nothingToUndo(),
+      undo: nothingToUndo().text,
       steps: () => steps,
     };
   },

@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
@@ -29,7 +30,8 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { comeBackChecks, restartSteps } from '../steps/restart.ts';
 import { restartWarnings } from '../steps/rolling-restart.ts';
-import { finalCheck, hostAddresses, nothingToUndo, preCheck } from '../steps/step.ts';
+import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { nothingToUndo } from '../steps/undo.ts';
 import { maintenanceChoice, restartParams } from './params/restart.ts';
 
 /** Builds the steps of `restart`: stop weave on the peer, wait for work on its host if that was chosen, and start weave again. */
@@ -48,7 +50,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
   const agree = sameRing(all, { orNone: true });
   const steps = (saved: SavedState) => [
     preCheck({
-      why: `The other peers must do without ${id}, and it must be able to come back.`,
+      why: msg`The other peers must do without ${hostRef(id)}, and it must be able to come back.`,
       preconditions: [
         ...comeBackChecks(restart),
         ...willStart([id]),
@@ -93,10 +95,10 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
     }),
   ];
   return {
-    title: `Restart ${id}`,
-    titleWithout: { step: 'stop', title: `Start ${id}` },
+    title: msg`Restart ${hostRef(id)}`,
+    titleWithout: { step: 'stop', title: msg`Start ${hostRef(id)}` },
     choice: maintenanceChoice(pauseForReboot),
-    undo: nothingToUndo(),
+    undo: nothingToUndo().text,
     steps,
   };
 };

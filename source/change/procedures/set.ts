@@ -1,5 +1,6 @@
 import { mostCommon } from '../../base/majority.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listNames, lowerFirst } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { compareNumerically } from '../../host/release.ts';
@@ -61,7 +62,8 @@ const buildChecklist = ({
       ...more,
       ...(rollout !== 'reboot' && { undo: undoByRollback }),
       name: 'set',
-      title: `${what} on ${peer.address}`,
+      title: msg`${what} on ${hostRef(peer.address)}`,
+      label: lowerFirst(what),
       edit: () => assignVariables(values),
       typed: values,
     });
@@ -70,7 +72,11 @@ const buildChecklist = ({
   const rolling = rollingRestart(members, { pauseForReboot: mustReboot, mustReboot });
   const turn = (peer: HostConfig, steps: readonly Step[]): readonly Step[] => {
     const [id, [stop]] = [peer.address, steps];
-    const group = stop?.group && { ...stop.group, title: () => `${what} on ${id} and restart it` };
+    const group = stop?.group && {
+      ...stop.group,
+      title: () => msg`${what} on ${hostRef(id)} and restart it`,
+      label: () => lowerFirst(what),
+    };
     // The file waits for the same checks as the stop, so that it isn't left ahead of the running weave.
     const files = write(peer, {
       why: 'Its containers lose the weave network until it is back.',
@@ -92,9 +98,15 @@ const buildChecklist = ({
     ];
   };
   const together = restartTogether(members, 'It would keep the old value, and be cut off.');
-  const apply = { id: 'apply', title: () => `Set the MTU and restart ${all.length} peers together` };
+  const apply = {
+    id: 'apply',
+    title: () => `Set the MTU and restart ${all.length} peers together`,
+    label: () => 'set MTU',
+  };
   const writeAll = members.flatMap((peer) =>
-    write(peer, { group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers` } }),
+    write(peer, {
+      group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers`, label: () => lowerFirst(what) },
+    }),
   );
   const restartAll = together.step({
     group: mtu ? apply : undefined,
@@ -143,7 +155,7 @@ const buildChecklist = ({
           ]
         : []),
     ],
-    undo: `Set the old ${names.length > 1 ? 'values' : 'value'} again, which the log has. If there was none: weave-console set --unset ${names.join(' ')}`,
+    undo: msg`Set the old ${names.length > 1 ? 'values' : 'value'} again, which the log has. If there was none: ${consoleCommand('set', '--unset', names.join(' '))}`,
     steps: (saved) => [
       check,
       ...(isRolling ? rolling.steps(saved, turn) : togetherSteps(saved)),

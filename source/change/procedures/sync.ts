@@ -1,3 +1,4 @@
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { syncSources } from '../../cluster/describe/sync-sources.ts';
 import { withLayoutOf } from '../../cluster/host-layout.ts';
 import { consistencyRules } from '../../cluster/rules/consistency-rules.ts';
@@ -33,13 +34,17 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const from = plan.target.address;
   const ids = hostAddresses(members);
   const others = plan.others.map((host) => withLayoutOf(host, plan.target));
-  const files = { id: 'files', title: (hosts: number) => `Copy the config file to ${hosts} hosts` };
+  const files = {
+    id: 'files',
+    title: (hosts: number) => `Copy the config file to ${hosts} hosts`,
+    label: () => 'copy config file',
+  };
   return {
-    title: `Sync config from ${from}`,
+    title: msg`Sync config from ${hostRef(from)}`,
     hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
     steps: (saved) => [
       preCheck({
-        why: `All hosts get the files of ${from}.`,
+        why: msg`All hosts get the files of ${hostRef(from)}.`,
         preconditions: [
           hostsReachable([from]),
           ...hostAddresses(others).map(warnIfUnreachable),
@@ -65,7 +70,8 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       }),
       copyEnvironmentFileStep(run, plan.target, {
         from,
-        title: `Remove the byte order mark on ${from}`,
+        title: msg`Remove the byte order mark on ${hostRef(from)}`,
+        label: 'remove mark',
         why: 'It hides the first variable from systemd. Nothing restarts.',
         optional: skipNote(plan.target, saved),
       }),
@@ -73,7 +79,8 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         copyEnvironmentFileStep(run, host, {
           from,
           preconditions: [sourceListsAllPeers(from, ids)],
-          title: `Copy the config file to ${host.address}`,
+          title: msg`Copy the config file to ${hostRef(host.address)}`,
+          label: 'copy config file',
           list: (context) => peerListForTarget(context, from, host.address),
           group: files,
           optional: skipNote(host, saved),
@@ -86,9 +93,14 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         copyUnitSteps(run, host, {
           from,
           part: 'all',
-          title: `Copy the unit file to ${host.address}`,
+          title: msg`Copy the unit file to ${hostRef(host.address)}`,
+          label: 'copy unit file',
           why: 'Nothing restarts.',
-          group: { id: 'units', title: (hosts) => `Copy the unit file to ${hosts} hosts` },
+          group: {
+            id: 'units',
+            title: (hosts) => `Copy the unit file to ${hosts} hosts`,
+            label: () => 'copy unit file',
+          },
           optional: skipNote(host, saved),
         }),
       ),
@@ -108,16 +120,21 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
 };
 
 /** Returns the `optional` text of a host's steps, which says what skipping them means. */
-const skipNote = ({ address: id }: HostConfig, saved: SavedState): string =>
+const skipNote = ({ address: id }: HostConfig, saved: SavedState): Message =>
   changeState.read(saved).absentPeers?.includes(id)
-    ? `${id} is away; sync it before weave starts there`
-    : `${id} stays as it is`;
+    ? msg`${hostRef(id)} is away; sync it before weave starts there`
+    : msg`${hostRef(id)} stays as it is`;
 
 /** Returns the step that enables weave at boot on a host, without starting it. */
 const enableUnitStep = (host: HostConfig, saved: SavedState): Step => {
   const id = host.address;
   return step({
-    ...perPeerFields('enable', id, (who) => `Enable weave at boot on ${who}`),
+    ...perPeerFields(
+      'enable',
+      id,
+      (who) => msg`Enable weave at boot on ${who}`,
+      () => 'enable weave',
+    ),
     why: 'Otherwise weave stays down after a reboot. Nothing starts now.',
     optional: skipNote(host, saved),
     preconditions: [...canRunAsRoot(id), unitCanBeEnabled(id), unitReadsPeerList(id)],

@@ -1,3 +1,5 @@
+import { lowerFirst } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import {
@@ -50,7 +52,8 @@ import {
   stopStep,
   strictHealthChecks,
 } from '../steps/restart.ts';
-import { finalCheck, hostAddresses, nothingToUndo, preCheck, type Step, step } from '../steps/step.ts';
+import { finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
+import { nothingToUndo, undoByHand } from '../steps/undo.ts';
 import { distributeReleaseSteps } from '../steps/upgrade-supply.ts';
 import type { UpgradeTarget } from './params/upgrade.ts';
 import { rollbackParams, upgradeParams } from './params/upgrade.ts';
@@ -116,7 +119,8 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
   });
   const swap = step({
     id: `swap:${id}`,
-    title: `Replace the script on ${id}`,
+    title: msg`Replace the script on ${hostRef(id)}`,
+    label: 'replace script',
     why: 'The other script stays beside it.',
     on: id,
     preconditions: [weaveStillStopped(peer), targetScriptPresent([id], target), lockHeldOn(id)],
@@ -128,17 +132,18 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
       targetScriptInstalled(id, target),
       unlessOnTarget(id, target, weaveContainerRemoved(id)),
     ],
-    undo: '',
+    undo: undoByHand(''),
   });
   const start = startAsSamePeerStep(turn);
+  const what = msg`${isBack ? 'Roll back' : 'Upgrade'} ${hostRef(id)}`;
   return [
     { ...stop, postconditions: stop.postconditions.map((one) => unlessOnTarget(id, target, one)) },
     swap,
     { ...start, postconditions: [...start.postconditions, ...onTargetChecks(id, target)] },
   ].map((one) => ({
     ...one,
-    group: restartGroup(turn, `${isBack ? 'Roll back' : 'Upgrade'} ${id} to ${target.version}`),
-    undo: `weave-console upgrade${isBack ? '' : ' --back'}.`,
+    group: restartGroup(turn, lowerFirst(what), msg`${what} to ${target.version}`),
+    undo: undoByHand(msg`${consoleCommand('upgrade', ...(isBack ? [] : ['--back']))}.`),
     abandon: { ...one.abandon, rollsBack: !isBack },
   }));
 };
@@ -147,7 +152,8 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
 const trialStep = (id: HostAddress, { version }: TargetRelease): Step =>
   step({
     id: 'trial',
-    title: `Judge the trial on ${id}`,
+    title: msg`Judge the trial on ${hostRef(id)}`,
+    label: 'it works',
     why: 'Take as long as you need. A pause frees the lock, and U continues the upgrade.',
     on: id,
     abandon: { safe: 'always', rollsBack: true },
@@ -155,7 +161,7 @@ const trialStep = (id: HostAddress, { version }: TargetRelease): Step =>
       upgradeState.read(saved).wasTried ? `several peers run ${version} already` : null,
     action: {
       kind: 'human',
-      instruction: `Check that your applications on ${id} work with weave ${version}.`,
+      instruction: msg`Check that your applications on ${hostRef(id)} work with weave ${version}.`,
       when: 'it works: go on to the other peers',
     },
     undo: nothingToUndo(),
@@ -246,7 +252,7 @@ const checklistBuilder =
     ];
     const origin = upgrade.source === 'download' ? downloadUrl(target.version) : upgrade.from;
     return {
-      title: `${place === 'old' ? 'Roll back' : 'Upgrade'} ${upgrade.only ?? 'all peers'} to weave ${target.version}`,
+      title: msg`${place === 'old' ? 'Roll back' : 'Upgrade'} ${upgrade.only ? hostRef(upgrade.only) : 'all peers'} to weave ${target.version}`,
       about: [
         ...(place === 'old' ? [] : [`From: ${origin}`, `sha256: ${target.digest}`]),
         describeReleaseDefaults(target),

@@ -1,3 +1,4 @@
+import type { Message } from '../../base/text/message.ts';
 import type { FileDiff } from '../../host/files/file-diff.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
@@ -29,14 +30,14 @@ export type CommandAction = {
     readonly hosts: readonly HostAddress[];
     readonly commands: (context: CheckContext) => readonly HostCommand[] | null;
     /** Returns the heading of the question if a retry goes only to these of the hosts. */
-    readonly retryTitle?: (hosts: readonly HostAddress[]) => string;
+    readonly retryTitle?: (hosts: readonly HostAddress[]) => Message;
   };
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
   /** The later `step` that does the work in another way if the command ends with `code`, and what the host then `couldNot`. */
   readonly fallback?: { readonly code: number; readonly step: string; readonly couldNot: string };
   /** Returns a failure message if the output shows that the command did nothing despite exit code 0, or null. */
-  readonly didNothing?: (stdout: string) => string | null;
+  readonly didNothing?: (stdout: string) => Message | null;
   /** Further preconditions that apply if the command may have been sent before. */
   readonly retryChecks?: readonly Check[];
   /** Returns what to add to the saved state just before the command is sent: what the postconditions compare with. */
@@ -60,7 +61,7 @@ type CheckAction = {
 };
 
 /** Manual work. `when` is the statement that the operator confirms, such as `the reboot has begun`. */
-type ManualAction = { readonly kind: 'human'; readonly instruction: string; readonly when: string };
+type ManualAction = { readonly kind: 'human'; readonly instruction: Message; readonly when: Message };
 
 /** What a step does once it is confirmed. */
 export type Action = CommandAction | CheckAction | ManualAction;
@@ -75,7 +76,7 @@ export const commandAction = (
 type PartialRetry = {
   /** Whether the command has had its effect on this host, so that a retry leaves the host out. */
   readonly isDone: (host: HostAddress, context: CheckContext) => boolean;
-  readonly title: (hosts: readonly HostAddress[]) => string;
+  readonly title: (hosts: readonly HostAddress[]) => Message;
 };
 
 /**

@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { listEntryFor } from '../../cluster/members/list-entries.ts';
 import { hostPart, portSuffix } from '../../host/address.ts';
 import { withPeerList } from '../../host/files/environment-edit.ts';
@@ -17,8 +18,8 @@ type Correction = (context: CheckContext, list: readonly string[]) => readonly s
 /** Returns the `autoSkipReason` of a step on a peer whose absence a person may have accepted. */
 export const skipIfAbsent =
   (on: HostAddress) =>
-  (saved: SavedState): string | null =>
-    changeState.read(saved).absentPeers?.includes(on) ? `${on} is away` : null;
+  (saved: SavedState): Message | null =>
+    changeState.read(saved).absentPeers?.includes(on) ? msg`${hostRef(on)} is away` : null;
 
 /** Returns the step that corrects PEERS on one peer. It has nothing to do if the list is correct. */
 const correctPeerListStep = (
@@ -37,15 +38,25 @@ const correctPeerListStep = (
       return wanted.join() === file.peers?.join() ? text : withPeerList(text, wanted, file.variable);
     },
   });
-  const isCorrect = hostCheck(on, `listed:${on}`, `PEERS on ${on} is as it should be`, (_, context) => {
-    const list = hostPeerList(context, on) ?? [];
-    const wanted = correct(context, list);
-    return wanted.join() === list.join()
-      ? null
-      : `PEERS on ${on} is ${listNames(list) || 'not set'}. It should be ${listNames(wanted)}.`;
-  });
+  const isCorrect = hostCheck(
+    on,
+    `listed:${on}`,
+    msg`PEERS on ${hostRef(on)} is as it should be`,
+    (_, context) => {
+      const list = hostPeerList(context, on) ?? [];
+      const wanted = correct(context, list);
+      return wanted.join() === list.join()
+        ? null
+        : msg`PEERS on ${hostRef(on)} is ${listHosts(list) || 'not set'}. It should be ${listHosts(wanted)}.`;
+    },
+  );
   return step({
-    ...perPeerFields('list', on, (who) => `Correct PEERS on ${who}`),
+    ...perPeerFields(
+      'list',
+      on,
+      (who) => msg`Correct PEERS on ${who}`,
+      () => 'correct PEERS',
+    ),
     why: 'Nothing restarts. Weave reads the file at its next start.',
     preconditions: [...canRunAsRoot(on), peerListEditable(on)],
     action,
@@ -88,6 +99,6 @@ export const replaceInPeerListStep = (run: string, peer: HostConfig, { from, to 
     {
       optional: (context) =>
         lookUpHost(context, peer.address).problem &&
-        `${peer.address} is away. Move the host again when it is back.`,
+        msg`${hostRef(peer.address)} is away. Move the host again when it is back.`,
     },
   );

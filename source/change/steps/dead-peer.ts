@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
 import type { CheckContext } from '../checks/check.ts';
@@ -61,8 +62,9 @@ export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isRe
     /** The last step before the final check. It has work only if the host came back meanwhile. */
     disableAgain: disableUnitStep(target, {
       id: 'disable-again',
-      title: `Disable weave at boot on ${id}: it is back`,
-      why: `${id} came back during this change, and still has its old data.`,
+      title: msg`Disable weave at boot on ${hostRef(id)}: it is back`,
+      label: 'disable weave',
+      why: msg`${hostRef(id)} came back during this change, and still has its old data.`,
       optional: onlyIfGone,
       preconditions: [lockHeldOn(id)],
       orAway: true,
@@ -75,6 +77,6 @@ export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isRe
     /** The checks that weave neither runs on its host, nor starts there at boot. */
     hostStaysOut: [deadHostNotBack(id), unitDisabled(id, { orAway: true })],
     /** What a person must remember afterwards. */
-    reminder: `Reset ${id} before weave ever starts there again: it still has its old data.`,
+    reminder: msg`Reset ${hostRef(id)} before weave ever starts there again: it still has its old data.`,
   };
 };

@@ -1,3 +1,4 @@
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { findFile } from '../../cluster/host-layout.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { type Assignments, restoreBackup, type SettingsEdit } from '../../host/startup/settings-edit.ts';
@@ -14,7 +15,7 @@ import { hostAddresses, type Step, step } from './step.ts';
 type EditOptions = Partial<Step> & {
   /** The first part of the steps' ids. */
   readonly name: string;
-  readonly title: string;
+  readonly title: Message;
   /** Returns the edit, or null if too little is known to make it. */
   readonly edit: (context: CheckContext) => SettingsEdit | null;
   /** Returns whether a file with this text gets mode 600. */
@@ -45,14 +46,23 @@ export const editSettingsSteps = (
       typed,
       isPrivate: (_, context) => mustBePrivate(context),
     });
-    const isEditable = hostCheck(id, `file:${id}`, `The file on ${id} can be edited`, (_, context) => {
-      const file = fileOf(context);
-      return file ? whyNotEditable(id, { ...file, obstacle: null }) : null;
-    });
-    const hasMode = hostCheck(id, 'private', `Only its owner can read the file on ${id}`, (_, context) =>
-      !mustBePrivate(context) || fileOf(context)?.mode === '600'
-        ? null
-        : `${path} on ${id} doesn't have mode 600.`,
+    const isEditable = hostCheck(
+      id,
+      `file:${id}`,
+      msg`The file on ${hostRef(id)} can be edited`,
+      (_, context) => {
+        const file = fileOf(context);
+        return file ? whyNotEditable(id, { ...file, obstacle: null }) : null;
+      },
+    );
+    const hasMode = hostCheck(
+      id,
+      'private',
+      msg`Only its owner can read the file on ${hostRef(id)}`,
+      (_, context) =>
+        !mustBePrivate(context) || fileOf(context)?.mode === '600'
+          ? null
+          : msg`${path} on ${hostRef(id)} doesn't have mode 600.`,
     );
     return step({
       id: `${name}${index === 0 ? '' : `-${index + 1}`}:${id}`,
@@ -76,7 +86,8 @@ export const restoreSettingsSteps = (
     .flatMap((peer) =>
       editSettingsSteps(run, peer, {
         name: 'restore',
-        title: `Restore the old file on ${peer.address}`,
+        title: msg`Restore the old file on ${hostRef(peer.address)}`,
+        label: 'restore old file',
         edit: () => restoreBackup(run),
         editReads: readsOn([peer.address], 'backups'),
         optional: (context) => awayReason(context, peer.address, run),
@@ -90,7 +101,7 @@ export const restoreSettingsSteps = (
     // One question covers all hosts, so the first step reads them all.
     .map((one, at) => (at > 0 ? one : { ...one, reads: readsOn(hostAddresses(members)) }));
 
-const awayReason = (context: CheckContext, id: HostAddress, run: string): string | null =>
+const awayReason = (context: CheckContext, id: HostAddress, run: string): Message | null =>
   lookUpHost(context, id).problem === null
     ? null
-    : `${id} is away; before weave starts there, copy back its files that end in .weave-console-${run}`;
+    : msg`${hostRef(id)} is away; before weave starts there, copy back its files that end in .weave-console-${run}`;

@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
+import { hostRef, msg, pathRef } from '../../base/text/message.ts';
 import { Secret } from '../../base/text/secret.ts';
 import { findFile } from '../../cluster/host-layout.ts';
 import { withPeerList } from '../../host/files/environment-edit.ts';
@@ -28,7 +29,7 @@ import { fileRetired } from '../checks/membership/peer-lists.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { type CommandAction, commandAction } from './action.ts';
 import { type Step, step } from './step.ts';
-import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';
+import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands, undoByHand } from './undo.ts';
 
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
 const BYTE_ORDER_MARK_PART: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
@@ -61,9 +62,10 @@ type FileEditOptions = {
  */
 export const environmentFileEdit = (
   run: string,
-  { address: id, environmentFile }: HostConfig,
+  peer: HostConfig,
   { path, text: buildText, like, isPrivate, typed, isCopy }: FileEditOptions,
 ) => {
+  const { address: id, environmentFile } = peer;
   const currentFile = (context: CheckContext) => {
     const { facts } = lookUpHost(context, id);
     return path === undefined ? facts?.file : findFile(facts, path);
@@ -103,13 +105,14 @@ export const environmentFileEdit = (
     const [newFile, own] = [written(context), currentFile(context)];
     return newFile && own ? withEnvironmentFile(facts, own.name, newFile.text.reveal()) : null;
   };
-  const undo = (context: CheckContext): string => {
+  const undo = (context: CheckContext): Undo => {
     const own = currentFile(context);
     const name = own?.path ?? path;
-    if (name === undefined) return `On ${id}, copy back the file whose name ends in .weave-console-${run}.`;
+    if (name === undefined)
+      return undoByHand(msg`On ${hostRef(id)}, copy back the file whose name ends in .weave-console-${run}.`);
     return undoByCommands(
       id,
-      ...(own?.state === 'missing' ? [deleteFileCommand(name)] : restoreFileCommands(name, run)),
+      ...(own?.state === 'missing' ? [deleteFileCommand(peer, name)] : restoreFileCommands(peer, name, run)),
     );
   };
   const diff = (context: CheckContext) => written(context)?.diff ?? null;
@@ -168,7 +171,8 @@ export const copyEnvironmentFileStep = (
   const sources = from === null || from === '' || from === id ? [] : [from];
   return step({
     id: `file:${id}`,
-    title: `Write PEERS on ${id}`,
+    title: msg`Write PEERS on ${hostRef(id)}`,
+    label: 'write PEERS',
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on: id,
     preconditions: [
@@ -198,7 +202,8 @@ export const copyExtraEnvironmentFileSteps = (
       ...given,
       path,
       id: `file-${index + 2}:${host.address}`,
-      title: `Write ${path} on ${host.address}`,
+      title: msg`Write ${pathRef(host.address, path)} on ${hostRef(host.address)}`,
+      label: 'write file',
     }),
   );
 
@@ -212,7 +217,8 @@ export const retireEnvironmentFileStep = ({
     findFile(lookUpHost(context, id).facts, target.environmentFile);
   return step({
     id: 'retire-file',
-    title: `Rename the config file on ${id}`,
+    title: msg`Rename the config file on ${hostRef(id)}`,
+    label: 'rename config file',
     why: 'With the old PEERS, a start by hand would bring the host back.',
     on: id,
     optional: 'only if the host will be deleted or reinstalled',
@@ -232,6 +238,9 @@ export const retireEnvironmentFileStep = ({
     },
     postconditions: [fileRetired(id, target.environmentFile)],
     undo: (context) =>
-      undoByCommands(id, ...restoreFileCommands(currentFile(context)?.path ?? target.environmentFile, run)),
+      undoByCommands(
+        id,
+        ...restoreFileCommands(target, currentFile(context)?.path ?? target.environmentFile, run),
+      ),
   });
 };

@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
 import { pathOnHost, withLayoutOf } from '../../cluster/host-layout.ts';
 import {
   chooseNewEntry,
@@ -135,7 +136,7 @@ export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
       (entry) =>
         entry !== savedEntry(saved, host.address) || ids.length === 1 || !peerListOmitsSelf(context, source),
     );
-  const configure = { id: 'configure', title: () => `Configure ${listNames(newIds)}` };
+  const configure = { id: 'configure', title: () => msg`Configure ${listHosts(newIds)}` };
   return {
     /** The new hosts, with the paths that they will have. */
     hosts,

@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
 import { addressesHandedOver, sameRing } from '../checks/addresses/addresses.ts';
@@ -13,7 +14,8 @@ import { dockerCompatible } from '../checks/service/start.ts';
 import { changeState, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
 import { captureConnectTargets } from './peer-lists.ts';
-import { cannotUndo, type Step, step, waitUpTo } from './step.ts';
+import { type Step, step, waitUpTo } from './step.ts';
+import { cannotUndo } from './undo.ts';
 import { disableUnitStep } from './unit.ts';
 
 /** Returns the parts of a change in which a running peer hands its addresses over to the peers `ids`, and leaves. */
@@ -50,7 +52,8 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
       }),
       step({
         id: 'reset',
-        title: `Reset weave on ${id}`,
+        title: msg`Reset weave on ${hostRef(id)}`,
+        label: msg`reset ${hostRef(id)}`,
         why: 'Its addresses go to another peer, its containers lose the weave network.',
         on: id,
         preconditions: [

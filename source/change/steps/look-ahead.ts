@@ -1,4 +1,5 @@
 import { memoize } from '../../base/memoize.ts';
+import { hostRef, messageKey, msg } from '../../base/text/message.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
@@ -95,7 +96,7 @@ const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): F
       const { facts } = lookUpHost(context, on ?? '');
       if (on === null || !predict || !facts) continue;
       const next = predict(facts, context);
-      const because = `The step "${title}" can't be prepared from what ${on} says.`;
+      const because = msg`The step "${title}" can't be prepared from what ${hostRef(on)} says.`;
       if (next) changed.set(on, next);
       else passes(step, [{ check: 'command', title, mandatory: true, level: 'unknown', because }]);
     }
@@ -139,12 +140,11 @@ export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): 
       if (found.length === 0) return null;
       const reported = runChecks(checks, now).filter(({ level }) => level === 'block' || level === 'unknown');
       if (reported.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
-      return mergeIssues(
-        found.filter(
-          (one) =>
-            !reported.some(({ check: id, because }) => id === one.check || because.includes(one.because)),
-        ),
-      );
+      const sayings = ({ because, merged = [because] }: CheckRecord) =>
+        merged.map((text) => messageKey(text));
+      const isSaid = (one: CheckRecord) => (other: CheckRecord) =>
+        other.check === one.check || sayings(one).every((key) => sayings(other).includes(key));
+      return mergeIssues(found.filter((one) => !reported.some(isSaid(one))));
     }),
   );
 

@@ -1,4 +1,5 @@
-import { listNames, plural } from '../../base/text/formatting.ts';
+import { listHosts, plural } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import { bridgeMtu } from '../../cluster/traffic/path-faults.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { DEFAULT_MTUS, EXIT_MTU_UNCHANGED, type Mtu, setBridgeMtu } from '../../remote/bridge.ts';
@@ -41,10 +42,12 @@ export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check =>
       (context) => {
         const others = withOtherMtu(context, ids, mtu);
         return mergeIssues([
-          others.length === 0 ? null : `The bridge on ${listNames(others)} has another MTU.`,
+          others.length === 0 ? null : msg`The bridge on ${listHosts(others)} has another MTU.`,
           ...ids.map((id) =>
             checkHostFacts(context, id, ({ path }) =>
-              path?.bridge.known ? null : inconclusive(`The MTU of the bridge on ${id} is not known.`),
+              path?.bridge.known
+                ? null
+                : inconclusive(msg`The MTU of the bridge on ${hostRef(id)} is not known.`),
             ),
           ),
         ]);
@@ -61,6 +64,7 @@ export const setMtuStep = (
   const ids = hostAddresses(hosts);
   return step({
     title: `Set the MTU on ${plural(ids.length, 'host')}`,
+    label: 'set MTU',
     why: 'A restart alone would not apply it. Containers keep running, with their addresses.',
     on: null,
     action: parallelAction(hosts, (host) => setBridgeMtu(host, mtu), { unchanged: [EXIT_MTU_UNCHANGED] }),
@@ -91,10 +95,14 @@ export const withMtuRepair = (
   };
   const missed = members.filter(({ address }) => state.read(saved).missed?.includes(address));
   if (missed.length === 0) return [noting];
-  const names = listNames(hostAddresses(missed));
+  const names = listHosts(hostAddresses(missed));
   const shared = {
-    why: `The bridge on ${names} got another MTU while this change was under way.`,
-    group: { id: 'mtu-again', title: () => `Set the MTU again on ${names} and restart weave there` },
+    why: msg`The bridge on ${names} got another MTU while this change was under way.`,
+    group: {
+      id: 'mtu-again',
+      title: () => msg`Set the MTU again on ${names} and restart weave there`,
+      label: () => 'set MTU again',
+    },
     undo: restart.undo,
   };
   return [

@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import { bootTargets } from '../../cluster/host-layout.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
@@ -17,6 +18,7 @@ import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from './files.
 import { primeStep } from './prime.ts';
 import { startWeaveFields } from './restart.ts';
 import { type Step, step } from './step.ts';
+import { undoByHand } from './undo.ts';
 import { copyUnitSteps, installUnitStep } from './unit.ts';
 
 /** A host that joins a running cluster. */
@@ -69,7 +71,8 @@ export const startNewHostSteps = (
   const all = [...ids, id];
   const group = {
     id: stepId(newHost, 'start'),
-    title: () => `Start weave on ${id}`,
+    title: () => msg`Start weave on ${hostRef(id)}`,
+    label: () => msg`start ${hostRef(id)}`,
     isTurn: isOneOfSeveral || undefined,
   };
   const start = startWeaveFields(host);
@@ -109,7 +112,7 @@ export const startNewHostSteps = (
         peerNamesUnique(all),
       ],
       wait: { ...start.wait, stableFor: 5_000 },
-      undo: `On ${id}: systemctl disable ${unitName(host.unit)}, then weave reset.`,
+      undo: undoByHand(msg`On ${hostRef(id)}: systemctl disable ${unitName(host.unit)}, then weave reset.`),
       ...more,
     }),
     primeStep(host, all, {

@@ -1,4 +1,5 @@
-import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
 import { applyListChange, type ListChange, withListChange } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
@@ -31,11 +32,11 @@ type MemberChange = { readonly add?: readonly HostAddress[]; readonly remove?: H
 export const savedEntry = (saved: SavedState, id: HostAddress): string =>
   changeState.read(saved, id).newEntry ?? changeState.read(saved).newEntry ?? id;
 
-const describeListUpdate = ({ add = [], remove }: MemberChange): string => {
-  if (remove === undefined) return `Add ${listNames(add)} to PEERS`;
+const describeListUpdate = ({ add = [], remove }: MemberChange): Message => {
+  if (remove === undefined) return msg`Add ${listHosts(add)} to PEERS`;
   return add.length === 0
-    ? `Remove ${remove} from PEERS`
-    : `Replace ${remove} with ${listNames(add)} in PEERS`;
+    ? msg`Remove ${hostRef(remove)} from PEERS`
+    : msg`Replace ${hostRef(remove)} with ${listHosts(add)} in PEERS`;
 };
 
 /** Returns the step that updates PEERS on one peer, in one write. It also deletes the tombstones of the added hosts there. */
@@ -69,20 +70,21 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
     const list = hostPeerList(context, on) ?? [];
     return peerList ?? applyListChange(list, listChange(context, list));
   };
-  const awayReason = `${on} is away. Correct PEERS there before weave starts again.`;
+  const awayReason = msg`${hostRef(on)} is away. Correct PEERS there before weave starts again.`;
   // An operator who overrode the pre-check, although the list is not in a file, must be able to skip this step.
   const manualEditReason = (context: CheckContext) => {
     const { facts } = lookUpHost(context, on);
     return facts && analyzeStartup(facts).list.kind !== 'file'
-      ? `Correct the list of peers on ${on} by hand.`
+      ? msg`Correct the list of peers on ${hostRef(on)} by hand.`
       : null;
   };
   return step({
     id: `list:${on}`,
-    title: `${describeListUpdate({ add, remove })} on ${on}`,
+    title: msg`${describeListUpdate({ add, remove })} on ${hostRef(on)}`,
+    label: 'update PEERS',
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on,
-    group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
+    group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers`, label: () => 'update PEERS' },
     // A host that dies now must not block the change, and keep the lock, for ever.
     optional: away.includes(on)
       ? awayReason
@@ -167,8 +169,13 @@ export const captureConnectTargets = (
 /** Returns the step that runs `weave connect` with these addresses on a peer. */
 export const connectStep = (peer: HostConfig, ...addresses: readonly string[]): Step =>
   step({
-    ...perPeerFields('connect', peer.address, (who) => `Connect ${who} to ${listNames(addresses)}`),
-    why: `${namesWithVerb(addresses, 'is', 'are')} linked already. With this, a broken link comes back faster.`,
+    ...perPeerFields(
+      'connect',
+      peer.address,
+      (who) => msg`Connect ${who} to ${listHosts(addresses)}`,
+      (who) => msg`connect ${who}`,
+    ),
+    why: msg`${hostsWithVerb(addresses, 'is', 'are')} linked already. With this, a broken link comes back faster.`,
     optional: 'harmless, the next restart does the same',
     preconditions: [weaveAnswers(peer.address)],
     action: commandAction(() => (addresses.every(isWeaveAddress) ? weaveConnect(peer, ...addresses) : null)),
@@ -183,9 +190,14 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
   // Without saved targets, as for a peer that was away at the pre-check, use the address as PEERS has it.
   const strings = savedTargets.length === 0 ? [id] : savedTargets;
   return step({
-    ...perPeerFields('forget', on, (who) => `Disconnect ${who} from ${id}`),
-    why: `Weave stops trying to connect to ${id}. Other links stay.`,
-    optional: `harmless, weave keeps looking for ${id} until its next restart`,
+    ...perPeerFields(
+      'forget',
+      on,
+      (who) => msg`Disconnect ${who} from ${hostRef(id)}`,
+      (who) => msg`disconnect ${who}`,
+    ),
+    why: msg`Weave stops trying to connect to ${hostRef(id)}. Other links stay.`,
+    optional: msg`harmless, weave keeps looking for ${hostRef(id)} until its next restart`,
     preconditions: [weaveAnswers(on), addressesValid(strings)],
     action: commandAction(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
     postconditions: [peerForgotten(on, id, strings)],

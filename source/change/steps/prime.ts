@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { allHostRefs, hostRef, msg } from '../../base/text/message.ts';
 import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { describeElection, describePrimeStopped } from '../../cluster/describe/prime-progress.ts';
 import { mayStillBePriming, readElection } from '../../cluster/ipam/election.ts';
@@ -11,7 +12,8 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { weaveAnswers } from '../checks/membership/peers.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
 import { commandAction } from './action.ts';
-import { nothingToUndo, type Progress, type Step, step, waitUpTo } from './step.ts';
+import { type Progress, type Step, step, waitUpTo } from './step.ts';
+import { nothingToUndo } from './undo.ts';
 
 /** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
 export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
@@ -20,7 +22,7 @@ export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
       const { report, silence } = lookUpHost(context, id);
       return report === null && silence === null;
     });
-    if (open.length > 0) return inconclusive(`Still checking ${listNames(open)}.`);
+    if (open.length > 0) return inconclusive(msg`Still checking ${listHosts(open)}.`);
     const reports = answeringPeerReports(context, ids);
     return reports.length > 0 && reports.every(({ report }) => ringEntries(report).length === 0)
       ? 'Addresses are not allocated yet.'
@@ -57,9 +59,9 @@ const neededPrimeHelp = ({ view }: CheckContext, id: HostAddress): Progress['hel
   if (stopped.length === 0) return repair;
   const which =
     shortfall === 1
-      ? stopped.join(' or ')
-      : `${shortfall < stopped.length ? `${shortfall} of ` : ''}${stopped.join(' ')}`;
-  return { text: `Start ${which}`, start: stopped[0] };
+      ? allHostRefs(stopped, ' or ')
+      : msg`${shortfall < stopped.length ? `${shortfall} of ` : ''}${allHostRefs(stopped)}`;
+  return { text: msg`Start ${which}`, start: stopped[0] };
 };
 
 /** Returns the state of a prime on `id`. */
@@ -82,7 +84,7 @@ export const primeStep = (
   const id = target.address;
   return step({
     id: 'prime',
-    title: `Prime ${id}`,
+    title: msg`Prime ${hostRef(id)}`,
     why: 'Allocates the addresses, once. It waits until more than half of the peers are up.',
     on: id,
     preconditions: [weaveAnswers(id)],
@@ -92,7 +94,7 @@ export const primeStep = (
       failFastReason: (context, since) => primeEndedReason(context, id, since),
       progress: (context) => primeProgress(context, id),
     }),
-    undo: `${nothingToUndo()} Priming again does no harm.`,
+    undo: nothingToUndo('', 'Priming again does no harm.'),
     ...given,
   });
 };

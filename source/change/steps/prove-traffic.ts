@@ -1,4 +1,6 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { commandLines, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { formatLine, renderLines } from '../../base/text/render.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -71,7 +73,7 @@ const afterStartStep = (
 ): Step =>
   checkStep({
     id: `traffic:${id}`,
-    title: `Test traffic of ${id}`,
+    title: msg`Test traffic of ${hostRef(id)}`,
     why: 'Its traffic must be at least as good as before, and its containers back.',
     action: { kind: 'check-only', traffic: { hosts: after, only: id } },
     preconditions: [trafficAsBefore, containersAreBack(saved, id, resets)],
@@ -84,12 +86,14 @@ const describeLeftOut = (
   { hosts }: TrafficTest,
   ids: readonly HostAddress[],
   { view }: CheckContext,
-): readonly string[] => {
+): readonly Message[] => {
   const leftOut = view.peers.filter(
     ({ id, seenBy }) => ids.includes(id) && seenBy.length > 0 && hosts.every((host) => host.id !== id),
   );
   return leftOut.length > 0
-    ? [`The traffic of ${listNames(leftOut)} is not known: weave runs there, but did not answer the console.`]
+    ? [
+        msg`The traffic of ${listHosts(leftOut)} is not known: weave runs there, but did not answer the console.`,
+      ]
     : [];
 };
 
@@ -102,14 +106,21 @@ const withFinalTest = (final: Step, saved: SavedState, { after, resets }: Traffi
     const lostOn = (id: HostAddress) => describeLostContainers(context, id, resets);
     const test =
       context.traffic && withoutContainerFaults(context.traffic.test, (id) => lostOn(id).length > 0);
+    const logged = (texts: readonly Message[]) =>
+      texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
+    const faults = (test ? describeTrafficFaults(test, context) : []).map(({ text, commands = [] }) =>
+      commands.length > 0 ? msg`${text} To mend it there:${commandLines(commands)}` : text,
+    );
     return endState.write({
-      trafficFaults: test && describeTrafficFaults(test, context),
-      untested: test && [
-        ...describeUntested(test),
-        ...describeLeftOut(test, after, context),
-        ...waiting.flatMap((id) => describeUncomparedContainers(context, id)),
-      ],
-      lostContainers: waiting.flatMap(lostOn),
+      trafficFaults: test && logged(faults),
+      untested:
+        test &&
+        logged([
+          ...describeUntested(test),
+          ...describeLeftOut(test, after, context),
+          ...waiting.flatMap((id) => describeUncomparedContainers(context, id)),
+        ]),
+      lostContainers: logged(waiting.flatMap(lostOn)),
     });
   });
 };

@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, weaveWipe } from '../../remote/weave.ts';
@@ -8,7 +9,8 @@ import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { lockHeldOn, unitRuns } from '../checks/service/service.ts';
 import { commandAction } from './action.ts';
 import { type Restart, startAndRejoinStep, startWeaveFields } from './restart.ts';
-import { cannotUndo, type Step, step, waitUpTo } from './step.ts';
+import { type Step, step, waitUpTo } from './step.ts';
+import { cannotUndo, undoByHand } from './undo.ts';
 
 type Given = Pick<Step, 'preconditions'> & Partial<Step>;
 
@@ -20,7 +22,8 @@ export const wipeStep = (host: HostConfig, { preconditions, ...given }: Given): 
   const id = host.address;
   return step({
     id: 'wipe',
-    title: `Reset weave on ${id}`,
+    title: msg`Reset weave on ${hostRef(id)}`,
+    label: msg`reset ${hostRef(id)}`,
     why: 'Its weave data is deleted, and no other peer is touched. Its containers lose the weave network.',
     on: id,
     preconditions: [...preconditions, lockHeldOn(id)],
@@ -45,7 +48,7 @@ export const joinAfterWipeStep = (restart: Restart, given: Given): Step => {
       peerNamesUnique(all),
     ],
     action: startWeaveFields(peer).action,
-    undo: `systemctl disable --now ${unitName(peer.unit)} on ${id}.`,
+    undo: undoByHand(msg`systemctl disable --now ${unitName(peer.unit)} on ${hostRef(id)}.`),
     ...given,
   });
 };

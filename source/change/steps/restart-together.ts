@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitRestart } from '../../remote/unit.ts';
@@ -41,7 +42,8 @@ import {
 import type { SavedState } from '../saved-state.ts';
 import { parallelAction } from './action.ts';
 import { comeBackChecks } from './restart.ts';
-import { hostAddresses, nothingToUndo, type Step, step } from './step.ts';
+import { hostAddresses, type Step, step } from './step.ts';
+import { nothingToUndo } from './undo.ts';
 
 /** The line of a plan that names the outage. It is what was measured on five peers. */
 export const OUTAGE = 'All containers lose the weave network at the same time, for about 6 s.';
@@ -63,13 +65,14 @@ export const restartTogetherStep = (
   const action = parallelAction(
     hosts,
     (host, context) => (outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host)),
-    { retry: { isDone: isBack, title: (rest) => `Retry the restart on ${listNames(rest)}` } },
+    { retry: { isDone: isBack, title: (rest) => msg`Retry the restart on ${listHosts(rest)}` } },
   );
   const saveBefore = (context: CheckContext) =>
     captureStarts(context, id, action.parallel?.commands(context)?.map(({ on }) => on) ?? ids);
   return step({
     id,
-    title: `Restart weave on ${ids.length === 1 ? ids[0] : `${ids.length} peers together`}`,
+    title: msg`Restart weave on ${ids.length === 1 ? hostRef(ids[0]) : `${ids.length} peers together`}`,
+    label: 'restart together',
     why: 'Each host finishes its restart by itself, even if this console dies.',
     on: null,
     preconditions: [...canRunAsRoot(...ids), lockHeldOnAll(ids), sshAvoidsWeave(hosts), ...preconditions],

@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { dockerUpgradeWarning } from '../../host/startup/start-obstacles.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
@@ -41,7 +42,8 @@ import { savedDockerUpdateNotice, startFailureReason, willStillStart } from '../
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { nothingToUndo, type Step, step, waitUpTo } from './step.ts';
+import { type Step, step, waitUpTo } from './step.ts';
+import { nothingToUndo, undoByHand } from './undo.ts';
 
 /** The restart of one peer: its host, and the other peers that it must rejoin. */
 export type Restart = {
@@ -109,12 +111,9 @@ export const stopChecks = ({ peer, others }: Restart): readonly Check[] => [
 /** Returns the group in which a peer's steps of a restart are one question. */
 export const restartGroup = (
   { peer: { address: id }, isTurn }: Restart,
-  title = `Restart weave on ${id}`,
-): Step['group'] => ({
-  id: `turn:${id}`,
-  title: () => title,
-  isTurn,
-});
+  label = msg`restart ${hostRef(id)}`,
+  title = msg`Restart weave on ${hostRef(id)}`,
+): Step['group'] => ({ id: `turn:${id}`, title: () => title, label: () => label, isTurn });
 
 /**
  * Returns the steps that restart one peer. Stop and start are one question, unless `pauseForReboot` puts manual work on the host
@@ -177,7 +176,8 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
   const id = peer.address;
   return step({
     id: stepId('stop', restart),
-    title: `Stop weave on ${id}`,
+    title: msg`Stop weave on ${hostRef(id)}`,
+    label: msg`stop ${hostRef(id)}`,
     why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
     on: id,
     action: commandAction(
@@ -186,7 +186,7 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
     ),
     postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)],
     wait: waitUpTo(90_000),
-    undo: `systemctl start ${unitName(peer.unit)} on ${id}.`,
+    undo: undoByHand(msg`systemctl start ${unitName(peer.unit)} on ${hostRef(id)}.`),
     ...given,
   });
 };
@@ -201,16 +201,19 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
     savedDockerUpdateNotice(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
   return step({
     id: stepId('work', restart),
-    title: `${restart.mustReboot ? 'Reboot' : 'Patch or reboot'} ${id}`,
+    title: msg`${restart.mustReboot ? 'Reboot' : 'Patch or reboot'} ${hostRef(id)}`,
+    label: 'the reboot has begun',
     why: 'Weave is stopped there. The other peers keep running.',
     on: id,
     optional: 'no reboot is needed',
     autoSkipReason: (saved) =>
-      hostState.read(saved, id).wasStopped ? `weave was stopped on ${id}: it is only started` : null,
+      hostState.read(saved, id).wasStopped
+        ? msg`weave was stopped on ${hostRef(id)}: it is only started`
+        : null,
     preconditions: [stoppedBeforeReboot(id)],
     action: {
       kind: 'human',
-      instruction: `Reboot ${id} now${otherwise}.${warning === null ? '' : ` ${warning}`}`,
+      instruction: msg`Reboot ${hostRef(id)} now${otherwise}.${warning === null ? '' : ` ${warning}`}`,
       when: 'the reboot has begun: wait for it',
     },
     postconditions: [hasRebooted(id)],
@@ -221,7 +224,8 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
 
 /** Returns the fields that all steps that start weave share. The default command also enables the unit at boot. */
 export const startWeaveFields = (peer: HostConfig, command = unitEnableNow) => ({
-  title: `Start weave on ${peer.address}`,
+  title: msg`Start weave on ${hostRef(peer.address)}`,
+  label: msg`start ${hostRef(peer.address)}`,
   on: peer.address,
   action: commandAction(() => command(peer), { weave: 'starts' }),
   wait: waitUpTo(90_000, { failFastReason: startFailureReason(peer.address) }),
@@ -249,7 +253,7 @@ export const startAndRejoinStep = (
       ...postconditions,
     ],
     wait: waitUpTo(120_000, { stableFor: 5_000, failFastReason: startFailureReason(id) }),
-    undo: `systemctl stop ${unitName(peer.unit)} on ${id}.`,
+    undo: undoByHand(msg`systemctl stop ${unitName(peer.unit)} on ${hostRef(id)}.`),
     ...given,
   });
 };

@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
 import { isPeerName } from '../../remote/weave.ts';
@@ -7,7 +8,8 @@ import { canRunAsRoot } from '../checks/hosts.ts';
 import { removedNameUnmarked } from '../checks/membership/tombstones.ts';
 import { defineState, flagField, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { nothingToUndo, perPeerFields, type Step, step } from './step.ts';
+import { perPeerFields, type Step, step } from './step.ts';
+import { nothingToUndo } from './undo.ts';
 
 // A host that takes the place of a dead peer may get the same peer name, as with the same machine id or --name. Nobody knows
 // that before weave runs there. It is safe once rmpeer has run, because the name then owns nothing and the host has no data.
@@ -41,9 +43,14 @@ const unmarkCommand = (peer: HostConfig) => (context: CheckContext) => {
 /** Returns the step that deletes the tombstone of the removed name on `peer`, if the new peer `id` has that name. */
 export const unmarkReusedNameStep = (peer: HostConfig, id: HostAddress): Step =>
   step({
-    ...perPeerFields('unmark', peer.address, (who) => `Unmark the peer name of ${id} on ${who}`),
-    why: `${id} got the peer name that was removed, and has no old data.`,
-    optional: `a peer with the mark keeps warning of ${id}`,
+    ...perPeerFields(
+      'unmark',
+      peer.address,
+      (who) => msg`Unmark the peer name of ${hostRef(id)} on ${who}`,
+      () => 'unmark peer name',
+    ),
+    why: msg`${hostRef(id)} got the peer name that was removed, and has no old data.`,
+    optional: msg`a peer with the mark keeps warning of ${hostRef(id)}`,
     preconditions: canRunAsRoot(peer.address),
     action: commandAction(unmarkCommand(peer), { unchanged: tombstonesUnchangedCodes, isRare: true }),
     postconditions: [ifNameReused(removedNameUnmarked(peer.address))],

@@ -1,3 +1,4 @@
+import { allHostRefs, hostRef, msg, pathRef } from '../../base/text/message.ts';
 import { NO_HOST } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import {
@@ -27,7 +28,8 @@ import { unitDisabled } from '../checks/service/service.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, removalState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { cannotUndo, checkStep, hostAddresses, perPeerFields, type Step, step, waitUpTo } from './step.ts';
+import { checkStep, hostAddresses, perPeerFields, type Step, step, waitUpTo } from './step.ts';
+import { cannotUndo, undoByHand } from './undo.ts';
 
 /**
  * The removal of a dead peer. `run` is the id of the run, `id` the dead host or an old peer name that no host has, and
@@ -80,14 +82,14 @@ export const confirmDeadStep = ({ id, others, isReinstalled }: Removal, saved: S
   const isName = isPeerName(id) || isReinstalled;
   const alsoAbsent =
     isReinstalled && absentPeers.length > 0
-      ? ` Weave must be stopped on ${absentPeers.join(' and ')}, too.`
+      ? msg` Weave must be stopped on ${allHostRefs(absentPeers, ' and ')}, too.`
       : '';
   const instruction = isName
-    ? `Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.${alsoAbsent}`
-    : `Check ${[id, ...absentPeers].join(' and ')} at its own screen or power switch, not over the network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
+    ? msg`Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.${alsoAbsent}`
+    : msg`Check ${allHostRefs([id, ...absentPeers], ' and ')} at its own screen or power switch, not over the network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
   return checkStep({
     ...evidence,
-    title: `Confirm that ${isReinstalled ? 'the former ' : ''}${id} is ${isName ? 'gone' : 'dead'}`,
+    title: msg`Confirm that ${isReinstalled ? 'the former ' : ''}${hostRef(id)} is ${isName ? 'gone' : 'dead'}`,
     why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses.`,
     preconditions: noSignOfLife(id, hostAddresses(others)),
     confirmWord: isPeerName(id) ? id : (confirmWord ?? id),
@@ -116,12 +118,14 @@ export const addTombstoneStep = (
     ...perPeerFields(
       'mark',
       on,
-      (who) => `Mark ${isReinstalled ? 'the former ' : ''}${id} as removed on ${who}`,
+      (who) => msg`Mark ${isReinstalled ? 'the former ' : ''}${hostRef(id)} as removed on ${who}`,
+      () => msg`mark ${hostRef(id)}`,
     ),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
     optional: away.includes(on)
-      ? `${on} is away`
-      : (context) => (hasDied(context) ? `only if weave on ${on} is dead, too: check its console` : null),
+      ? msg`${hostRef(on)} is away`
+      : (context) =>
+          hasDied(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null,
     saveState: (context): SavedState =>
       hasDied(context) ? changeState.write({ absentPeers: [...away, on] }) : {},
     preconditions: canRunAsRoot(on),
@@ -141,7 +145,9 @@ export const addTombstoneStep = (
       { unchanged: tombstonesUnchangedCodes },
     ),
     postconditions: [tombstoneWritten(on, run)],
-    undo: `Delete its line in ${peer.stateDir}/reclaimed on ${on}, but only if rmpeer did not run.`,
+    undo: undoByHand(
+      msg`Delete its line in ${pathRef(on, `${peer.stateDir}/reclaimed`)} on ${hostRef(on)}, but only if rmpeer did not run.`,
+    ),
   });
 };
 
@@ -153,8 +159,8 @@ export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: S
   const executor = others.find(({ address }) => address === on);
   return step({
     id: 'rmpeer',
-    title: `Reclaim ${id}'s addresses`,
-    why: `${on} gets them. rmpeer runs once, and on no other host.`,
+    title: msg`Reclaim ${hostRef(id)}'s addresses`,
+    why: msg`${hostRef(on)} gets them. rmpeer runs once, and on no other host.`,
     on,
     preconditions: [
       ...safeToRunRmpeer(id, ids, run),
@@ -183,14 +189,14 @@ export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: S
       // The weave script prints this with exit code 0.
       didNothing: (stdout) =>
         /(?<!\d)0+ IPs taken over from /m.test(stdout) && savedAddressCount({ saved }) > 0
-          ? `${on} took over no addresses, and ${id} owned ${savedAddressCount({ saved })}. Check again.`
+          ? msg`${hostRef(on)} took over no addresses, and ${hostRef(id)} owned ${savedAddressCount({ saved })}. Check again.`
           : null,
     },
     postconditions: [addressesTakenOver(id, ids)],
     wait: waitUpTo(60_000, { stableFor: 15_000 }),
     confirmWord: changeState.read(saved).confirmWord ?? id,
     undo: cannotUndo(
-      `If ${isReinstalled ? 'the former ' : ''}${id} ever comes back, reset it before weave starts there.`,
+      msg`If ${isReinstalled ? 'the former ' : ''}${hostRef(id)} ever comes back, reset it before weave starts there.`,
     ),
   });
 };

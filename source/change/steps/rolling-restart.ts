@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { ownersReachable } from '../checks/addresses/addresses.ts';
@@ -75,7 +76,7 @@ export const rollingRestart = (
         extend(
           turn.peer,
           restartSteps(turn, saved, {
-            optional: `${turn.peer.address} is not restarted${pauseForReboot ? '; skip its other steps, too' : ''}`,
+            optional: msg`${hostRef(turn.peer.address)} is not restarted${pauseForReboot ? '; skip its other steps, too' : ''}`,
             preconditions: clusterIsHealthy,
             pauseForReboot,
           }),

@@ -12,7 +12,8 @@ import { changeState, defineState, flagField, type SavedState } from '../saved-s
 import { restoreSettingsSteps } from './edit-settings.ts';
 import { setMtuStep, withMtuRepair } from './mtu.ts';
 import { restartTogetherStep } from './restart-together.ts';
-import { finalCheck, hostAddresses, nothingToUndo, type Step } from './step.ts';
+import { finalCheck, hostAddresses, type Step } from './step.ts';
+import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
 
 /**
  * What a change saves about its rollback. `wouldSplit` is set if the peers' files differed in the password or the port before
@@ -38,10 +39,12 @@ export const describeNoRollback = (context: CheckContext, ids: readonly HostAddr
     : [];
 
 /** Returns the `undo` text of a step that the rollback undoes. Copying one file back by hand would not be enough. */
-export const undoByRollback = ({ saved }: CheckContext): string =>
-  isRollbackSafe(saved)
-    ? 'Roll the whole change back: press b in the console that runs it.'
-    : 'Finish this change, then make another.';
+export const undoByRollback = ({ saved }: CheckContext): Undo =>
+  undoByHand(
+    isRollbackSafe(saved)
+      ? 'Roll the whole change back: press b in the console that runs it.'
+      : 'Finish this change, then make another.',
+  );
 
 /** Returns what the pre-check saves for the rollback: when weave was started on each peer, and whether the files agree. */
 export const captureForRollback = (context: CheckContext, ids: readonly HostAddress[]): SavedState => ({
@@ -80,7 +83,7 @@ export const settingsRollbackSteps = (
   const title = `Restore the old files${restarted.length > 0 ? ' and restart weave' : ''}`;
   const shared = {
     why: 'The peers run with the settings from before this change again.',
-    group: { id: 'rollback', title: () => title },
+    group: { id: 'rollback', title: () => title, label: () => 'restore old files' },
     undo: nothingToUndo('this is the rollback'),
   };
   const restart = restartTogetherStep(restarted, all, {

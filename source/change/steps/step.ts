@@ -1,15 +1,17 @@
+import { hostRef, type Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { allPass, type Check, type CheckContext, type HostRead, runChecks } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { Action, HostCommand } from './action.ts';
+import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
 
 /** The state of work that goes on by itself on a host, for as long as it takes. */
 export type Progress = {
   /** The sentences that say what the work is waiting for. */
   readonly waitsFor: readonly string[];
   /** What the operator must do before the result can come, and a stopped peer whose `start` would help. */
-  readonly help: { readonly text: string; readonly start?: HostAddress } | null;
+  readonly help: { readonly text: Message; readonly start?: HostAddress } | null;
   /** A sentence about what keeps running if this console exits now. */
   readonly stillRuns: string | null;
 };
@@ -21,7 +23,7 @@ type Wait = {
   /** How long the postconditions must keep passing, in ms. */
   readonly stableFor: Millis;
   /** Returns why the result can't come any more, which fails the step at once, or null. `since` is when the wait began. */
-  readonly failFastReason?: (context: CheckContext, since: Millis) => string | null;
+  readonly failFastReason?: (context: CheckContext, since: Millis) => Message | null;
   /** Set if the command only begins the work. The peers are then polled faster, since a person watches it. */
   readonly progress?: (context: CheckContext) => Progress;
 };
@@ -37,15 +39,18 @@ export type Step = {
   /** The id of the step, unique in its procedure. Logs and lock records store it. */
   readonly id: string;
   /** The heading of the step, such as `Stop weave on 10.0.0.1`. */
-  readonly title: string;
+  readonly title: Message;
+  /** The answer to its question in the key bar, such as `stop h1`, if the title is too long for that. */
+  readonly label?: Message;
   /** One or two sentences for the operator: what the step does, and why. */
-  readonly why: string;
+  readonly why: Message;
   /** The host that the step changes, or null if there is none, or if its action has several. */
   readonly on: HostAddress | null;
-  /** The group of steps that are shown and confirmed together. Its `title` gets the number of their hosts. */
+  /** The group of steps that are shown and confirmed together. Its `title` and `label` get the number of their hosts. */
   readonly group?: {
     readonly id: string;
-    readonly title: (hosts: number) => string;
+    readonly title: (hosts: number) => Message;
+    readonly label?: (hosts: number) => Message;
     /** Set if it is one peer's turn in a rolling change. After the first turn, a person may confirm all others at once. */
     readonly isTurn?: true;
   };
@@ -59,14 +64,14 @@ export type Step = {
   /** The checks that prove the result, on other peers where possible. If they pass beforehand, no command is sent. */
   readonly postconditions: readonly Check[];
   readonly wait: Wait;
-  /** The text that tells the operator how to undo the step by hand. */
-  readonly undo: string | ((context: CheckContext) => string);
+  /** How to undo the step by hand. */
+  readonly undo: Undo | ((context: CheckContext) => Undo);
   /** Returns what to add to the saved state when the step is done or skipped. Later steps and a resume read it. */
   readonly saveState?: (context: CheckContext) => SavedState;
   /** The reason or condition under which the operator may skip the step. If null or missing, the step is required. */
-  readonly optional?: string | ((context: CheckContext) => string | null);
+  readonly optional?: Message | ((context: CheckContext) => Message | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
-  readonly autoSkipReason?: (saved: SavedState) => string | null;
+  readonly autoSkipReason?: (saved: SavedState) => Message | null;
   /** What it means to give up the change at this step. */
   readonly abandon?: {
     /** When nothing is half done: `always`, or only `before` the command is sent. A pause then frees the lock. */
@@ -108,13 +113,17 @@ export const receivingHosts = (step: Step, context: CheckContext | null): readon
 };
 
 /** Returns the heading of the question for a retry that leaves out some hosts of a parallel step; otherwise null. */
-export const partialRetryTitle = (step: Step, context: CheckContext | null): string | null => {
+export const partialRetryTitle = (step: Step, context: CheckContext | null): Message | null => {
   const hosts = receivingHosts(step, context);
   return (hosts.length < stepHosts(step).length && commandOf(step)?.parallel?.retryTitle?.(hosts)) || null;
 };
 
+/** Returns how to undo a step. A computed text needs a context. */
+export const stepUndo = ({ undo }: Step, context: CheckContext | null): Undo =>
+  typeof undo === 'function' ? (context ? undo(context) : undoByHand('')) : undo;
+
 /** Returns why the operator may skip the step, or null if it is required. A computed reason needs a context. */
-export const optionalReason = ({ optional }: Step, context: CheckContext | null): string | null =>
+export const optionalReason = ({ optional }: Step, context: CheckContext | null): Message | null =>
   typeof optional === 'function' ? context && optional(context) : (optional ?? null);
 
 /** Returns the SSH addresses of the hosts, which identify them. */
@@ -145,12 +154,22 @@ export const checkStep = (
 
 /**
  * Returns the id, title, group and host of one peer's step in the group `name`, which does the same work on several peers.
- * `title` gets the peer's address, or a count such as `3 peers`.
+ * `title` and `label` get the peer, or a count such as `3 peers`.
  */
-export const perPeerFields = (name: string, on: HostAddress, title: (who: string) => string) => ({
+export const perPeerFields = (
+  name: string,
+  on: HostAddress,
+  title: (who: Message) => Message,
+  label: typeof title,
+) => ({
   id: `${name}:${on}`,
-  title: title(on),
-  group: { id: name, title: (hosts: number) => title(`${hosts} peers`) },
+  title: title(hostRef(on)),
+  label: label(hostRef(on)),
+  group: {
+    id: name,
+    title: (hosts: number) => title(`${hosts} peers`),
+    label: (hosts: number) => label(`${hosts} peers`),
+  },
   on,
 });
 
@@ -164,19 +183,6 @@ export const FINAL_CHECK_ID = 'summary';
 /** Builds the last step of a change, which checks the overall result. */
 export const finalCheck = (given: Pick<Step, 'preconditions'> & Partial<Step>): Step =>
   checkStep({ id: FINAL_CHECK_ID, title: 'Final check', why: 'Nothing is changed.', ...given });
-
-const NOTHING_TO_UNDO = 'Nothing to undo';
-const UNDO_IMPOSSIBLE = 'Not possible';
-
-/** Returns the `undo` text of a step that leaves nothing to undo. */
-export const nothingToUndo = (reason?: string): string => `${NOTHING_TO_UNDO}${reason ? `: ${reason}` : ''}.`;
-
-/** Returns the `undo` text of a step that can't be undone. */
-export const cannotUndo = (advice?: string): string => `${UNDO_IMPOSSIBLE}.${advice ? ` ${advice}` : ''}`;
-
-/** Classifies an `undo` text. Logs of all releases store only the text, so its first words are part of their format. */
-export const undoKind = (undo: string): 'none' | 'impossible' | 'manual' =>
-  undo.startsWith(UNDO_IMPOSSIBLE) ? 'impossible' : undo.startsWith(NOTHING_TO_UNDO) ? 'none' : 'manual';
 
 /** Whether a step id, such as `stop:10.0.0.1` from a lock record, names this host's part of work on several peers. */
 export const isPerPeerStepId = (stepId: string, host: HostAddress): boolean => stepId.endsWith(`:${host}`);

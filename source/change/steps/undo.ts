@@ -1,20 +1,71 @@
-import type { HostAddress } from '../../host/inventory.ts';
+import { groupsBy } from '../../base/majority.ts';
+import {
+  allHostRefs,
+  commandLines,
+  hostRef,
+  type Message,
+  messageKey,
+  msg,
+  replaceHost,
+} from '../../base/text/message.ts';
+import { pathOnHost } from '../../cluster/host-layout.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
 
-// The `undo` texts that consist of commands. A line that begins with a space is a command, and can be pasted.
+/** How a step is undone: it leaves nothing to undo, it can't be undone, or a person does what the text says. */
+export type Undo = { readonly kind: 'none' | 'impossible' | 'manual'; readonly text: Message };
 
-/** Returns the `undo` text of a step that these commands undo on the host `on`. */
-export const undoByCommands = (on: HostAddress, ...commands: readonly string[]): string =>
-  [`On ${on}, as root:`, ...commands.map((command) => `  ${command}`)].join('\n');
+/** The first words of an undo text. Logs of all releases store only the text, so these words are part of their format. */
+export const UNDO_PREFIXES = { none: 'Nothing to undo', impossible: 'Not possible' } as const;
 
-/** Returns the command that deletes a file which a step has created. */
-export const deleteFileCommand = (path: string): string => `rm ${quote(path)}`;
+/** Returns the undo of a step that leaves nothing to undo. */
+export const nothingToUndo = (reason?: string, advice?: string): Undo => ({
+  kind: 'none',
+  text: `${UNDO_PREFIXES.none}${reason ? `: ${reason}` : ''}.${advice ? ` ${advice}` : ''}`,
+});
+
+/** Returns the undo of a step that can't be undone. */
+export const cannotUndo = (advice?: Message): Undo => ({
+  kind: 'impossible',
+  text: msg`${UNDO_PREFIXES.impossible}.${advice ? msg` ${advice}` : ''}`,
+});
+
+/** Returns the undo of a step that a person undoes as the text says. */
+export const undoByHand = (text: Message): Undo => ({ kind: 'manual', text });
+
+/** Returns the undo of a step that these commands undo on the host `on`. */
+export const undoByCommands = (on: HostAddress, ...commands: readonly string[]): Undo =>
+  undoByHand(msg`On ${hostRef(on)}, as root:${commandLines(commands)}`);
+
+/**
+ * Returns how to undo the commands in `done`, the last one first, with one text for the same command on several hosts. If one
+ * can't be undone, only that is said: undoing the others would leave the cluster half changed.
+ */
+export const mergeUndos = (done: readonly (Undo & { readonly on: HostAddress })[]): readonly Message[] => {
+  const final = done.findLast(({ kind }) => kind === 'impossible');
+  if (final !== undefined) return [final.text];
+  const work = done.filter(({ kind }) => kind !== 'none');
+  return groupsBy(work.length > 0 ? work : done, ({ on, text }) =>
+    messageKey(replaceHost(text, on, hostRef(''))),
+  )
+    .map((same) => replaceHost(same[0].text, same[0].on, allHostRefs(new Set(same.map(({ on }) => on)))))
+    .reverse();
+};
+
+/** Returns the command that deletes a file which a step has created on a host. */
+export const deleteFileCommand = ({ layout }: HostConfig, path: string): string =>
+  `rm ${quote(pathOnHost(path, layout?.root))}`;
 
 /**
  * Returns the commands that put back the backup which the change `run` made of a file. They change to its folder first,
  * because a line with two whole paths is wider than a terminal, and can't be pasted once it is wrapped.
  */
-export const restoreFileCommands = (path: string, run: string): readonly string[] => {
+export const restoreFileCommands = (
+  { layout }: HostConfig,
+  given: string,
+  run: string,
+): readonly string[] => {
+  const path = pathOnHost(given, layout?.root);
   const at = path.lastIndexOf('/');
   const name = path.slice(at + 1).replace(/^-/, './-');
   return [

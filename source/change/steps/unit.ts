@@ -1,4 +1,5 @@
 import { memoize } from '../../base/memoize.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import { Secret } from '../../base/text/secret.ts';
 import { ADMIN_UNIT_DIR, findFile } from '../../cluster/host-layout.ts';
 import { fileDiff } from '../../host/files/file-diff.ts';
@@ -26,7 +27,7 @@ import { canRunAsRoot } from '../checks/hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service/service.ts';
 import { type ChangedFile, type CommandAction, commandAction } from './action.ts';
 import { type Step, step } from './step.ts';
-import { deleteFileCommand, restoreFileCommands, undoByCommands } from './undo.ts';
+import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands } from './undo.ts';
 
 /** The new text of a systemd unit, or of one of its drop-ins or targets. */
 export type UnitChange = {
@@ -87,10 +88,11 @@ export const unitFileEdit = (
       ? withSystemdFile(facts, planned.part.name, planned.text)
       : withUnitFile(facts, adminUnit, planned.text);
   };
-  const undo = (context: CheckContext): string => {
+  const undo = (context: CheckContext): Undo => {
     const planned = edit(context);
     const path = planned?.part?.name ?? adminUnit;
-    const how = planned?.base === 'missing' ? [deleteFileCommand(path)] : restoreFileCommands(path, run);
+    const how =
+      planned?.base === 'missing' ? [deleteFileCommand(host, path)] : restoreFileCommands(host, path, run);
     return undoByCommands(id, ...how, 'systemctl daemon-reload');
   };
   const diff = (context: CheckContext) => edit(context)?.diff ?? null;
@@ -115,7 +117,8 @@ export const installUnitStep = (run: string, host: HostConfig, given: Partial<St
   );
   return step({
     id: `unit:${id}`,
-    title: `Install ${unitName(host.unit)} on ${id}`,
+    title: msg`Install ${unitName(host.unit)} on ${hostRef(id)}`,
+    label: 'install unit',
     why: host.siteUnit === null ? 'The standard unit.' : `The unit of ${host.siteUnit.path}.`,
     on: id,
     action,
@@ -162,8 +165,9 @@ const copyUnitFileStep = (
   const { diff, ...edit } = unitFileEdit(run, host, { path, knownAs, isCopy: true }, unitChange);
   return step({
     id: `unit:${id}`,
-    title: `Install ${(path ?? unitName(host.unit)).replace(/.*\//, '')} on ${id}`,
-    why: `It is a copy of the unit of ${from}, without what belongs to that host alone. Nothing restarts.`,
+    title: msg`Install ${(path ?? unitName(host.unit)).replace(/.*\//, '')} on ${hostRef(id)}`,
+    label: 'install unit',
+    why: msg`It is a copy of the unit of ${hostRef(from)}, without what belongs to that host alone. Nothing restarts.`,
     on: id,
     ...edit,
     preconditions: [
@@ -203,7 +207,8 @@ export const disableUnitStep = (
   const id = target.address;
   return step({
     id: 'disable',
-    title: `Disable weave at boot on ${id}`,
+    title: msg`Disable weave at boot on ${hostRef(id)}`,
+    label: 'disable weave',
     on: id,
     preconditions: [...canRunAsRoot(id), ...preconditions],
     action: commandAction(() => unitDisable(target), {

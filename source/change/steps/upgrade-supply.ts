@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { downloadUrl } from '../../host/release.ts';
 import {
@@ -24,7 +25,8 @@ import {
 } from '../checks/service/upgrade.ts';
 import type { UpgradeTarget } from '../procedures/params/upgrade.ts';
 import { commandAction } from './action.ts';
-import { hostAddresses, nothingToUndo, perPeerFields, type Step, step } from './step.ts';
+import { hostAddresses, perPeerFields, type Step, step } from './step.ts';
+import { nothingToUndo } from './undo.ts';
 
 /**
  * What an upgrade must bring to the peers, and from where. `donors` are the hosts that may have the script or the images.
@@ -45,8 +47,16 @@ const reachableFirst = (context: CheckContext, hosts: readonly HostConfig[]): re
 };
 
 /** Returns the fields that all supply steps share. Nothing stops during them, so they are safe to abandon. */
-const supplyStepFields = (id: string, title: string, { address }: HostConfig) =>
-  ({ ...perPeerFields(id, address, (who) => `${title} ${who}`), abandon: { safe: 'always' } }) as const;
+const supplyStepFields = (id: string, title: string, label: string, { address }: HostConfig) =>
+  ({
+    ...perPeerFields(
+      id,
+      address,
+      (who) => msg`${title} ${who}`,
+      () => label,
+    ),
+    abandon: { safe: 'always' },
+  }) as const;
 
 /** Returns the reads of the donors' scripts and images. */
 const donorReads = (donors: readonly HostConfig[], age: Pick<HostRead, 'mayBeOld'>): readonly HostRead[] =>
@@ -68,7 +78,7 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
     return null;
   };
   return step({
-    ...supplyStepFields('place', 'Put the new script on', peer),
+    ...supplyStepFields('place', 'Put the new script on', 'put new script', peer),
     why: `It is stored beside the old script, if it has sha256 ${target.digest}.`,
     preconditions: [
       lockHeldOn(peer.address),
@@ -92,7 +102,7 @@ const undoImages = nothingToUndo('the images are not in use');
 /** Returns the step that pulls the release's images on a peer. If the pull fails, the step counts as skipped. */
 const pullImagesStep = (peer: HostConfig, { target }: Supply): Step =>
   step({
-    ...supplyStepFields('pull', 'Pull the images on', peer),
+    ...supplyStepFields('pull', 'Pull the images on', 'pull images', peer),
     why: "Weave keeps running. A host that can't pull gets them through SSH in the next step.",
     optional: 'the images are copied through SSH instead',
     preconditions: [
@@ -134,7 +144,7 @@ const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: num
       : null;
   };
   return step({
-    ...supplyStepFields('copy', 'Copy missing images to', peer),
+    ...supplyStepFields('copy', 'Copy missing images to', 'copy images', peer),
     why: 'They pass through this console, from a host that has them. Weave keeps running.',
     preconditions: [
       lockHeldOn(id),
@@ -146,7 +156,7 @@ const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: num
           const own = upgradeFactsOf(context, id);
           return !own || command(context)
             ? null
-            : `No host has ${requiredImages(own, target).join(', ')} for ${own.architecture}. Bring them to ${id} with docker load.`;
+            : msg`No host has ${requiredImages(own, target).join(', ')} for ${own.architecture}. Bring them to ${hostRef(id)} with docker load.`;
         }),
       ),
     ],

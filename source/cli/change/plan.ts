@@ -10,7 +10,7 @@ import { type ChangeKind, changeKinds, chooseKind, procedures } from '../../chan
 import { restartAllPeers } from '../../change/procedures/restart-all.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
-import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { viewNames } from '../../cluster/describe/names.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { describeLikelyCause } from '../../findings/likely-cause.ts';
@@ -127,7 +127,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
     const [next, line] = isLocked(lock)
       ? [
           `This can't start now (see ${formatCommandLine(['lock'], options)}):`,
-          lockLine(lock, (id) => hostDisplayName(view, id)),
+          lockLine(lock, viewNames(view)),
         ]
       : [advice, [formatCommandLine(typedWords(typed), {}), inventory.naming ?? []].flat().join(' ')];
     if (commands) print(...planScripts(procedure, context));

@@ -1,6 +1,7 @@
-import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { primePeer } from '../../change/procedures/prime.ts';
-import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
+import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeElection } from '../../cluster/describe/prime-progress.ts';
 import {
   type Election,
@@ -63,9 +64,9 @@ const watchPrime = async (session: Session, peer: HostAddress, stop: Promise<num
   const { view } = session.snapshot();
   if (code === exitCode.unfinished && mayStillBePriming(view, peer))
     print(
-      addClusterOptions(
-        `weave prime keeps waiting on ${displayName(view, peer)}. To watch it: weave-console prime`,
-        view.naming,
+      renderForView(
+        view,
+        msg`weave prime keeps waiting on ${hostRef(peer)}. To watch it: ${consoleCommand('prime')}`,
       ),
     );
   return code;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { decodeLossless } from '../../base/text/bytes.ts';
-import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { render } from '../../base/text/render.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { Arguments, ScriptReader, StoredParams } from '../../change/params.ts';
 import type { ChangeKind } from '../../change/procedures/index.ts';
@@ -36,7 +36,7 @@ type ReadableCluster = {
 export const resolveParams: typeof resolveArguments = (kind, args, cluster) =>
   resolveArguments(kind, args, cluster).catch((error: unknown) => {
     if (!(error instanceof UsageProblem)) throw error;
-    throw new UsageProblem(addClusterOptions(error.message, cluster.view.naming));
+    throw new UsageProblem(render(error.text, { clusterOptions: cluster.view.naming }));
   });
 
 const resolveArguments = async (

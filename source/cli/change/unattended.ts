@@ -1,5 +1,6 @@
+import { formatLine, renderLines } from '../../base/text/render.ts';
 import type { CheckRecord } from '../../change/checks/check.ts';
-import { formatForDisplay } from '../../change/describe/titles.ts';
+import { runNames } from '../../change/describe/titles.ts';
 import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
@@ -55,7 +56,7 @@ const nextMove = (
         lines: [
           ...checks
             .flatMap(({ because, details = [] }) => [because, ...details])
-            .map((text) => (text.startsWith(' ') ? text : formatForDisplay(run, text))),
+            .flatMap((text) => renderLines(text, runNames(run)).map(formatLine)),
           ...advice,
         ],
       };

@@ -1,6 +1,8 @@
 import { endSentence } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { formatLine } from '../../base/text/render.ts';
 import { managedFilesAdvice } from '../../change/describe/record.ts';
-import { formatForDisplay, fullTitle } from '../../change/describe/titles.ts';
+import { fullTitle, renderForRun } from '../../change/describe/titles.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { hasChangedNothing, needsNoResume } from '../../change/engine/run-steps.ts';
 import { buildStages, currentStage, hostCount, stagePosition } from '../../change/engine/stages.ts';
@@ -76,12 +78,13 @@ export const trackLastChange = (
 const describeInterruptedStep = (
   run: Run,
   step: Step,
-): { readonly text: string; readonly isUnknown?: boolean } => {
+): { readonly text: Message; readonly isUnknown?: boolean } => {
   const phase = run.phases[run.at];
-  const unknown = (text: string) => ({ text: `Result unknown: ${text}`, isUnknown: true });
-  if (phase?.phase === 'running') return unknown(`its command may still run on ${step.on ?? 'the host'}.`);
+  const unknown = (text: Message) => ({ text: msg`Result unknown: ${text}`, isUnknown: true });
+  if (phase?.phase === 'running')
+    return unknown(msg`its command may still run on ${step.on ? hostRef(step.on) : 'the host'}.`);
   if (phase?.phase === 'uncertain') return unknown(endSentence(phase.why));
-  if (phase?.phase === 'failed') return { text: `Failed: ${endSentence(phase.why)}` };
+  if (phase?.phase === 'failed') return { text: msg`Failed: ${endSentence(phase.why)}` };
   if (phase?.phase !== 'verifying')
     return {
       text: run.sent.has(step.id) ? 'It ran before, and was not started again.' : 'It was not started.',
@@ -110,7 +113,7 @@ export const buildExitSummary = (
     return {
       lines: [
         `${fullTitle(run)}: ${logged?.problems ? logged.result : 'done'}.`,
-        ...(logged?.problems?.lines ?? []),
+        ...(logged?.problems?.lines.map(formatLine) ?? []),
         ...remember,
         seeLog,
         ...asking,
@@ -131,12 +134,12 @@ export const buildExitSummary = (
   const stillRuns = (run.context && step?.wait.progress?.(run.context).stillRuns) ?? null;
 
   const lines = [`${fullTitle(run)}: not finished.`];
-  const add = (line: string) => lines.push(formatForDisplay(run, line));
+  const add = (line: Message) => lines.push(renderForRun(run, line));
   if (done.length > 0) add(`  done: ${done.join(', ')}`);
   const stage = currentStage(run);
   const title = stage && hostCount(stage.steps) === 1 ? stage.title : step?.title;
-  if (state) add(`  ${place}${place && ', '}${title}: ${state.text}`);
-  if (stillRuns !== null) add(`  ${stillRuns}`);
+  if (state) add(msg`  ${place}${place && ', '}${title}: ${state.text}`);
+  if (stillRuns !== null) add(msg`  ${stillRuns}`);
   if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
   add(hasChangedNothing(run) ? 'Nothing was changed.' : seeLog);
   const isLost = run.ended?.how === 'lost-lock';

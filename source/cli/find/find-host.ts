@@ -3,37 +3,12 @@ import { impossibleReason } from '../../change/planning.ts';
 import type { NamedHosts } from '../../change/procedure.ts';
 import { type ChangeKind, chooseKind, targetsOldName } from '../../change/procedures/index.ts';
 import { hostAddresses } from '../../change/steps/step.ts';
-import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
+import { hostsNamed, ownersNamed } from '../../cluster/describe/names.ts';
 import { findOldNames } from '../../cluster/members/old-names.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
 import { withPoll } from '../cluster/connect.ts';
-
-/** Returns the owners in the ring with this peer name or nickname. The ring still names a host that is down. */
-const ownersNamed = (word: string, view: ClusterView) =>
-  view.space.rings.flatMap(({ shares }) =>
-    shares.filter(({ name, nickname }) => name === word || nickname === word),
-  );
-
-/** Returns all hosts that `word` can mean: by address, SSH host, nickname, peer name or host name. */
-const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): readonly HostConfig[] => {
-  const owners = ownersNamed(word, view);
-  const isOwner = ({ name, nickname }: PeerView) =>
-    owners.some((owner) => (name === null ? owner.nickname === nickname : owner.name === name));
-  const peers = view.peers.filter(
-    (peer) =>
-      [peer.id, peer.nickname, peer.name].includes(word) ||
-      isOwner(peer) ||
-      // A peer that never ran has no nickname yet. It would be its hostname.
-      (peer.nickname === null && peer.host.lastReading?.facts.hostname === word),
-  );
-  const spares = view.outside.filter(({ lastReading }) => lastReading?.facts.hostname === word);
-  const ids = [...peers.map(({ id }) => id), ...spares.map(({ peer }) => peer.address)];
-  const listed = createEntryResolver(allHosts(view))(word);
-  if (listed !== null) ids.push(listed);
-  return hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
-};
 
 /**
  * Whether the SSH login to any host failed at authentication or at the host key check. The name of such a host may be
@@ -46,7 +21,7 @@ export const needsLogin = (view: ClusterView): boolean =>
 export const resolveHost = (word: string, inventory: Inventory, view: ClusterView): HostConfig => {
   const { hosts } = inventory;
   const quoted = JSON.stringify(word);
-  const found = hostsNamed(word, inventory, view);
+  const found = hostsNamed(word, inventory.hosts, view);
   const [only] = found;
   const nameless = view.peers.filter(({ nickname }) => nickname === null).map(({ id }) => id);
   if (only === undefined && ownersNamed(word, view).length > 0 && nameless.length > 0)
@@ -83,7 +58,8 @@ export const resolveTarget = (
       targetsOldName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
   );
   const [only, ...more] =
-    old.some(({ name, isSure }) => isSure && name === word) || hostsNamed(word, inventory, view).length === 0
+    old.some(({ name, isSure }) => isSure && name === word) ||
+    hostsNamed(word, inventory.hosts, view).length === 0
       ? old
       : [];
   if (more.length > 0)
@@ -162,4 +138,4 @@ export const resolveTargetInConsole = (kind: ChangeKind, word: string, { invento
 
 /** Whether any host of the cluster has this name. Polls the cluster. */
 export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>
-  withPoll(inventory, (view) => hostsNamed(word, inventory, view).length > 0, word);
+  withPoll(inventory, (view) => hostsNamed(word, inventory.hosts, view).length > 0, word);

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
-import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { viewNames } from '../../cluster/describe/names.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
@@ -120,8 +120,7 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
   let lastTraffic: TrafficTest | null = null;
   let printedAt: number | null = null;
   let lastEvent = 0;
-  const describeLock = (view: LockView) =>
-    lockLine(view, (id) => hostDisplayName(session.snapshot().view, id));
+  const describeLock = (view: LockView) => lockLine(view, viewNames(session.snapshot().view));
   const update = (): void => {
     const { inventory, view, events, now } = session.snapshot();
     if (printedAt === null && !isRead(view, now)) return;

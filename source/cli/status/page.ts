@@ -1,22 +1,19 @@
 import { upperFirst } from '../../base/text/formatting.ts';
-import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { consoleCommand, msg } from '../../base/text/message.ts';
+import { formatLine, render, renderLines } from '../../base/text/render.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
-import {
-  describeQuorum,
-  describeRow,
-  hostDisplayName,
-  withHostNames,
-} from '../../cluster/describe/peer-status.ts';
+import { renderForView, viewNames } from '../../cluster/describe/names.ts';
+import { describeQuorum, describeRow } from '../../cluster/describe/peer-status.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest, describeUnchecked } from '../../cluster/traffic/describe.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import type { Fix } from '../../findings/finding.ts';
-import { fixCommand, remedyLines } from '../../findings/finding.ts';
+import { fixCommand } from '../../findings/finding.ts';
 import { describeHealth, type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import { adviceGivenLock, isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
 import { formatTable } from '../text-table.ts';
@@ -32,18 +29,20 @@ const fixLabels: Partial<Record<Fix['kind'], string>> = {
 /** Returns the lines of a finding as `status` prints it, after an empty one. */
 export const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
   const { severity, title, because, fix, blocked } = finding;
-  const remedy = adviceGivenLock(lock, finding, (id) => hostDisplayName(view, id), {
-    see: 'weave-console lock',
-    resume: 'weave-console resume',
+  const remedy = adviceGivenLock(lock, finding, {
+    see: consoleCommand('lock'),
+    resume: consoleCommand('resume'),
   });
   return [
     '',
     `${severity === 'info' ? 'note' : severity}: ${title}`,
     `  ${because}`,
-    ...remedyLines(finding, remedy).map((text) => `  ${text}`),
-    ...(fix && !isLocked(lock) ? [`  ${fixLabels[fix.kind] ?? 'fix'}: ${fixCommand(fix)}`] : []),
+    ...renderLines(remedy, viewNames(view)).map((one) => `  ${formatLine(one)}`),
+    ...(fix && !isLocked(lock)
+      ? [`  ${fixLabels[fix.kind] ?? 'fix'}: ${render(fixCommand(fix), { clusterOptions: view.naming })}`]
+      : []),
     ...(blocked && !isLocked(lock) ? [`  blocked now: ${blocked}`] : []),
-  ].map((line) => addClusterOptions(line, view.naming));
+  ];
 };
 
 const hasFailed = (test: TrafficTest | null): boolean => test !== null && trafficVerdict(test) === 'failed';
@@ -52,10 +51,7 @@ const hasFailed = (test: TrafficTest | null): boolean => test !== null && traffi
 export const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly string[] => [
   `${view.cluster}: ${describeHealth(view).text}${describeHealth(view).tone === 'good' && hasFailed(lastTraffic) ? ', but the last traffic test failed' : ''}`,
   describeQuorum(view).text,
-  addClusterOptions(
-    lockLine(lock, (id) => hostDisplayName(view, id)),
-    view.naming,
-  ),
+  lockLine(lock, viewNames(view)),
   '',
   ...formatTable([
     ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION', 'CONTAINERS', 'USED', 'FREE'],
@@ -68,7 +64,7 @@ export const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly
   ]),
   '',
   ...describeAddressUse(view),
-  `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.${hasFailed(lastTraffic) ? addClusterOptions(' To test again: weave-console traffic', view.naming) : ''}`,
-  ...describeUnchecked(view).flatMap((text) => ['', withHostNames(view, text)]),
+  `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.${hasFailed(lastTraffic) ? renderForView(view, msg` To test again: ${consoleCommand('traffic')}`) : ''}`,
+  ...describeUnchecked(view).flatMap((text) => ['', renderForView(view, text)]),
   ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];

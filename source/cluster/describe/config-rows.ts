@@ -21,7 +21,8 @@ import {
   selectHosts,
   unknownResult,
 } from '../rules/rule.ts';
-import { withHostNames } from './peer-status.ts';
+import { renderForView } from './names.ts';
+import { hostDisplayName } from './peer-status.ts';
 
 /** One setting on the config screen: the value that most peers have, and the peers that have another. */
 export type ConfigRow = {
@@ -56,7 +57,7 @@ const peerList: ValueOf = ({ facts }, view) => {
   if (!entries) return null;
   if (entries.length === 0) return 'not set';
   if (entries.length <= MAX_ENTRIES) return entries.join(' ');
-  const names = formatNameRange(entries.map((entry) => withHostNames(view, entry)));
+  const names = formatNameRange(entries.map((entry) => hostDisplayName(view, entry)));
   return `${plural(entries.length, 'entry', 'entries')}${names.includes(' ') ? '' : `: ${names}`}`;
 };
 
@@ -145,14 +146,15 @@ export const configRows = memoize((view: ClusterView): readonly ConfigRow[] => {
   return settings.map(({ label, rule, value, mayDiffer = false, showsOwn }) => {
     const values = hosts.map((host) => (typeof value === 'string' ? value : value(host, view)) || null);
     const results = rule?.check(cluster, ids) ?? compareValues(hosts, values);
-    const textOf = ({ host, reason }: RuleResult) => (showsOwn && values[ids.indexOf(host)]) || reason;
+    const textOf = ({ host, reason }: RuleResult) =>
+      (showsOwn && values[ids.indexOf(host)]) || renderForView(view, reason);
     return {
       label,
       value: mostCommon(values.filter((_, index) => results[index]?.state === 'ok')),
       mayDiffer,
       differences: groupsBy(failedResults(results), textOf).map((same) => ({
         peers: same.map(({ host }) => host),
-        text: withHostNames(view, textOf(same[0])),
+        text: textOf(same[0]),
       })),
       unknown: results.flatMap(({ host, state }) => (state === 'unknown' ? host : [])),
     };

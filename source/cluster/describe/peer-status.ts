@@ -45,10 +45,6 @@ export const hostDisplayName = (
   return spare && !peers.some((peer) => ownName(peer) === spare) ? spare : displayName({ peers }, id);
 };
 
-/** Replaces the addresses of known hosts in a text by their display names. */
-export const withHostNames = (view: Pick<ClusterView, 'peers' | 'outside'>, text: string): string =>
-  text.replace(/[\w.:-]*\w/g, (word) => hostDisplayName(view, word));
-
 /** Returns the display name of a host with its address, as in `h5 (10.0.0.15)`. */
 export const nameWithAddress = (view: Pick<ClusterView, 'peers' | 'outside'>, id: HostAddress): string => {
   const name = hostDisplayName(view, id);

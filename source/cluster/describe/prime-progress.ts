@@ -6,6 +6,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { configuredConsensus, type Election, findWrongQuorum, isPrimeWaiting } from '../ipam/election.ts';
 import { detectPartition, type LinkFault } from '../link-states.ts';
 import { findWeavePort, udpPorts } from '../weave-port.ts';
+import { renderForView } from './names.ts';
 import { displayName, type StyledText } from './peer-status.ts';
 
 const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
@@ -85,9 +86,11 @@ const quorumProblems = (view: ClusterView, election: Election): readonly StyledT
   if (report === null || phase !== 'awaiting-consensus') return [];
   const name = displayName(view, peer);
   const facts = view.peers.find(({ id }) => id === peer)?.host.lastReading?.facts;
-  const wrong = findWrongQuorum(report, peer, name, view.quorum.mesh.configured, configuredConsensus(facts));
+  const wrong = findWrongQuorum(report, peer, view.quorum.mesh.configured, configuredConsensus(facts));
   return [
-    ...(wrong === null ? [] : [styled(wrong.isSmall ? 'critical' : 'warning', wrong.text)]),
+    ...(wrong === null
+      ? []
+      : [styled(wrong.isSmall ? 'critical' : 'warning', renderForView(view, wrong.text))]),
     ...((known ?? 0) > up
       ? [
           styled(

@@ -1,11 +1,12 @@
 import { memoize } from '../../base/memoize.ts';
+import { render } from '../../base/text/render.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { settingsRule, startAtBootRule, unitRule } from '../rules/consistency-rules.ts';
 import { passwordRule } from '../rules/password-rules.ts';
 import { peerListRule } from '../rules/peer-list-rules.ts';
 import { createRuleContext, type Rule } from '../rules/rule.ts';
-import { withHostNames } from './peer-status.ts';
+import { hostDisplayName } from './peer-status.ts';
 
 type Peers = Pick<ClusterView, 'peers' | 'outside'>;
 
@@ -32,8 +33,9 @@ export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
     checked.flatMap(({ rule, cells }) =>
       cells
         .filter(({ host, state }) => host === id && state !== 'ok')
-        .map(({ state, reason }) =>
-          withHostNames(view, `${rule.subject} ${state === 'unknown' ? 'not known' : reason}`),
+        .map(
+          ({ state, reason }) =>
+            `${rule.subject} ${state === 'unknown' ? 'not known' : render(reason, { host: (id) => hostDisplayName(view, id) })}`,
         ),
     );
   return view.peers

@@ -1,6 +1,7 @@
 import { majorityOf } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { plural } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { weaveEndpoint } from '../../host/address.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
@@ -142,7 +143,7 @@ export type WrongQuorum = {
   readonly isSmall: boolean;
   readonly quorum: number;
   /** The whole explanation: how many peers prime needs, why, and what to do. */
-  readonly text: string;
+  readonly text: Message;
   readonly because: string;
   readonly remedy: string;
 };
@@ -154,7 +155,6 @@ export type WrongQuorum = {
 export const findWrongQuorum = (
   { ipam, targets, connections }: PeerReport,
   own: HostAddress,
-  name: string,
   count: number,
   consensus: number | null,
 ): WrongQuorum | null => {
@@ -179,6 +179,6 @@ export const findWrongQuorum = (
     listed === count && !isChosen
       ? 'Restart weave there, prime again.'
       : 'Fix PEERS there, restart weave, prime again.';
-  const needs = `${name} needs ${plural(quorum, 'peer')}, ${right} would be right for ${count}`;
-  return { isSmall, quorum, because, remedy, text: `${needs}: ${because}. ${remedy}` };
+  const needs = msg`${hostRef(own)} needs ${plural(quorum, 'peer')}, ${right} would be right for ${count}`;
+  return { isSmall, quorum, because, remedy, text: msg`${needs}: ${because}. ${remedy}` };
 };

@@ -1,6 +1,7 @@
 import { largestFirst } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { joinMessages, type Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type PeerName, ringEntries } from '../../weave/peer-report.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
@@ -74,4 +75,4 @@ export const findLargestSide = (view: SplitView): Side | null => {
 };
 
 /** Formats sides as `h1 h2 h3 | h4 h5`. */
-export const formatSides = (sides: readonly Side[]): string => sides.map(listNames).join(' | ');
+export const formatSides = (sides: readonly Side[]): Message => joinMessages(sides.map(listHosts), ' | ');

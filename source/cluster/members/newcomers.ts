@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import type { HostReport } from '../ipam/owners.ts';
@@ -27,6 +28,6 @@ export const overruleNewcomers = (
   return results.map((result) => {
     const { host, state } = result;
     if (state === 'unknown') return result;
-    return state === 'ok' ? problemResult(host, `not as on ${listNames(outvoted)}`) : okResult(host);
+    return state === 'ok' ? problemResult(host, msg`not as on ${listHosts(outvoted)}`) : okResult(host);
   });
 };

@@ -1,6 +1,7 @@
 import { mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { clean } from '../../base/text/clean.ts';
+import { changeRef, msg } from '../../base/text/message.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import { type HostSpecificTest, sharedOptions } from '../../host/files/host-specific-settings.ts';
@@ -66,7 +67,7 @@ export const settingsRule: Rule = unlessFileMissing({
   headline: 'Settings differ',
   title: 'All environment files set the same',
   from: 'host',
-  action: 'Sync the config.',
+  action: msg`${changeRef('Sync the config')}.`,
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
     const isOwn = ownRuleFor(hosts);
@@ -122,7 +123,7 @@ export const unitRule: Rule = majorityRule({
   subject: 'Unit file',
   title: 'The unit file is the same on all hosts',
   from: 'host',
-  action: 'Sync the config, unless the difference is intended.',
+  action: msg`${changeRef('Sync the config')}, unless the difference is intended.`,
   read: (host, all) => unitReader(all)(host),
   reason: () => 'differs from the others',
 });
@@ -134,7 +135,7 @@ export const startAtBootRule: Rule = {
   headline: "Weave doesn't start at boot",
   title: 'Weave starts at boot on all hosts',
   from: 'host',
-  action: 'Enable the unit (sync config), unless the peer is about to be removed.',
+  action: msg`Enable the unit (${changeRef('sync config')}), unless the peer is about to be removed.`,
   check: (cluster, ids) =>
     selectHosts(cluster, ids).map(({ id, unit }) => {
       const starts = unit === null || unit.load === 'not-found' ? null : startsAtBoot(unit.enabled);

@@ -1,3 +1,4 @@
+import { changeRef, consoleCommand, msg } from '../../base/text/message.ts';
 import type { Host } from '../../host/host-state.ts';
 import { nextLaunch } from '../../host/startup/next-launch.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
@@ -21,7 +22,7 @@ export const passwordRule: Rule = unlessFileMissing(
     subject: PASSWORD,
     title: `${PASSWORD} is the same on all hosts`,
     from: 'host',
-    action: 'Sync the config.',
+    action: msg`${changeRef('Sync the config')}.`,
     read: (host, all) => {
       const own = passwordOf(host);
       if (own === null || own.value === '') return own?.value ?? null;
@@ -45,8 +46,7 @@ export const passwordInUseRule: Rule = {
   headline: 'Old password in use',
   title: 'Weave runs with the password of its file',
   from: 'host',
-  action:
-    'A peer that restarts alone is cut off. Restart all peers together: weave-console restart --together.',
+  action: msg`A peer that restarts alone is cut off. Restart all peers together: ${consoleCommand('restart', '--together')}.`,
   check: (cluster, ids) =>
     selectHosts(cluster, ids).map((host) => {
       const own = passwordOf(host);
@@ -69,7 +69,7 @@ export const encryptionRule: Rule = majorityRule({
   subject: 'Encryption',
   title: 'All peers encrypt, or none does',
   from: 'weave',
-  action: `Set the same ${PASSWORD} everywhere (sync config), then restart the peers that differ.`,
+  action: msg`Set the same ${PASSWORD} everywhere (${changeRef('sync config')}), then restart the peers that differ.`,
   read: ({ report }) => (report?.encryption == null ? null : report.encryption ? 'on' : 'off'),
   reason: bothValues,
 });

@@ -1,5 +1,6 @@
 import { majorityOf, mostCommon } from '../../base/majority.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { changeRef, hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { withoutDefaultPort } from '../../host/address.ts';
 import type { Host } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -55,10 +56,10 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
     const lacks = expected.filter((peer) => !own.includes(peer));
     const extra = own.filter((peer) => peer !== '' && !expected.includes(peer));
     const differences = [
-      ...(lacks.length > 0 ? [`lacks ${listNames(lacks)}`] : []),
-      ...(extra.length > 0 ? [`has ${listNames(extra)}, which the others don't`] : []),
+      ...(lacks.length > 0 ? [msg`lacks ${listHosts(lacks)}`] : []),
+      ...(extra.length > 0 ? [msg`has ${listHosts(extra)}, which the others don't`] : []),
     ];
-    return problemResult(id, differences.join(' and '));
+    return problemResult(id, joinMessages(differences, ' and '));
   });
   return { expected, results };
 };
@@ -87,7 +88,7 @@ export const peerListRule: Rule = {
   subject: 'PEERS',
   title: 'PEERS is the same on all hosts',
   from: 'host',
-  action: 'Sync the config.',
+  action: msg`${changeRef('Sync the config')}.`,
   check: (cluster, ids) => {
     const { expected, results } = compareLists(cluster, ids, (host) => ifSet(fileList(host)));
     const namedTwice = memoizeByList((list) =>
@@ -101,7 +102,7 @@ export const peerListRule: Rule = {
       const twice = namedTwice(list);
       return twice === undefined
         ? (results[index] ?? unknownResult(id))
-        : problemResult(id, `names ${twice} twice`);
+        : problemResult(id, msg`names ${hostRef(twice)} twice`);
     });
   },
 };

@@ -1,5 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { type Message, messageKey, msg } from '../../base/text/message.ts';
 import { createHost, currentHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { createEntryResolver, type EntryResolver } from '../members/entry-resolver.ts';
@@ -29,7 +30,7 @@ export type RuleResult = {
   readonly host: HostAddress;
   readonly state: 'ok' | 'problem' | 'unknown';
   /** What is wrong, to follow `SUBJECT on HOSTS: `. */
-  readonly reason: string;
+  readonly reason: Message;
 };
 
 /** A condition that should hold on all hosts, such as "PEERS is the same". Findings, checks and the config screen use it. */
@@ -44,7 +45,7 @@ export type Rule = {
   /** The source of its data: weave's report, or the facts of the host. */
   readonly from: 'weave' | 'host';
   /** What the user should do if it fails. */
-  readonly action: string;
+  readonly action: Message;
   /** Returns one result for each of `hosts`, in their order. */
   readonly check: (cluster: RuleContext, hosts: readonly HostAddress[]) => readonly RuleResult[];
 };
@@ -52,7 +53,7 @@ export type Rule = {
 /** Creates the result for a host on which a rule holds. */
 export const okResult = (host: HostAddress): RuleResult => ({ host, state: 'ok', reason: '' });
 /** Creates the result for a host on which a rule fails. */
-export const problemResult = (host: HostAddress, reason: string): RuleResult => ({
+export const problemResult = (host: HostAddress, reason: Message): RuleResult => ({
   host,
   state: 'problem',
   reason,
@@ -69,7 +70,7 @@ export const selectHosts = ({ hosts }: RuleContext, ids: readonly HostAddress[])
   ids.map((id) => hosts.get(id) ?? createHost({ id, report: null, facts: null, skew: null }));
 
 /** Returns one sentence for each distinct problem of a rule, as in `PEERS on h1 h2: lacks h6.` */
-export const describeProblems = ({ subject }: Rule, results: readonly RuleResult[]): readonly string[] =>
-  groupsBy(failedResults(results), ({ reason }) => reason).map(
-    (same) => `${subject} on ${listNames(same.map(({ host }) => host))}: ${same[0].reason}.`,
+export const describeProblems = ({ subject }: Rule, results: readonly RuleResult[]): readonly Message[] =>
+  groupsBy(failedResults(results), ({ reason }) => messageKey(reason)).map(
+    (same) => msg`${subject} on ${listHosts(same.map(({ host }) => host))}: ${same[0].reason}.`,
   );

@@ -1,5 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
-import { endSentence, formatTimeAgo, listNames, plural } from '../../base/text/formatting.ts';
+import { endSentence, formatTimeAgo, listHosts, plural } from '../../base/text/formatting.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import { width } from '../../base/text/width.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -66,17 +67,17 @@ export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: Tr
 };
 
 /** Returns a sentence for each reason why hosts were not tested. */
-export const describeUntested = ({ hosts }: TrafficTest): readonly string[] => [
+export const describeUntested = ({ hosts }: TrafficTest): readonly Message[] => [
   ...groupsBy(
     hosts.filter((host) => host.notTested !== null && !isCutOff(host)),
     ({ notTested }) => notTested,
-  ).map((same) => endSentence(`The traffic of ${listNames(same)} is not known: ${same[0].notTested}`)),
+  ).map((same) => endSentence(msg`The traffic of ${listHosts(same)} is not known: ${same[0].notTested}`)),
   ...groupsBy(
     hosts.filter(({ notTested, dns }) => notTested === null && dns === 'unknown'),
     () => 0,
   ).map(
     (same) =>
-      `weaveDNS on ${listNames(same)} was not tested: weave's image lacks nslookup, or weave did not tell its address.`,
+      msg`weaveDNS on ${listHosts(same)} was not tested: weave's image lacks nslookup, or weave did not tell its address.`,
   ),
 ];
 
@@ -191,9 +192,9 @@ export const trafficTable = (
 };
 
 /** Returns a sentence for each reason why the path of traffic on some peers is not checked. */
-export const describeUnchecked = (view: Pick<ClusterView, 'peers'>): readonly string[] =>
+export const describeUnchecked = (view: Pick<ClusterView, 'peers'>): readonly Message[] =>
   groupsBy(uncheckedPeers(view), ({ because }) => because).map((same) =>
     endSentence(
-      `Not checked on ${listNames(same)}: whether the firewall lets containers talk, because ${same[0].because}`,
+      msg`Not checked on ${listHosts(same)}: whether the firewall lets containers talk, because ${same[0].because}`,
     ),
   );

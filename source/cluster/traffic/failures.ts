@@ -1,6 +1,7 @@
 import { groupsBy, largestFirst, mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   isFailure,
@@ -94,26 +95,26 @@ export const groupFailures = memoize(({ hosts, pairs }: TrafficTest): readonly F
 });
 
 /** Returns the headline for containers that are cut off on these hosts. */
-export const cutOffTitle = (hosts: readonly (HostAddress | { readonly id: HostAddress })[]): string =>
-  `Containers on ${listNames(hosts)} can't reach other hosts`;
+export const cutOffTitle = (hosts: readonly (HostAddress | { readonly id: HostAddress })[]): Message =>
+  msg`Containers on ${listHosts(hosts)} can't reach other hosts`;
 
 /** Returns the headline of a group of failures, which names its hosts. */
-export const failureTitle = ({ failure, hosts, partners }: FailureGroup): string => {
-  const between = `between ${listNames(hosts)} and ${partners ? listNames(partners) : 'other hosts'}`;
+export const failureTitle = ({ failure, hosts, partners }: FailureGroup): Message => {
+  const between = msg`between ${listHosts(hosts)} and ${partners ? listHosts(partners) : 'other hosts'}`;
   return {
     none: partners
-      ? `Containers on ${listNames(hosts)} can't reach ${listNames(partners)}`
+      ? msg`Containers on ${listHosts(hosts)} can't reach ${listHosts(partners)}`
       : cutOffTitle(hosts),
-    lossy: `Packets are lost ${between}`,
-    'no-large': `Large packets are lost ${between}`,
-    'no-tcp': `TCP is blocked ${between}`,
+    lossy: msg`Packets are lost ${between}`,
+    'no-large': msg`Large packets are lost ${between}`,
+    'no-tcp': msg`TCP is blocked ${between}`,
   }[failure];
 };
 
 /** Returns the headline for hosts whose weaveDNS doesn't work. */
-export const dnsFailureTitle = (hosts: Parameters<typeof cutOffTitle>[0]): string =>
-  `Containers on ${listNames(hosts)} can't look up names`;
+export const dnsFailureTitle = (hosts: Parameters<typeof cutOffTitle>[0]): Message =>
+  msg`Containers on ${listHosts(hosts)} can't look up names`;
 
 /** Returns the headline for single containers of a host that are cut off. `names` is empty if they are not known. */
-export const cutOffContainersTitle = (names: readonly string[], host: HostAddress): string =>
-  `${listNames(names) || 'Some containers'} on ${host} ${names.length === 1 ? 'is' : 'are'} cut off from weave`;
+export const cutOffContainersTitle = (names: readonly string[], host: HostAddress): Message =>
+  msg`${listNames(names) || 'Some containers'} on ${hostRef(host)} ${names.length === 1 ? 'is' : 'are'} cut off from weave`;

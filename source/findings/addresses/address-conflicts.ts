@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { groupByOwnership } from '../../cluster/ipam/owners.ts';
@@ -34,7 +35,7 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
   const [refusal] = refusals;
   const because = first
     ? conflictText(context, first)
-    : refusal && `${refusal.from} says: ${excerpt(refusal.info)}.`;
+    : refusal && msg`${hostRef(refusal.from)} says: ${excerpt(refusal.info)}.`;
   if (because === undefined) return [];
   const isCertain = refusals.length > 0 || conflicts.some(isProvenConflict);
   const peers = inConfigOrder(context, [
@@ -59,9 +60,9 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
       severity: 'warning',
       peers,
       subject: ['outdated', ...peers],
-      title: `Old address data: ${listNames(peers)}`,
-      because: `${because} Updates from the other peers don't arrive there.`,
-      remedy: `Do not reset any peer. Restart weave on ${listNames(peers)}, one after the other: each gets the new data when it connects.`,
+      title: msg`Old address data: ${listHosts(peers)}`,
+      because: msg`${because} Updates from the other peers don't arrive there.`,
+      remedy: msg`Do not reset any peer. Restart weave on ${listHosts(peers)}, one after the other: each gets the new data when it connects.`,
       suggestedChange: suggestChange(restartPeer.kind, peers[0]),
     };
   const mustWait = first !== undefined && isSpreading(context, first);
@@ -70,8 +71,8 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
     severity: isCertain ? 'critical' : 'warning',
     peers,
     culprits: conflicts.length === 0 ? peers : wrong,
-    title: `${isCertain ? 'Address conflict' : 'Possible address conflict'}: ${listNames(peers)}`,
-    because: `${because} Two containers can get the same address.`,
+    title: msg`${isCertain ? 'Address conflict' : 'Possible address conflict'}: ${listHosts(peers)}`,
+    because: msg`${because} Two containers can get the same address.`,
     remedy: !isCertain
       ? 'Check again in a minute: a running change looks the same. Make no other change until this is gone.'
       : mustWait
@@ -84,14 +85,16 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
   };
 };
 
-const conflictText = (context: FindingContext, { kind, token, peers, owners }: RingConflict): string => {
-  const [ours, theirs] = owners.map((name) => context.directory.byRef({ name, nickname: '' }) ?? name);
+const conflictText = (context: FindingContext, { kind, token, peers, owners }: RingConflict): Message => {
+  const [ours, theirs] = owners.map((name) =>
+    hostRef(context.directory.byRef({ name, nickname: '' }) ?? name),
+  );
   switch (kind) {
     case 'two-owners':
-      return `${ours} and ${theirs} both own ${token}.`;
+      return msg`${ours} and ${theirs} both own ${token}.`;
     case 'claimed':
-      return `${ours} says that it owns ${token}, others say that ${theirs} does.`;
+      return msg`${ours} says that it owns ${token}, others say that ${theirs} does.`;
     case 'stuck':
-      return `${listNames(inConfigOrder(context, peers))} ${peers.length === 1 ? 'has' : 'have'} old data about the owner of ${token}.`;
+      return msg`${listHosts(inConfigOrder(context, peers))} ${peers.length === 1 ? 'has' : 'have'} old data about the owner of ${token}.`;
   }
 };

@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { type FindingContext, findingAbout, membersWhere, type RawFinding } from '../finding.ts';
 
@@ -23,7 +24,7 @@ export const reportAddressShortage = (
   if (waiting.length > 0)
     return findingAbout(waiting, {
       id: 'address-wait',
-      title: `Containers on ${listNames(waiting)} wait for an address`,
+      title: msg`Containers on ${listHosts(waiting)} wait for an address`,
       because: isFull ? count : 'Weave has no free address there, and no other peer has given it one yet.',
       remedy: isFull
         ? FREE_SOME

@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import { primePeer } from '../../change/procedures/prime.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
@@ -30,15 +31,15 @@ const adviseOnQuorum = (
     return {
       remedy:
         rightLists.includes(id) && configuredConsensus(facts) === null
-          ? `PEERS on ${id} is right now. Restart weave there, and prime again.`
+          ? msg`PEERS on ${hostRef(id)} is right now. Restart weave there, and prime again.`
           : remedy,
       suggestedChange: suggestChange(restartPeer.kind, id),
     };
   const byHand = adviseEditByHand(context, [id]);
   return byHand
-    ? { remedy: `${byHand} ${then}` }
+    ? { remedy: msg`${byHand} ${then}` }
     : {
-        remedy: `Sync the config to correct PEERS on ${id}. ${then}`,
+        remedy: msg`Sync the config to correct PEERS on ${hostRef(id)}. ${then}`,
         suggestedChange: suggestChange(syncConfig.kind, source),
       };
 };
@@ -47,11 +48,11 @@ const adviseOnQuorum = (
 const reportWrongQuorum = (context: FindingContext, peer: Member) => {
   const { id, report, facts } = peer;
   const { configured, majority } = context.quorum.mesh;
-  const wrong = report && findWrongQuorum(report, id, id, configured, configuredConsensus(facts));
+  const wrong = report && findWrongQuorum(report, id, configured, configuredConsensus(facts));
   if (!wrong) return [];
   return findingAbout([id], {
     id: wrong.isSmall ? 'quorum-too-small' : 'quorum-too-big',
-    title: `Wrong quorum on ${id}: ${wrong.quorum}, not ${majority}`,
+    title: msg`Wrong quorum on ${hostRef(id)}: ${wrong.quorum}, not ${majority}`,
     because: `Prime counts wrong: ${wrong.because}.${wrong.isSmall ? ' A minority could make a cluster of its own.' : ''}`,
     ...adviseOnQuorum(context, peer, wrong),
   });
@@ -88,12 +89,12 @@ export const reportNotPrimed = (context: FindingContext) => {
       title: `Prime is waiting: ${known} of ${quorum} needed peers up`,
       because:
         absent.length > 0
-          ? `${listNames(waiting)} can't see ${listNames(absent)}.`
-          : `${listNames(waiting)} sees all peers, and still counts ${known}.`,
+          ? msg`${listHosts(waiting)} can't see ${listHosts(absent)}.`
+          : msg`${listHosts(waiting)} sees all peers, and still counts ${known}.`,
       ...(waitsForever
         ? { remedy: `Correct the quorum first: the cluster has only ${configured} peers.`, isEffect: true }
         : {
-            remedy: `Start or reconnect ${absent.length > 0 ? listNames(absent) : 'the missing peers'}. The prime then finishes by itself.`,
+            remedy: msg`Start or reconnect ${absent.length > 0 ? listHosts(absent) : 'the missing peers'}. The prime then finishes by itself.`,
             suggestedChange:
               suggestChange(restartPeer.kind, stopped) ?? suggestChange(primePeer.kind, waiting[0]),
           }),

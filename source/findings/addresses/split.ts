@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { keepCommands } from '../../change/procedures/params/heal.ts';
 import { findLargestSide, findSides } from '../../cluster/ipam/sides.ts';
@@ -14,7 +15,7 @@ import {
 } from '../finding.ts';
 
 /** One of the clusters that were seeded apart. `text` names its peers, also those that the config lacks. */
-type NamedSide = { readonly peers: readonly HostAddress[]; readonly text: string };
+type NamedSide = { readonly peers: readonly HostAddress[]; readonly text: Message };
 
 /**
  * Returns the peers that held the other cluster's first election: the `received` list in weave's error
@@ -42,9 +43,9 @@ const sidesByRefusal = (context: FindingContext): readonly NamedSide[] => {
   const linked = context.quorum.mesh.cliques.find((group) => group.includes(from)) ?? [from];
   const side = linked.filter((id) => !peers.includes(id));
   const text =
-    peers.length > 0 ? listNames(peers) : seeds.map(({ name, nickname }) => nickname || name).join(' ');
+    peers.length > 0 ? listHosts(peers) : seeds.map(({ name, nickname }) => nickname || name).join(' ');
   return [
-    { peers: side, text: listNames(side) },
+    { peers: side, text: listHosts(side) },
     { peers, text },
   ];
 };
@@ -52,8 +53,8 @@ const sidesByRefusal = (context: FindingContext): readonly NamedSide[] => {
 /** Returns what to do about a split. `others` names the peers that are not on the largest side. */
 const adviseOnSplit = (
   context: FindingContext,
-  others: string,
-): Pick<RawFinding, 'remedy' | 'steps' | 'suggestedChange'> => {
+  others: Message,
+): Pick<RawFinding, 'remedy' | 'suggestedChange'> => {
   const heal = suggestChange(healSplit.kind, null);
   if (context.change?.kind === healSplit.kind)
     return { remedy: 'Make no other change: the split is being healed.', suggestedChange: heal };
@@ -64,16 +65,18 @@ const adviseOnSplit = (
     };
   const kept = findLargestSide(context);
   return kept === null
-    ? adviceWithCommands(
-        'No side is clearly the largest. Choose the one to keep; the rest is reset and joins it:',
-        keepCommands(context),
-      )
-    : { remedy: `Heal the split: keep ${listNames(kept)}, reset ${others}.`, suggestedChange: heal };
+    ? {
+        remedy: adviceWithCommands(
+          'No side is clearly the largest. Choose the one to keep; the rest is reset and joins it:',
+          keepCommands(context),
+        ),
+      }
+    : { remedy: msg`Heal the split: keep ${listHosts(kept)}, reset ${others}.`, suggestedChange: heal };
 };
 
 /** Reports that there are several clusters, because peers were started with a wrong PEERS and made one of their own. */
 export const reportSeededApart = (context: FindingContext): RawFinding<'seeded-apart'> | [] => {
-  const known = findSides(context).map((peers) => ({ peers, text: listNames(peers) }));
+  const known = findSides(context).map((peers) => ({ peers, text: listHosts(peers) }));
   const sides = known.length > 0 ? known : sidesByRefusal(context);
   const [largest, ...others] = sides.toSorted((a, b) => b.peers.length - a.peers.length);
   if (largest === undefined || others.length === 0) return [];
@@ -83,8 +86,11 @@ export const reportSeededApart = (context: FindingContext): RawFinding<'seeded-a
     severity: 'critical',
     peers: [...largest.peers, ...culprits],
     culprits,
-    title: `${sides.length} clusters: ${[largest, ...others].map(({ text }) => text).join(' | ')}`,
+    title: msg`${sides.length} clusters: ${joinMessages(
+      [largest, ...others].map(({ text }) => text),
+      ' | ',
+    )}`,
     because: STARTED_APART,
-    ...adviseOnSplit(context, listNames(culprits)),
+    ...adviseOnSplit(context, listHosts(culprits)),
   };
 };

@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import {
   findUnreachableOwners,
@@ -78,7 +79,7 @@ const reportPartition = (context: FindingContext, cut: readonly UnreachableOwner
     id: 'owner-unreachable',
     severity: 'critical',
     subject: ['partition', ...parts.slice(1).flat()],
-    title: `SPLIT: ${parts.map(listNames).join(' | ')}`,
+    title: msg`SPLIT: ${joinMessages(parts.map(listHosts), ' | ')}`,
     because: 'The network between them is down. Each part keeps handing out its own addresses.',
     remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
   });
@@ -109,7 +110,7 @@ const reportDownOwners = (
   );
   const called = unknown.map(({ name, nickname }) => nickname || name);
   const isMatch = silent.length === unknown.length;
-  const who = listNames([...known, ...(isMatch ? silent : called)]);
+  const who = listHosts([...known, ...(isMatch ? silent : called)]);
   const [it, is, owns] = owners.length === 1 ? ['it', 'is', 'It owns'] : ['them', 'are', 'They own'];
   const alias = isMatch && called.length > 0 ? ` Weave calls ${it} ${listNames(called)}.` : '';
   const poll = owners.length === 1 ? findMember(context, known[0])?.host.poll : null;
@@ -128,12 +129,12 @@ const reportDownOwners = (
       peers: [...known, ...silent],
       subject: [...known, ...(isMatch ? silent : unknown.map(({ name }) => name))],
       symptom: 'down',
-      title: `${who} ${is} down`,
-      because: `No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${refuses ? ` ${who} refuses SSH, so it may still be powered on.` : ''}`,
+      title: msg`${who} ${is} down`,
+      because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${refuses ? msg` ${who} refuses SSH, so it may still be powered on.` : ''}`,
       remedy: marked
         ? alreadyRemovedAdvice(marked)
         : isLastOfTwo
-          ? `Check the host itself: it may only be cut off. If it is dead for good: weave-console remove-dead ${other}.`
+          ? msg`Check the host itself: it may only be cut off. If it is dead for good: ${consoleCommand('remove-dead', hostRef(other))}.`
           : 'Fix the host or its network. If it is dead for good, remove or replace it.',
       // Several missing peers may be a partition, and so may one of two.
       suggestedChange: suggestChange(removeDeadPeer.kind, !marked && isOnlyOne ? known[0] : undefined),
@@ -150,7 +151,7 @@ const reportOldName = (context: FindingContext, old: OldName): RawFinding<'owner
   const why =
     successor === null
       ? 'No peer in PEERS has this name, and none sees it.'
-      : `${successor} has a new peer name, probably because it was reinstalled.`;
+      : msg`${hostRef(successor)} has a new peer name, probably because it was reinstalled.`;
   return {
     id: 'owner-unreachable',
     severity: 'warning',
@@ -159,11 +160,11 @@ const reportOldName = (context: FindingContext, old: OldName): RawFinding<'owner
     title:
       successor === null
         ? `Former peer ${nickname || name} owns addresses`
-        : `An old name of ${successor} owns addresses`,
-    because: `${name} owns ${describeShare(context, [old])}. ${why}`,
+        : msg`An old name of ${hostRef(successor)} owns addresses`,
+    because: msg`${name} owns ${describeShare(context, [old])}. ${why}`,
     remedy: marked
       ? alreadyRemovedAdvice(marked)
-      : `If no machine uses this name any more: weave-console remove-dead ${name}.`,
+      : msg`If no machine uses this name any more: ${consoleCommand('remove-dead', name)}.`,
     // Without a successor it may be a peer outside PEERS that is only cut off.
     suggestedChange:
       successor !== null && isWhole && !marked ? suggestChange(removeDeadPeer.kind, name) : undefined,
@@ -194,16 +195,19 @@ export const reportUnreachableOwners = (context: FindingContext) => {
     ...findingAbout(alone, {
       id: 'all-owners-unreachable',
       severity: isCutOff ? 'warning' : 'critical',
-      title: `${listNames(alone)} can't get any addresses`,
+      title: msg`${listHosts(alone)} can't get any addresses`,
       because: isCutOff
-        ? `It is cut off from ${listNames(main)} and owns none.`
+        ? msg`It is cut off from ${listHosts(main)} and owns none.`
         : 'All owners of addresses are gone.',
-      ...(isCutOff || gone.length === 0
-        ? { remedy: 'Fix the network, and wait.' }
-        : adviceWithCommands(
-            'If the old owners are dead for good, remove each:',
-            gone.map((owner) => `weave-console remove-dead ${directory.byOwner(owner) ?? owner.name}`),
-          )),
+      remedy:
+        isCutOff || gone.length === 0
+          ? 'Fix the network, and wait.'
+          : adviceWithCommands(
+              'If the old owners are dead for good, remove each:',
+              gone.map((owner) =>
+                consoleCommand('remove-dead', hostRef(directory.byOwner(owner) ?? owner.name)),
+              ),
+            ),
     }),
   ];
 };

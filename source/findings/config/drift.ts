@@ -1,5 +1,13 @@
 import { memoize } from '../../base/memoize.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../base/text/formatting.ts';
+import {
+  consoleCommand,
+  hostRef,
+  joinMessages,
+  type Message,
+  msg,
+  uniqueMessages,
+} from '../../base/text/message.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { restartAllTogether } from '../../change/procedures/restart-together.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
@@ -121,7 +129,7 @@ const adviseOnLists = (
   const byHand = adviseEditByHand(context, wrongFiles);
   if (rule === peerListRule) return byHand ? { remedy: byHand, suggestedChange: undefined } : null;
   return {
-    remedy: `${byHand ?? 'Sync the config first.'} ${rule.action}`,
+    remedy: msg`${byHand ?? 'Sync the config first.'} ${rule.action}`,
     suggestedChange: byHand ? undefined : suggestChange(syncConfig.kind, null),
   };
 };
@@ -154,7 +162,7 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
   const isByPassword = isCut && refused === 'password' && differing.length === 0;
   const because = [
     ...describeProblems(rule, results),
-    ...(example ? [`${linkErrorText(example)}.`] : []),
+    ...(example ? [msg`${linkErrorText(example)}.`] : []),
     ...(isByPassword && !example ? ['Weave runs there with another password than on the other peers.'] : []),
   ];
   const upgrade = rule === versionRule && !example ? upgradeProgress(context.peers) : null;
@@ -163,12 +171,12 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
       id,
       severity: 'info',
       title: `Upgrade: ${upgrade}`,
-      because: because.join(' '),
-      remedy: 'Go on with weave-console upgrade, or roll back with weave-console upgrade --back.',
+      because: joinMessages(because),
+      remedy: msg`Go on with ${consoleCommand('upgrade')}, or roll back with ${consoleCommand('upgrade', '--back')}.`,
     });
   const isTogether = id === 'password-mismatch' && needsRestartTogether(context);
   // Events show only the title.
-  const [reason, other] = new Set(
+  const [reason, other] = uniqueMessages(
     rule === activePeerListRule ? failedResults(results).map((one) => one.reason) : [],
   );
   return findingAbout(peers, {
@@ -176,10 +184,10 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
     severity: level,
     subject: [rule.id, ...peers],
     setting: rule.headline === undefined ? rule.subject : undefined,
-    title: `${rule.headline ?? `${rule.subject} differs`} on ${listNames(peers)}${reason && !other ? `: ${reason}` : ''}`,
-    because: because.join(' '),
+    title: msg`${rule.headline ?? `${rule.subject} differs`} on ${listHosts(peers)}${reason && !other ? msg`: ${reason}` : ''}`,
+    because: joinMessages(because),
     remedy: isOutvoted
-      ? `Correct it on ${listNames(peers)} to match ${listNames(usual)}, then restart weave there.`
+      ? msg`Correct it on ${listHosts(peers)} to match ${listHosts(usual)}, then restart weave there.`
       : isTogether
         ? passwordInUseRule.action
         : rule.action,
@@ -209,11 +217,11 @@ export const reportDrift = memoize((context: FindingContext) => {
 });
 
 /** Returns a hint for a config that a colleague's move has left behind: it has one lost host, and lacks one peer. */
-const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): string => {
+const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): Message => {
   const lost = spares.filter(({ id, host }) => isIpv4(id) && host.reading?.kind !== 'facts');
   const [[from], [to = '']] = [lost, lacking];
   return from && lost.length === 1 && lacking.length === 1 && isIpv4(to)
-    ? ` If it is the new address of ${from.id}: weave-console move ${from.id} ${to}.`
+    ? msg` If it is the new address of ${hostRef(from.id)}: ${consoleCommand('move', hostRef(from.id), to)}.`
     : '';
 };
 
@@ -235,6 +243,6 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
     subject: ['not-in-config', ...hosts],
     title: `${listNames(hosts)} ${is} not in the config here`,
     because: `${where} names ${it}.${isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : ''}`,
-    remedy: `Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
+    remedy: msg`Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
   };
 };

@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { joinMessages, msg } from '../../base/text/message.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
@@ -37,8 +38,8 @@ export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
       ? findingAbout(same, {
           id: 'unsupported-setup',
           severity: 'info',
-          title: `Changes are not supported on ${listNames(same)}`,
-          because: describeUnsupportedPlatform(platform, listNames(same)),
+          title: msg`Changes are not supported on ${listHosts(same)}`,
+          because: describeUnsupportedPlatform(platform, listHosts(same)),
           remedy: 'Change it with the tool that runs weave there.',
         })
       : [],
@@ -73,7 +74,7 @@ export const reportUneditableLists = (context: FindingContext) => {
       findingAbout(hosts, {
         id: 'setup-unclear',
         severity: 'info',
-        title: `Changes can't edit the list of peers on ${listNames(hosts)}`,
+        title: msg`Changes can't edit the list of peers on ${listHosts(hosts)}`,
         because,
         remedy,
       }),
@@ -85,10 +86,7 @@ export const reportUneditableLists = (context: FindingContext) => {
       title: 'Adopt this cluster before you add or remove a peer',
       because: isOpen
         ? NO_FULL_LIST.because
-        : movable
-            .slice(0, 3)
-            .map(({ because }) => because)
-            .join(' '),
+        : joinMessages(movable.slice(0, 3).map(({ because }) => because)),
       remedy: first?.remedy ?? '',
       suggestedChange: suggestChange(adoptCluster.kind, null),
     }),
@@ -131,35 +129,38 @@ export const reportLaunchOutsideUnit = (context: FindingContext) => {
       id: 'launched-by-hand',
       // If no host has the unit, this is on purpose.
       severity: context.peers.some(hasUnit) ? 'warning' : 'info',
-      title: `Weave was started by hand on ${listNames(byHand)}`,
+      title: msg`Weave was started by hand on ${listHosts(byHand)}`,
       because: `Its unit is not active, so ${isOff ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
-      ...adviceWithCommands('At a good moment, stop it and start it by its unit, on one host at a time:', [
-        'weave stop',
-        `systemctl start ${unitName(findMember(context, byHand[0])?.host.peer.unit ?? 'weave.service')}`,
-      ]),
+      remedy: adviceWithCommands(
+        'At a good moment, stop it and start it by its unit, on one host at a time:',
+        [
+          'weave stop',
+          `systemctl start ${unitName(findMember(context, byHand[0])?.host.peer.unit ?? 'weave.service')}`,
+        ],
+      ),
       suggestedChange: suggestChange(restartPeer.kind, context.peers.some(hasUnit) ? byHand[0] : undefined),
     }),
     // If all units are the same, this is on purpose.
     ...findingAbout(restarting.length < context.peers.filter(hasUnit).length ? restarting : [], {
       ...restarts,
       subject: ['unit', ...restarting],
-      title: `Automatic restarts of weave on ${listNames(restarting)}`,
+      title: msg`Automatic restarts of weave on ${listHosts(restarting)}`,
       because: 'The unit has Restart=, unlike the others.',
       remedy: 'Set Restart=no in the unit.',
       suggestedChange: suggestChange(syncConfig.kind, null),
     }),
     ...findingAbout(byUnit, {
       ...restarts,
-      title: `Docker restarts weave on ${listNames(byUnit)}`,
+      title: msg`Docker restarts weave on ${listHosts(byUnit)}`,
       because: `${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch.`,
-      ...adviceWithCommands(
+      remedy: adviceWithCommands(
         'Add --no-restart after weave launch there by hand. Weave needs a restart afterwards. First run:',
         ['systemctl daemon-reload'],
       ),
     }),
     ...findingAbout(byLaunch, {
       ...restarts,
-      title: `Docker restarts weave on ${listNames(byLaunch)}`,
+      title: msg`Docker restarts weave on ${listHosts(byLaunch)}`,
       because: 'Its container was launched without --no-restart.',
       remedy: 'At a good moment restart weave by its unit.',
       suggestedChange: suggestChange(restartPeer.kind, byLaunch[0]),

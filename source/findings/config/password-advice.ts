@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { findNewcomers } from '../../cluster/members/newcomers.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
@@ -22,7 +23,7 @@ import {
 export const adviseOnLockedOutPeers = (
   context: FindingContext,
   peers: readonly HostAddress[],
-): Pick<RawFinding, 'remedy' | 'steps' | 'suggestedChange'> | null => {
+): Pick<RawFinding, 'remedy' | 'suggestedChange'> | null => {
   const files = context.results.get(passwordRule.id) ?? [];
   const isKnown = files.length > 0 && files.every(({ state }) => state !== 'unknown');
   const isMinority = peers.length * 2 < context.peers.length;
@@ -34,8 +35,8 @@ export const adviseOnLockedOutPeers = (
   // A restart is refused while the cluster is partitioned, and a stopped peer is no partition.
   if (odd.length === 0)
     return {
-      ...adviceWithCommands(
-        `All files have the same password. Stop weave on ${listNames(peers)}, then start it from this console. Run there:`,
+      remedy: adviceWithCommands(
+        msg`All files have the same password. Stop weave on ${listHosts(peers)}, then start it from this console. Run there:`,
         [`systemctl stop ${unit}`],
       ),
       suggestedChange: undefined,
@@ -43,12 +44,12 @@ export const adviseOnLockedOutPeers = (
   const others = context.peers.filter(({ id, facts }) => facts && !odd.includes(id));
   if (others.some(({ facts }) => facts && adoptionObstacle(facts) === null))
     return {
-      remedy: `Sync the config, so that all files have the same password. Then restart weave on ${listNames(peers)}.`,
+      remedy: msg`Sync the config, so that all files have the same password. Then restart weave on ${listHosts(peers)}.`,
       suggestedChange: suggestChange(syncConfig.kind, null),
     };
   return {
-    ...adviceWithCommands(
-      `The console cannot repair this. Edit the unit or the environment file on ${listNames(odd)} by hand, so that it has the password of the other peers. Then run there:`,
+    remedy: adviceWithCommands(
+      msg`The console cannot repair this. Edit the unit or the environment file on ${listHosts(odd)} by hand, so that it has the password of the other peers. Then run there:`,
       ['systemctl daemon-reload', `systemctl stop ${unit}`, `systemctl start ${unit}`],
     ),
     suggestedChange: undefined,

@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import {
   describeRangeChange,
@@ -33,20 +34,19 @@ export const reportPendingRange = ({ peers }: FindingContext) => {
   return groupPeers(peers, (peer) => findRangeChange(peer, inUse)).flatMap(({ found, ids }) =>
     findingAbout(ids, {
       id: 'range-pending',
-      title: `Another IP range is set on ${listNames(ids)}`,
-      because: `${describeRangeChange(found, listNames(ids))} That takes effect at the next start, also after a reboot: weave then loses its addresses.`,
+      title: msg`Another IP range is set on ${listHosts(ids)}`,
+      because: msg`${describeRangeChange(found, listHosts(ids))} That takes effect at the next start, also after a reboot: weave then loses its addresses.`,
       remedy: restoreRangeAdvice(found),
     }),
   );
 };
 
 /** The settings that a restart of one peer must not apply, with the advice for each. The first that fits counts. */
-const CAUTIONS: readonly { readonly keys: readonly string[]; readonly remedy: string }[] = [
+const CAUTIONS: readonly { readonly keys: readonly string[]; readonly remedy: Message }[] = [
   { keys: ['name'], remedy: 'Undo the edit: under another name, the peer loses its addresses.' },
   {
     keys: ['port'],
-    remedy:
-      'Undo the edit: the others dial the old port. To move all peers to another: weave-console set WEAVE_PORT=PORT.',
+    remedy: msg`Undo the edit: the others dial the old port. To move all peers to another: ${consoleCommand('set', 'WEAVE_PORT=PORT')}.`,
   },
   {
     keys: ['no-fastdp', 'no-bridged-fastdp'],
@@ -55,9 +55,12 @@ const CAUTIONS: readonly { readonly keys: readonly string[]; readonly remedy: st
   },
   {
     keys: ['mtu'],
-    remedy: 'Undo the edit, or give all hosts the default now: weave-console set --unset WEAVE_MTU.',
+    remedy: msg`Undo the edit, or give all hosts the default now: ${consoleCommand('set', '--unset', 'WEAVE_MTU')}.`,
   },
-  { keys: ['WEAVE_VERSION'], remedy: 'Undo the edit, and change the version with weave-console upgrade.' },
+  {
+    keys: ['WEAVE_VERSION'],
+    remedy: msg`Undo the edit, and change the version with ${consoleCommand('upgrade')}.`,
+  },
 ];
 
 const settingsOf = ({ facts, report }: Member): readonly PendingSetting[] | null => {
@@ -83,7 +86,7 @@ export const reportPendingSettings = (context: FindingContext) =>
     );
     return findingAbout(ids, {
       id: 'settings-pending',
-      title: `Settings are not in use yet on ${listNames(ids)}`,
+      title: msg`Settings are not in use yet on ${listHosts(ids)}`,
       because: `${values.join(' ')} The edit takes effect at the next start.`,
       remedy: caution ?? 'Restart weave there to apply the files, or undo the edit.',
       suggestedChange: caution ? undefined : suggestChange(restartPeer.kind, ids[0]),

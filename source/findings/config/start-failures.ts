@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { joinMessages, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
@@ -39,7 +40,7 @@ const MAX_EXPLAINED = 3;
 const reportObstacles = <Id extends string>(
   { peers, spares }: FindingContext,
   id: Id,
-  title: (hosts: string) => string,
+  title: (hosts: Message) => Message,
   obstacleOn: (host: AnyHost) => Obstacle | null,
 ) =>
   [peers, spares].flatMap((hosts) => {
@@ -49,9 +50,9 @@ const reportObstacles = <Id extends string>(
     return findingAbout(found, {
       id,
       severity: hosts === peers ? 'warning' : 'info',
-      title: title(listNames(found)),
-      because: explained.map(({ because }) => because).join(' '),
-      remedy: [...new Set(explained.map(({ remedy }) => remedy || 'Install Docker there.'))].join(' '),
+      title: title(listHosts(found)),
+      because: joinMessages(explained.map(({ because }) => because)),
+      remedy: joinMessages(uniqueMessages(explained.map(({ remedy }) => remedy || 'Install Docker there.'))),
     });
   });
 
@@ -89,8 +90,8 @@ const reportUnresolvableNames = (context: FindingContext) => {
   );
   return findingAbout(peers, {
     id: 'list-unresolvable',
-    title: `A name in PEERS doesn't resolve on ${listNames(peers)}`,
-    because: `${refusals[0] ? `Weave says: ${excerpt(refusals[0].info)}. ` : ''}${first?.because ?? 'Weave dies at its next start there.'}`,
+    title: msg`A name in PEERS doesn't resolve on ${listHosts(peers)}`,
+    because: msg`${refusals[0] ? `Weave says: ${excerpt(refusals[0].info)}. ` : ''}${first?.because ?? 'Weave dies at its next start there.'}`,
     remedy: 'Use addresses in PEERS, or fix name resolution there.',
     suggestedChange: ruleFailsOn(context, peerListRule, peers)
       ? suggestChange(syncConfig.kind, null)
@@ -106,13 +107,13 @@ export const reportStartObstacles = (context: FindingContext) => {
     ...reportObstacles(
       context,
       'docker-mismatch',
-      (who) => `Weave won't start again on ${who}`,
+      (who) => msg`Weave won't start again on ${who}`,
       ({ facts }) => facts && ifFatal(dockerObstacle(facts)),
     ),
     ...reportObstacles(
       context,
       'file-misread',
-      (who) => `systemd misreads the config file on ${who}`,
+      (who) => msg`systemd misreads the config file on ${who}`,
       ({ facts }) => facts && fileObstacle(facts),
     ).map((found) =>
       marked.includes(found.peers[0] ?? '')
@@ -123,13 +124,13 @@ export const reportStartObstacles = (context: FindingContext) => {
     ...reportObstacles(
       context,
       'range-overlap',
-      (who) => `A route on ${who} overlaps the IP range`,
+      (who) => msg`A route on ${who} overlaps the IP range`,
       (host) => routeOverlapObstacle(host, range),
     ),
-    ...reportObstacles(context, 'leftover', (who) => `${who} has old weave data`, leftoverObstacle).map(
+    ...reportObstacles(context, 'leftover', (who) => msg`${who} has old weave data`, leftoverObstacle).map(
       (found) => ({
         ...found,
-        ...adviceWithCommands(found.remedy, ['weave reset --force']),
+        remedy: adviceWithCommands(found.remedy, ['weave reset --force']),
       }),
     ),
   ];

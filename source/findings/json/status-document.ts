@@ -1,6 +1,7 @@
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount } from '../../cluster/containers.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { uncheckedPeers } from '../../cluster/traffic/path-faults.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
@@ -36,7 +37,7 @@ export function statusDocument(
     },
     lock,
     notChecked: uncheckedPeers(view).map(({ id, because }) => ({ address: id, because })),
-    findings: collectFindings(view).map(findingDocument),
+    findings: collectFindings(view).map((one) => findingDocument(view, one)),
     ...(use && { addresses: { range: use.range, used: use.used, free: use.free, complete: use.isComplete } }),
     ...(lastTraffic && {
       traffic: {
@@ -49,19 +50,27 @@ export function statusDocument(
 }
 
 /** Returns a finding as the JSON output has it. */
-export const findingDocument = ({
-  suggestedChange: _,
-  steps: _steps,
-  key: _key,
-  setting: _setting,
-  symptom: _symptom,
-  aliases: _aliases,
-  isEffect: _isEffect,
-  fix,
-  ...finding
-}: Finding): StatusDocument['findings'][number] => {
+export const findingDocument = (
+  view: ClusterView,
+  {
+    suggestedChange: _,
+
+    key: _key,
+    setting: _setting,
+    symptom: _symptom,
+    aliases: _aliases,
+    isEffect: _isEffect,
+    fix,
+    ...finding
+  }: Finding,
+): StatusDocument['findings'][number] => {
   const change = fix && { kind: fix.kind, target: fix.target, ...(fix.args && { args: [...fix.args] }) };
-  return { ...finding, peers: [...finding.peers], ...(change && { fix: change, mend: change }) };
+  return {
+    ...finding,
+    remedy: renderForView(view, finding.remedy),
+    peers: [...finding.peers],
+    ...(change && { fix: change, mend: change }),
+  };
 };
 
 function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDocument['peers'][number] {

@@ -63,5 +63,5 @@ export const trafficDocument = (view: ClusterView, test: TrafficTest): z.infer<t
     dns,
   })),
   pairs: [...test.pairs],
-  findings: trafficFindings(view, test).map(findingDocument),
+  findings: trafficFindings(view, test).map((one) => findingDocument(view, one)),
 });

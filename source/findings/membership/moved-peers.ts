@@ -15,7 +15,7 @@ export const reportMovedPeers = (context: FindingContext) =>
       severity: 'warning',
       peers: [host],
       subject: ['moved', from, to],
-      isVerbatim: true,
+
       remedy: `${isSure ? 'Move' : `If ${who} was at the old address, move`} ${who} to ${to}. That corrects PEERS on all hosts${host === from ? ', and the config here' : ''}.`,
       suggestedChange: { kind: movePeer.kind, target: null, args: [from, to] },
     } as const;

@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { allHostRefs, hostRef, msg } from '../../base/text/message.ts';
 import { leastLinkedPeer } from '../../cluster/missing-links.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { cloneAdvice } from '../../host/startup/startup-settings.ts';
@@ -52,15 +53,15 @@ export const reportNameCollisions = (context: FindingContext): readonly RawFindi
       peers.length > 1 && first?.known && machines.every((one) => one?.known && one.value === first.value);
     const copy = leastLinkedPeer(context, peers);
     const { facts } = findMember(context, copy) ?? {};
-    const { advice, commands } = cloneAdvice(facts, peers.length > 1 ? copy : 'the newer host');
+    const { advice, commands } = cloneAdvice(facts, peers.length > 1 ? hostRef(copy) : 'the newer host');
     return {
       id: 'name-collision',
       severity: 'critical',
       peers,
       subject: [name, ...peers],
-      title: `Same peer name: ${peers.length > 1 ? listNames(peers) : `${listNames(peers)} and another host`}`,
+      title: msg`Same peer name: ${peers.length > 1 ? listHosts(peers) : msg`${listHosts(peers)} and another host`}`,
       because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave treats them as one peer (${name}).`,
-      ...adviceWithCommands(`${advice} Run there:`, commands),
+      remedy: adviceWithCommands(msg`${advice} Run there:`, commands),
     };
   });
 
@@ -72,7 +73,7 @@ export const reportDuplicateHosts = ({
     id: 'name-collision',
     severity: 'warning',
     peers,
-    title: `${peers.join(' and ')} are the same machine`,
+    title: msg`${allHostRefs(peers, ' and ')} are the same machine`,
     because: 'Their SSH connections lead to the same machine.',
     remedy: 'Correct their host and port in the config here. Reset nothing.',
   }));

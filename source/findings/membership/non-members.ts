@@ -1,5 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { addedHosts, allHosts } from '../../cluster/cluster-view.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
@@ -49,9 +50,9 @@ const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Sp
     host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume ? [address] : [],
     {
       id: 'removed-came-back',
-      title: `${nickname || address} can start again with stale data`,
+      title: msg`${nickname || hostRef(address)} can start again with stale data`,
       because: 'It was removed, but still has its old data, and weave starts at boot there.',
-      remedy: `Reset ${address} before weave starts there.`,
+      remedy: msg`Reset ${hostRef(address)} before weave starts there.`,
       suggestedChange: suggestChange(resetPeer.kind, address),
     },
   );
@@ -61,28 +62,30 @@ const reportReturnedPeer = (
   isHost: (id: HostAddress) => boolean,
 ): RawFinding<'removed-came-back'> => {
   const { name, nickname, address, at, run, marked, seenBy } = back;
-  const who = back.isMember ? address : address === NO_HOST ? name : nickname || address;
+  const who = back.isMember ? hostRef(address) : address === NO_HOST ? name : nickname || hostRef(address);
   const peers = [...new Set([address, ...seenBy])].filter(isHost);
   const finding = { id: 'removed-came-back', peers, culprits: [address], subject: [name] } as const;
   if (!back.isStale)
     return {
       ...finding,
       severity: 'warning',
-      title: `${who} is marked as removed`,
-      because: `The mark is out of date: ${who} agrees with all other peers (${run}).`,
-      remedy: `Delete the line of ${name} in the file "reclaimed" on ${listNames(marked)}.`,
+      title: msg`${who} is marked as removed`,
+      because: msg`The mark is out of date: ${who} agrees with all other peers (${run}).`,
+      remedy: msg`Delete the line of ${name} in the file "reclaimed" on ${listHosts(marked)}.`,
     };
   const day = at === null ? '' : ` on ${new Date(at).toISOString().slice(0, 10)}`;
   const byHand =
     address === NO_HOST
       ? 'Find its machine by weave status peers, and stop weave there.'
-      : `Reset ${address}: weave-console reset ${address}.`;
+      : msg`Reset ${hostRef(address)}: ${consoleCommand('reset', hostRef(address))}.`;
   return {
     ...finding,
     severity: 'critical',
-    title: `${who} is back with stale data`,
+    title: msg`${who} is back with stale data`,
     because: `It was removed${day}, and its addresses belong to others now.`,
-    remedy: isHost(address) ? `Reset ${address} before any other change.` : `Make no other change. ${byHand}`,
+    remedy: isHost(address)
+      ? msg`Reset ${hostRef(address)} before any other change.`
+      : msg`Make no other change. ${byHand}`,
     suggestedChange: suggestChange(resetPeer.kind, isHost(address) ? address : undefined),
   };
 };
@@ -95,9 +98,9 @@ export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
       {
         id: 'not-in-peers',
         severity: 'critical',
-        title: `${host} made a cluster of its own`,
+        title: msg`${hostRef(host)} made a cluster of its own`,
         because: STARTED_APART,
-        remedy: `Stop weave on ${host} now. Then correct PEERS there, and delete its data: weave reset --force.`,
+        remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: weave reset --force.`,
       },
     ),
   );
@@ -125,11 +128,11 @@ export const reportUnlistedHosts = (context: FindingContext) => {
   return findingAbout(running, {
     id: 'not-in-peers',
     severity: 'critical',
-    title: `Weave runs on ${listNames(running)}, which is no peer`,
+    title: msg`Weave runs on ${listHosts(running)}, which is no peer`,
     because: 'It is not listed in PEERS on any host. It can hand out addresses that belong to others.',
     remedy: isLinked
-      ? `Remove it, so that the others get its addresses: weave-console remove ${first?.id}. To keep it as a peer: ${ADOPT_COMMAND}.`
-      : `Stop weave there and disable its unit. To make it a peer: weave-console add ${first?.id}.`,
+      ? msg`Remove it, so that the others get its addresses: ${consoleCommand('remove', hostRef(first?.id))}. To keep it as a peer: ${ADOPT_COMMAND}.`
+      : msg`Stop weave there and disable its unit. To make it a peer: ${consoleCommand('add', hostRef(first?.id))}.`,
   });
 };
 
@@ -198,9 +201,9 @@ export const reportOtherClusters = (context: FindingContext): readonly RawFindin
       id: 'other-cluster',
       severity: 'warning',
       peers: ids,
-      title: `${ids[0]} is in another cluster, with ${listNames(hosts[0][1])}`,
+      title: msg`${hostRef(ids[0])} is in another cluster, with ${listHosts(hosts[0][1])}`,
       because: 'Its PEERS names no peer of this cluster. This console changes nothing there.',
-      remedy: `Take ${ids.length === 1 ? 'it' : listNames(ids)} out of this config${listing.length === 0 ? '' : `, and out of PEERS on ${listNames(listing)}`}.`,
+      remedy: msg`Take ${ids.length === 1 ? 'it' : listHosts(ids)} out of this config${listing.length === 0 ? '' : msg`, and out of PEERS on ${listHosts(listing)}`}.`,
     };
   });
 };

@@ -1,6 +1,7 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
-import { endSentence, listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { endSentence, hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { createCluster } from '../../change/procedures/create.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
@@ -45,8 +46,9 @@ function helpFor(polls: readonly (PollResult | null)[]): string {
   return [...new Set(groupsBy(helps, String).sort(largestFirst).flat())].join(' ');
 }
 
-const pollErrorText = (context: FindingContext, id: HostAddress | undefined): string => {
+const pollErrorText = (context: FindingContext, id: HostAddress | undefined): Message => {
   const poll = findMember(context, id)?.host.poll;
+  if (poll?.kind === 'silent' && poll.why.message) return poll.why.message;
   const text = poll?.kind === 'silent' ? poll.why.text : poll?.kind === 'garbled' ? poll.why : '';
   return endSentence(clean(text, 1000));
 };
@@ -68,8 +70,8 @@ export const reportHungPeers = (context: FindingContext) => {
   return findingAbout(peers, {
     id: 'weaver-hangs',
     severity: 'critical',
-    title: `Weave on ${listNames(peers)} doesn't respond`,
-    because: `SSH works, but weave doesn't: ${pollErrorText(context, peers[0])}`,
+    title: msg`Weave on ${listHosts(peers)} doesn't respond`,
+    because: msg`SSH works, but weave doesn't: ${pollErrorText(context, peers[0])}`,
     remedy: 'Check load and memory there, then restart weave.',
     suggestedChange: suggestChange(restartPeer.kind, peers[0]),
   });
@@ -107,14 +109,14 @@ export const reportStoppedPeers = (context: FindingContext) => {
     ...findingAbout(noDocker, {
       ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: 'tcp-refused' }),
       subject: ['docker', ...noDocker],
-      title: `Docker is stopped on ${listNames(noDocker)}`,
+      title: msg`Docker is stopped on ${listHosts(noDocker)}`,
       because: 'SSH works, but neither Docker nor weave answers.',
-      ...adviceWithCommands('Start Docker first, and weave afterwards. Run there:', [START_DOCKER]),
+      remedy: adviceWithCommands('Start Docker first, and weave afterwards. Run there:', [START_DOCKER]),
     }),
     ...findingAbout(failed, {
       id: 'unit-failed',
       severity: 'critical',
-      title: `Weave failed on ${listNames(failed)}`,
+      title: msg`Weave failed on ${listHosts(failed)}`,
       because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
       remedy: "Read the unit's log there and fix the cause, then start it.",
       suggestedChange: suggestChange(restartPeer.kind, failed[0]),
@@ -122,7 +124,7 @@ export const reportStoppedPeers = (context: FindingContext) => {
     ...findingAbout(halted, {
       id: 'tcp-refused',
       subject: ['stopped', ...halted],
-      title: `Weave is stopped on ${listNames(halted)}`,
+      title: msg`Weave is stopped on ${listHosts(halted)}`,
       because: 'SSH works, but weave does not answer.',
       remedy: 'Start it, unless somebody stopped it on purpose.',
       suggestedChange: suggestChange(restartPeer.kind, halted[0]),
@@ -130,11 +132,11 @@ export const reportStoppedPeers = (context: FindingContext) => {
     ...findingAbout(bare, {
       id: 'tcp-refused',
       subject: ['not-installed', ...bare],
-      title: `Weave is not installed on ${listNames(bare)}`,
+      title: msg`Weave is not installed on ${listHosts(bare)}`,
       because: 'There is neither a weave unit nor a container.',
       remedy: findMember(context, bare[0])?.ipam.owned
-        ? `Its old name still owns addresses. If it was reinstalled: weave-console remove-dead ${bare[0]}, then add it.`
-        : `Take it out of the config here, or add it: weave-console add ${bare[0]}.`,
+        ? msg`Its old name still owns addresses. If it was reinstalled: ${consoleCommand('remove-dead', hostRef(bare[0]))}, then add it.`
+        : msg`Take it out of the config here, or add it: ${consoleCommand('add', hostRef(bare[0]))}.`,
     }),
   ];
 };
@@ -157,7 +159,7 @@ export const reportSilentPeers = (context: FindingContext) => {
     all.some(({ reported }) => reported?.states.get(id) === 'pending');
   const finding = (
     peers: readonly HostAddress[],
-    title: string,
+    title: Message,
     more?: Pick<RawFinding, 'subject' | 'symptom'>,
   ) => {
     const members = peers.flatMap((id) => findMember(context, id) ?? []);
@@ -166,16 +168,16 @@ export const reportSilentPeers = (context: FindingContext) => {
       id: 'unseen',
       title,
       ...more,
-      because: `${pollErrorText(context, peers[0])}${seen}`,
+      because: msg`${pollErrorText(context, peers[0])}${seen}`,
       remedy: helpFor(members.map(({ host }) => host.poll)),
     });
   };
   const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
   const silent = membersWhere(context, (peer) => isSilent(peer) && !isDown(peer));
   return [
-    ...finding(down, `${namesWithVerb(down, 'is', 'are')} down`, { symptom: 'down' }),
-    ...finding(silent, `No answer from ${listNames(silent)}`),
-    ...finding(waiting, `Still logging in to ${listNames(waiting)}`, { subject: ['login', ...waiting] }),
+    ...finding(down, msg`${hostsWithVerb(down, 'is', 'are')} down`, { symptom: 'down' }),
+    ...finding(silent, msg`No answer from ${listHosts(silent)}`),
+    ...finding(waiting, msg`Still logging in to ${listHosts(waiting)}`, { subject: ['login', ...waiting] }),
   ];
 };
 
@@ -191,7 +193,7 @@ export const reportSilentLinkedSpares = (context: FindingContext) => {
   const silent = context.spares.filter((spare) => isSilent(spare) && linked.has(spare.id));
   return findingAbout(silent, {
     id: 'unseen',
-    title: `No answer from ${listNames(silent)}`,
+    title: msg`No answer from ${listHosts(silent)}`,
     because: 'Weave runs there and is linked with the peers, but no PEERS that could be read lists it.',
     remedy: helpFor(silent.map(({ host }) => host.poll)),
   });

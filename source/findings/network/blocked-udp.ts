@@ -1,4 +1,5 @@
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { allHostRefs, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { findMissingLink, type MissingLink, type PeerPair } from '../../cluster/missing-links.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
@@ -86,9 +87,9 @@ export const reportBlockedUdp = (context: FindingContext) => {
     links.length > 1 && causes.every((id) => (ends.get(id)?.length ?? 0) >= reports.length - 1);
   const between =
     links.length === 1
-      ? inConfigOrder(context, ends.keys()).join(' and ')
+      ? allHostRefs(inConfigOrder(context, ends.keys()), ' and ')
       : causes.length === 1
-        ? `${listNames(causes)} and ${listNames(others)}`
+        ? msg`${listHosts(causes)} and ${listHosts(others)}`
         : null;
   const patience = mayBeStuck(context, pairs)
     ? ' If weave has just restarted, wait a minute first: the link may only be stuck.'
@@ -96,10 +97,10 @@ export const reportBlockedUdp = (context: FindingContext) => {
   return findingAbout(causes, {
     id: 'udp-blocked',
     title: affectsWholeHosts
-      ? `UDP is blocked on ${listNames(causes)}`
+      ? msg`UDP is blocked on ${listHosts(causes)}`
       : between === null
-        ? `UDP is blocked: ${listLinks(context, links)}`
-        : `UDP between ${between} is blocked`,
+        ? msg`UDP is blocked: ${listLinks(context, links)}`
+        : msg`UDP between ${between} is blocked`,
     because: `TCP connects, but UDP heartbeats are lost.${describeDetour(context, links) || " Containers there can't reach the others."}`,
     remedy: `Open ${describeUdpPorts(context, causes)}.${patience}`,
   });

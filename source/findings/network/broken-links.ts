@@ -1,4 +1,12 @@
-import { listNames, namesWithVerb, plural } from '../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts, plural } from '../../base/text/formatting.ts';
+import {
+  allHostRefs,
+  hostRef,
+  joinMessages,
+  type Message,
+  msg,
+  uniqueMessages,
+} from '../../base/text/message.ts';
 import type { MissingLink } from '../../cluster/missing-links.ts';
 import { findWeavePort, firewallPorts } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -34,35 +42,45 @@ const REFUSALS: readonly ConnectionFault[] = [
 ];
 
 /** The advice for each error of weave that no rule about the hosts explains. */
-const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => string>> = {
-  limit: ({ from }) => `Raise --conn-limit on ${from} above the number of peers, then restart weave there.`,
-  'not-weave': ({ to }) => `Another program answers on weave's port of ${to}. Find it there: ss -ltnp.`,
+const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => Message>> = {
+  limit: ({ from }) =>
+    msg`Raise --conn-limit on ${hostRef(from)} above the number of peers, then restart weave there.`,
+  'not-weave': ({ to }) =>
+    msg`Another program answers on weave's port of ${hostRef(to)}. Find it there: ss -ltnp.`,
   flavour: () => 'These are different builds of weave. Install the same release on both.',
   'too-large': () =>
     'Check that both run the same release, and that no proxy changes the traffic between them.',
-  other: ({ from, to }) => `Read the log of weave on ${from} and ${to}: docker logs weave.`,
+  other: ({ from, to }) =>
+    msg`Read the log of weave on ${hostRef(from)} and ${hostRef(to)}: docker logs weave.`,
 };
 
 /** How many links a title names. */
 const MAX_NAMED_LINKS = 3;
 
-const formatPairs = ({ directory }: FindingContext, links: readonly MissingLink[]): readonly string[] => {
+const formatPairs = ({ directory }: FindingContext, links: readonly MissingLink[]): readonly Message[] => {
   const place = new Map(directory.ids.map((id, index) => [id, index]));
   const placeOf = (id: HostAddress) => place.get(id) ?? 0;
-  return [...new Set(links.map(({ ends }) => ends.toSorted((a, b) => placeOf(a) - placeOf(b)).join(' to ')))];
+  return uniqueMessages(
+    links.map(({ ends }) =>
+      allHostRefs(
+        ends.toSorted((a, b) => placeOf(a) - placeOf(b)),
+        ' to ',
+      ),
+    ),
+  );
 };
 
 /** Lists links by their ends, as in `h1 to h3, h2 to h4`. After the third it says only how many more there are. */
-export const listLinks = (context: FindingContext, links: readonly MissingLink[]): string => {
+export const listLinks = (context: FindingContext, links: readonly MissingLink[]): Message => {
   const pairs = formatPairs(context, links);
-  return `${pairs.slice(0, MAX_NAMED_LINKS).join(', ')}${pairs.length > MAX_NAMED_LINKS ? ` and ${pairs.length - MAX_NAMED_LINKS} more` : ''}`;
+  return msg`${joinMessages(pairs.slice(0, MAX_NAMED_LINKS), ', ')}${pairs.length > MAX_NAMED_LINKS ? ` and ${pairs.length - MAX_NAMED_LINKS} more` : ''}`;
 };
 
 /**
  * Returns a title for missing links: `No link between h1 and h3`, `h5 has no link to h1 h2`, or `2 links are missing: h1 to
  * h3, h2 to h4`.
  */
-export const describeMissingLinks = (context: FindingContext, links: readonly MissingLink[]): string => {
+export const describeMissingLinks = (context: FindingContext, links: readonly MissingLink[]): Message => {
   const causes = inConfigOrder(
     context,
     links.flatMap(({ atFault }) => atFault),
@@ -72,14 +90,14 @@ export const describeMissingLinks = (context: FindingContext, links: readonly Mi
     links.flatMap(({ ends }) => ends),
   ).filter((id) => !causes.includes(id));
   const { length: count } = formatPairs(context, links);
-  if (count === 1 && others.length === 0) return `No link between ${causes.join(' and ')}`;
+  if (count === 1 && others.length === 0) return msg`No link between ${allHostRefs(causes, ' and ')}`;
   if (causes.length === 1 || count === causes.length * others.length)
-    return `${namesWithVerb(causes, 'has', 'have')} no link to ${listNames(others)}`;
-  return `${plural(count, 'link is', 'links are')} missing: ${listLinks(context, links)}`;
+    return msg`${hostsWithVerb(causes, 'has', 'have')} no link to ${listHosts(others)}`;
+  return msg`${plural(count, 'link is', 'links are')} missing: ${listLinks(context, links)}`;
 };
 
 /** Returns a title that names all missing links of the peers at fault: weave has an error for only some of them at a time. */
-const describeBrokenLinks = (context: FindingContext, links: readonly BrokenLink[]): string => {
+const describeBrokenLinks = (context: FindingContext, links: readonly BrokenLink[]): Message => {
   const causes = peersAtFault(context, links);
   const alike = context.missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
   return describeMissingLinks(context, [...alike, ...links.map((link) => toMissingLink(context, link))]);
@@ -136,7 +154,7 @@ export const reportRefusedLinks = (context: FindingContext) => {
       subject: [fault, ...causes],
       symptom: 'no-link',
       title: describeBrokenLinks(context, links),
-      because: `${linkErrorText(example)}.`,
+      because: msg`${linkErrorText(example)}.`,
       remedy: remedy(example),
     });
   });
@@ -167,8 +185,8 @@ export const reportTcpFailures = (context: FindingContext) => {
     return findingAbout(causes, {
       id,
       symptom: isUp ? 'no-link' : 'down',
-      title: isUp ? describeBrokenLinks(context, links) : `${namesWithVerb(causes, 'is', 'are')} down`,
-      because: `${linkErrorText(example)}.`,
+      title: isUp ? describeBrokenLinks(context, links) : msg`${hostsWithVerb(causes, 'is', 'are')} down`,
+      because: msg`${linkErrorText(example)}.`,
       remedy: isUp
         ? `Open ${firewallPorts(port)} between these hosts. Links come back by themselves.`
         : `Check that the host is up, and that ${port}/tcp is open.`,

@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import { cutOffContainersTitle } from '../../cluster/traffic/failures.ts';
 import { type TrafficPath, trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import type { Container, HostContainers } from '../../host/containers.ts';
@@ -25,17 +26,17 @@ const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers) =
     because: broken.some(({ brokenLink }) => brokenLink?.fault === 'off-bridge')
       ? `The container's link is not on the bridge "weave". That happens when the bridge is recreated.`
       : "The host's end of the container's link is down.",
-    ...adviceWithCommands('To mend that, run there:', broken.flatMap(relinkCommands)),
+    remedy: adviceWithCommands('To mend that, run there:', broken.flatMap(relinkCommands)),
   });
 };
 
 const reportDetached = ({ id }: Host, { detached }: HostContainers) =>
   findingAbout(detached.length > 0 ? [id] : [], {
     id: 'container-detached',
-    title: `${listNames(names(detached))} on ${id} ${detached.length === 1 ? 'runs' : 'run'} without weave`,
+    title: msg`${listNames(names(detached))} on ${hostRef(id)} ${detached.length === 1 ? 'runs' : 'run'} without weave`,
     because:
       'Weave still has an address for the container, but its link is gone. Docker does not attach a container again when it restarts it.',
-    ...adviceWithCommands(
+    remedy: adviceWithCommands(
       'To mend that, run there:',
       detached.map(({ name, addresses }) => ['weave attach', ...addresses, name].join(' ')),
     ),
@@ -49,13 +50,13 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
   return findingAbout(nameless.length > 0 ? [id] : [], {
     id: 'container-name-lost',
     severity: 'info',
-    title: `${listNames(names(nameless))} on ${id} ${nameless.length === 1 ? 'has' : 'have'} no name in weaveDNS`,
+    title: msg`${listNames(names(nameless))} on ${hostRef(id)} ${nameless.length === 1 ? 'has' : 'have'} no name in weaveDNS`,
     because: `${namesWithVerb(
       nameless.flatMap(({ removedDnsNames }) => removedDnsNames),
       'was',
       'were',
     )} removed. The addresses still work.`,
-    ...adviceWithCommands(
+    remedy: adviceWithCommands(
       'If that was not meant, run there:',
       nameless.flatMap(({ name, removedDnsNames }) =>
         removedDnsNames.map((dns) => `weave dns-add ${name} -h ${quote(dns)}`),

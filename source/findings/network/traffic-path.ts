@@ -1,5 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
-import { formatCount, listNames } from '../../base/text/formatting.ts';
+import { formatCount, listHosts } from '../../base/text/formatting.ts';
+import { consoleCommand, joinMessages, msg } from '../../base/text/message.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import type { Diagnosis } from '../../cluster/traffic/diagnosis.ts';
 import { diagnoseBridge, diagnoseFirewall } from '../../cluster/traffic/diagnosis.ts';
@@ -28,7 +29,7 @@ const reportCutOff = <Id extends string>(
       symptom: 'cut-off',
       title: cutOffTitle(same),
       because,
-      ...adviceWithCommands(advice, commands),
+      remedy: adviceWithCommands(advice, commands),
       suggestedChange: suggestChange(restartPeer.kind, needsRestart && same[0].id),
     });
   });
@@ -42,7 +43,7 @@ const reportDroppedLookups = (paths: readonly TrafficPath[]) =>
       symptom: 'no-dns',
       title: dnsFailureTitle(same),
       because: `The iptables chain INPUT drops what they send to weaveDNS over ${link}.`,
-      ...adviceWithCommands(
+      remedy: adviceWithCommands(
         'Let it pass there:',
         ['udp', 'tcp'].map(
           (protocol) => `iptables -I INPUT -i ${link} -p ${protocol} --dport ${port} -j ACCEPT`,
@@ -59,9 +60,9 @@ const reportFullConntrack = (paths: readonly TrafficPath[]) => {
   return findingAbout(paths, {
     id: 'conntrack-full',
     severity: isFull ? 'critical' : 'warning',
-    title: `The conntrack table on ${listNames(paths)} is ${isFull ? '' : 'nearly '}full`,
+    title: msg`The conntrack table on ${listHosts(paths)} is ${isFull ? '' : 'nearly '}full`,
     because: `${formatCount(fullest.count)} of ${formatCount(fullest.max)} entries are in use. A full table drops new connections and lookups.`,
-    ...adviceWithCommands('Raise the limit there, and then look for what opens so many connections:', [
+    remedy: adviceWithCommands('Raise the limit there, and then look for what opens so many connections:', [
       `sysctl -w net.netfilter.nf_conntrack_max=${Math.max(...tables.map(({ max }) => max)) * 2}`,
     ]),
   });
@@ -80,9 +81,12 @@ const reportDifferentMtus = (context: FindingContext) => {
   const [asked = null] = wanted.size === 1 ? wanted : [];
   return findingAbout(odd, {
     id: 'mtu-differs',
-    title: `The bridge on ${listNames(odd)} has another MTU`,
-    because: `The MTU is ${groups.map((same) => `${bridgeMtu(same[0])} on ${listNames(same)}`).join(', and ')}. Large packets between these hosts can get lost.`,
-    remedy: `Give all hosts the same MTU: weave-console set WEAVE_MTU=${asked ?? Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []))}.`,
+    title: msg`The bridge on ${listHosts(odd)} has another MTU`,
+    because: msg`The MTU is ${joinMessages(
+      groups.map((same) => msg`${bridgeMtu(same[0])} on ${listHosts(same)}`),
+      ', and ',
+    )}. Large packets between these hosts can get lost.`,
+    remedy: msg`Give all hosts the same MTU: ${consoleCommand('set', `WEAVE_MTU=${asked ?? Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []))}`)}.`,
   });
 };
 
@@ -95,9 +99,9 @@ export const reportPendingMtu = (context: FindingContext) => {
   return groupsBy(pending, wantedMtu).flatMap((same) =>
     findingAbout(same, {
       id: 'mtu-pending',
-      title: `A new MTU takes effect at the next boot of ${listNames(same)}`,
+      title: msg`A new MTU takes effect at the next boot of ${listHosts(same)}`,
       because: `The files ask for ${wantedMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
-      remedy: `Undo the edit, or apply it on all hosts now: weave-console set WEAVE_MTU=${wantedMtu(same[0])}.`,
+      remedy: msg`Undo the edit, or apply it on all hosts now: ${consoleCommand('set', `WEAVE_MTU=${wantedMtu(same[0])}`)}.`,
     }),
   );
 };

@@ -1,4 +1,5 @@
 import { groupsBy } from '../../base/majority.ts';
+import { consoleCommand, msg } from '../../base/text/message.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { findMissingLink } from '../../cluster/missing-links.ts';
 import {
@@ -11,7 +12,7 @@ import { isDnsFailure, type TrafficFailure, type TrafficTest } from '../../clust
 import { type FindingContext, findingAbout, inConfigOrder, suggestChange } from '../finding.ts';
 import { describeUdpPorts } from './blocked-udp.ts';
 
-const TEST_AGAIN = 'Then test again: weave-console traffic';
+const TEST_AGAIN = msg`Then test again: ${consoleCommand('traffic')}`;
 
 /** The id of the finding for each way in which traffic fails. */
 const FAILURE_IDS = {
@@ -80,7 +81,7 @@ const reportDnsFailures = ({ hosts }: TrafficTest) =>
         same[0].dns === 'silent'
           ? 'weaveDNS does not answer a lookup there.'
           : 'weaveDNS denies a name that weave has.',
-      remedy: `Restart weave there, which also adds its firewall rules again. ${TEST_AGAIN}`,
+      remedy: msg`Restart weave there, which also adds its firewall rules again. ${TEST_AGAIN}`,
       suggestedChange: suggestChange(restartPeer.kind, same[0].id),
     }),
   );
@@ -106,7 +107,7 @@ export const reportTrafficFailures = (context: FindingContext) => {
         symptom: group.failure === 'none' && !group.partners ? 'cut-off' : undefined,
         title: failureTitle(group),
         because,
-        remedy: `${remedy} ${TEST_AGAIN}`,
+        remedy: msg`${remedy} ${TEST_AGAIN}`,
         ...(lacksLink(context, group) && { isEffect: true }),
       });
     }),

@@ -1,4 +1,5 @@
 import { listNames } from '../../base/text/formatting.ts';
+import { messageKey } from '../../base/text/message.ts';
 import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -96,7 +97,9 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   const { suggestedChange: fix } = finding;
   if (
     fix?.args &&
-    findings.some(({ suggestedChange: other }) => other && fixCommand(other) === fixCommand(fix))
+    findings.some(
+      ({ suggestedChange: other }) => other && messageKey(fixCommand(other)) === messageKey(fixCommand(fix)),
+    )
   )
     return false;
   const kind = kindOf(finding);

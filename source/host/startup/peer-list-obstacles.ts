@@ -1,3 +1,4 @@
+import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
 import { displayPath, formatLocation } from '../files/unit-directives.ts';
 import type { HostFacts, Setup } from '../host-facts.ts';
 import { fatalObstacle, type Obstacle } from './start-obstacles.ts';
@@ -6,17 +7,17 @@ import { analyzeStartup } from './startup.ts';
 // The reasons why a change can't edit the list of peers on a host. Both findings and checks report them.
 
 /** The command that moves the list of peers into an environment file on every host. */
-export const ADOPT_COMMAND = 'weave-console adopt';
+export const ADOPT_COMMAND = consoleCommand('adopt');
 
 const PLATFORMS: Readonly<Record<NonNullable<Setup['platform']>, string>> = {
-  kubernetes: 'Kubernetes runs weave on HOSTS',
-  plugin: "Weave runs as Docker's plugin (v2) on HOSTS",
-  'no-systemd': 'There is no systemd on HOSTS',
+  kubernetes: 'Kubernetes runs weave on',
+  plugin: "Weave runs as Docker's plugin (v2) on",
+  'no-systemd': 'There is no systemd on',
 };
 
 /** Returns the sentence that says why these hosts can be watched but not changed, such as that Kubernetes runs weave. */
-export const describeUnsupportedPlatform = (platform: keyof typeof PLATFORMS, hosts: string): string =>
-  `${PLATFORMS[platform].replace('HOSTS', () => hosts)}, so weave-console can show this cluster but can't change it.`;
+export const describeUnsupportedPlatform = (platform: keyof typeof PLATFORMS, hosts: Message): Message =>
+  msg`${PLATFORMS[platform]} ${hosts}, so weave-console can show this cluster but can't change it.`;
 
 /**
  * Returns an obstacle if a host's list of peers is in its unit or only in its container, where `adopt` must move it from.
@@ -27,8 +28,8 @@ export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
   if (facts.setup?.platform) return null;
   if (list.kind === 'no-unit')
     return fatalObstacle(
-      (on) => `Weave on ${on} has no systemd unit, and its list of peers is only in its container.`,
-      `To give it a unit and an environment file: ${ADOPT_COMMAND}.`,
+      (on) => msg`Weave on ${on} has no systemd unit, and its list of peers is only in its container.`,
+      msg`To give it a unit and an environment file: ${ADOPT_COMMAND}.`,
     );
   if (list.kind !== 'unit') return null;
   const where =
@@ -36,8 +37,8 @@ export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
       ? 'takes no list of peers from an environment file'
       : 'has the list of peers itself, where changes do not edit it';
   return fatalObstacle(
-    (on) => `The unit of ${on} ${where} (${formatLocation(list.place)}).`,
-    `To move the list to an environment file: ${ADOPT_COMMAND}.`,
+    (on) => msg`The unit of ${on} ${where} (${formatLocation(list.place)}).`,
+    msg`To move the list to an environment file: ${ADOPT_COMMAND}.`,
   );
 };
 
@@ -52,20 +53,20 @@ export const manualFixObstacle = (facts: HostFacts): Obstacle | null => {
   if (list.kind === 'unclear')
     return fatalObstacle(
       (on) =>
-        `Where weave gets its list of peers on ${on} is not understood: ${formatLocation(list.place)} ${list.why}.`,
+        msg`Where weave gets its list of peers on ${on} is not understood: ${formatLocation(list.place)} ${list.why}.`,
       'Change the unit by hand: let it run weave launch $PEERS itself, and set PEERS in a file that it names in EnvironmentFile=.',
     );
   if (list.kind === 'file' && list.file !== file)
     return fatalObstacle(
       (on) =>
-        `The unit of ${on} takes ${list.variable} from ${displayPath(list.file.name)}, but the config here names ${displayPath(file.name)}.`,
+        msg`The unit of ${on} takes ${list.variable} from ${displayPath(list.file.name)}, but the config here names ${displayPath(file.name)}.`,
       'Remove "environmentFile" from the config.',
     );
   const [other] = setup?.otherUnits ?? [];
   return other === undefined
     ? null
     : fatalObstacle(
-        (on) => `Both ${setup?.unit} and ${other} launch weave on ${on}.`,
+        (on) => msg`Both ${setup?.unit} and ${other} launch weave on ${on}.`,
         'Disable one of them there.',
       );
 };
@@ -73,5 +74,5 @@ export const manualFixObstacle = (facts: HostFacts): Obstacle | null => {
 /** The explanation and advice for a cluster in which no host lists all peers. */
 export const NO_FULL_LIST = {
   because: 'No host lists all peers. Weave has discovered the others by itself.',
-  remedy: `To write the complete list on every host: ${ADOPT_COMMAND}.`,
+  remedy: msg`To write the complete list on every host: ${ADOPT_COMMAND}.`,
 } as const;

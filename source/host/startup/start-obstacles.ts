@@ -1,6 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../base/text/formatting.ts';
+import { changeRef, consoleCommand, type Message, messageKey, msg } from '../../base/text/message.ts';
 import { rangesOverlap } from '../address.ts';
 import { describeHiddenNames } from '../files/redaction.ts';
 import type { Docker, FileFlaw, HostFacts } from '../host-facts.ts';
@@ -19,15 +20,15 @@ import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
 /** A reason why weave won't start on a host, or not as its files say. Both findings and checks report it. */
 export type Obstacle = {
   /** Returns the explanation, given the names of the hosts that have the obstacle. */
-  readonly because: (hosts: string) => string;
+  readonly because: (hosts: Message) => Message;
   /** What the user should do about it. */
-  readonly remedy: string;
+  readonly remedy: Message;
   /** `fatal`: the problem is certain. `doubt`: weave may start all the same. */
   readonly weight: 'fatal' | 'doubt';
 };
 
 type SharedObstacle = Omit<Obstacle, 'because'> & {
-  readonly because: string;
+  readonly because: Message;
   readonly hosts: readonly HostAddress[];
 };
 
@@ -35,12 +36,12 @@ type SharedObstacle = Omit<Obstacle, 'because'> & {
 export const groupObstacles = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly SharedObstacle[] =>
-  groupsBy(found, ([, obstacle]) => obstacle?.because('')).flatMap((same) => {
+  groupsBy(found, ([, obstacle]) => messageKey(obstacle?.because(''))).flatMap((same) => {
     const [obstacle, hosts] = [same[0][1], same.map(([id]) => id)];
-    return obstacle ? { ...obstacle, hosts, because: obstacle.because(listNames(hosts)) } : [];
+    return obstacle ? { ...obstacle, hosts, because: obstacle.because(listHosts(hosts)) } : [];
   });
 
-type ObstacleFactory = (because: Obstacle['because'], remedy: string) => Obstacle;
+type ObstacleFactory = (because: Obstacle['because'], remedy: Message) => Obstacle;
 
 /** Creates an `Obstacle` of weight `fatal`: the problem is certain. */
 export const fatalObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'fatal' });
@@ -84,9 +85,12 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
 export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle | null => {
   const { docker, isApiPassed } = facts.start;
   if (docker === 'podman')
-    return fatalObstacle((on) => `The docker command on ${on} is Podman, and weave needs Docker.`, '');
+    return fatalObstacle((on) => msg`The docker command on ${on} is Podman, and weave needs Docker.`, '');
   if (docker === null)
-    return possibleObstacle((on) => `The version of Docker on ${on} is not known.`, 'It may refuse weave.');
+    return possibleObstacle(
+      (on) => msg`The version of Docker on ${on} is not known.`,
+      'It may refuse weave.',
+    );
   const { version, oldestApi, newestApi } = docker;
   const takes = (api: string) => !isOlderVersion(api, oldestApi);
   // The docker commands in the script of every release obey the variable.
@@ -94,7 +98,7 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
   if (set !== null && isTooNew(set, docker))
     return fatalObstacle(
       (on) =>
-        `Weave can't start with Docker ${version} on ${on}: ${API} is ${set}, and this Docker takes at most ${newestApi}.`,
+        msg`Weave can't start with Docker ${version} on ${on}: ${API} is ${set}, and this Docker takes at most ${newestApi}.`,
       apiRemedy(facts, docker, source),
     );
   if (takes('1.18')) return null;
@@ -104,15 +108,15 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
     (facts.file.state === 'unreadable' && !isOlderVersion(weave, NEWER_API_SINCE) && !takes(DEFAULT_API))
   )
     return possibleObstacle(
-      (on) => `Whether weave starts with Docker ${version} on ${on} is not known.`,
+      (on) => msg`Whether weave starts with Docker ${version} on ${on} is not known.`,
       `It must speak API ${oldestApi}.`,
     );
-  const refuses = (api: string) => (on: string) =>
-    `Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
+  const refuses = (api: string) => (on: Message) =>
+    msg`Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
   if (isOlderVersion(weave, NEWER_API_SINCE))
     return fatalObstacle(
       refuses('1.18'),
-      `Install weave ${NEWER_API_SINCE} or later first: weave-console upgrade --download ${NEWEST_VERSION}.`,
+      msg`Install weave ${NEWER_API_SINCE} or later first: ${consoleCommand('upgrade', '--download', NEWEST_VERSION)}.`,
     );
   // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
   const refused = [set, isApiPassed ? set : null].map((api) => api ?? DEFAULT_API).find((api) => !takes(api));
@@ -125,7 +129,9 @@ const apiSettingOf = (facts: HostFacts): string => `${launchVariable(facts, API)
 export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle | null => {
   if (apiSettingOf(own) === apiSettingOf(source)) return null;
   const obstacle = dockerObstacle(withCopiedFiles(own, source), source);
-  const isOld = obstacle?.weight === 'fatal' && obstacle.because('') === dockerObstacle(own)?.because('');
+  const isOld =
+    obstacle?.weight === 'fatal' &&
+    messageKey(obstacle.because('')) === messageKey(dockerObstacle(own)?.because(''));
   return isOld ? null : obstacle;
 };
 
@@ -151,18 +157,18 @@ const OLDEST_APIS = [
  * Returns sentences that say which Docker a package update would install, and whether weave starts with that Docker.
  * Returns null if no update is known, or if the version of weave is not known.
  */
-export const describeDockerUpdate = (facts: HostFacts): string | null => {
+export const describeDockerUpdate = (facts: HostFacts): Message | null => {
   const [version, weave] = [facts.dockerUpdate, nextVersion(facts)];
   if (version === undefined || !isVersion(weave)) return null;
   const oldestApi = OLDEST_APIS.find(([since]) => !isOlderVersion(version, since))?.[1] ?? '1.12';
   const obstacle = dockerObstacle({ ...facts, start: { ...facts.start, docker: { version, oldestApi } } });
-  const verdict = obstacle ? `won't start with it. ${obstacle.remedy}` : 'starts with it.';
+  const verdict = obstacle ? msg`won't start with it. ${obstacle.remedy}` : 'starts with it.';
   const now = dockerOf(facts);
   const when =
     obstacle && now && isTooNew(oldestApi, now) && !isOlderVersion(weave, NEWER_API_SINCE)
       ? ` Do that after the update: Docker ${now.version} refuses this value.`
       : '';
-  return `An update would bring Docker ${version}. Weave ${weave} ${verdict}${when}`;
+  return msg`An update would bring Docker ${version}. Weave ${weave} ${verdict}${when}`;
 };
 
 /**
@@ -174,13 +180,13 @@ export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): 
   if (!isVersion(weave) || iptablesBackend(weave) === 'legacy') return null;
   if (iptables === null)
     return possibleObstacle(
-      (on) => `The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
+      (on) => msg`The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
       'Check that iptables -V there says nf_tables.',
     );
   return iptables === 'legacy'
     ? possibleObstacle(
         (on) =>
-          `iptables on ${on} is legacy, and weave ${weave} always uses nft. Weave may not start, or traffic may be dropped.`,
+          msg`iptables on ${on} is legacy, and weave ${weave} always uses nft. Weave may not start, or traffic may be dropped.`,
         `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it first.`,
       )
     : null;
@@ -212,12 +218,12 @@ export const routeObstacle = memoize((facts: HostFacts, running: string | null):
   const range = option ?? running ?? DEFAULT_RANGE;
   const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, range)) : [];
   if (taken.length === 0) return null;
-  const overlap = (on: string) =>
-    `The route to ${listNames(taken)} on ${on} overlaps weave's range ${range}.`;
+  const overlap = (on: Message) =>
+    msg`The route to ${listNames(taken)} on ${on} overlaps weave's range ${range}.`;
   const remedy = 'Delete the route, or give all peers another --ipalloc-range.';
   return option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable'
-    ? possibleObstacle((on) => `${overlap(on)} Traffic may go the wrong way.`, remedy)
-    : fatalObstacle((on) => `${overlap(on)} Weave can't start there.`, remedy);
+    ? possibleObstacle((on) => msg`${overlap(on)} Traffic may go the wrong way.`, remedy)
+    : fatalObstacle((on) => msg`${overlap(on)} Weave can't start there.`, remedy);
 });
 
 /** Returns an obstacle if there are names in PEERS that don't resolve on a host. */
@@ -226,15 +232,18 @@ export const nameObstacle = (unresolved: readonly string[]): Obstacle | null =>
     ? null
     : fatalObstacle(
         (on) =>
-          `${listNames(unresolved.toSorted())} ${unresolved.length === 1 ? "doesn't" : "don't"} resolve on ${on} by /etc/hosts or DNS, so weave can't start there.`,
+          msg`${listNames(unresolved.toSorted())} ${unresolved.length === 1 ? "doesn't" : "don't"} resolve on ${on} by /etc/hosts or DNS, so weave can't start there.`,
         'Use addresses in PEERS, or fix name resolution there.',
       );
 
 /** Before this version of systemd, a comment that ends with a backslash continues on the next line. */
 const COMMENTS_END_SINCE = 254;
 
-const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: string]>> = {
-  'byte-order-mark': ['begins with a byte order mark', 'Sync the config: that removes the mark.'],
+const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: Message]>> = {
+  'byte-order-mark': [
+    'begins with a byte order mark',
+    msg`${changeRef('Sync the config')}: that removes the mark.`,
+  ],
   'continued-comment': [
     `is a comment that ends with \\, so systemd before ${COMMENTS_END_SINCE} skips the next line`,
     'Remove the \\ there.',
@@ -265,13 +274,15 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   const [what, remedy] = FLAWS[flaw.kind];
   if (flaw.kind === 'trailing-comment')
     return (flaw.lost === list ? fatalObstacle : possibleObstacle)(
-      (on) => `Line ${flaw.line} of ${flaw.path} on ${on} ${what} of ${flaw.lost}.`,
-      flaw.lost === 'WEAVE_PASSWORD' ? `${remedy} That changes the password, so do it on all hosts.` : remedy,
+      (on) => msg`Line ${flaw.line} of ${flaw.path} on ${on} ${what} of ${flaw.lost}.`,
+      flaw.lost === 'WEAVE_PASSWORD'
+        ? msg`${remedy} That changes the password, so do it on all hosts.`
+        : remedy,
     );
   const result = flaw.lost === list ? ', as a cluster of its own' : '';
   return (keepsApart(flaw) ? fatalObstacle : possibleObstacle)(
     (on) =>
-      `Line ${flaw.line} of ${flaw.path} on ${on} ${what}. Weave would start without ${flaw.lost}${result}.`,
+      msg`Line ${flaw.line} of ${flaw.path} on ${on} ${what}. Weave would start without ${flaw.lost}${result}.`,
     remedy,
   );
 };
@@ -289,7 +300,7 @@ export const withCopiedFiles = (own: HostFacts, { file, start, setup, unitFile }
 export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacle | null =>
   missingScript === null
     ? null
-    : fatalObstacle((on) => `${missingScript} is not there on ${on}.`, 'Install weave first.');
+    : fatalObstacle((on) => msg`${missingScript} is not there on ${on}.`, 'Install weave first.');
 
 /**
  * Returns an obstacle if Docker lacks, or may lack, the images for weave's next start. The obstacle is fatal only if an
@@ -300,13 +311,13 @@ export const imageObstacle = (facts: HostFacts): Obstacle | null => {
   if (!isVersion(tag)) return null;
   const remedy = 'Run weave setup there first.';
   if (images === null)
-    return possibleObstacle((on) => `Whether the images of weave are on ${on} is not known.`, remedy);
+    return possibleObstacle((on) => msg`Whether the images of weave are on ${on} is not known.`, remedy);
   const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((image) => !images.includes(image));
   if (missing.length === 0) return null;
   // A stopped weave loses nothing by trying.
   const runs = facts.container.known && facts.container.value.status === 'running';
   return (runs ? fatalObstacle : possibleObstacle)(
-    (on) => `Docker on ${on} has no image ${missing.join(' or ')}. Weave stays down if the pull fails.`,
+    (on) => msg`Docker on ${on} has no image ${missing.join(' or ')}. Weave stays down if the pull fails.`,
     remedy,
   );
 };
@@ -317,11 +328,14 @@ const LEAST_FREE_MIB = 16;
 /** Returns an obstacle if Docker's disk is full, or if its free space is not known. */
 export const diskObstacle = ({ start: { disk } }: HostFacts): Obstacle | null => {
   if (disk === null)
-    return possibleObstacle((on) => `Docker's free disk space on ${on} is not known.`, 'Check it with df.');
+    return possibleObstacle(
+      (on) => msg`Docker's free disk space on ${on} is not known.`,
+      'Check it with df.',
+    );
   return disk.freeKib >= LEAST_FREE_MIB * 1024
     ? null
     : fatalObstacle(
-        (on) => `The disk of ${disk.folder} on ${on} is full: less than ${LEAST_FREE_MIB} MiB are free.`,
+        (on) => msg`The disk of ${disk.folder} on ${on} is full: less than ${LEAST_FREE_MIB} MiB are free.`,
         'Make room for Docker first.',
       );
 };

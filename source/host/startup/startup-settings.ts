@@ -1,4 +1,5 @@
 import { memoize } from '../../base/memoize.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import { parseArguments } from '../../weave/launch-arguments.ts';
 import {
   type HostSpecificTest,
@@ -186,11 +187,11 @@ export const NEW_MACHINE_ID_COMMANDS = [
  * running clone gives away the addresses of the original. The name comes back from the old bridge and volume, so `--force`
  * has to delete them.
  */
-export const cloneAdvice = (facts: Facts, where: string) => {
+export const cloneAdvice = (facts: Facts, where: Message) => {
   const isNamed = configuredPeerName(facts) !== null;
   const unit = /^[\w@.:-]+$/.exec(facts?.setup?.unit ?? '')?.[0] ?? 'weave.service';
   return {
-    advice: `Give ${where} ${isNamed ? 'another --name in its files, and then reset it' : 'a new machine-id, and reset it'}. Its containers lose the weave network.`,
+    advice: msg`Give ${where} ${isNamed ? 'another --name in its files, and then reset it' : 'a new machine-id, and reset it'}. Its containers lose the weave network.`,
     commands: [
       `systemctl stop ${unit}`,
       // The unit doesn't stop a weave that was started by hand.

@@ -1,3 +1,5 @@
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { type Names, render } from '../../base/text/render.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { describeChangeKind, isChangeKind, runningChange } from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
@@ -148,9 +150,9 @@ export const hasKnownOwner = (view: LockView | null): view is OwnedLock =>
   view !== null && 'whose' in view && view.record !== null;
 
 /** Describes the state of the lock in one line. */
-export const lockLine = (view: LockView, nameOf: HostNameLookup): string => {
+export const lockLine = (view: LockView, names: Names & { readonly host: HostNameLookup }): string => {
   const details = (lock: OwnedLock) =>
-    `by ${formatLockOwnerInFull(lock)}: ${describeLockedChange(lock.record, nameOf)}`;
+    `by ${formatLockOwnerInFull(lock)}: ${describeLockedChange(lock.record, names.host)}`;
   switch (view.kind) {
     case 'free':
       return 'lock free';
@@ -161,7 +163,7 @@ export const lockLine = (view: LockView, nameOf: HostNameLookup): string => {
     case 'broken':
       return `LOCK UNREADABLE, it counts as locked: ${view.why}`;
     default:
-      return 'lock not known (to see why: weave-console lock)';
+      return render(msg`lock not known (to see why: ${consoleCommand('lock')})`, names);
   }
 };
 
@@ -172,9 +174,8 @@ export const lockLine = (view: LockView, nameOf: HostNameLookup): string => {
 export const adviceGivenLock = (
   lock: LockView | null,
   { id, peers, aliases = peers, remedy, suggestedChange }: Finding,
-  nameOf: HostNameLookup,
-  how: { readonly see: string; readonly resume: string },
-): string => {
+  how: { readonly see: Message; readonly resume: Message },
+): Message => {
   const record = lock?.kind === 'left-behind' || lock?.kind === 'held' ? lock.record : null;
   if (record === null) return remedy;
   const { target, who, step } = record;
@@ -191,6 +192,6 @@ export const adviceGivenLock = (
     (record.procedure === healSplit.kind && (suggestedChange !== undefined || id === 'seeded-apart'));
   if (!isAffected) return remedy;
   return lock?.kind === 'held'
-    ? `${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`
-    : `A change${target === null ? '' : ` of ${nameOf(target)}`} is unfinished. Resume it first: ${how.resume}.`;
+    ? msg`${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : hostRef(target)} now: ${how.see} shows it.`
+    : msg`A change${target === null ? '' : msg` of ${hostRef(target)}`} is unfinished. Resume it first: ${how.resume}.`;
 };

@@ -1,11 +1,10 @@
 import { clean } from '../../base/text/clean.ts';
 import { plural } from '../../base/text/formatting.ts';
-import { addClusterOptions } from '../../base/text/printed-commands.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { viewNames } from '../../cluster/describe/names.ts';
 import {
   describeQuorum,
   describeRow,
-  hostDisplayName,
   type PeerRow,
   type StyledText,
 } from '../../cluster/describe/peer-status.ts';
@@ -143,12 +142,7 @@ export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
   const verdict = judgeCluster(view, lock === null ? 'unknown' : lockDocument(lock).state);
   if (!isKnownVerdict(verdict)) return summarizeSilent(view, verdict);
   const shownLock = describeLock(lock);
-  const lockText =
-    lock &&
-    addClusterOptions(
-      lockLine(lock, (id) => hostDisplayName(view, id)),
-      view.naming,
-    );
+  const lockText = lock && lockLine(lock, viewNames(view));
   const peers = view.peers
     .toSorted((a, b) => Number(a.state === 'ready') - Number(b.state === 'ready'))
     .map((peer) => describeRow(view, peer));

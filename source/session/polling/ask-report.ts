@@ -2,6 +2,7 @@ import { MAX_REPORT_BYTES } from '../../base/limits.ts';
 import { clean } from '../../base/text/clean.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
+import { weaveProblem } from '../../host/connection-problem.ts';
 import type { ReportTransport } from '../../host/host-state.ts';
 import { formatHostPort, type HostConfig } from '../../host/inventory.ts';
 import { describeOutputLine } from '../../host/reasons.ts';
@@ -90,8 +91,7 @@ export const askByCurl = async (
   const known = status === undefined || code === null ? undefined : CURL[code];
   if (known !== undefined) {
     const [kind, problem, words] = known;
-    const text = `${clean(from, 100)} on ${peer.host} ${words}`;
-    return { kind, via, why: { kind: problem, layer: 'weave', text } };
+    return { kind, via, why: weaveProblem(problem, clean(from, 100), peer.host, words) };
   }
   const output =
     describeOutputLine(clean((outcome.stderr || outcome.stdout).slice(0, 400), 160)) || 'nothing';

@@ -1,4 +1,5 @@
-import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { viewNames } from '../../cluster/describe/names.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
 import { hasKnownOwner, lockLine } from '../../session/change/lock-view.ts';
 import type { DashboardBody } from '../body.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
@@ -41,13 +42,7 @@ const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...pane
 function lockBanner(context: ScreenContext): Line | null {
   const { lock, change, model } = context;
   if (change?.run.ended === null || isReleasingOwnLock(context) || !hasKnownOwner(lock.view)) return null;
-  return [
-    span('▲ ', 'warning'),
-    span(
-      lockLine(lock.view, (id) => hostDisplayName(model.view, id)),
-      'strong',
-    ),
-  ];
+  return [span('▲ ', 'warning'), span(lockLine(lock.view, viewNames(model.view)), 'strong')];
 }
 
 /** Returns how many panes of links and traffic stand beside the first pane. */

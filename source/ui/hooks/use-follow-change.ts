@@ -1,5 +1,5 @@
 import { useEffect } from 'react';
-import { openWarningsText } from '../../change/describe/warnings.ts';
+import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { changeStateKey } from '../drawing.ts';
 import type { Ui } from '../keys/key-binding.ts';
 import { closePlanForLock, isLockedOut } from '../keys/lock.ts';
@@ -19,7 +19,7 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
   useEffect(() => {
     if (mustClosePlan) closePlanForLock(ui);
   }, [mustClosePlan]);
-  const question = `${changeStateKey(change)} ${change && openWarningsText(change.run)} ${ui.context().columns}`;
+  const question = `${changeStateKey(change)} ${change && openWarningsKey(change.run)} ${ui.context().columns}`;
   // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
   useEffect(() => {
     const { at: now } = ui.state();

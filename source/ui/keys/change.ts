@@ -1,7 +1,8 @@
 import { upperFirst } from '../../base/text/formatting.ts';
+import { messageKey } from '../../base/text/message.ts';
 import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
-import { formatForDisplay } from '../../change/describe/titles.ts';
-import { openWarningsText } from '../../change/describe/warnings.ts';
+import { renderForRun } from '../../change/describe/titles.ts';
+import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
 import { hasChangedNothing, stepsSkippedTogether } from '../../change/engine/run-steps.ts';
 import { stepsTitle } from '../../change/engine/stages.ts';
@@ -32,7 +33,7 @@ export const pendingConfirmationId = ({ run }: ChangeState): number | null => {
  */
 export const pendingQuestionKey = (model: ChangeState, panel: Panel | null): string | null => {
   const answerable = panel?.accepts
-    ? `${panel.accepts.length} ${openWarningsText(model.run)}`
+    ? `${panel.accepts.length} ${openWarningsKey(model.run)}`
     : pendingConfirmationId(model);
   return answerable === null ? null : `${model.run.id} ${answerable}`;
 };
@@ -97,9 +98,11 @@ const override = (now: StepKeyContext) => {
   if (first === undefined) return;
   const { check, because } = first;
   const cluster = model.run.context?.view.cluster ?? '';
-  const question = `Override this check? ${formatForDisplay(model.run, because)}`;
+  const question = `Override this check? ${renderForRun(model.run, because)}`;
   const isStillOpen = (newest: ChangeState) =>
-    currentUnresolvedChecks(newest.run).some((one) => one.check === check && one.because === because);
+    currentUnresolvedChecks(newest.run).some(
+      (one) => one.check === check && messageKey(one.because) === messageKey(because),
+    );
   const askName = (reason: string) =>
     ui.ask({
       about: [question],
@@ -112,9 +115,9 @@ const override = (now: StepKeyContext) => {
 const skip = (now: StepKeyContext) => {
   const { run } = now.model;
   const skipped = stepsSkippedTogether(run, now.step);
-  const why = formatForDisplay(run, optionalReason(now.step, run.context) ?? '');
+  const why = renderForRun(run, optionalReason(now.step, run.context) ?? '');
   now.ui.ask({
-    about: [`Skip this step: ${formatForDisplay(run, stepsTitle(run, skipped))}?`, `${upperFirst(why)}.`],
+    about: [`Skip this step: ${renderForRun(run, stepsTitle(run, skipped))}?`, `${upperFirst(why)}.`],
     prompt: 'skip it',
     yes: true,
     decides: true,

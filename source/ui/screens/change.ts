@@ -1,6 +1,6 @@
 import { plural } from '../../base/text/formatting.ts';
 import type { Panel } from '../../change/describe/panel.ts';
-import { formatForDisplay, fullTitle, titleOfChange } from '../../change/describe/titles.ts';
+import { fullTitle, renderForRun, titleOfChange } from '../../change/describe/titles.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import {
@@ -10,6 +10,7 @@ import {
   stagePosition,
   stagesToConfirm,
 } from '../../change/engine/stages.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
 import { dangerDuringChange } from '../../findings/index.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
@@ -62,7 +63,7 @@ function checklist({ run: given, reason }: ChangeState, width: number, room: num
       const [sign, tone] = phaseSigns[stage.phase];
       return {
         sign: line(`${sign} `, tone),
-        title: `${stageNumber(stages, stage) ?? ' '} ${formatForDisplay(run, stage.title)}`,
+        title: `${stageNumber(stages, stage) ?? ' '} ${renderForRun(run, stage.title)}`,
         note: stage.note,
         isCurrent: top + at === current,
       };
@@ -82,9 +83,7 @@ function stageLine(model: ChangeState, columns: number): Line {
   ];
   const full = withTitle(fullTitle(run));
   // If the line is too long, the addresses are left out, so that the current step stays visible.
-  return lineWidth(full) <= usableWidth(columns)
-    ? full
-    : withTitle(formatForDisplay(run, titleOfChange(run)));
+  return lineWidth(full) <= usableWidth(columns) ? full : withTitle(renderForRun(run, titleOfChange(run)));
 }
 
 /** Draws all checks of the current step. Those that don't pass come first. */
@@ -97,7 +96,7 @@ function checkLines(model: ChangeState, columns: number): readonly Line[] {
   return [
     line(' CHECKS', 'strong'),
     ...[...open, ...checks.filter((one) => !open.includes(one))].flatMap(({ level, title, because }) => {
-      const text = formatForDisplay(model.run, level === 'pass' ? title : because);
+      const text = renderForRun(model.run, level === 'pass' ? title : because);
       return wrapWithLabel(span(marks[level], tones[level]), text, columns);
     }),
     ...(checks.length === 0 ? [line('   none now')] : []),
@@ -119,12 +118,12 @@ function linesBelowPane(
   const passed = isAsked ? phase.checks.filter(({ level }) => level === 'pass').length : 0;
   const say = (text: string, tone?: Tone) => wrapWithLabel(' ', text, mainPaneWidth(columns), tone);
   return [
-    ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${remedy}`, 'critical') : []),
+    ...(danger
+      ? say(`✖ ${danger.title}. ${danger.because} ${renderForView(view, remedy ?? '')}`, 'critical')
+      : []),
     ...(passed > 0 ? [[span(' ✔ ', 'good'), span(`${plural(passed, 'check')} passed just now (v)`)]] : []),
-    ...panel.below.flatMap((text) =>
-      text.startsWith(' ')
-        ? wrapCommand(text, mainPaneWidth(columns) - 1).map((part) => line(` ${part}`))
-        : say(text),
+    ...panel.below.flatMap(({ text, keep }) =>
+      keep ? wrapCommand(text, mainPaneWidth(columns) - 1).map((part) => line(` ${part}`)) : say(text),
     ),
   ];
 }

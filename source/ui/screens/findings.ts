@@ -1,9 +1,10 @@
 import { plural } from '../../base/text/formatting.ts';
-import { addClusterOptions } from '../../base/text/printed-commands.ts';
-import { displayName, hostDisplayName, withHostNames } from '../../cluster/describe/peer-status.ts';
+import { consoleCommand } from '../../base/text/message.ts';
+import { renderLines } from '../../base/text/render.ts';
+import { renderForView, viewNames } from '../../cluster/describe/names.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { describeUnchecked } from '../../cluster/traffic/describe.ts';
-import { remedyLines } from '../../findings/finding.ts';
 import { type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
@@ -47,15 +48,8 @@ export function findingLines(
   // The title doesn't wrap anew whenever the age grows.
   const [title = '', ...rest] = wrap(finding.title, columns - 2 - Math.min(columns >> 2, ageWidth));
   const fix = findFixKey(context, finding);
-  const remedy = adviceGivenLock(
-    context.lock.view,
-    finding,
-    (id) => hostDisplayName(context.model.view, id),
-    {
-      see: 'l',
-      resume: context.can.change ? 'u' : addClusterOptions('weave-console resume', context.model.view.naming),
-    },
-  );
+  const resume = context.can.change ? 'u' : consoleCommand('resume');
+  const remedy = adviceGivenLock(context.lock.view, finding, { see: 'l', resume });
   const elsewhere =
     fix === null || fix.target === null || fix.target === target
       ? ''
@@ -67,7 +61,7 @@ export function findingLines(
     ...between,
     ...wrapWithLabel('  ', finding.because, columns),
     ...between,
-    ...remedyLines(finding, remedy).flatMap((text) => paragraph(text, columns)),
+    ...renderLines(remedy, viewNames(context.model.view)).flatMap((one) => paragraph(one.text, columns)),
     ...(finding.blocked && whyChangeCannotStart(context) === null
       ? paragraph(`Blocked now: ${finding.blocked}`, columns)
       : []),
@@ -79,7 +73,7 @@ export function findingLines(
 
 /** Draws the sentences that say on which peers the path of traffic is not checked. No finding can come from there. */
 export const uncheckedLines = ({ model: { view } }: ScreenContext, columns: number): readonly Line[] =>
-  describeUnchecked(view).flatMap((text) => wrapWithLabel(' ', withHostNames(view, text), columns));
+  describeUnchecked(view).flatMap((text) => wrapWithLabel(' ', renderForView(view, text), columns));
 
 /** Formats the title of the screen: `FINDINGS: 2, and 1 note`. */
 const findingsTitle = (findings: readonly Finding[]): string => {

@@ -56,8 +56,7 @@ function panelLines(one: PanelLine, isFirst: boolean, room: number): readonly Li
       ),
     );
   // Text after a label or a symbol wraps with a hanging indent. In a narrow pane a long label would leave it no room.
-  const found = /^(?:\w+(?: \w+){0,2} {2,}|[✔✖▲?◐·] )/.exec(one.text)?.[0] ?? '';
-  const label = found.length > room / 2 ? '' : found;
+  const label = one.label && one.label.length <= room / 2 ? one.label : '';
   const head = span(indent + label, one.tone === 'warning' ? 'warning' : tone);
   const text = one.text.slice(label.length);
   const right = one.right ?? '';

@@ -1,7 +1,9 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatTimeAgo } from '../../base/text/formatting.ts';
+import type { Message } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { hostDisplayName, type StyledText, withHostNames } from '../../cluster/describe/peer-status.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
+import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import {
   describeTraffic,
   describeUnchecked,
@@ -47,8 +49,8 @@ export function trafficScreen(context: ScreenContext): Drawing {
   const { model, columns, wall } = context;
   const { view } = model;
   const { last, isRunning } = model.traffic;
-  const sentences = (texts: readonly string[]) =>
-    texts.flatMap((text) => [blank, ...wrapWithLabel(' ', withHostNames(view, text), columns - 1)]);
+  const sentences = (texts: readonly Message[]) =>
+    texts.flatMap((text) => [blank, ...wrapWithLabel(' ', renderForView(view, text), columns - 1)]);
   const running = isRunning
     ? [line(` ${severityGlyph.info} Sending test packets between the hosts.`, 'info')]
     : [];

@@ -3,6 +3,7 @@ import { allocate } from '../../../source/demo/world/ipam.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { ids } from '../../demo/world/build.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
+import { textOf } from '../../support/messages.ts';
 import { clusterOf, WatchedBench } from '../../support/watched-bench.ts';
 import { factsOf, fileOf, host } from '../../support/world.ts';
 
@@ -168,7 +169,7 @@ describe('a reinstalled host', () => {
   it('may have another nickname', () => {
     const bench = clusterOf(3);
     const old = reinstall(bench, '--name 02:00:00:00:00:01 --nickname db');
-    expect(collectFindings(bench.view())[0]?.remedy).toContain(`remove-dead ${old}`);
+    expect(textOf(collectFindings(bench.view())[0]?.remedy)).toContain(`remove-dead ${old}`);
     expectOnlyRmpeer(bench.plan('reclaim-peer', old), old);
   });
 

@@ -11,6 +11,7 @@ import {
   iptablesObstacle,
   withCopiedFiles,
 } from '../../../source/host/startup/start-obstacles.ts';
+import { textOf } from '../../support/messages.ts';
 import { changeOf, five, including, issues, maintenanceOf, withIpam, worldAt } from '../../support/steps.ts';
 import { containerFacts, known, startFacts } from '../../support/watches.ts';
 import {
@@ -33,9 +34,10 @@ const each = <T>(value: T) => Object.fromEntries(five.map((name) => [name, value
 const world = (hosts: Record<string, Given>): CheckContext =>
   worldAt('18-golden-add/0-before')({ hosts, reports: each(withIpam({ range: '10.32.0.0/12' })) });
 const said = (change: Procedure, id: string, hosts: Record<string, Given>) =>
-  runChecks(stepOf(change, 'preflight').preconditions, world(hosts))
-    .find(({ check }) => check === id)
-    ?.because.replaceAll('10.77.0.1', 'h');
+  textOf(
+    runChecks(stepOf(change, 'preflight').preconditions, world(hosts)).find(({ check }) => check === id)
+      ?.because,
+  )?.replaceAll('10.77.0.1', 'h');
 
 const start = (given: Partial<StartFacts>): Given => ({ start: startFacts(given) });
 const docker = (version: string, oldestApi: string, more: Partial<StartFacts> = {}) =>
@@ -158,11 +160,13 @@ it('warns of a Docker upgrade before the work on the host', () => {
 it('a start fails as soon as systemd gives up, and not before', () => {
   const result = (h2: Given, since = 0) =>
     stepOf(restart, 'start').wait.failFastReason?.(world({ h2 }), since);
-  expect(result({ ...failed, lastLine: 'pulling' })).toBe(
+  expect(textOf(result({ ...failed, lastLine: 'pulling' }))).toBe(
     `Weave did not start on ${host('h2')}. systemd says: “failed, timeout”. Its log ends: “pulling”.`,
   );
   expect(result({ unit: unitOf({ active: 'activating' }) })).toBeNull();
-  expect(result({ unit: unitOf({ active: 'activating', sub: 'auto-restart' }) })).toContain('did not start');
+  expect(textOf(result({ unit: unitOf({ active: 'activating', sub: 'auto-restart' }) }))).toContain(
+    'did not start',
+  );
   expect(result({ ...failed, at: 5 }, 6)).toBeNull();
 });
 
@@ -249,7 +253,7 @@ describe('DOCKER_API_VERSION', () => {
     ],
   ])('the advice for a copy if %s', (_, from, to, remedy) => {
     const source = facts('h1', from);
-    expect(dockerObstacle(withCopiedFiles(facts('h2', to), source), source)?.remedy).toBe(remedy);
+    expect(textOf(dockerObstacle(withCopiedFiles(facts('h2', to), source), source)?.remedy)).toBe(remedy);
   });
 
   it.each([
@@ -260,7 +264,7 @@ describe('DOCKER_API_VERSION', () => {
   });
 
   it('is not advised before an update if the present Docker refuses it', () => {
-    expect(describeDockerUpdate({ ...facts('h1', on(20)), dockerUpdate: '29.0.1' })).toMatch(
+    expect(textOf(describeDockerUpdate({ ...facts('h1', on(20)), dockerUpdate: '29.0.1' }))).toMatch(
       /Do that after the update: Docker 20.10.24 refuses this value.$/,
     );
   });
@@ -268,7 +272,7 @@ describe('DOCKER_API_VERSION', () => {
 
 it('names the ways out for legacy iptables', () => {
   const facts = { ...factsOf('h1'), start: startFacts({ iptables: 'legacy' }) };
-  expect(iptablesObstacle(facts, '2.9.0')?.remedy).toBe(
+  expect(textOf(iptablesObstacle(facts, '2.9.0')?.remedy)).toBe(
     'Use weave 2.8.10, or switch the host to iptables-nft and reboot it first.',
   );
 });

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { describeChange } from '../../../source/change/describe/describe.ts';
 import { questionPanel } from '../../../source/change/describe/question.ts';
-import { formatForDisplay, shortTitle } from '../../../source/change/describe/titles.ts';
 import { openPlan } from '../../../source/change/engine/open-run.ts';
 import { buildStages, stagePosition } from '../../../source/change/engine/stages.ts';
+import { textOf } from '../../support/messages.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
 import { addStage, five, member } from '../../support/recorded-changes.ts';
 import { changes } from '../../support/samples.ts';
@@ -68,27 +68,6 @@ it('plans and counts only the steps that change something', () => {
   expect(plan().join(' ')).toContain('You confirm this step.');
 });
 
-it('calls hosts by their names, but not in commands that know only addresses', () => {
-  const { run } = changes.group().snapshot();
-  const [one, two] = [host('h1'), host('h2')];
-  expect(formatForDisplay(run, `On ${one}: weave forget ${two}:6783 ${one}, then ${two}.`)).toBe(
-    `On h1: weave forget ${two}:6783 ${one}, then h2.`,
-  );
-  expect(formatForDisplay(run, `weave connect ${one} ${two} on ${two}`)).toBe(
-    `weave connect ${one} ${two} on h2`,
-  );
-});
-
-it.each([
-  ['Start weave on h6', 'start h6'],
-  ['Update PEERS on 5 peers', 'update PEERS'],
-  ["Reclaim h5's addresses", "reclaim h5's addresses"],
-  ['Unmark h5 as removed on 4 peers', 'unmark h5'],
-  ['Copy the config file to h3', 'copy config file'],
-])('calls %j %j on the key bar, never a host that nothing is done to', (title, short) => {
-  expect(shortTitle(title)).toBe(short);
-});
-
 it('sums up only what was changed, without the step that was skipped on all hosts at once', () => {
   const change = playChange(procedureFor('remove-peer', host('h3')));
   change.until(`forget:${host('h1')}`, 'ready').send({ kind: 'skip', reason: 'no harm' });
@@ -112,7 +91,7 @@ it.each([
     command: null,
     shown: new Map(),
   } as const;
-  expect(step && questionPanel(run, step, ready).title).toBe(`your decision: ${why}`);
+  expect(textOf(step && questionPanel(run, step, ready).title)).toBe(`your decision: ${why}`);
 });
 
 it.each([

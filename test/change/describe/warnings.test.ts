@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { hostRef, type Message, msg } from '../../../source/base/text/message.ts';
 import type { CheckRecord } from '../../../source/change/checks/check.ts';
 import { describeChange } from '../../../source/change/describe/describe.ts';
 import { groupWarnings } from '../../../source/change/describe/warnings.ts';
@@ -83,29 +84,33 @@ describe('the plan of a sync that copies a password', () => {
 });
 
 describe('results are one warning', () => {
-  const [h1, h2, h3, h4] = five.map(host);
-  const warning = (because: string): CheckRecord => ({
+  const [h1, h2, h3, h4] = five.map(host).map(hostRef);
+  const warning = (because: Message): CheckRecord => ({
     check: 'c',
     title: '',
     mandatory: false,
     level: 'warn',
     because,
   });
-  it.each<[string, string[], string[][]]>([
-    ['if they say the same', [`${h1} is away.`, `${h1} is away.`], [[]]],
-    ['if they differ in one host', [`${h2} is away.`, `${h3} is away.`, `${h4} is away.`], [['h3', 'h4']]],
+  it.each<[string, Message[], string[][]]>([
+    ['if they say the same', [msg`${h1} is away.`, msg`${h1} is away.`], [[]]],
+    [
+      'if they differ in one host',
+      [msg`${h2} is away.`, msg`${h3} is away.`, msg`${h4} is away.`],
+      [['h3', 'h4']],
+    ],
     [
       'and a host that all name is not among the others',
-      [`${h2} gets it from ${h1}.`, `${h3} gets it from ${h1}.`],
+      [msg`${h2} gets it from ${h1}.`, msg`${h3} gets it from ${h1}.`],
       [['h3']],
     ],
-    ['not if they differ in two hosts', [`${h1} can't see ${h2}.`, `${h3} can't see ${h4}.`], [[], []]],
+    ['not if they differ in two hosts', [msg`${h1} can't see ${h2}.`, msg`${h3} can't see ${h4}.`], [[], []]],
     [
-      'not if they differ in an address that only begins like that of a host',
-      [`It names ${h1}0.`, `It names ${h2}0.`],
+      'not if they differ in an address that is meant as one',
+      ['It names 10.77.0.11.', 'It names 10.77.0.12.'],
       [[], []],
     ],
-    ['not if they differ in anything else', [`${h1} runs 2.8.0.`, `${h2} runs 2.8.1.`], [[], []]],
+    ['not if they differ in anything else', [msg`${h1} runs 2.8.0.`, msg`${h2} runs 2.8.1.`], [[], []]],
   ])('%s', (_, sentences, others) => {
     const groups = groupWarnings(planWithPassword().snapshot().run, sentences.map(warning));
     expect(groups.map(({ alsoOf }) => alsoOf)).toEqual(others);

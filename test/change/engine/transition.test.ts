@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import type { Check, CheckLevel } from '../../../source/change/checks/check.ts';
-import { readsOn } from '../../../source/change/checks/check.ts';
+import { readsOn, warn, withCommands } from '../../../source/change/checks/check.ts';
 import { openPlan, openRun, resumeRun } from '../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../source/change/engine/run.ts';
 import { maxContextAge, needsNoResume } from '../../../source/change/engine/run-steps.ts';
@@ -11,8 +11,10 @@ import { transition } from '../../../source/change/engine/transition.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { type CommandAction, commandAction } from '../../../source/change/steps/action.ts';
 import { type Step, waitUpTo } from '../../../source/change/steps/step.ts';
+import { undoByHand } from '../../../source/change/steps/undo.ts';
 import type { LockStep } from '../../../source/lock/record.ts';
 import type { Command, Outcome } from '../../../source/remote/command.ts';
+import { textOf } from '../../support/messages.ts';
 import { host, type Inspection, inspectionOf, worldOf } from '../../support/world.ts';
 
 const command = (name: string): Command<'changes'> => ({
@@ -44,7 +46,7 @@ const stepOf = (id: string, given: Partial<Step> = {}): Step => ({
   action: { kind: 'command', command: () => command(id) },
   postconditions: [check(`${id}-after`)],
   wait: waitUpTo(20_000),
-  undo: '',
+  undo: undoByHand(''),
   ...given,
 });
 const byHand = { on: null, action: { kind: 'human', instruction: 'reboot it', when: 'it boots' } } as const;
@@ -256,6 +258,18 @@ describe('checks', () => {
     expect(d.phase()).toBe('blocked');
   });
 
+  it('ask again if only the command under an accepted warning changes', () => {
+    let pasted = 'docker start a';
+    const run = () => withCommands(warn('A container is lost.'), host('h1'), [pasted]);
+    const d = start(stepOf('a', { preconditions: [{ id: 'lost', title: '', run }] }));
+    d.see(todo);
+    d.tell({ kind: 'acknowledged', check: 'lost' });
+    expect(d.phase()).toBe('ready');
+    pasted = 'docker start b';
+    d.see(todo);
+    expect(d.phase()).toBe('blocked');
+  });
+
   it.each([
     ['the same sentence', 'ready', 'block', {}],
     ['another sentence', 'blocked', 'unknown', {}],
@@ -414,7 +428,9 @@ describe('the result of a command', () => {
     const action = { kind: 'command', command: () => command('a'), unchanged: [65] } as const;
     const d = sent(stepOf('a', { action }));
     d.ends(outcome);
-    expect(d.at()).toMatchObject({ phase: 'failed', changed: 'no', why: expect.stringMatching(text) });
+    const phase = d.at();
+    expect(phase).toMatchObject({ phase: 'failed', changed: 'no' });
+    expect(phase && 'why' in phase && textOf(phase.why)).toMatch(text);
     d.tell({ kind: 'retry' });
     expect(d.phase()).toBe('checking');
   });
@@ -621,7 +637,7 @@ describe('a resumed change', () => {
     expect(d.run().phases.map(({ phase }) => phase)).toEqual(['done', 'done', 'checking']);
     d.see(todo);
     const stages = buildStages(d.run());
-    expect(stages.map(({ title, phase }) => `${title} ${phase}`)).toEqual(['b done', 'c ready']);
+    expect(stages.map(({ title, phase }) => `${textOf(title)} ${phase}`)).toEqual(['b done', 'c ready']);
     const here = start(...steps);
     for (let seen = 0; seen < 2; seen += 1) here.see({ 'b-after': 'block' });
     here.confirm();

@@ -1,17 +1,21 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { changeMarkdown } from '../../../source/change/describe/record.ts';
+import { formatLine } from '../../../source/base/text/render.ts';
+import { buildProcedure } from '../../../source/change/build-procedure.ts';
+import { changeMarkdown, changePage } from '../../../source/change/describe/record.ts';
 import { stateToRecord } from '../../../source/change/engine/run-steps.ts';
 import { buildHandover, handoverFromLock } from '../../../source/change/history/handover.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../../source/change/history/record.ts';
+import { procedures } from '../../../source/change/procedures/index.ts';
 import { formatJournalLine, parseJournal } from '../../../source/journal/entry.ts';
 import { shortenForHandover } from '../../../source/journal/handover.ts';
 import { parseLockRecord } from '../../../source/lock/record.ts';
+import { unitText } from '../../../source/remote/unit.ts';
 import { lockRecord, type PlayedChange, playChange, procedureFor } from '../../support/played-change.ts';
-import { addStage } from '../../support/recorded-changes.ts';
+import { addStage, five } from '../../support/recorded-changes.ts';
 import { changes, models } from '../../support/samples.ts';
 import { frame, plain, type Shown } from '../../support/scenes.ts';
-import { host, traced } from '../../support/world.ts';
+import { fileOf, host, peer, spareOf, traced, unitFileOf } from '../../support/world.ts';
 
 const list = (name: string) => `list:${host(name)}`;
 const adding = (given: Parameters<typeof playChange>[1] = {}) =>
@@ -102,7 +106,7 @@ it('says what may have run, and what was typed for it', () => {
   const { handover, steps, undo } = logged(change);
   expect(handover?.mayHaveRun).toEqual(['Reset weave on h3']);
   expect(steps.at(-1)?.confirmed).toMatchObject([{ question: 'Reset weave on h3?', typed: 'h3' }]);
-  expect(undo).toEqual(['Not possible. To have the peer back, add it again.']);
+  expect(undo.map(formatLine)).toEqual(['Not possible. To have the peer back, add it again.']);
 });
 
 it.each([
@@ -122,11 +126,28 @@ it.each([
     expect(screen).toContain(text);
 });
 
+it.each([
+  ['/usr/local/etc/weave.env', 'cd /usr/local/etc'],
+  ['/srv/config/hosts/web1/weave/env', 'cd /srv/config/hosts/web1/weave'],
+])('has the whole of %s, on the screen and in the record', (path, undo) => {
+  const [stage, target] = [addStage(), { ...peer('h6'), environmentFile: path }];
+  const file = fileOf(['WEAVE_MTU=1400'], { name: path, path });
+  const unitFile = unitFileOf({ lines: unitText(target).split('\n').slice(0, -1) });
+  stage.readings.set(host('h6'), spareOf('h6', { file, unitFile }));
+
+  const procedure = buildProcedure(procedures['add-peer'], five.map(peer), target, 'r1');
+  const change = playChange(procedure, { stage }).until('write-file', 'ready');
+  const screen = shownOf(change);
+  const record = changePage(logged(change.until('write-file', 'running'))).join('\n');
+  for (const text of [screen, record])
+    for (const whole of [` ${path} on h6`, ` ${undo}\n`]) expect(text).toContain(whole);
+});
+
 it('undoes a new file by deleting it, and a command that changed nothing not at all', () => {
   expect(shownOf(adding().until('write-file', 'ready'))).toContain(
     'Undo: On h6, as root:\n    rm /etc/sysconfig/weave',
   );
-  expect(logged(changes.failed()).undo).toEqual([
+  expect(logged(changes.failed()).undo.map(formatLine)).toEqual([
     'On h6: systemctl disable weave.service, then weave reset.',
     'On h6, as root:',
     '  rm /etc/sysconfig/weave',

@@ -8,6 +8,7 @@ import { hostsToRead } from '../../../source/change/steps/reads.ts';
 import { optionalReason, stepDiff } from '../../../source/change/steps/step.ts';
 import { unitText } from '../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
+import { textOf } from '../../support/messages.ts';
 import {
   changeOf,
   five,
@@ -152,7 +153,7 @@ describe('before a cluster is created', () => {
     const [h2File, h3File] = ['1', '2'].map((value) => file([`x\u001b[31m\u202ey=${value}`]));
     const context = fresh({ hosts: { h2: bare('h2', {}, h2File), h3: bare('h3', {}, h3File) } });
     const checks = runPreconditions(stepOf(create, 'preflight'), context);
-    expect(checks.find(({ check }) => check === 'files-fit')?.because).toContain(
+    expect(textOf(checks.find(({ check }) => check === 'files-fit')?.because)).toContain(
       ' sets the variable in line 1 otherwise ',
     );
   });
@@ -161,8 +162,8 @@ describe('before a cluster is created', () => {
     const hosts = each((name) => bare(name, {}, { leftovers: old }));
     const texts = (reports: Changes['reports']) =>
       runPreconditions(stepOf(create, 'preflight'), fresh({ reports, hosts })).map(({ because }) => because);
-    expect(texts({}).join()).toContain('weave reset --force');
-    expect(texts(primed).join()).not.toMatch(/weave reset|Stop it/);
+    expect(texts({}).map(textOf).join()).toContain('weave reset --force');
+    expect(texts(primed).map(textOf).join()).not.toMatch(/weave reset|Stop it/);
   });
 
   it('nothing passes of what nobody has read', () => {
@@ -184,7 +185,7 @@ describe('before a cluster is created', () => {
     const check = stepOf(changeOf('bootstrap', many), 'preflight').preconditions.find(
       ({ id }) => id === 'no-ring-data',
     );
-    expect(check?.run(context).because).toMatch(/(?:weavedb.*){5} 4 more like this\.$/);
+    expect(textOf(check?.run(context).because)).toMatch(/(?:weavedb.*){5} 4 more like this\.$/);
   });
 });
 
@@ -300,7 +301,7 @@ describe('weave starts', () => {
     ]).toEqual(['', 'block answers:h2']);
     const joined = fresh({ ...ready(), reports: { h1: traced('10-remove/a-before', 'h1') } });
     const check = stepOf(create, id, saved).preconditions.find((one) => one.id === 'no-ring');
-    expect(check?.run(joined).because).toContain('h6 (');
+    expect(textOf(check?.run(joined).because)).toContain('h6 (');
   });
 });
 

@@ -3,6 +3,7 @@ import { type ChangeKind, changeKinds, procedures } from '../../../source/change
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../source/change/steps/reads.ts';
 import { stepHosts } from '../../../source/change/steps/step.ts';
+import { plainLines } from '../../support/messages.ts';
 import { changeOf, five, worldAt } from '../../support/steps.ts';
 import { host } from '../../support/world.ts';
 
@@ -53,13 +54,15 @@ describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) =>
       ({ title, why, undo, optional, preconditions: before, postconditions: after }) => [
         title,
         why,
-        typeof undo === 'string' ? undo : undo(worldAt('01-launched-idle')()),
-        typeof optional === 'string' ? optional : '',
+        (typeof undo === 'function' ? undo(worldAt('01-launched-idle')()) : undo).text,
+        typeof optional === 'function' ? '' : (optional ?? ''),
         ...[...before, ...after].map((check) => check.title),
       ],
     );
     for (const sentence of [procedures[kind].description, ...texts].flatMap((text) =>
-      text.split(/(?<=\.)\s+/),
+      plainLines(text)
+        .join('\n')
+        .split(/(?<=\.)\s+/),
     )) {
       expect(sentence).not.toMatch(jargon);
       expect(sentence.split(' ').length, sentence).toBeLessThanOrEqual(20);

@@ -3,10 +3,10 @@ import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { healParams, storeSides } from '../../../source/change/procedures/params/heal.ts';
 import { stepDiff } from '../../../source/change/steps/step.ts';
-import { collectFindings } from '../../../source/findings/index.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';
 import { ids } from '../../demo/world/build.ts';
 import { container, containersOf } from '../../support/containers.ts';
+import { shownFindings } from '../../support/messages.ts';
 import { issues, missing } from '../../support/steps.ts';
 import { clusterOf, WatchedBench } from '../../support/watched-bench.ts';
 import { known } from '../../support/watches.ts';
@@ -258,7 +258,7 @@ describe('the finding of a split', () => {
     [
       'offers the heal',
       ['h1 h2 h3', 'h4 h5'],
-      { remedy: 'Heal the split: keep h1 h2 h3, reset h4 h5.', fix: { kind: 'heal-split' } },
+      { remedy: ['Heal the split: keep h1 h2 h3, reset h4 h5.'], fix: { kind: 'heal-split' } },
     ],
     [
       'counts the sides',
@@ -268,9 +268,9 @@ describe('the finding of a split', () => {
     [
       'has a command for each side of a tie',
       ['h1', 'h2'],
-      { steps: [expect.any(String), '  weave-console heal --keep h1', '  weave-console heal --keep h2'] },
+      { remedy: [expect.any(String), '  weave-console heal --keep h1', '  weave-console heal --keep h2'] },
     ],
   ])('%s', (_, sides, expected) => {
-    expect(collectFindings(splitInto(...sides).view())[0]).toMatchObject(expected);
+    expect(shownFindings(splitInto(...sides).view())[0]).toMatchObject(expected);
   });
 });

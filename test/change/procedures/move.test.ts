@@ -8,6 +8,7 @@ import { viewChanges } from '../../../source/findings/timeline/events.ts';
 import { afterAddressChange, withNewAddress } from '../../../source/host/inventory.ts';
 import { ids } from '../../demo/world/build.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
+import { textOf } from '../../support/messages.ts';
 import { issues, missing } from '../../support/steps.ts';
 import { clusterOf, type WatchedBench } from '../../support/watched-bench.ts';
 import { host, stepOf } from '../../support/world.ts';
@@ -256,7 +257,11 @@ describe('the finding of a moved host', () => {
   it('gives way to a hint for a colleague whose config the move has left behind', () => {
     const bench = lost();
     for (const id of ids(4)) bench.lists.set(id, [...ids(4).map(host), to].join(' '));
-    expect(collectFindings(bench.view()).map(({ remedy }) => remedy)).toContainEqual(
+    expect(
+      collectFindings(bench.view())
+        .map(({ remedy }) => remedy)
+        .map(textOf),
+    ).toContainEqual(
       expect.stringContaining(`If it is the new address of ${from}: weave-console move ${from} ${to}.`),
     );
   });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
 import { stepCommand } from '../../../source/change/engine/evaluate-step.ts';
+import { textOf } from '../../support/messages.ts';
 import {
   changeOf,
   five,
@@ -133,7 +134,7 @@ describe('the prime', () => {
     expect(hopeless?.(twoUp('b-blocked'), since)).toBeNull();
     expect(hopeless?.(idle({ reports: { h1: 'timeout' } }), since)).toBeNull();
     expect(hopeless?.(twoUp('a-before-prime'), 95_000)).toBeNull();
-    expect(hopeless?.(twoUp('a-before-prime'), since)).toMatch(/weave was restarted there/);
-    expect(hopeless?.({ ...down, view: { ...down.view, peers } }, since)).toMatch(/is stopped/);
+    expect(textOf(hopeless?.(twoUp('a-before-prime'), since))).toMatch(/weave was restarted there/);
+    expect(textOf(hopeless?.({ ...down, view: { ...down.view, peers } }, since))).toMatch(/is stopped/);
   });
 });

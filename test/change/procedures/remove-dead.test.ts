@@ -9,6 +9,7 @@ import type { Tombstone } from '../../../source/host/tombstone.ts';
 import { weaveRmpeer } from '../../../source/remote/tombstones.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
+import { textOf } from '../../support/messages.ts';
 import {
   changeOf,
   including,
@@ -379,7 +380,7 @@ it.each<[string, CheckContext['unlocked'], Tombstone, RegExp]>([
 ])('advises what can be done about a peer that is back %s', (_, unlocked, mark, advice) => {
   const context = dead({ saved, reports: { h5: returned }, hosts: { h1: marking('h1', [mark]) } });
   const checks = runPreconditions(stepOf(remove, 'rmpeer', saved), { ...context, unlocked });
-  expect(checks.find(({ check }) => check === 'dead')?.because).toMatch(advice);
+  expect(textOf(checks.find(({ check }) => check === 'dead')?.because)).toMatch(advice);
 });
 
 describe('the name of a peer that never answered here', () => {
@@ -443,7 +444,7 @@ describe('other peers that are silent', () => {
     expect(told(world(inspectionOf('h6')))).toBe('block');
     expect(told(world({ ...unreachable({}), host: host('h6') } as Inspection))).toBe('unknown');
     const { action } = stepOf(four, 'evidence', { ...saved, away: [host('h6')] });
-    expect(action).toMatchObject({ instruction: expect.stringContaining('10.77.0.15 and 10.77.0.16') });
+    expect(action.kind === 'human' && textOf(action.instruction)).toContain('10.77.0.15 and 10.77.0.16');
   });
 
   it('may also die before they are marked, but not the one that runs rmpeer', () => {
@@ -453,11 +454,10 @@ describe('other peers that are silent', () => {
       hosts: { h1: notInspected('h1'), h2: notInspected('h2') },
     });
     const mark = (name: string) => stepOf(remove, `mark:${host(name)}`, saved);
-    expect(optionalReason(mark('h2'), died)).toMatch(/^only if weave on 10\.77\.0\.12 is dead, too/);
-    expect([optionalReason(mark('h2'), dead({ saved })), optionalReason(mark('h1'), died)]).toEqual([
-      null,
-      null,
-    ]);
+    expect(textOf(optionalReason(mark('h2'), died))).toMatch(/^only if weave on 10\.77\.0\.12 is dead, too/);
+    expect(
+      [optionalReason(mark('h2'), dead({ saved })), optionalReason(mark('h1'), died)].map(textOf),
+    ).toEqual([null, null]);
     expect(mark('h2').saveState?.(died)).toEqual({ away: [host('h2')] });
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { render } from '../../../source/base/text/render.ts';
 import { type CheckRecord, runChecks } from '../../../source/change/checks/check.ts';
 import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
@@ -47,7 +48,7 @@ const h3 = (given: Parameters<typeof factsOf>[1]): Changes => ({
   hosts: { h3: { facts: factsOf('h3', given), file: fileOf([peersLine(...six)]) } },
 });
 
-const isRemoveDead = ({ because }: CheckRecord) => because.includes('weave-console remove-dead');
+const isRemoveDead = ({ because }: CheckRecord) => render(because).includes('weave-console remove-dead');
 
 describe('before a peer is removed', () => {
   it.each<[string, string, Changes]>([
@@ -161,7 +162,7 @@ describe('after its reset', () => {
         hosts: { h3: clean },
       });
       return runChecks(stepOf(remove, 'reset').postconditions, context).some(({ because }) =>
-        because.includes('Start weave there again'),
+        render(because).includes('Start weave there again'),
       );
     });
     expect(advice).toEqual([false, true]);

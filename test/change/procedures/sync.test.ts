@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
-import { undoInstruction } from '../../../source/change/describe/effects.ts';
 import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
-import { isAlreadyDone, optionalReason, stepDiff } from '../../../source/change/steps/step.ts';
+import { isAlreadyDone, optionalReason, stepDiff, stepUndo } from '../../../source/change/steps/step.ts';
 import { commandLine } from '../../../source/remote/command.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
+import { plainLines, textOf } from '../../support/messages.ts';
 import { changeOf, five, including, issues, worldAt } from '../../support/steps.ts';
 import {
   factsOf,
@@ -55,7 +55,7 @@ it('starts and stops nothing, and each host can be skipped', () => {
   for (const step of sync.steps(given.saved)) {
     const command = stepCommand(step, given);
     if (command === null) continue;
-    expect(optionalReason(step, given)).not.toBeNull();
+    expect(textOf(optionalReason(step, given))).not.toBeNull();
     expect(commandLine(command, { sudo: false })).not.toMatch(/\b(start|stop|restart|launch|reset|--now)\b/);
   }
 });
@@ -192,7 +192,7 @@ describe('the file of a host', () => {
   });
 
   it('is undone by commands that fit a terminal', () => {
-    expect(undoInstruction(stepOf(sync, id), world()).split('\n')).toEqual([
+    expect(plainLines(stepUndo(stepOf(sync, id), world()).text)).toEqual([
       `On ${host('h3')}, as root:`,
       '  cd /etc/sysconfig',
       '  cp -p weave.weave-console-r1 weave',
@@ -268,6 +268,7 @@ it('quotes no unknown name from the files of the other host', () => {
   const said = [`file:${host('h3')}`, `unit:${host('h4')}`].map((id) =>
     runPreconditions(stepOf(sync, id), now)
       .map(({ because }) => because)
+      .map(textOf)
       .join('\n'),
   );
   for (const text of said) {

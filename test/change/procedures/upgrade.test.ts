@@ -13,6 +13,7 @@ import { imageOwner, releaseImages } from '../../../source/demo/releases.ts';
 import type { StartFacts } from '../../../source/host/host-facts.ts';
 import { describeReleaseDefaults, upgradeProgress } from '../../../source/host/release.ts';
 import type { UpgradeFacts } from '../../../source/host/upgrade-facts.ts';
+import { textOf } from '../../support/messages.ts';
 import { changeOf, five, issues, maintenanceOf, worldAt } from '../../support/steps.ts';
 import { factsOf, host, peer, stepOf } from '../../support/world.ts';
 
@@ -144,11 +145,10 @@ it.each([
 ])('the work on a host with weave %s tells of an update to Docker %s', (value, dockerUpdate, verdict) => {
   const restart = maintenanceOf(five, 'h3');
   const context = cluster({ hosts: { h3: { dockerUpdate, scriptVersion: { known: true, value } } } });
-  expect(stepOf(restart, 'work', plannedState(restart, context)).action).toMatchObject({
-    instruction: expect.stringContaining(
-      `An update would bring Docker ${dockerUpdate}. Weave ${value} ${verdict}`,
-    ),
-  });
+  const { action } = stepOf(restart, 'work', plannedState(restart, context));
+  expect(action.kind === 'human' && textOf(action.instruction)).toContain(
+    `An update would bring Docker ${dockerUpdate}. Weave ${value} ${verdict}`,
+  );
 });
 
 it('a restart is blocked where the script was replaced by one with other image names', () => {

@@ -7,6 +7,7 @@ import type { HostState } from '../../../source/host/host-state.ts';
 import type { Tombstone } from '../../../source/host/tombstone.ts';
 import { all, file, hosts, known } from '../../support/host-mesh.ts';
 import { address } from '../../support/mesh.ts';
+import { shownFindings, textOf } from '../../support/messages.ts';
 import { blindTo } from '../../support/steps.ts';
 import {
   containerFacts,
@@ -105,14 +106,14 @@ describe('a removed peer that runs again', () => {
 
   it('is critical, and the only finding about this peer', () => {
     const built = view(markOnFirst(returned([...four, 'h5'])));
-    expect(collectFindings(built).filter(({ peers }) => peers.includes(h5))).toMatchObject([
+    expect(shownFindings(built).filter(({ peers }) => peers.includes(h5))).toMatchObject([
       {
         id: 'removed-came-back',
         severity: 'critical',
         peers: [h5, h1],
         title: 'h5 is back with stale data',
         because: 'It was removed on 2026-11-22, and its addresses belong to others now.',
-        remedy: 'Reset h5 before any other change.',
+        remedy: ['Reset h5 before any other change.'],
         suggestedChange: { kind: 'wipe-peer', target: h5 },
       },
     ]);
@@ -193,5 +194,5 @@ it('never offers a second rmpeer for the same name', () => {
   expect(dead([first, ...others])?.suggestedChange).toBeDefined();
   const again = dead([marked(first, [mark()]), ...others]);
   expect(again?.suggestedChange).toBeUndefined();
-  expect(again?.remedy).toContain("Don't run rmpeer again");
+  expect(textOf(again?.remedy)).toContain("Don't run rmpeer again");
 });

@@ -4,6 +4,7 @@ import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { dockerObstacle, imageObstacle } from '../../../source/host/startup/start-obstacles.ts';
 import { rmpeerNotRunCodes } from '../../../source/remote/tombstones.ts';
 import { primeNotStartedCodes } from '../../../source/remote/weave.ts';
+import { textOf } from '../../support/messages.ts';
 import { recorded } from './hosts.ts';
 
 const factsOf = (release: Release, title: string) => {
@@ -71,7 +72,9 @@ describe.each(releases)('what real hosts with weave %s answered', (release) => {
 });
 
 it('sees that Docker 28 refuses weave 2.8.1, before and after the start', () => {
-  expect(dockerObstacle(factsOf('2.9.0', '2.8.1 installed: inspect'))?.because('h7')).toContain('Docker 28');
+  expect(textOf(dockerObstacle(factsOf('2.9.0', '2.8.1 installed: inspect'))?.because('h7'))).toContain(
+    'Docker 28',
+  );
   expect(factsOf('2.9.0', '2.8.1 on Docker 28: inspect').lastLine).toContain(
     'client version 1.18 is too old',
   );

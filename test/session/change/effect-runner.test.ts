@@ -3,6 +3,7 @@ import { block, readsHosts } from '../../../source/change/checks/check.ts';
 import { openRun } from '../../../source/change/engine/open-run.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { checkStep, type Step, step } from '../../../source/change/steps/step.ts';
+import { undoByHand } from '../../../source/change/steps/undo.ts';
 import { type HostReading, type HostState, newHostState } from '../../../source/host/host-state.ts';
 import type { HostAddress } from '../../../source/host/inventory.ts';
 import type { LockStep } from '../../../source/lock/record.ts';
@@ -29,7 +30,7 @@ const stop = step({
   on: host('h1'),
   action: { kind: 'command', command: () => unitStop(peer('h1')) },
   postconditions: [fails],
-  undo: '',
+  undo: undoByHand(''),
 });
 
 /** A change that is blocked at its pre-check, or has these steps. The test says when a reading ends. */
@@ -211,7 +212,7 @@ it('tells the peers at each step whether nothing was done yet, only earlier step
     why: '',
     on: null,
     action: { kind: 'human', instruction: 'Work.', when: 'it is done' },
-    undo: '',
+    undo: undoByHand(''),
   });
   const { pass, confirm, announced } = open({ steps: [work, stop] });
   await pass(1_000);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { render } from '../../../source/base/text/render.ts';
 import type { LockDecision } from '../../../source/lock/votes.ts';
 import {
   adviceGivenLock,
@@ -28,7 +29,7 @@ it.each([
 ] as const)('describes a lock that %s', (_, decision, who, state, own, line) => {
   const view = viewOf(decision, who);
   expect(lockDocument(view)).toMatchObject({ state, own });
-  expect(lockLine(view, (id) => id)).toMatch(line);
+  expect(lockLine(view, { host: (id) => id })).toMatch(line);
 });
 
 it('advises to wait for a change, or to resume it, before its effects are repaired by hand', () => {
@@ -41,10 +42,7 @@ it('advises to wait for a change, or to resume it, before its effects are repair
     remedy: 'Fix it.',
   } as const;
   const advice = (more: object, decision: LockDecision = left) =>
-    adviceGivenLock(viewOf(decision), { ...finding, peers: [], ...more }, (id) => id, {
-      see: 'l',
-      resume: 'u',
-    });
+    render(adviceGivenLock(viewOf(decision), { ...finding, peers: [], ...more }, { see: 'l', resume: 'u' }));
   expect(advice({ suggestedChange: { kind: 'align', target: null } })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] }, held)).toMatch(/^anna@laptop is changing/);

@@ -1,3 +1,4 @@
+import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { isDockerDown, START_DOCKER } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { countOwnedAddresses, ringEntries } from '../../../weave/peer-report.ts';
@@ -23,7 +24,7 @@ import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../r
 export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddress[]): Check =>
   readsHosts(
     [id],
-    check('others-own', `${id} is not the only owner of addresses`, (context) => {
+    check('others-own', msg`${hostRef(id)} is not the only owner of addresses`, (context) => {
       if (others.length === 0 || isWeaveStopped(context, id)) return null;
       const name = weavePeerName(context, id);
       return checkAvailableReports(context, [id, ...others], (reports) => {
@@ -32,10 +33,12 @@ export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddres
           .filter((entries) => entries.length > 0);
         if (rings.length === 0) return null;
         if (name === null)
-          return inconclusive(`The peer name of ${id} is not known, so its addresses cannot be counted.`);
+          return inconclusive(
+            msg`The peer name of ${hostRef(id)} is not known, so its addresses cannot be counted.`,
+          );
         return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
           ? null
-          : `${id} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
+          : msg`${hostRef(id)} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
       });
     }),
   );
@@ -87,34 +90,37 @@ export const captureBeforeRestart = (
  * use.
  */
 export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  hostCheck(id, 'ring-kept', `${id} keeps its weave data`, (facts, context) => {
+  hostCheck(id, 'ring-kept', msg`${hostRef(id)} keeps its weave data`, (facts, context) => {
     const { volume } = facts.leftovers;
     if (volume) return null;
     if (isDockerDown(facts))
       return withCommands(
         inconclusive(
-          `Docker doesn't answer on ${id}, so whether it has its weave data (weavedb) is not known.`,
+          msg`Docker doesn't answer on ${hostRef(id)}, so whether it has its weave data (weavedb) is not known.`,
         ),
         id,
         [START_DOCKER],
       );
-    if (volume === null) return inconclusive(`Whether ${id} has its weave data (weavedb) is not known.`);
+    if (volume === null)
+      return inconclusive(msg`Whether ${hostRef(id)} has its weave data (weavedb) is not known.`);
     const owned = maxReportedAddressCount(context, id, others);
     if (owned === null)
-      return inconclusive(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
+      return inconclusive(
+        msg`${hostRef(id)} has no weave data (weavedb). Whether it owns addresses is not known.`,
+      );
     return owned === 0
       ? null
-      : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join as a new peer: weave-console replace ${id} ${id}.`;
+      : msg`${hostRef(id)} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join as a new peer: ${consoleCommand('replace', hostRef(id), hostRef(id))}.`;
   });
 
 /** Checks that the peer answers with its saved peer name. Under another name it would not own its addresses. */
 export const peerNameUnchanged = (id: HostAddress): Check =>
-  check('same-name', `${id} has its old peer name`, (context) => {
+  check('same-name', msg`${hostRef(id)} has its old peer name`, (context) => {
     const { report } = lookUpHost(context, id);
     const before = hostState.read(context.saved, id).peerName ?? undefined;
     return report === null || before === undefined || report.name === before
       ? noAnswerIssue(context, id)
-      : `${id} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
+      : msg`${hostRef(id)} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
   });
 
 /**
@@ -122,11 +128,11 @@ export const peerNameUnchanged = (id: HostAddress): Check =>
  * zero, gives a warning and does not block.
  */
 export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Check =>
-  check(exactly ? `share:${id}` : 'share-back', `${id} has its addresses`, (context) => {
+  check(exactly ? `share:${id}` : 'share-back', msg`${hostRef(id)} has its addresses`, (context) => {
     const { report } = lookUpHost(context, id);
     if (report === null) return noAnswerIssue(context, id, exactly ? inconclusive : block);
     const before = hostState.read(context.saved, id).addressCount ?? 0;
     const now = countOwnedAddresses(report, report.name);
     if (before === 0 || before === now || (!exactly && now > 0)) return null;
-    return (exactly ? warn : block)(`${id} owned ${before} addresses, and owns ${now} now.`);
+    return (exactly ? warn : block)(msg`${hostRef(id)} owned ${before} addresses, and owns ${now} now.`);
   });

@@ -1,4 +1,5 @@
-import { namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb, namesWithVerb } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
 import { findOldNames } from '../../../cluster/members/old-names.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -24,14 +25,14 @@ import { fullMesh, noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, reportsCheck } from '../reports.ts';
 
 /** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
-export const describeRingDisagreement = (a: HostReport, b: HostReport): string => {
+export const describeRingDisagreement = (a: HostReport, b: HostReport): Message => {
   const owner = ({ report }: HostReport, token: string) => {
     const entry = ringEntries(report).find((one) => one.token === token);
     return entry === undefined ? 'nobody' : entry.nickname || entry.owner;
   };
   const tokens = [...ringEntries(a.report), ...ringEntries(b.report)].map(({ token }) => token).sort();
   const token = tokens.find((one) => owner(a, one) !== owner(b, one)) ?? tokens[0] ?? '';
-  return `${a.id} says ${owner(a, token)} owns ${token}, ${b.id} says ${owner(b, token)}`;
+  return msg`${hostRef(a.id)} says ${owner(a, token)} owns ${token}, ${hostRef(b.id)} says ${owner(b, token)}`;
 };
 
 type RingOptions = {
@@ -49,16 +50,16 @@ export const sameRing = (
   reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
     const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
     if (refusing.length > 0 && !byTokens)
-      return `${namesWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Heal the split first: weave-console heal.`;
+      return msg`${hostsWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Heal the split first: ${consoleCommand('heal')}.`;
     const { sides, without } = groupByOwnership(reports);
     if (sides.length === 0)
       return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
     if (without.length > 0)
-      return `${namesWithVerb(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
+      return msg`${hostsWithVerb(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
     const [[one] = [], [other] = []] = sides;
     return one === undefined || other === undefined
       ? null
-      : `${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
+      : msg`${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
   });
 
 /**
@@ -97,11 +98,13 @@ export const ownersReachable = (ids: readonly HostAddress[]): Check =>
     );
     const others = ownersOutside(context, ids, lost);
     if (others.length > 0)
-      return `${describeUnreachable(others)}, and is not in the config here. Bring it back, or add it to the config and use weave-console remove-dead.`;
+      return msg`${describeUnreachable(others)}, and is not in the config here. Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
     return mergeIssues([
       lost.length === 0 ? null : warn(`${describeUnreachable(lost)}.`),
       ...old.map((name) =>
-        warn(`An old peer name still owns addresses. To get them back: weave-console remove-dead ${name}.`),
+        warn(
+          msg`An old peer name still owns addresses. To get them back: ${consoleCommand('remove-dead', name)}.`,
+        ),
       ),
     ]);
   });
@@ -128,7 +131,7 @@ export const unownedAddressesIssue = (reports: readonly HostReport[]): CheckIssu
   );
   return broken.length === 0
     ? null
-    : `${namesWithVerb(broken, 'says', 'say')} that some addresses belong to nobody.`;
+    : msg`${hostsWithVerb(broken, 'says', 'say')} that some addresses belong to nobody.`;
 };
 
 /** Returns an issue if any report says that the removed peer still owns addresses, or that some have no owner. */
@@ -140,7 +143,7 @@ export const incompleteHandoverIssue = (
 ): CheckIssue => {
   const holding = reports.filter(({ report }) => ringEntries(report).some(({ owner }) => owner === name));
   return holding.length > 0
-    ? `${namesWithVerb(holding, 'says', 'say')} that ${id} still owns addresses.${advice}`
+    ? msg`${hostsWithVerb(holding, 'says', 'say')} that ${hostRef(id)} still owns addresses.${advice}`
     : unownedAddressesIssue(reports);
 };
 
@@ -149,9 +152,9 @@ export const incompleteHandoverIssue = (
  * over.
  */
 export const addressesHandedOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  check('handed-over', `The other peers own all addresses of ${id}`, (context) => {
+  check('handed-over', msg`The other peers own all addresses of ${hostRef(id)}`, (context) => {
     const name = removedPeerName(context, id);
-    if (name === null) return inconclusive(`The peer name of ${id} is not known.`);
+    if (name === null) return inconclusive(msg`The peer name of ${hostRef(id)} is not known.`);
     const advice =
       lookUpHost(context, id).report === null
         ? ' Start weave there again (systemctl start): it gets them back. Then repeat this step.'

@@ -1,5 +1,6 @@
 import { majorityOf } from '../../../base/majority.ts';
-import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
+import { msg } from '../../../base/text/message.ts';
 import { configuredConsensus, findWrongQuorum } from '../../../cluster/ipam/election.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../../cluster/ipam/owners.ts';
 import { isSameList } from '../../../host/files/environment-edit.ts';
@@ -20,7 +21,7 @@ export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
       const odd = reports.filter(({ report }) => !isSameList(resolvePeerList(context, report.targets), ids));
       return odd.length === 0
         ? null
-        : `${namesWithVerb(odd, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
+        : msg`${hostsWithVerb(odd, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
     }),
   );
 
@@ -36,15 +37,15 @@ export const noRingYet = (ids: readonly HostAddress[]): Check =>
       new Set(known),
     ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
     return others.length === 0
-      ? `${namesWithVerb(ringed, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`
-      : `${namesWithVerb(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listNames(ringed)}.`;
+      ? msg`${hostsWithVerb(ringed, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`
+      : msg`${hostsWithVerb(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listHosts(ringed)}.`;
   });
 
 /** Checks that address allocation is still idle on every peer, so none was primed yet. */
 export const noPeerPrimed = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports) => {
     const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
-    return busy.length === 0 ? null : `${namesWithVerb(busy, 'was', 'were')} primed already.`;
+    return busy.length === 0 ? null : msg`${hostsWithVerb(busy, 'was', 'were')} primed already.`;
   });
 
 /** Returns the peer count that a host's `--ipalloc-init` option sets for the consensus, or null if it sets none. */
@@ -109,7 +110,7 @@ export const peersKnowOwnAddress = (asked: readonly HostAddress[]): Check =>
     );
     return open.length === 0
       ? null
-      : `${namesWithVerb(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
+      : msg`${hostsWithVerb(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
   });
 
 /**
@@ -122,9 +123,7 @@ export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): 
     const count = Math.max(ids.length, context.view.quorum.mesh.configured);
     const wrong = answeringPeerReports(context, ids)
       .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
-      .flatMap(
-        (one) => findWrongQuorum(one.report, one.id, one.id, count, consensusSetting(context, one.id)) ?? [],
-      )
+      .flatMap((one) => findWrongQuorum(one.report, one.id, count, consensusSetting(context, one.id)) ?? [])
       .toSorted((a, b) => Number(b.isSmall) - Number(a.isSmall))[0];
     const chosen = majorityOf(consensusSetting(context, id) ?? count);
     if (wrong === undefined)
@@ -133,5 +132,5 @@ export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): 
             `Because of --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
           )
         : null;
-    return wrong.isSmall ? `${wrong.text} The cluster could split.` : warn(wrong.text);
+    return wrong.isSmall ? msg`${wrong.text} The cluster could split.` : warn(wrong.text);
   });

@@ -1,4 +1,5 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../../base/text/message.ts';
 import type { Millis } from '../../../base/time.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import {
@@ -19,7 +20,7 @@ const rangeOfOthers = (context: CheckContext, id: HostAddress): string | null =>
 /** Checks that the files of a host don't start weave with another IP range, at which it would delete its address data. */
 export const startsWithSameRange = (id: HostAddress): Check =>
   predictable(
-    hostCheck(id, `keeps-range:${id}`, `No file on ${id} changes the IP range`, (_, context) => {
+    hostCheck(id, `keeps-range:${id}`, msg`No file on ${hostRef(id)} changes the IP range`, (_, context) => {
       const inUse = rangeOfOthers(context, id) ?? lastKnownRange(context.view);
       const changeOn = (host: HostAddress) => findRangeChange(lookUpHost(context, host), inUse);
       const change = changeOn(id);
@@ -27,7 +28,7 @@ export const startsWithSameRange = (id: HostAddress): Check =>
       // The same sentence for all hosts with this edit, so that a change of all peers says it once.
       const hosts = new Set([...context.view.peers.map((peer) => peer.id), id]);
       const same = [...hosts].filter((host) => changeOn(host)?.next === change.next);
-      return `${describeRangeChange(change, listNames(same))} At a start, weave there would lose its addresses. ${restoreRangeAdvice(change)}`;
+      return msg`${describeRangeChange(change, listHosts(same))} At a start, weave there would lose its addresses. ${restoreRangeAdvice(change)}`;
     }),
   );
 
@@ -35,9 +36,9 @@ export const startsWithSameRange = (id: HostAddress): Check =>
  * Returns why a peer that was started at `since` will never join: it reports another IP range than the others. Null if it
  * doesn't, or has not answered since.
  */
-export const wrongRangeReason = (context: CheckContext, id: HostAddress, since: Millis): string | null => {
+export const wrongRangeReason = (context: CheckContext, id: HostAddress, since: Millis): Message | null => {
   const { report, state } = lookUpHost(context, id);
   const [own, theirs] = [report?.ipam?.range, rangeOfOthers(context, id)];
   if (!own || theirs === null || (state?.poll?.at ?? 0) < since || isSameRange(own, theirs)) return null;
-  return `Weave on ${id} started with the IP range ${own}, but the other peers run with ${theirs}, so it can't join them. Stop weave there, set --ipalloc-range ${theirs}, and start it again.`;
+  return msg`Weave on ${hostRef(id)} started with the IP range ${own}, but the other peers run with ${theirs}, so it can't join them. Stop weave there, set --ipalloc-range ${theirs}, and start it again.`;
 };

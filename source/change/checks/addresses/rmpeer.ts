@@ -1,4 +1,5 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
 import { groupByOwnership } from '../../../cluster/ipam/owners.ts';
 import { describeAddressConflict } from '../../../cluster/ipam/quorum.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -62,21 +63,23 @@ const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): 
     const on = chosenExecutor(context, others);
     if (on === null) return inconclusive('No remaining peer answers and is linked with another one.');
     const { report } = lookUpHost(context, on);
-    if (report === null) return `${on} must run rmpeer, and no other peer. Wait until it answers.`;
-    if (report.name === nameToRemove(context, id, others)) return `${on} has the same peer name as ${id}.`;
+    if (report === null)
+      return msg`${hostRef(on)} must run rmpeer, and no other peer. Wait until it answers.`;
+    if (report.name === nameToRemove(context, id, others))
+      return msg`${hostRef(on)} has the same peer name as ${hostRef(id)}.`;
     const reports = answeringPeerReports(context, others);
     const [apart] =
       groupByOwnership(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
     if (apart)
-      return `${describeRingDisagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
+      return msg`${describeRingDisagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
     return reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name))
-      ? `${on} must run rmpeer and is linked with no other peer. Fix its links first.`
+      ? msg`${hostRef(on)} must run rmpeer and is linked with no other peer. Fix its links first.`
       : null;
   });
 
 /** Checks that all peers agree on the dead peer's ranges, including their versions: a dead peer can't change any of them. */
 const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('tokens', `All agree on the addresses of ${id}`, (context) =>
+  mandatoryCheck('tokens', msg`All agree on the addresses of ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const name = nameToRemove(context, id, others);
       if (name === null) return null;
@@ -85,13 +88,13 @@ const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]):
         return 'Two peers may own the same addresses. Fix that first: see the findings.';
       return new Set(reports.map(({ report }) => formatOwnedRanges(report, name).join())).size === 1
         ? null
-        : `The peers disagree on what ${id} owns. Wait a few seconds; if it stays, see the findings.`;
+        : msg`The peers disagree on what ${hostRef(id)} owns. Wait a few seconds; if it stays, see the findings.`;
     }),
   );
 
 /** Checks that the dead peer owns addresses. For a name that owns none, rmpeer does nothing and still exits with 0. */
 export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('in-ring', `${id} owns addresses`, (context) =>
+  mandatoryCheck('in-ring', msg`${hostRef(id)} owns addresses`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const name = nameToRemove(context, id, others);
       const without = reports.filter(
@@ -99,15 +102,15 @@ export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddr
       );
       return without.length === 0
         ? null
-        : `According to ${listNames(without)}, ${id} owns no addresses: there is nothing to take over.`;
+        : msg`According to ${listHosts(without)}, ${hostRef(id)} owns no addresses: there is nothing to take over.`;
     }),
   );
 
 /** Checks that the peer that ran rmpeer now owns the dead peer's ranges, or has passed them on since. */
 export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  check('taken-over', `The other peers own all addresses of ${id}`, (context) => {
+  check('taken-over', msg`The other peers own all addresses of ${hostRef(id)}`, (context) => {
     const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.saved);
-    if (name === undefined) return inconclusive(`The peer name of ${id} is not known.`);
+    if (name === undefined) return inconclusive(msg`The peer name of ${hostRef(id)} is not known.`);
     const on = executor ?? '';
     const heir = weavePeerName(context, on);
     return checkAllReports(context, others, (reports) => {
@@ -124,7 +127,7 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
       );
       return elsewhere.length === 0
         ? null
-        : `According to ${listNames(elsewhere)}, a peer other than ${on} has taken over the addresses of ${id}.`;
+        : msg`According to ${listHosts(elsewhere)}, a peer other than ${hostRef(on)} has taken over the addresses of ${hostRef(id)}.`;
     });
   });
 
@@ -138,16 +141,16 @@ export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =
       const { report, facts } = lookUpHost(context, on);
       if (name === null || report === null || facts === null || facts.running === null)
         return inconclusive(
-          `rmpeer may have run on ${on}, which can't be checked now. It is not sent again.`,
+          msg`rmpeer may have run on ${hostRef(on)}, which can't be checked now. It is not sent again.`,
         );
-      if (facts.running) return `An rmpeer that was sent earlier is still running on ${on}.`;
+      if (facts.running) return msg`An rmpeer that was sent earlier is still running on ${hostRef(on)}.`;
       const noted = [...ownedRanges].sort().join();
       const changed = answeringPeerReports(context, others).filter(
         (one) => formatOwnedRanges(one.report, name).join() !== noted,
       );
       return changed.length === 0
         ? null
-        : `rmpeer was sent before, and changed something by ${listNames(changed)}. It is not sent again.`;
+        : msg`rmpeer was sent before, and changed something by ${listHosts(changed)}. It is not sent again.`;
     }),
   );
 

@@ -1,4 +1,5 @@
-import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
 import { groupByOwnership } from '../../../cluster/ipam/owners.ts';
 import { findSides, formatSides } from '../../../cluster/ipam/sides.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -43,21 +44,21 @@ const hasJoined = (context: CheckContext, id: HostAddress, { kept }: Split): boo
 export const unlessJoined = (id: HostAddress, split: Split, one: Check): Check => ({
   ...one,
   run: (context) =>
-    hasJoined(context, id, split) ? pass(`${id} has joined the kept side.`) : one.run(context),
+    hasJoined(context, id, split) ? pass(msg`${hostRef(id)} has joined the kept side.`) : one.run(context),
 });
 
 /** Checks that the peers to reset are exactly those that are not on the kept side now. */
 export const sidesAsPlanned = ({ kept, reset }: Split): Check =>
   mandatoryCheck(
     'sides',
-    `${namesWithVerb(reset, 'was', 'were')} seeded apart from the others`,
+    msg`${hostsWithVerb(reset, 'was', 'were')} seeded apart from the others`,
     ({ view }) => {
       const sides = findSides(view);
       const [stays, ...more] = sides.filter((side) => side.some((id) => kept.includes(id)));
       const others = sides.filter((side) => side !== stays).flat();
       const isSame = others.length === reset.length && others.every((id) => reset.includes(id));
       if (stays !== undefined && more.length === 0 && isSame) return null;
-      return `The sides have changed since this was planned${sides.length > 0 ? `: ${formatSides(sides)}` : ''}. Start the change again.`;
+      return msg`The sides have changed since this was planned${sides.length > 0 ? msg`: ${formatSides(sides)}` : ''}. Start the change again.`;
     },
   );
 
@@ -70,7 +71,7 @@ export const warnIfLargerSideIsReset = ({ kept }: Split): Check =>
     return stays === undefined || stays.length >= largest.length
       ? null
       : warn(
-          `The larger side is reset: ${listNames(largest)}. Only ${namesWithVerb(stays, 'is', 'are')} kept.`,
+          msg`The larger side is reset: ${listHosts(largest)}. Only ${hostsWithVerb(stays, 'is', 'are')} kept.`,
         );
   });
 
@@ -83,7 +84,7 @@ export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
     );
     return strangers.length === 0
       ? null
-      : `The side of ${listNames(reset)} also has ${listNames([...new Set(strangers)])}, which is not in your config and would give the old data back. Stop weave there first.`;
+      : msg`The side of ${listHosts(reset)} also has ${listHosts([...new Set(strangers)])}, which is not in your config and would give the old data back. Stop weave there first.`;
   });
 
 /**
@@ -93,7 +94,7 @@ export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
 export const sideStopped = (ids: readonly HostAddress[], split: Split): Check => {
   const stopped = combineChecks(
     'side-stopped',
-    `Weave is stopped on ${listNames(ids)}`,
+    msg`Weave is stopped on ${listHosts(ids)}`,
     ids.map((id) => unlessJoined(id, split, weaveStopped(id))),
   );
   return mandatory({
@@ -101,7 +102,7 @@ export const sideStopped = (ids: readonly HostAddress[], split: Split): Check =>
     run: (context) => {
       const result = stopped.run(context);
       const advice = ' It has started again, with its old data. Run systemctl stop weave there.';
-      return result.level === 'block' ? { ...result, because: result.because + advice } : result;
+      return result.level === 'block' ? { ...result, because: msg`${result.because}${advice}` } : result;
     },
   });
 };
@@ -110,7 +111,7 @@ export const sideStopped = (ids: readonly HostAddress[], split: Split): Check =>
 export const oldDataGone = (ids: readonly HostAddress[], split: Split): Check =>
   combineChecks(
     'old-data-gone',
-    `The old weave data is gone from ${listNames(ids)}`,
+    msg`The old weave data is gone from ${listHosts(ids)}`,
     ids.map((id) => unlessJoined(id, split, weaveFullyRemoved(id))),
   );
 
@@ -119,5 +120,5 @@ export const keptSideHasAddresses = ({ kept }: Split): Check =>
   mandatoryCheck('kept-side', 'The kept side has its address data', (context) =>
     answeringPeerReports(context, kept).some(({ report }) => hasRing(report))
       ? null
-      : `No peer of the kept side answers with address data. Start weave on ${listNames(kept)} first.`,
+      : msg`No peer of the kept side answers with address data. Start weave on ${listHosts(kept)} first.`,
   );

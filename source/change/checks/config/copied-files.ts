@@ -1,6 +1,7 @@
 import { mostCommon } from '../../../base/majority.ts';
 import { clean } from '../../../base/text/clean.ts';
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../../base/text/formatting.ts';
+import { hostRef, joinMessages, msg } from '../../../base/text/message.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
 import { copyEnvironmentFile, sharedSettings } from '../../../host/files/environment-edit.ts';
@@ -42,12 +43,14 @@ export const sharedFileSettings = (context: CheckContext, id: HostAddress): Read
 
 /** Checks that the source host has an environment file and a unit that can be copied. */
 export const sourceHasFiles = (from: HostAddress): Check =>
-  hostCheck(from, 'reference', `${from} has the files to copy`, ({ file, unitFile }) => {
-    if (file.state === 'unreadable') return inconclusive(`${file.path} on ${from} can't be read.`);
-    if (file.state === 'missing') return `${from} has no ${file.path}. Choose another host.`;
-    if (file.obstacle !== null) return `${file.path} on ${from} ${file.obstacle}. Correct it there first.`;
+  hostCheck(from, 'reference', msg`${hostRef(from)} has the files to copy`, ({ file, unitFile }) => {
+    if (file.state === 'unreadable')
+      return inconclusive(msg`${file.path} on ${hostRef(from)} can't be read.`);
+    if (file.state === 'missing') return msg`${hostRef(from)} has no ${file.path}. Choose another host.`;
+    if (file.obstacle !== null)
+      return msg`${file.path} on ${hostRef(from)} ${file.obstacle}. Correct it there first.`;
     return unitFile.content === null
-      ? `${from} has no weave unit that can be read. Choose another host.`
+      ? msg`${hostRef(from)} has no weave unit that can be read. Choose another host.`
       : null;
   });
 
@@ -56,20 +59,25 @@ export const sourceHasFiles = (from: HostAddress): Check =>
  * a peer nor bring back a removed one.
  */
 export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAddress[]): Check =>
-  hostCheck(from, 'strangers', `PEERS on ${from} names all peers, and nobody else`, ({ file }, context) => {
-    const listed = resolvePeerList(context, file.peers ?? []);
-    const lacks = members.filter((id) => id !== from && !listed.includes(id));
-    const extra = listed.filter((host) => !members.includes(host));
-    const wrong = [
-      ...(lacks.length === 0 ? [] : [`lacks ${listNames(lacks)}`]),
-      ...(extra.length === 0 ? [] : [`names ${listNames(extra)}, which is no peer`]),
-    ];
-    // `peersComeFromFile` reports that no host has a full list.
-    if (hasNoFullList(toRuleContext(context), members)) return null;
-    return wrong.length === 0
-      ? null
-      : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;
-  });
+  hostCheck(
+    from,
+    'strangers',
+    msg`PEERS on ${hostRef(from)} names all peers, and nobody else`,
+    ({ file }, context) => {
+      const listed = resolvePeerList(context, file.peers ?? []);
+      const lacks = members.filter((id) => id !== from && !listed.includes(id));
+      const extra = listed.filter((host) => !members.includes(host));
+      const wrong = [
+        ...(lacks.length === 0 ? [] : [msg`lacks ${listHosts(lacks)}`]),
+        ...(extra.length === 0 ? [] : [msg`names ${listHosts(extra)}, which is no peer`]),
+      ];
+      // `peersComeFromFile` reports that no host has a full list.
+      if (hasNoFullList(toRuleContext(context), members)) return null;
+      return wrong.length === 0
+        ? null
+        : msg`PEERS on ${hostRef(from)} ${joinMessages(wrong, ' and ')}. Choose another host, or correct it there first.`;
+    },
+  );
 
 /**
  * Checks that the file `path` can be written on the host `id`, and that the environment file of the host `from` can be
@@ -79,15 +87,16 @@ export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, pa
   readsHosts(
     from ? [id, from] : [id],
     predictable(
-      check('new-file', `The file on ${id} can be written`, (context) => {
+      check('new-file', msg`The file on ${hostRef(id)} can be written`, (context) => {
         if (from === '') return inconclusive('Which host to copy from is not known.');
         return checkHostFacts(context, id, (facts) => {
           const own = findFile(facts, path);
-          if (own === undefined) return inconclusive(`${path} on ${id} was not read. Open the plan again.`);
+          if (own === undefined)
+            return inconclusive(msg`${path} on ${hostRef(id)} was not read. Open the plan again.`);
           const source = from === null ? null : lookUpHost(context, from);
           if (source !== null && source.facts === null) return unreadableHostIssue(source);
           const file = source?.facts?.file;
-          if (file?.state === 'missing') return `${from} has no ${file.path} to copy.`;
+          if (file?.state === 'missing') return msg`${hostRef(from)} has no ${file.path} to copy.`;
           // The source is only read, and the target is replaced, whatever it holds.
           return mergeIssues([
             file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
@@ -107,16 +116,20 @@ export const warnOfHiddenContent = (
   diff: (context: CheckContext) => FileDiff | null,
 ): Check =>
   predictable(
-    check('hidden', `All that comes from ${from} is shown`, (context) => {
+    check('hidden', msg`All that comes from ${hostRef(from)} is shown`, (context) => {
       const { hidden = [], runs = [], named } = diff(context) ?? {};
       if (hidden.length + runs.length === 0) return null;
       const sentences = [
-        ...(hidden.length === 0 ? [] : [`Copied from ${from} and not shown: ${hidden.join(', ')}.`]),
+        ...(hidden.length === 0
+          ? []
+          : [msg`Copied from ${hostRef(from)} and not shown: ${hidden.join(', ')}.`]),
         ...(runs.length === 0
           ? []
-          : [`These settings decide which programs run as root. Copied from ${from}: ${runs.join(', ')}.`]),
+          : [
+              msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${runs.join(', ')}.`,
+            ]),
       ];
-      return { ...warn(sentences.join(' ')), about: named };
+      return { ...warn(joinMessages(sentences)), about: named };
     }),
   );
 
@@ -141,7 +154,7 @@ export const keepsOwnIdentity = (
   written: WrittenFileLookup,
 ): Check =>
   predictable(
-    check('stays-itself', `${id} keeps its own name and address`, (context) => {
+    check('stays-itself', msg`${hostRef(id)} keeps its own name and address`, (context) => {
       const copy = getCopy(context);
       if (copy === null) return null;
       const {
@@ -152,7 +165,7 @@ export const keepsOwnIdentity = (
       const text = written(context)?.text.reveal();
       const kept = copyEnvironmentFile(text ?? '', content, { ...rules, derive: ({ value }) => value });
       if (kept === null || (text !== undefined && kept !== text))
-        return `${path} on ${id} can't keep its own name or address. Edit it by hand.`;
+        return msg`${path} on ${hostRef(id)} can't keep its own name or address. Edit it by hand.`;
       const [before, after] = [sharedSettings(content, rules), sharedSettings(text ?? '', rules)];
       const others = membersExcept(context, from, id).map(({ facts }) =>
         sharedSettings(facts.file.content?.reveal() ?? '', rules),
@@ -179,16 +192,16 @@ export const keepsOwnIdentity = (
         own(before, after, id, from, content),
       ];
       if (takes !== '')
-        return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
+        return msg`The file on ${hostRef(from)} has its own name or address in ${takes}. Edit the file by hand.`;
       if (loses !== '')
-        return `The file on ${id} has its own name or address in ${loses}. Edit the file by hand.`;
+        return msg`The file on ${hostRef(id)} has its own name or address in ${loses}. Edit the file by hand.`;
       const lacks = hostSpecificListeners(sourceFile(copy, path)?.content?.reveal()).filter(
         (name) => !hostSpecificListeners(text).includes(name),
       );
       return lacks.length === 0
         ? null
         : warn(
-            `Not copied: ${lacks.join(', ')}, with the address of ${from}. If ${id} needs its own, set it in ${path} first.`,
+            msg`Not copied: ${lacks.join(', ')}, with the address of ${hostRef(from)}. If ${hostRef(id)} needs its own, set it in ${path} first.`,
           );
     }),
   );
@@ -214,10 +227,11 @@ export const exposesSecret = (
 /** Checks that the file `path` on the host now has the content that the diff showed. */
 export const fileWritten = (id: HostAddress, path: string, written: WrittenFileLookup): Check =>
   predictable(
-    hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, (_, context) => {
+    hostCheck(id, 'same-settings', msg`The file on ${hostRef(id)} is as it was shown`, (_, context) => {
       const left = written(context)?.diff.lines.length;
-      if (left === undefined) return inconclusive(`What ${path} on ${id} should be is not known.`);
-      return left === 0 ? null : `${path} on ${id} is not what it should be.`;
+      if (left === undefined)
+        return inconclusive(msg`What ${path} on ${hostRef(id)} should be is not known.`);
+      return left === 0 ? null : msg`${path} on ${hostRef(id)} is not what it should be.`;
     }),
   );
 
@@ -233,7 +247,7 @@ export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
       const odd = read.filter((_, at) => texts[at] !== usual);
       return odd.length === 0
         ? null
-        : `The environment file on ${listNames(odd)} differs from the others. Make them the same by hand.`;
+        : msg`The environment file on ${listHosts(odd)} differs from the others. Make them the same by hand.`;
     }),
   );
 
@@ -264,7 +278,7 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
             );
             return odd.length === 0
               ? whyNotEditable(id, file)
-              : `${file.path} on ${id} sets ${odd.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
+              : msg`${file.path} on ${hostRef(id)} sets ${odd.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${hostRef(from)}. Make them the same by hand.`;
           }),
         ),
       );
@@ -287,7 +301,7 @@ export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
           return others.length === 0
             ? null
             : warn(
-                `PEERS on ${host} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
+                msg`PEERS on ${hostRef(host)} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
               );
         }),
       ),

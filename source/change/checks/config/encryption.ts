@@ -1,5 +1,6 @@
 import { mostCommon } from '../../../base/majority.ts';
-import { namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { passwordInUseRule } from '../../../cluster/rules/password-rules.ts';
 import { failedResults } from '../../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -41,15 +42,15 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
         const isNew = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
         return isNew
           ? warn(
-              `All hosts get a WEAVE_PASSWORD that weave on ${from} doesn't use yet. Afterwards, run weave-console restart --together.`,
+              msg`All hosts get a WEAVE_PASSWORD that weave on ${hostRef(from)} doesn't use yet. Afterwards, run ${consoleCommand('restart', '--together')}.`,
             )
           : null;
       }
       if (now === null || later === null || now === later) return null;
       return now
-        ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: weave-console password --off.`
+        ? msg`The running peers encrypt, and ${hostRef(from)} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: ${consoleCommand('password', '--off')}.`
         : warn(
-            'The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. Afterwards, run weave-console restart --together.',
+            msg`The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. Afterwards, run ${consoleCommand('restart', '--together')}.`,
           );
     }),
   );
@@ -64,9 +65,9 @@ const passwordIssue = (
   if (others.length === 0) return null;
   if (theirs === null) return inconclusive('Whether the other peers encrypt is not known.');
   if (ours === null) return null;
-  const advice = 'Correct the file first. If all files are right, run weave-console restart --together.';
+  const advice = msg`Correct the file first. If all files are right, run ${consoleCommand('restart', '--together')}.`;
   if (ours !== theirs)
-    return `The file on ${id} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
+    return msg`The file on ${hostRef(id)} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
   // Digests can only be compared if one salt made them: that of the session's polling.
   const polled = (one: HostAddress) => {
     const reading = lookUpHost(context, one).state?.reading;
@@ -80,14 +81,14 @@ const passwordIssue = (
   });
   return apart.length === 0
     ? null
-    : `The file on ${id} has another password than ${namesWithVerb(apart, 'runs', 'run')} with. ${advice}`;
+    : msg`The file on ${hostRef(id)} has another password than ${hostsWithVerb(apart, 'runs', 'run')} with. ${advice}`;
 };
 
 /** Checks that a peer that restarts alone comes back with the password that the other peers still run with. */
 export const restartsWithSamePassword = (id: HostAddress, others: readonly HostAddress[]): Check =>
   readsHosts(
     [id],
-    check(`encrypts:${id}`, `${id} comes back with the password of the others`, (context) =>
+    check(`encrypts:${id}`, msg`${hostRef(id)} comes back with the password of the others`, (context) =>
       passwordIssue(context, id, others),
     ),
   );

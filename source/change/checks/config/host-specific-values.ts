@@ -1,4 +1,5 @@
 import { clean } from '../../../base/text/clean.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
 import { ADMIN_UNIT_DIR, correspondingPath, findFile } from '../../../cluster/host-layout.ts';
 import {
   isHostSpecific,
@@ -23,6 +24,7 @@ import {
   type CheckContext,
   type CheckIssue,
   check,
+  isSentence,
   mergeIssues,
   readsHosts,
   warn,
@@ -74,19 +76,19 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
   if (file) {
     const path = file === theirs.file ? to.environmentFile : correspondingPath(file.name, from, to);
     const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
-    const line = name === setting.name ? written : `that line of ${from.address}`;
+    const line = name === setting.name ? written : msg`that line of ${hostRef(from.address)}`;
     // `keepsOwnIdentity` warns of the settings that are not required.
     return isNeeded
-      ? `${name} differs on every host, and ${id} has none. Write ${line} with its own value into ${displayPath(path)} on ${id}: this change keeps it.`
+      ? msg`${name} differs on every host, and ${hostRef(id)} has none. Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`
       : null;
   }
   if (!place) return null;
-  const where = `${name} in ${formatLocation(place)} on ${from.address}`;
+  const where = msg`${name} in ${formatLocation(place)} on ${hostRef(from.address)}`;
   if (isNeeded)
-    return `${where} differs on every host, and ${id} has none. Copy that file to ${id} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
+    return msg`${where} differs on every host, and ${hostRef(id)} has none. Copy that file to ${hostRef(id)} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
   return name.startsWith(EXPOSE) || isHostSpecificListener(setting) || name === '--host'
     ? warn(
-        `${where} has an address of that host, so ${id} gets the unit without it. If ${id} needs its own, add it there afterwards.`,
+        msg`${where} has an address of that host, so ${hostRef(id)} gets the unit without it. If ${hostRef(id)} needs its own, add it there afterwards.`,
       )
     : null;
 };
@@ -102,29 +104,33 @@ export const hasHostSpecificValues = (
 ): Check =>
   readsHosts(
     [to.address],
-    check('own-values', `${to.address} has all values that differ from host to host`, (context) => {
-      const copy = prepareConfigCopy(context, from(context) ?? '', to);
-      if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
-      const { theirs, ours, rules } = copy;
-      const facts = predictFactsAfterCopy(copy, part);
-      const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
-      const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
-      // An option that takes its value from a variable is reported under the name of that variable.
-      const comesFromVariable = ({ name }: Setting) =>
-        analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
-      return mergeIssues([
-        ...hostSpecificSettings(theirs, rules.isOwn)
-          .filter((one) => !after.get(one.name) && !comesFromVariable(one))
-          .map((one) => missingSettingIssue(copy, one))
-          // A peer that does without it already needs no warning.
-          .filter(
-            (issue) =>
-              typeof issue === 'string' || part === 'launch' || !ours.unitFile.content || before.size === 0,
+    check(
+      'own-values',
+      msg`${hostRef(to.address)} has all values that differ from host to host`,
+      (context) => {
+        const copy = prepareConfigCopy(context, from(context) ?? '', to);
+        if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
+        const { theirs, ours, rules } = copy;
+        const facts = predictFactsAfterCopy(copy, part);
+        const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
+        const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
+        // An option that takes its value from a variable is reported under the name of that variable.
+        const comesFromVariable = ({ name }: Setting) =>
+          analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
+        return mergeIssues([
+          ...hostSpecificSettings(theirs, rules.isOwn)
+            .filter((one) => !after.get(one.name) && !comesFromVariable(one))
+            .map((one) => missingSettingIssue(copy, one))
+            // A peer that does without it already needs no warning.
+            .filter(
+              (issue) =>
+                isSentence(issue) || part === 'launch' || !ours.unitFile.content || before.size === 0,
+            ),
+          ...lost.map(
+            ({ name, directive }) =>
+              msg`The copy would lose ${clean(redactSettingName(name, passedVariables(ours)), 80)} in ${formatLocation(directive)} on ${hostRef(to.address)}. Edit the unit there by hand.`,
           ),
-        ...lost.map(
-          ({ name, directive }) =>
-            `The copy would lose ${clean(redactSettingName(name, passedVariables(ours)), 80)} in ${formatLocation(directive)} on ${to.address}. Edit the unit there by hand.`,
-        ),
-      ]);
-    }),
+        ]);
+      },
+    ),
   );

@@ -1,4 +1,5 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
 import type { Secret } from '../../../base/text/secret.ts';
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { hostPart, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
@@ -44,7 +45,7 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
       });
       return stuck.length === 0
         ? null
-        : `Weave on ${listNames(stuck)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
+        : msg`Weave on ${listHosts(stuck)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
     }),
   );
 
@@ -64,7 +65,7 @@ export const warnOfWeakEncryption = (ids: readonly HostAddress[]): Check =>
     ids,
     check('password-effective', 'The password stays secret, and covers all links', (context) => {
       const where = (test: (facts: Parameters<typeof passwordOptionVariable>[0]) => unknown) =>
-        listNames(
+        listHosts(
           ids.filter((id) => {
             const { facts } = lookUpHost(context, id);
             return facts && test(facts);
@@ -77,10 +78,10 @@ export const warnOfWeakEncryption = (ids: readonly HostAddress[]): Check =>
       return mergeIssues([
         shown
           ? warn(
-              `The unit on ${shown} passes the password by --password, so every user there can see it while weave starts.`,
+              msg`The unit on ${shown} passes the password by --password, so every user there can see it while weave starts.`,
             )
           : null,
-        trusting ? warn(`Links within --trusted-subnets stay unencrypted on ${trusting}.`) : null,
+        trusting ? warn(msg`Links within --trusted-subnets stay unencrypted on ${trusting}.`) : null,
       ]);
     }),
   );
@@ -95,10 +96,10 @@ export const passwordInUse = (ids: readonly HostAddress[]): Check =>
           checkHostFacts(context, id, (facts) => {
             const [running, next] = [containerLaunch(facts), nextPassword(facts)];
             if (running === null || next === null)
-              return inconclusive(`The password that weave runs with on ${id} is not known.`);
+              return inconclusive(msg`The password that weave runs with on ${hostRef(id)} is not known.`);
             return (running.environment.get('WEAVE_PASSWORD') ?? '') === next
               ? null
-              : `Weave on ${id} runs with another password than its files have.`;
+              : msg`Weave on ${hostRef(id)} runs with another password than its files have.`;
           }),
         ),
       ),
@@ -124,6 +125,6 @@ export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Chec
       });
       return wrong.length === 0
         ? null
-        : `Weave on ${listNames(wrong)} ${isOn ? 'has links that are not encrypted' : 'still encrypts'}.`;
+        : msg`Weave on ${listHosts(wrong)} ${isOn ? 'has links that are not encrypted' : 'still encrypts'}.`;
     }),
   );

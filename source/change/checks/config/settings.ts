@@ -1,4 +1,13 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { groupsBy } from '../../../base/majority.ts';
+import { listHosts, listNames } from '../../../base/text/formatting.ts';
+import {
+  changeRef,
+  consoleCommand,
+  hostRef,
+  type Message,
+  messageKey,
+  msg,
+} from '../../../base/text/message.ts';
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { portSuffix } from '../../../host/address.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
@@ -49,14 +58,14 @@ const optionOf = (name: string) =>
   Object.keys(FROM_VARIABLE).find((option) => FROM_VARIABLE[option] === name);
 
 /** Returns why these values can't be set on a host, as text that follows "On HOST, "; undefined if they can. */
-const findObstacle = (facts: HostFacts, values: Assignments): string | undefined => {
+const findObstacle = (facts: HostFacts, values: Assignments): Message | undefined => {
   const [before, after] = [withSecretsRevealed(facts), factsAfterEdit(facts, assignVariables(values))];
   if (after === null || facts.file.state !== 'there')
-    return "the environment file is missing or can't be read. Sync the config first.";
+    return msg`the environment file is missing or can't be read. ${changeRef('Sync the config')} first.`;
   if (values.has(facts.file.variable) || `${launchPeers(before)}` !== `${launchPeers(after)}`)
-    return 'this changes the list of peers. Use weave-console add, remove or replace.';
+    return msg`this changes the list of peers. Use ${consoleCommand('add')}, remove or replace.`;
   if (nextPassword(before) !== nextPassword(after))
-    return 'this changes the password. Use weave-console password.';
+    return msg`this changes the password. Use ${consoleCommand('password')}.`;
   const { variables, options } = analyzeStartup(after);
   for (const [name, value] of values) {
     if ((variables.get(name)?.value ?? null) !== value)
@@ -81,12 +90,14 @@ export const valuesReachWeave = (ids: readonly HostAddress[], values: Assignment
   readsHosts(
     ids,
     mandatoryCheck('values-passed', 'The new values reach weave, and change nothing else', (context) => {
-      const byObstacle = Map.groupBy(ids, (id) => {
+      const found = ids.map((id) => {
         const { facts } = lookUpHost(context, id);
-        return facts && findObstacle(facts, values);
+        return { id, why: facts && findObstacle(facts, values) };
       });
       return mergeIssues(
-        [...byObstacle].map(([why, hosts]) => (why ? `On ${listNames(hosts)}, ${why}` : null)),
+        groupsBy(found, ({ why }) => messageKey(why)).map((same) =>
+          same[0].why ? msg`On ${listHosts(same)}, ${same[0].why}` : null,
+        ),
       );
     }),
   );
@@ -156,19 +167,19 @@ export const hasValuesInUse = (context: CheckContext, id: HostAddress, values: A
 export const valuesInUse = (ids: readonly HostAddress[], values: Assignments): Check =>
   withReads(
     readsOn(ids, 'launch'),
-    check('values-in-use', `Weave on ${listNames(ids)} runs with the new settings`, (context) =>
+    check('values-in-use', msg`Weave on ${listHosts(ids)} runs with the new settings`, (context) =>
       mergeIssues(
         ids.map((id) =>
           checkHostFacts(context, id, (facts) => {
             if (containerLaunch(facts) === null)
-              return inconclusive(`What weave runs with on ${id} is not known.`);
+              return inconclusive(msg`What weave runs with on ${hostRef(id)} is not known.`);
             const old = [
               ...[...values].flatMap(([name, value]) => (runsWith(facts, name, value) === false ? name : [])),
               ...pendingSettings(facts).map(({ name }) => name),
             ];
             return old.length === 0
               ? null
-              : `Weave on ${id} doesn't run with the ${listNames([...new Set(old)])} of its files.`;
+              : msg`Weave on ${hostRef(id)} doesn't run with the ${listNames([...new Set(old)])} of its files.`;
           }),
         ),
       ),

@@ -1,4 +1,6 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { groupsBy } from '../../../base/majority.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { hostRef, type Message, messageKey, msg } from '../../../base/text/message.ts';
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { pathOnHost } from '../../../cluster/host-layout.ts';
@@ -27,6 +29,7 @@ import {
   type CheckIssue,
   check,
   inconclusive,
+  isSentence,
   mergeIssues,
   predictable,
   readsHosts,
@@ -64,7 +67,7 @@ export const peersComeFromFile = (ids: readonly HostAddress[], { isComplete = tr
       );
     return (
       mergeIssues(obstaclesToIssues(obstacles)) ??
-      (isShort ? `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}` : null)
+      (isShort ? msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}` : null)
     );
   }),
 });
@@ -87,18 +90,20 @@ export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
   readsHosts(
     ids,
     check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
-      const sentences = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
+      const risks = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
         const { resets, list } = analyzeStartup(facts);
-        const reset = `${resets && formatLocation(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
+        const reset =
+          resets &&
+          ((on: Message) =>
+            msg`${formatLocation(resets)} runs weave reset on ${on}. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`);
         const unclear =
           list.kind === 'unclear' &&
-          `${formatLocation(list.place)} on HOSTS ${list.why}, so the next start can't be checked.`;
-        return [resets && reset, unclear].flatMap((text) => (text ? { id, text } : []));
+          ((on: Message) =>
+            msg`${formatLocation(list.place)} on ${on} ${list.why}, so the next start can't be checked.`);
+        return [reset, unclear].flatMap((say) => (say ? { id, say } : []));
       });
       return mergeIssues(
-        [...Map.groupBy(sentences, ({ text }) => text)].map(([text, same]) =>
-          warn(text.replace('HOSTS', () => listNames(same))),
-        ),
+        groupsBy(risks, ({ say }) => messageKey(say(''))).map((same) => warn(same[0].say(listHosts(same)))),
       );
     }),
   );
@@ -116,13 +121,13 @@ const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): CheckIssue => {
       ),
   );
   if (missing)
-    return `The unit of ${id} needs ${displayPath(missing.path)}, which is not there. Correct it first.`;
+    return msg`The unit of ${hostRef(id)} needs ${displayPath(missing.path)}, which is not there. Correct it first.`;
   if (list.kind !== 'file') return null;
   if (list.file !== file)
-    return `The unit of ${id} takes ${list.variable} from ${displayPath(list.file.name)}, not ${displayPath(file.name)}. Correct it first.`;
+    return msg`The unit of ${hostRef(id)} takes ${list.variable} from ${displayPath(list.file.name)}, not ${displayPath(file.name)}. Correct it first.`;
   return files.includes(file)
     ? null
-    : `The unit of ${id} doesn't read ${displayPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
+    : msg`The unit of ${hostRef(id)} doesn't read ${displayPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
 };
 
 /**
@@ -131,15 +136,15 @@ const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): CheckIssue => {
  */
 export const unitReadsPeerList = (id: HostAddress): Check =>
   predictable(
-    hostCheck(id, 'unit-reads-list', `The unit of ${id} reads its environment file`, (facts) => {
+    hostCheck(id, 'unit-reads-list', msg`The unit of ${hostRef(id)} reads its environment file`, (facts) => {
       const { unit, unitFile, setup } = facts;
       if (unit.known && unit.value.load === 'not-found') return null;
       if (!setup?.directives && unitFile.content === null)
-        return inconclusive(`The unit file on ${id} can't be read.`);
+        return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
       const why = whyPeerListNotRead(id, facts);
       if (!unitFile.unread) return why;
-      return typeof why === 'string'
-        ? `${why} Then run systemctl daemon-reload.`
+      return isSentence(why)
+        ? msg`${why} Then run systemctl daemon-reload.`
         : whyPeerListNotRead(id, withSecretsRevealed(facts));
     }),
   );
@@ -153,7 +158,7 @@ export const hasUnitDependencies = (
   id: HostAddress,
   isReplaced: (path: string) => boolean,
 ): Check =>
-  hostCheck(id, 'unit-needs', `${id} has all that the unit runs`, ({ setup }, context) => {
+  hostCheck(id, 'unit-needs', msg`${hostRef(id)} has all that the unit runs`, ({ setup }, context) => {
     const source = from(context);
     const theirs = lookUpHost(context, source ?? '').facts?.setup;
     const lacks = [...(theirs?.has ?? [])].flatMap(([name, isThere]) =>
@@ -161,7 +166,7 @@ export const hasUnitDependencies = (
     );
     return lacks.length === 0
       ? null
-      : `The unit of ${source} needs ${lacks.join(' and ')}, which ${id} doesn't have. Install the same there first.`;
+      : msg`The unit of ${hostRef(source)} needs ${lacks.join(' and ')}, which ${hostRef(id)} doesn't have. Install the same there first.`;
   });
 
 /**
@@ -178,7 +183,7 @@ export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress
     const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
     return isSameRange(next, running) || !/^[\d./]+$/.test(next)
       ? null
-      : `The unit of ${source} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
+      : msg`The unit of ${hostRef(source)} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
   });
 
 /** Returns the settings that decide a peer's identity and whether it can link with the others. */
@@ -198,7 +203,7 @@ export const unitMatchesRunningWeave = (id: HostAddress): Check =>
   withReads(
     readsOn([id], 'launch'),
     predictable(
-      hostCheck(id, 'same-launch', `The unit of ${id} starts weave as it runs now`, (read) => {
+      hostCheck(id, 'same-launch', msg`The unit of ${hostRef(id)} starts weave as it runs now`, (read) => {
         const [facts, running] = [withSecretsRevealed(read), containerLaunch(read)];
         const { password, list } = analyzeStartup(facts);
         if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
@@ -218,7 +223,7 @@ export const unitMatchesRunningWeave = (id: HostAddress): Check =>
         );
         return others.length === 0
           ? null
-          : `Weave on ${id} runs with another ${others.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
+          : msg`Weave on ${hostRef(id)} runs with another ${others.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
       }),
     ),
   );

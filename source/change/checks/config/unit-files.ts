@@ -1,4 +1,5 @@
 import { clean } from '../../../base/text/clean.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
 import { ADMIN_UNIT_DIR, pathOnHost } from '../../../cluster/host-layout.ts';
 import { unitRule } from '../../../cluster/rules/consistency-rules.ts';
 import { matchesFilePattern, parseEnvironmentPaths } from '../../../host/files/environment-paths.ts';
@@ -74,7 +75,7 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
             return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
               ? null
               : warn(
-                  `The unit file on ${id} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
+                  msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
                 );
           }),
         ),
@@ -94,13 +95,14 @@ export const unitReplaceable = (
     unitCheck(
       id,
       'unit-replaceable',
-      `The unit file on ${id} can be replaced`,
+      msg`The unit file on ${hostRef(id)} can be replaced`,
       ({ load, enabled }, context) => {
         const copy = getCopy(context);
         if (load === 'masked' || enabled.startsWith('masked')) return maskedUnitMessage(id);
         if (load === 'not-found' || copy === null) return null;
         const { ours, rules, from } = copy;
-        if (ours.unitFile.content === null) return inconclusive(`The unit file on ${id} can't be read.`);
+        if (ours.unitFile.content === null)
+          return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
         const extra = settingsInUnit(ours).find((one) => {
           const path = pathOnHost(one.directive.path, ours.setup?.root);
           return (
@@ -112,7 +114,7 @@ export const unitReplaceable = (
         });
         return extra === undefined
           ? null
-          : `${id} has the drop-in ${displayPath(extra.directive.path)}, and ${from.address} doesn't. Make these the same by hand.`;
+          : msg`${hostRef(id)} has the drop-in ${displayPath(extra.directive.path)}, and ${hostRef(from.address)} doesn't. Make these the same by hand.`;
       },
     ),
   );
@@ -121,9 +123,9 @@ export const unitReplaceable = (
 export const newUnitWorks = (host: HostConfig): Check =>
   readsHosts(
     [host.address],
-    check('plain-paths', `The unit works on ${host.address}`, (context) => {
+    check('plain-paths', msg`The unit works on ${hostRef(host.address)}`, (context) => {
       if (!hasPlainUnitPaths(host))
-        return `A path in the config of ${host.address} can't stand in a unit file.`;
+        return msg`A path in the config of ${hostRef(host.address)} can't stand in a unit file.`;
       const text = unitText(host);
       const files = parseEnvironmentPaths(
         text,
@@ -160,7 +162,7 @@ export const copiedUnitIsPortable = (
   text: (context: CheckContext) => string | undefined,
 ): Check =>
   predictable(
-    hostCheck(from, 'unit-fits', `The unit file works on ${id}`, (_, context) => {
+    hostCheck(from, 'unit-fits', msg`The unit file works on ${hostRef(id)}`, (_, context) => {
       const others = membersExcept(context, from, id).map(({ facts }) => analyzeStartup(facts).directives);
       const isShared = (line: string) =>
         others.some((all) => all.some(({ value }) => value !== '' && line.trim().endsWith(value)));
@@ -173,7 +175,7 @@ export const copiedUnitIsPortable = (
       );
       return own === undefined
         ? null
-        : `The unit of ${from} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${id} by hand.`;
+        : msg`The unit of ${hostRef(from)} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${hostRef(id)} by hand.`;
     }),
   );
 
@@ -183,14 +185,16 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
     hostCheck(
       id,
       'unit-alike',
-      `The unit file on ${id} is as it was shown`,
+      msg`The unit file on ${hostRef(id)} is as it was shown`,
       ({ unit, unitFile }, context) => {
         if (!unit.known || unit.value.load !== 'loaded')
-          return `${id} has no weave unit that systemd can load.`;
+          return msg`${hostRef(id)} has no weave unit that systemd can load.`;
         const left = diff(context)?.lines.length;
-        if (left === undefined) return inconclusive(`The unit file on ${id} can't be compared.`);
-        if (left > 0) return `The unit file on ${id} is not what it should be.`;
-        return unitFile.unread === false ? null : `systemd on ${id} has not read the new unit file yet.`;
+        if (left === undefined) return inconclusive(msg`The unit file on ${hostRef(id)} can't be compared.`);
+        if (left > 0) return msg`The unit file on ${hostRef(id)} is not what it should be.`;
+        return unitFile.unread === false
+          ? null
+          : msg`systemd on ${hostRef(id)} has not read the new unit file yet.`;
       },
     ),
   );
@@ -201,26 +205,30 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
  */
 export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
   predictable(
-    hostCheck(id, 'same-launch', `${id} launches weave as ${from} does`, (target, context) =>
-      checkHostFacts(context, from, (source) => {
-        const [theirs, ours] = [
-          settingsOfHost(withSecretsRevealed(source)),
-          settingsOfHost(withSecretsRevealed(target)),
-        ];
-        const passed = [source, target].flatMap((facts) => [
-          ...analyzeStartup(withSecretsRevealed(facts)).variables.keys(),
-        ]);
-        const isOwn = hostSpecificTestFor(context);
-        const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
-          (name) =>
-            (name.startsWith('--') || passed.includes(name)) &&
-            name !== '--no-restart' &&
-            theirs.get(name) !== ours.get(name) &&
-            ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
-        );
-        return others.length === 0
-          ? null
-          : `${id} would launch weave with another ${others.map((name) => clean(redactSettingName(name, passedVariables(source)), 80)).join(', ')} than ${from}. Correct its unit first.`;
-      }),
+    hostCheck(
+      id,
+      'same-launch',
+      msg`${hostRef(id)} launches weave as ${hostRef(from)} does`,
+      (target, context) =>
+        checkHostFacts(context, from, (source) => {
+          const [theirs, ours] = [
+            settingsOfHost(withSecretsRevealed(source)),
+            settingsOfHost(withSecretsRevealed(target)),
+          ];
+          const passed = [source, target].flatMap((facts) => [
+            ...analyzeStartup(withSecretsRevealed(facts)).variables.keys(),
+          ]);
+          const isOwn = hostSpecificTestFor(context);
+          const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
+            (name) =>
+              (name.startsWith('--') || passed.includes(name)) &&
+              name !== '--no-restart' &&
+              theirs.get(name) !== ours.get(name) &&
+              ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
+          );
+          return others.length === 0
+            ? null
+            : msg`${hostRef(id)} would launch weave with another ${others.map((name) => clean(redactSettingName(name, passedVariables(source)), 80)).join(', ')} than ${hostRef(from)}. Correct its unit first.`;
+        }),
     ),
   );

@@ -1,3 +1,4 @@
+import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { findMoves } from '../../../cluster/members/moves.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { unitName } from '../../../remote/unit.ts';
@@ -7,18 +8,18 @@ import { lookUpHost } from '../host-lookup.ts';
 // What a check advises about a peer that it needs, and that is not there.
 
 /** Returns the sentence that a host has moved, if it seems so. Nobody must then be told to remove it as dead. */
-export const describeMove = ({ view }: CheckContext, id: HostAddress): string | null => {
+export const describeMove = ({ view }: CheckContext, id: HostAddress): Message | null => {
   const move = findMoves(view).find(({ host }) => host === id);
-  return move ? `${id} can't be reached, and seems to have moved to ${move.to}.` : null;
+  return move ? msg`${hostRef(id)} can't be reached, and seems to have moved to ${move.to}.` : null;
 };
 
 /**
  * Returns a result that blocks until a stopped weave is started, and says how. In a plan that is another change, with all its
  * checks. Once this change holds the lock, it can only be done by hand.
  */
-export const startFirst = (context: CheckContext, id: HostAddress, because: string): CheckIssue => {
+export const startFirst = (context: CheckContext, id: HostAddress, because: Message): CheckIssue => {
   const unit = lookUpHost(context, id).state?.peer.unit ?? 'weave.service';
   return context.unlocked === undefined
-    ? `${because} Start it first: weave-console restart ${id}.`
-    : withCommands(block(`${because} Start it first.`), id, [`systemctl start ${unitName(unit)}`]);
+    ? msg`${because} Start it first: ${consoleCommand('restart', hostRef(id))}.`
+    : withCommands(block(msg`${because} Start it first.`), id, [`systemctl start ${unitName(unit)}`]);
 };

@@ -1,6 +1,7 @@
 import { mostCommon } from '../../../base/majority.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { clean } from '../../../base/text/clean.ts';
+import { hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { type Adoption, type ByHand, planAdoption } from '../../../cluster/adoption.ts';
 import { ADMIN_UNIT_DIR } from '../../../cluster/host-layout.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../../cluster/ipam/owners.ts';
@@ -142,22 +143,26 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
   );
 };
 
-const whyNotAdoptable = (context: CheckContext, id: HostAddress, planner: AdoptionPlanner): string | null => {
+const whyNotAdoptable = (
+  context: CheckContext,
+  id: HostAddress,
+  planner: AdoptionPlanner,
+): Message | null => {
   const [{ facts }, adoption] = [lookUpHost(context, id), planner(context)];
   if (facts === null || adoption === null || analyzeStartup(facts).list.kind === 'unclear') return null;
-  if ('byHand' in adoption) return `On ${id}, ${adoption.byHand}.`;
+  if ('byHand' in adoption) return msg`On ${hostRef(id)}, ${adoption.byHand}.`;
   const [starter] = facts.setup?.otherStarters ?? [];
   if (starter !== undefined)
-    return `${starter} on ${id} launches weave, and would compete with a unit. Delete that line first.`;
+    return msg`${starter} on ${hostRef(id)} launches weave, and would compete with a unit. Delete that line first.`;
   if (analyzeStartup(facts).list.kind === 'no-unit')
     return facts.scriptVersion.known
       ? null
-      : `The weave script on ${id} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
+      : msg`The weave script on ${hostRef(id)} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
   const [before, after] = [launchSettings(withSecretsRevealed(facts)), launchSettings(adoption.after)];
   const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
   return changed.length === 0
     ? null
-    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(redactSettingName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
+    : msg`${facts.file.name} on ${hostRef(id)} sets ${changed.map((name) => clean(redactSettingName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
 };
 
 /** Checks that each readable host's list of peers can be moved to an environment file without changing other settings. */
@@ -211,9 +216,13 @@ export const pendingTakeOver = (
 export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Check =>
   withReads(
     readsOn([id], 'launch'),
-    hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>
-      pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null
-        ? null
-        : `The unit does not control weave on ${id} yet.`,
+    hostCheck(
+      id,
+      'unit-in-charge',
+      msg`The unit runs weave on ${hostRef(id)} and starts it at boot`,
+      (facts, context) =>
+        pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null
+          ? null
+          : msg`The unit does not control weave on ${hostRef(id)} yet.`,
     ),
   );

@@ -1,4 +1,5 @@
-import { namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb, namesWithVerb } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import type { Millis } from '../../../base/time.ts';
 import { reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
 import { findOldNames } from '../../../cluster/members/old-names.ts';
@@ -33,9 +34,9 @@ import {
 // these checks are mandatory.
 
 /** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
-const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: string): CheckIssue => {
+const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: Message): CheckIssue => {
   if (life.state === 'unknown') return inconclusive(life.why);
-  if (life.state === 'unread') return unreadResult(`${id} was not checked yet.`);
+  if (life.state === 'unread') return unreadResult(msg`${hostRef(id)} was not checked yet.`);
   return life.state === 'alive' ? ifAlive : null;
 };
 
@@ -52,8 +53,9 @@ const mayHaveRunRmpeer = (context: CheckContext): boolean => {
 };
 
 /** Returns what to do about a host that turns out to be alive. While our lock is held, no other change can start. */
-const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
-  if (context.unlocked === undefined) return `To remove a live peer: weave-console remove ${id}.`;
+const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
+  if (context.unlocked === undefined)
+    return msg`To remove a live peer: ${consoleCommand('remove', hostRef(id))}.`;
   const goOn = `To go on, stop it there: ${disableUnitCommand(context, id)}.`;
   return mayHaveRunRmpeer(context)
     ? goOn
@@ -64,19 +66,19 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
 const hostShowsNoLife = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
+    mandatoryCheck('dead', msg`Nothing shows that weave runs on ${hostRef(id)}`, (context) => {
       const { report, silence, state } = lookUpHost(context, id);
       const old = findOldNames(context.view).find(({ successor }) => successor === id);
       if (old)
-        return `Weave on ${id} is running. To remove its old name: weave-console remove-dead ${old.name}.`;
+        return msg`Weave on ${hostRef(id)} is running. To remove its old name: ${consoleCommand('remove-dead', old.name)}.`;
       const advice = adviceIfAlive(context, id);
       if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
-        return wrongChange(`Weave on ${id} answers, so it is alive. ${advice}`);
+        return wrongChange(msg`Weave on ${hostRef(id)} answers, so it is alive. ${advice}`);
       if (silence === null) return noAnswerIssue(context, id);
       return livenessIssue(
         id,
         assessLiveness(lookUpHost(context, id)),
-        `Weave still runs on ${id}. ${advice}`,
+        msg`Weave still runs on ${hostRef(id)}. ${advice}`,
       );
     }),
   );
@@ -91,9 +93,11 @@ const onlyIfStopped = 'Accept only if you switched it off, or saw on its own scr
 export const warnIfSshRefused = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('refused', `${id} does not refuse SSH`, (context) =>
+    check('refused', msg`${hostRef(id)} does not refuse SSH`, (context) =>
       refusesSsh(context, id)
-        ? warn(`${id} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`)
+        ? warn(
+            msg`${hostRef(id)} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`,
+          )
         : null,
     ),
   );
@@ -105,16 +109,16 @@ export const warnIfSshRefused = (id: HostAddress): Check =>
 export const warnIfTurnedOn = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('turned-on', `${id} was not turned on since the first check`, (context) =>
+    check('turned-on', msg`${hostRef(id)} was not turned on since the first check`, (context) =>
       refusesSsh(context, id) && !removalState.read(context.saved).refusedSsh?.includes(id)
-        ? warn(`${id} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
+        ? warn(msg`${hostRef(id)} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
         : null,
     ),
   );
 
 /** Checks that no other peer sees the supposedly dead host, or an unidentified peer that may be that host. */
 export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('unseen', `No other peer sees ${id}`, (context) =>
+  mandatoryCheck('unseen', msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const found = findDeadPeerName(context, id, others);
       // A peer without addresses is never a missing owner, so only an unidentified peer in the mesh shows that it lives.
@@ -124,15 +128,15 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
         .flatMap(({ report }) => report.peers)
         .find(({ name }) => !members.includes(name));
       if (stranger && !(found.kind === 'known' && (found.sure || isIp(id))))
-        return `The others see ${formatPeerRef(stranger)}, which may be ${id}. If so, it is alive: fix SSH first.`;
+        return msg`The others see ${formatPeerRef(stranger)}, which may be ${hostRef(id)}. If so, it is alive: fix SSH first.`;
       if (found.kind !== 'known') return null;
       const { name } = found.ref;
       const twin = reports.find(({ report }) => report.name === name);
-      if (twin) return `${twin.id} itself has the peer name ${name}, so it is alive.`;
+      if (twin) return msg`${hostRef(twin.id)} itself has the peer name ${name}, so it is alive.`;
       const seeing = reportsSeeingPeer(reports, name);
       return seeing.length === 0
         ? null
-        : `${namesWithVerb(seeing, 'still sees', 'still see')} ${id}: it is alive, or has only just died. Wait a minute.`;
+        : msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}: it is alive, or has only just died. Wait a minute.`;
     }),
   );
 
@@ -141,7 +145,7 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
   others.map((one) =>
     readsHosts(
       [one],
-      mandatoryCheck(`told:${one}`, `${one} answers`, (context) => {
+      mandatoryCheck(`told:${one}`, msg`${hostRef(one)} answers`, (context) => {
         if (lookUpHost(context, one).silence === null) return noAnswerIssue(context, one);
         const reports = answeringPeerReports(context, [id, ...others]);
         const name = weavePeerName(context, one);
@@ -154,12 +158,12 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
         const life = livenessIssue(
           one,
           assessLiveness(lookUpHost(context, one), seeing.length > 0),
-          `${one} is alive but doesn't answer: it may still see ${id}. Fix it first.`,
+          msg`${hostRef(one)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
         );
         return life !== null || acceptedAbsentPeers(context).includes(one)
           ? life
           : warn(
-              `${one} doesn't answer either. If it is alive and cut off together with ${id}, both hand out the same addresses. Accept only if it is stopped.`,
+              msg`${hostRef(one)} doesn't answer either. If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses. Accept only if it is stopped.`,
             );
       }),
     ),
@@ -193,23 +197,25 @@ export const deathRecentlyConfirmed = (
   id: HostAddress,
   isReinstalled = false,
 ): Check =>
-  mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
+  mandatoryCheck('said', msg`Somebody confirmed that ${hostRef(id)} is dead`, (context) => {
     const at = context.doneByHand?.get(step.id);
     if (context.doneByHand === undefined || (!isReinstalled && lookUpHost(context, id).facts !== null))
       return null;
     return at !== undefined && context.now - at <= maxConfirmationAge
       ? null
-      : warn(`Too much time has passed since somebody confirmed that ${id} is dead. Check it once more.`);
+      : warn(
+          msg`Too much time has passed since somebody confirmed that ${hostRef(id)} is dead. Check it once more.`,
+        );
   });
 
 /** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */
 export const deadHostNotBack = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('not-back', `Weave does not run on ${id}`, (context) => {
+    check('not-back', msg`Weave does not run on ${hostRef(id)}`, (context) => {
       const { report, container } = lookUpHost(context, id);
       return report !== null || container?.status === 'running'
-        ? `${id} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`
+        ? msg`${hostRef(id)} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`
         : null;
     }),
   );

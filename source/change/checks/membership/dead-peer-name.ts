@@ -1,3 +1,4 @@
+import { hostRef, msg } from '../../../base/text/message.ts';
 import { findUnreachableOwners } from '../../../cluster/ipam/owners.ts';
 import { findOldNames } from '../../../cluster/members/old-names.ts';
 import { isIpv4 } from '../../../host/address.ts';
@@ -82,15 +83,15 @@ export const formatPeerRef = ({ name, nickname }: PeerRef): string =>
  * no other peer has that name as its nickname, because rmpeer looks for nicknames first.
  */
 export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('name', `The peer name of ${id} is known`, (context) =>
+  mandatoryCheck('name', msg`The peer name of ${hostRef(id)} is known`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const found = findDeadPeerName(context, id, others);
       if (found.kind === 'none')
-        return warn(`${id} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
+        return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
       if (found.kind === 'unknown') {
         const which = found.candidates.map(formatPeerRef).join(', ');
         return inconclusive(
-          `Which peer name ${id} has is not known${which === '' ? '' : `: one of ${which}`}. Bring back the other missing peers first.`,
+          msg`Which peer name ${hostRef(id)} has is not known${which === '' ? '' : `: one of ${which}`}. Bring back the other missing peers first.`,
         );
       }
       const { ref, sure } = found;
@@ -107,7 +108,7 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
       return sure
         ? null
         : warn(
-            `${id} never answered this console, so its peer name is a guess: ${formatPeerRef(ref)} is the only missing peer. Accept if no other host of this cluster is off.`,
+            msg`${hostRef(id)} never answered this console, so its peer name is a guess: ${formatPeerRef(ref)} is the only missing peer. Accept if no other host of this cluster is off.`,
           );
     }),
   );
@@ -127,6 +128,6 @@ export const peerNameUnused = (name: PeerName, members: readonly HostAddress[]):
       });
       return stopped === undefined
         ? null
-        : inconclusive(`${name} may be ${stopped}. Start weave there, and check again.`);
+        : inconclusive(msg`${name} may be ${hostRef(stopped)}. Start weave there, and check again.`);
     }),
   );

@@ -1,4 +1,5 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { findUnreachableOwners, type HostReport } from '../../../cluster/ipam/owners.ts';
 import { selfConnectionAddresses } from '../../../cluster/members/entry-resolver.ts';
 import { isLive } from '../../../cluster/members/moves.ts';
@@ -98,7 +99,7 @@ export const hasNewAddress = ({ host, to, others }: MovedPeer): Check =>
     lookUpHost(context, host).state?.peer.host === to ||
     peersLinkedAt(answeringPeerReports(context, others), to).some(({ name }) => name === own.name)
       ? null
-      : `No link of ${host} comes from the new address ${to}. Check the address.`,
+      : msg`No link of ${hostRef(host)} comes from the new address ${to}. Check the address.`,
   );
 
 /** Returns the connection targets of weave on `on` that are the address `from`, with any port. */
@@ -107,14 +108,22 @@ export const targetsAt = (context: CheckContext, on: HostAddress, from: string):
 
 /** Checks that weave on `on` has the new address among its connection targets. */
 export const dialsNewAddress = (on: HostAddress, { to }: AddressChange): Check =>
-  peerCheck(inconclusive)(on, `dials-new:${on}`, `${on} dials the new address`, (_, context) =>
-    targetsAt(context, on, to).length > 0 ? null : `${on} doesn't dial the new address ${to} yet.`,
+  peerCheck(inconclusive)(on, `dials-new:${on}`, msg`${hostRef(on)} dials the new address`, (_, context) =>
+    targetsAt(context, on, to).length > 0
+      ? null
+      : msg`${hostRef(on)} doesn't dial the new address ${to} yet.`,
   );
 
 /** Checks that weave on `on` no longer has the old address among its connection targets. */
 export const forgotOldAddress = (on: HostAddress, { from }: AddressChange): Check =>
-  peerCheck(inconclusive)(on, `forgot-old:${on}`, `${on} no longer dials the old address`, (_, context) =>
-    targetsAt(context, on, from).length === 0 ? null : `${on} still dials the old address ${from}.`,
+  peerCheck(inconclusive)(
+    on,
+    `forgot-old:${on}`,
+    msg`${hostRef(on)} no longer dials the old address`,
+    (_, context) =>
+      targetsAt(context, on, from).length === 0
+        ? null
+        : msg`${hostRef(on)} still dials the old address ${from}.`,
   );
 
 /** Warns of the peers on which PEERS has, or may have, the old address. */
@@ -126,7 +135,7 @@ export const warnOfOldAddressLeft = (ids: readonly HostAddress[], { from, to }: 
       return left.length === 0
         ? null
         : warn(
-            `PEERS on ${listNames(left)} may still have the old address. Later, run again: weave-console move ${from} ${to}`,
+            msg`PEERS on ${listHosts(left)} may still have the old address. Later, run again: ${consoleCommand('move', from, to)}`,
           );
     }),
   );

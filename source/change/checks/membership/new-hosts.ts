@@ -1,4 +1,5 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
   configuredPeerName,
@@ -42,7 +43,7 @@ const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly H
     const running = answeringPeerReports(context, members).map(({ report }) => report.version);
     if (members.length > 0 && running.length === 0) return inconclusive('No peer tells its version.');
     return checkHostFacts(context, id, ({ scriptVersion: own }) => {
-      if (!own.known) return `Weave is not installed on ${id}: ${own.because}.`;
+      if (!own.known) return msg`Weave is not installed on ${hostRef(id)}: ${own.because}.`;
       const installed = readableHosts(context, hosts).flatMap((one) => {
         const version = lookUpHost(context, one).lastFacts?.scriptVersion;
         return version?.known ? version.value : [];
@@ -50,7 +51,7 @@ const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly H
       const wanted = running.length > 0 ? running : installed.slice(0, 1);
       return wanted.includes(own.value)
         ? null
-        : `${id} has weave ${own.value}, others ${[...new Set(wanted)].join(' and ')}. Install the same version first.`;
+        : msg`${hostRef(id)} has weave ${own.value}, others ${[...new Set(wanted)].join(' and ')}. Install the same version first.`;
     });
   });
 
@@ -62,7 +63,7 @@ const resetAdvice = (context: CheckContext, id: HostAddress): string =>
 
 /** Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses with it. */
 const noLeftovers = (hosts: readonly HostAddress[]): Check =>
-  checkEachHost(hosts, 'clean', `${titleSubject(hosts)} has nothing of an earlier weave`, (context, id) =>
+  checkEachHost(hosts, 'clean', msg`${titleSubject(hosts)} has nothing of an earlier weave`, (context, id) =>
     leftoversIssue(context, id, ` ${resetAdvice(context, id)}`),
   );
 
@@ -74,7 +75,7 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
   checkEachHost(
     hosts,
     'unique-host',
-    `${titleSubject(hosts)} has a machine id and name of its own`,
+    msg`${titleSubject(hosts)} has a machine id and name of its own`,
     (context, id) => {
       const others = readableHosts(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
       return checkHostFacts(context, id, (facts) => {
@@ -88,13 +89,18 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
                 ({ name, value }) => name === one.name && value === one.value,
               ),
           );
-          if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
+          if (same)
+            return msg`${hostRef(id)} has the same ${same.name} as ${hostRef(other)}. Change it on ${hostRef(id)} first.`;
           if (configuredPeerName(facts) !== null) continue;
-          if (!own.known) return inconclusive(`The machine id of ${id} is not known: ${own.because}.`);
-          if (!theirs?.machineId.known) return inconclusive(`The machine id of ${other} is not known.`);
+          if (!own.known)
+            return inconclusive(msg`The machine id of ${hostRef(id)} is not known: ${own.because}.`);
+          if (!theirs?.machineId.known)
+            return inconclusive(msg`The machine id of ${hostRef(other)} is not known.`);
           if (theirs.machineId.value === own.value)
             return withCommands(
-              block(`${id} is a clone of ${other}: same machine id. Give ${id} a new one first.`),
+              block(
+                msg`${hostRef(id)} is a clone of ${hostRef(other)}: same machine id. Give ${hostRef(id)} a new one first.`,
+              ),
               id,
               NEW_MACHINE_ID_COMMANDS,
             );
@@ -104,7 +110,7 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
           return (report?.nickname ?? lastFacts?.hostname) === hostname;
         });
         return namesakes.length > 0
-          ? warn(`${listNames([...namesakes, id])} have the same host name, ${hostname}.`)
+          ? warn(msg`${listHosts([...namesakes, id])} have the same host name, ${hostname}.`)
           : null;
       });
     },
@@ -118,16 +124,16 @@ export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
       const running = answeringPeerReports(context, ids);
       return wrongChange(
         running.some((one) => hasRing(one.report))
-          ? `Weave on ${listNames(running)} belongs to a cluster already. To add a peer to that cluster: weave-console add HOST.`
-          : `Weave runs on ${listNames(running)} already, and has no addresses yet. To finish that cluster: weave-console prime ${running[0]?.id}.`,
+          ? msg`Weave on ${listHosts(running)} belongs to a cluster already. To add a peer to that cluster: ${consoleCommand('add', 'HOST')}.`
+          : msg`Weave runs on ${listHosts(running)} already, and has no addresses yet. To finish that cluster: ${consoleCommand('prime', hostRef(running[0]?.id))}.`,
       );
     }
     return checkHostFacts(context, id, ({ unit, container }) => {
       if (!container.known)
-        return inconclusive(`Whether weave runs on ${id} is not known: ${container.because}.`);
+        return inconclusive(msg`Whether weave runs on ${hostRef(id)} is not known: ${container.because}.`);
       const isActive = unit.known && ['active', 'activating'].includes(unit.value.active);
       return container.value.status === 'running' || isActive
-        ? `Weave runs on ${id} already. Stop it first.`
+        ? msg`Weave runs on ${hostRef(id)} already. Stop it first.`
         : null;
     });
   });
@@ -140,14 +146,15 @@ export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check =>
   checkEachHost(
     hosts,
     'no-ring-data',
-    `${titleSubject(hosts)} has no data of an earlier weave`,
+    msg`${titleSubject(hosts)} has no data of an earlier weave`,
     (context, id) => {
       const { report } = lookUpHost(context, id);
       // A running weave that owns nothing has no old data.
       if (report !== null && !report.ipam?.entries.length) return null;
       return checkHostFacts(context, id, ({ leftovers: { volume } }) => {
-        if (volume === null) return inconclusive(`Whether ${id} has old weave data (weavedb) is not known.`);
-        return volume ? `${id} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
+        if (volume === null)
+          return inconclusive(msg`Whether ${hostRef(id)} has old weave data (weavedb) is not known.`);
+        return volume ? msg`${hostRef(id)} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
       });
     },
   );
@@ -166,7 +173,7 @@ export const addressesValid = (texts: readonly string[]): Check =>
 export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
   check('alone', 'All peers are in the config', () =>
     ids.length === 1
-      ? warn(`${listNames(ids)} is the only host in the config. Add the others first, if there are any.`)
+      ? warn(msg`${listHosts(ids)} is the only host in the config. Add the others first, if there are any.`)
       : null,
   );
 

@@ -1,4 +1,5 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { allHostRefs, changeRef, hostRef, joinMessages, msg } from '../../../base/text/message.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import {
@@ -77,7 +78,7 @@ export const peerListsComplete = (
     only === null ? members : [only],
     check(
       only === null ? 'same-lists' : 'whole-list',
-      `PEERS${only === null ? '' : ` on ${only}`} names all peers`,
+      msg`PEERS${only === null ? '' : msg` on ${hostRef(only)}`} names all peers`,
       (context) => {
         if (members.length === 1 && only !== null) return null;
         const cluster = toRuleContext(context, leaving);
@@ -86,22 +87,22 @@ export const peerListsComplete = (
         if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
         // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
         if (hasNoFullList(toRuleContext(context), leaving === null ? members : [...members, leaving]))
-          return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+          return only === null ? null : msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
         if (failedResults(results).length > 0)
-          return `${describeProblems(peerListRule, results).join(' ')} ${peerListRule.action}`;
+          return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
         const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-        if (open.length > 0) return inconclusive(`PEERS on ${listNames(open)} is not known.`);
+        if (open.length > 0) return inconclusive(msg`PEERS on ${listHosts(open)} is not known.`);
         const { hosts, by } = findUnconfiguredPeers(cluster, members);
         // A single peer needs no list.
         if (by === 'peers') return null;
         if (hosts.length > 0)
-          return `PEERS names ${listNames(hosts)}, which the config here doesn't have. Add it there first.`;
+          return msg`PEERS names ${listHosts(hosts)}, which the config here doesn't have. Add it there first.`;
         // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
         const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
         const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
         return lacking.length === 0 || listed.includes(null)
           ? null
-          : `PEERS on ${listNames(asked)} lacks ${listNames(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
+          : msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
       },
     ),
   );
@@ -111,18 +112,18 @@ export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[])
   readsHosts(
     [id],
     predictable(
-      mandatoryCheck('own-list', `PEERS on ${id} names other peers`, (context) => {
+      mandatoryCheck('own-list', msg`PEERS on ${hostRef(id)} names other peers`, (context) => {
         if (others.length === 0) return null;
         return checkHostFacts(context, id, (facts) => {
           const { file } = facts;
           const { peers, list } = analyzeStartup(facts);
           // The plan already warns of an unclear list.
           if (list.kind === 'unclear') return null;
-          if (peers === null) return inconclusive(`${file.path} on ${id} can't be read.`);
+          if (peers === null) return inconclusive(msg`${file.path} on ${hostRef(id)} can't be read.`);
           const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
           return resolvePeerList(context, peers).some(isOther)
             ? null
-            : `PEERS on ${id} names no other peer: weave would make a cluster of its own. Correct it first.`;
+            : msg`PEERS on ${hostRef(id)} names no other peer: weave would make a cluster of its own. Correct it first.`;
         });
       }),
     ),
@@ -134,9 +135,11 @@ export const whyNotEditable = (
   { path, state, obstacle, writable }: FileState,
 ): CheckIssue => {
   if (state === 'unreadable')
-    return inconclusive(`${path} on ${id} can't be read: this account needs sudo, or it is not a text file.`);
-  if (obstacle !== null) return `${path} on ${id} ${obstacle}. Edit it by hand.`;
-  return writable ? null : `${path} on ${id} can't be written. Is its folder read-only?`;
+    return inconclusive(
+      msg`${path} on ${hostRef(id)} can't be read: this account needs sudo, or it is not a text file.`,
+    );
+  if (obstacle !== null) return msg`${path} on ${hostRef(id)} ${obstacle}. Edit it by hand.`;
+  return writable ? null : msg`${path} on ${hostRef(id)} can't be written. Is its folder read-only?`;
 };
 
 /** Checks that the host's environment file can be edited, and that it sets PEERS unless the host is the only peer. */
@@ -144,13 +147,14 @@ export const peerListEditable = (id: HostAddress): Check =>
   readsHosts(
     [id],
     predictable(
-      check(`file:${id}`, `PEERS on ${id} can be edited`, (context) => {
+      check(`file:${id}`, msg`PEERS on ${hostRef(id)} can be edited`, (context) => {
         const host = lookUpHost(context, id);
-        if (host.facts === null) return `${id} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
+        if (host.facts === null)
+          return msg`${hostRef(id)} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
         const { file } = host.facts;
         const isAlone = context.view.peers.length === 1;
         return file.state !== 'unreadable' && file.peers === null && !isAlone
-          ? `${file.path} on ${id} sets no ${file.variable}. Sync the config first.`
+          ? msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${changeRef('Sync the config')} first.`
           : whyNotEditable(id, file);
       }),
     ),
@@ -190,24 +194,24 @@ export const fileListsPeers = (
     hostCheck(
       id,
       `listed:${id}`,
-      `PEERS on ${id} is as it should be`,
+      msg`PEERS on ${hostRef(id)} is as it should be`,
       ({ file: { peers, variable } }, context) => {
         const list = wanted(context);
         return peers !== null && new Set(peers).size === peers.length && samePeers(context, id, peers, list)
           ? null
-          : `${variable} on ${id} is ${peers?.join(' ') || 'not set'}. It should be ${list.join(' ')}.`;
+          : msg`${variable} on ${hostRef(id)} is ${allHostRefs(peers ?? []) || 'not set'}. It should be ${allHostRefs(list)}.`;
       },
     ),
   );
 
 /** Checks that the environment file of a removed host is no longer at `path`. */
 export const fileRetired = (id: HostAddress, path: string): Check =>
-  hostCheck(id, 'file-retired', `${id} has no PEERS any more`, (facts) => {
+  hostCheck(id, 'file-retired', msg`${hostRef(id)} has no PEERS any more`, (facts) => {
     const state = findFile(facts, path)?.state ?? 'unreadable';
     if (state === 'missing') return null;
     return state === 'unreadable'
-      ? inconclusive(`${path} on ${id} can't be read.`)
-      : `${path} on ${id} is still there.`;
+      ? inconclusive(msg`${path} on ${hostRef(id)} can't be read.`)
+      : msg`${path} on ${hostRef(id)} is still there.`;
   });
 
 /**
@@ -228,6 +232,6 @@ export const warnOfOutdatedPeerLists = (): Check =>
       );
       return open.length === 0
         ? null
-        : warn(`Correct PEERS on ${listNames(open)} before weave starts there again.`);
+        : warn(msg`Correct PEERS on ${listHosts(open)} before weave starts there again.`);
     }),
   );

@@ -1,5 +1,6 @@
 import { majorityOf } from '../../../base/majority.ts';
-import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
 import type { HostReport } from '../../../cluster/ipam/owners.ts';
 import { leastLinkedPeer } from '../../../cluster/missing-links.ts';
 import { rangeRule, versionRule } from '../../../cluster/rules/consistency-rules.ts';
@@ -31,7 +32,7 @@ export const warnOfAbsentPeers = (
   consequence = (_: CheckContext) => 'Its PEERS must be updated before weave starts there again.',
 ): readonly Check[] =>
   ids.map((id) =>
-    check(`seen:${id}`, `${id} answers`, (context) =>
+    check(`seen:${id}`, msg`${hostRef(id)} answers`, (context) =>
       acceptedAbsentPeers(context).includes(id)
         ? null
         : noAnswerIssue(context, id, warn, ` ${consequence(context)}`),
@@ -40,7 +41,7 @@ export const warnOfAbsentPeers = (
 
 /** Checks that weave answers on the host. */
 export const weaveAnswers = (id: HostAddress): Check =>
-  check(`answers:${id}`, `Weave on ${id} answers`, (context) => noAnswerIssue(context, id));
+  check(`answers:${id}`, msg`Weave on ${hostRef(id)} answers`, (context) => noAnswerIssue(context, id));
 
 /** Checks that weave answers on every host. Peers that were accepted as absent count only if `strictly` is set. */
 export const allPeersAnswer = (ids: readonly HostAddress[], { strictly = false } = {}): Check =>
@@ -76,19 +77,19 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
         context.view,
         clones.map(({ id }) => id),
       );
-      const { advice, commands } = cloneAdvice(lookUpHost(context, copy).lastFacts, copy);
+      const { advice, commands } = cloneAdvice(lookUpHost(context, copy).lastFacts, hostRef(copy));
       return withCommands(
-        block(`${listNames(clones)} have the same peer name: one is a clone. ${advice}`),
+        block(msg`${listHosts(clones)} have the same peer name: one is a clone. ${advice}`),
         copy,
         commands,
       );
     }
     const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
     if (refusing.length > 0)
-      return `${namesWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
+      return msg`${hostsWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
     const [first, ...more] = twins('nickname');
     return first
-      ? warn(`${listNames([first, ...more])} have the same host name, ${first.report.nickname}.`)
+      ? warn(msg`${listHosts([first, ...more])} have the same host name, ${first.report.nickname}.`)
       : null;
   });
 
@@ -100,11 +101,11 @@ export const noPendingAllocations = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'nothing-pending', 'Nobody waits for a quorum or for addresses', (reports) => {
     const voting = reports.filter(({ report }) => waitsForQuorum(report));
     if (voting.length > 0)
-      return `Prime on ${listNames(voting)} waits for a quorum. Start the missing peers first.`;
+      return msg`Prime on ${listHosts(voting)} waits for a quorum. Start the missing peers first.`;
     const waiting = reports.filter(
       ({ report: { ipam } }) => (ipam?.pendingAllocates ?? 0) + (ipam?.pendingClaims ?? 0) > 0,
     );
-    return waiting.length === 0 ? null : warn(`Containers on ${listNames(waiting)} wait for an address.`);
+    return waiting.length === 0 ? null : warn(msg`Containers on ${listHosts(waiting)} wait for an address.`);
   });
 
 /**
@@ -120,7 +121,9 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
         return strict.run(context);
       return isWeaveStopped(context, id)
         ? null
-        : warn(`A prime waits for peers. Restarting ${id} may end that prime. If so, run prime again.`);
+        : warn(
+            msg`A prime waits for peers. Restarting ${hostRef(id)} may end that prime. If so, run prime again.`,
+          );
     }),
   );
 };
@@ -132,11 +135,11 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
 export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
   readsHosts(
     [id],
-    check('majority', `The others are a majority without ${id}`, (context) => {
+    check('majority', msg`The others are a majority without ${hostRef(id)}`, (context) => {
       const [there, all] = [answeringPeerReports(context, others).length, others.length + 1];
       if (isWeaveStopped(context, id) || there >= majorityOf(all)) return null;
       return all <= 2 && there === others.length
-        ? warn(`Without ${id} no majority is left: nothing can be changed until it is back.`)
+        ? warn(msg`Without ${hostRef(id)} no majority is left: nothing can be changed until it is back.`)
         : `${there} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
     }),
   );
@@ -149,8 +152,10 @@ export const unlessOnlyPeer = (others: readonly HostAddress[], one: Check): Chec
 
 /** Checks that the host is not the last peer of the cluster. */
 export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('not-last', `${id} is not the last peer`, () =>
-    others.length > 0 ? null : `${id} is the last peer. To end the cluster, run weave reset there by hand.`,
+  mandatoryCheck('not-last', msg`${hostRef(id)} is not the last peer`, () =>
+    others.length > 0
+      ? null
+      : msg`${hostRef(id)} is the last peer. To end the cluster, run weave reset there by hand.`,
   );
 
 /** Checks that most of these peers answer. A host must not join a minority, which may be the cut-off part of a cluster. */

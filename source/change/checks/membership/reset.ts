@@ -1,5 +1,6 @@
 import { majorityOf } from '../../../base/majority.ts';
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
 import { hasStaleRing, isProvenConflict } from '../../../cluster/ipam/ring-conflicts.ts';
 import { hasStaleData } from '../../../cluster/members/removed-peers.ts';
@@ -44,15 +45,16 @@ const countResetPeers = (context: CheckContext, { others, member }: ResetTarget)
 
 /** Checks that the host is in no other cluster. It may have joined one while this change was paused. */
 export const inNoOtherCluster = ({ id }: ResetTarget): Check =>
-  mandatoryCheck('other-cluster', `${id} is in no other cluster`, ({ view }) =>
-    view.elsewhere.has(id) ? `${id} is in another cluster. Take it out of this config.` : null,
+  mandatoryCheck('other-cluster', msg`${hostRef(id)} is in no other cluster`, ({ view }) =>
+    view.elsewhere.has(id) ? msg`${hostRef(id)} is in another cluster. Take it out of this config.` : null,
   );
 
 /** Checks that the other peers that answer are at least half of the cluster, because the larger side's data must be kept. */
 export const notLargerSide = (stale: ResetTarget): Check =>
-  mandatoryCheck('larger-part', `${stale.id} is not the larger side`, (context) => {
+  mandatoryCheck('larger-part', msg`${hostRef(stale.id)} is not the larger side`, (context) => {
     const { there, all } = countResetPeers(context, stale);
-    if (there === 0) return `No other peer answers: ${stale.id} may have the only data that is left.`;
+    if (there === 0)
+      return msg`No other peer answers: ${hostRef(stale.id)} may have the only data that is left.`;
     return 2 * there < all
       ? `Only ${there} of ${all} other peers answer. Bring back the missing ones first.`
       : null;
@@ -67,7 +69,7 @@ export const othersAreMajority = (stale: ResetTarget): Check =>
     const { there, all } = countResetPeers(context, stale);
     return there >= majorityOf(all)
       ? null
-      : `${there} of ${all} peers are not a majority. Override only if you know that ${stale.id} has the wrong data.`;
+      : msg`${there} of ${all} peers are not a majority. Override only if you know that ${hostRef(stale.id)} has the wrong data.`;
   });
 
 /** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */
@@ -87,7 +89,7 @@ export const othersAgreeOnRing = (stale: ResetTarget): Check => {
     return result.level === 'block' &&
       rest.length > 0 &&
       most.length >= majorityOf(countResetPeers(context, stale).all)
-      ? `${result.because} If ${listNames(rest.flat())} is stale, too: stop weave there, and reset it after ${id}.`
+      ? msg`${result.because} If ${listHosts(rest.flat())} is stale, too: stop weave there, and reset it after ${hostRef(id)}.`
       : result;
   });
 };
@@ -130,14 +132,16 @@ const issueFromOwnReport = (
 ): CheckIssue => {
   const { id, member } = stale;
   if (ringEntries(own.report).length === 0)
-    return member ? `${id} has no address data, so there is nothing to reset. See its links instead.` : null;
+    return member
+      ? msg`${hostRef(id)} has no address data, so there is nothing to reset. See its links instead.`
+      : null;
   if (groupByOwnership([own, theirs]).sides.length > 1)
     return differsPermanently(context, stale, own, theirs)
       ? null
-      : `${describeRingDisagreement(own, theirs)}. That may be temporary: check again in a minute.`;
+      : msg`${describeRingDisagreement(own, theirs)}. That may be temporary: check again in a minute.`;
   return member || countOwnedAddresses(theirs.report, own.report.name) > 0
     ? wrongChange(
-        `${id} agrees with the other peers, so its data is not stale. To remove it: weave-console remove ${id}.`,
+        msg`${hostRef(id)} agrees with the other peers, so its data is not stale. To remove it: ${consoleCommand('remove', hostRef(id))}.`,
       )
     : null;
 };
@@ -160,10 +164,10 @@ const addressCountByOthers = (
 /** Returns the issue that the host may be one of the unidentified owners of addresses. */
 const possibleOwnerIssue = (context: CheckContext, { id, others, member }: ResetTarget): CheckIssue => {
   const owners = findUnidentifiedOwners(context, others, id).map(({ name, nickname }) => nickname || name);
-  const words = `${id} may be ${owners.join(' or ')}, which owns addresses.`;
+  const words = msg`${hostRef(id)} may be ${owners.join(' or ')}, which owns addresses.`;
   return member
-    ? inconclusive(`${words} Start weave there, and check again.`)
-    : warn(`${words} Accept only if it is not.`);
+    ? inconclusive(msg`${words} Start weave there, and check again.`)
+    : warn(msg`${words} Accept only if it is not.`);
 };
 
 /**
@@ -171,7 +175,7 @@ const possibleOwnerIssue = (context: CheckContext, { id, others, member }: Reset
  * there doesn't answer, the check passes only if the others say that the host owns no addresses.
  */
 export const dataIsStale = (stale: ResetTarget): Check =>
-  mandatoryCheck('minority', `The data of ${stale.id} is stale`, (context) => {
+  mandatoryCheck('minority', msg`The data of ${hostRef(stale.id)} is stale`, (context) => {
     const { id, others } = stale;
     const [other] = answeringPeerReports(context, others);
     if (other === undefined) return inconclusive('No other peer answers.');
@@ -179,7 +183,9 @@ export const dataIsStale = (stale: ResetTarget): Check =>
     if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
     const share = addressCountByOthers(context, stale, other);
     if (share === null) return possibleOwnerIssue(context, stale);
-    return share > 0 ? startFirst(context, id, `${id} is down and owns ${share} addresses.`) : null;
+    return share > 0
+      ? startFirst(context, id, msg`${hostRef(id)} is down and owns ${share} addresses.`)
+      : null;
   });
 
 /**
@@ -194,5 +200,5 @@ export const noAddressesOrphaned = (stale: ResetTarget): Check =>
     if (share === 0) return null;
     return share === null
       ? possibleOwnerIssue(context, stale)
-      : `${stale.id} still owns ${share} addresses. Stop weave there, then: weave-console remove-dead ${stale.id}.`;
+      : msg`${hostRef(stale.id)} still owns ${share} addresses. Stop weave there, then: ${consoleCommand('remove-dead', hostRef(stale.id))}.`;
   });

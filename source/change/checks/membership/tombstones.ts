@@ -1,4 +1,5 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { hasRmpeerNeverStarted } from '../../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { Tombstone } from '../../../host/tombstone.ts';
@@ -44,16 +45,18 @@ const checkTombstones = (
   run: (marks: readonly Tombstone[]) => CheckIssue,
 ): CheckIssue =>
   checkHostFacts(context, on, ({ reclaimed }) =>
-    reclaimed.known ? run(reclaimed.value) : inconclusive(`The marks on ${on} can't be read.`),
+    reclaimed.known ? run(reclaimed.value) : inconclusive(msg`The marks on ${hostRef(on)} can't be read.`),
   );
 
 /** Checks that the host `on` keeps no tombstone for this address. */
 export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
   readsHosts(
     [on],
-    check(`unmarked:${on}`, `${on} has no mark of ${address}`, (context) =>
+    check(`unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (context) =>
       checkTombstones(context, on, (marks) =>
-        marks.some((mark) => mark.address === address) ? `${on} still marks ${address} as removed.` : null,
+        marks.some((mark) => mark.address === address)
+          ? msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`
+          : null,
       ),
     ),
   );
@@ -62,10 +65,12 @@ export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
 export const removedNameUnmarked = (on: HostAddress): Check =>
   readsHosts(
     [on],
-    check(`name-unmarked:${on}`, `${on} has no mark of the peer name`, (context) => {
+    check(`name-unmarked:${on}`, msg`${hostRef(on)} has no mark of the peer name`, (context) => {
       const { peerName } = removalState.read(context.saved);
       return checkTombstones(context, on, (marks) =>
-        marks.some(({ name }) => name === peerName) ? `${on} still marks ${peerName} as removed.` : null,
+        marks.some(({ name }) => name === peerName)
+          ? msg`${hostRef(on)} still marks ${peerName} as removed.`
+          : null,
       );
     }),
   );
@@ -74,16 +79,16 @@ export const removedNameUnmarked = (on: HostAddress): Check =>
 export const tombstoneWritten = (on: HostAddress, run: string): Check =>
   readsHosts(
     [on],
-    check(`marked:${on}`, `The peer is marked as removed on ${on}`, (context) => {
+    check(`marked:${on}`, msg`The peer is marked as removed on ${hostRef(on)}`, (context) => {
       const { peerName: name, executor = null } = removalState.read(context.saved);
       if (name === undefined) return inconclusive('The peer name is not known.');
       if (name === null) return null;
       return checkTombstones(context, on, (marks) => {
         const mine = marks.find((mark) => mark.name === name && mark.run === run);
-        if (mine === undefined) return `The peer is not marked as removed on ${on} yet.`;
+        if (mine === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
         return mine.executor === executor
           ? null
-          : `According to the mark on ${on}, ${mine.executor ?? 'nobody'} runs rmpeer. It must not run on ${executor ?? 'another host'}.`;
+          : msg`According to the mark on ${hostRef(on)}, ${hostRef(mine.executor ?? 'nobody')} runs rmpeer. It must not run on ${executor ?? 'another host'}.`;
       });
     }),
   );
@@ -112,13 +117,13 @@ const findEarlierTombstones = (
 export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   readsHosts(
     others,
-    mandatoryCheck('not-before', `${id} was not removed before`, (context) => {
+    mandatoryCheck('not-before', msg`${hostRef(id)} was not removed before`, (context) => {
       const { marks, earlier } = findEarlierTombstones(context, id, others, run);
       const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
       const [first] = begun;
       if (first) {
         const same = begun.filter(({ mark }) => mark.run === first.mark.run);
-        return `${listNames(same.map(({ on }) => on))} already marked ${id} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
+        return msg`${listHosts(same.map(({ on }) => on))} already marked ${hostRef(id)} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
       }
       const open = answeringPeerReports(context, others).filter(
         (one) => tombstonesOnHost(context, one.id) === null,
@@ -126,7 +131,7 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
       const level = open.some((one) => context.readings.has(one.id)) ? inconclusive : unreadResult;
       return open.length === 0
         ? null
-        : level(`Whether ${id} was removed before is not known on ${listNames(open)}.`);
+        : level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(open)}.`);
     }),
   );
 
@@ -146,7 +151,7 @@ export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAdd
         );
       return open.length === 0
         ? null
-        : `An earlier rmpeer may still run on ${listNames([...new Set(open)])}. Mark the peer there first.`;
+        : msg`An earlier rmpeer may still run on ${listHosts([...new Set(open)])}. Mark the peer there first.`;
     }),
   );
 
@@ -157,10 +162,10 @@ export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAdd
 export const notRemovedAsDead = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('not-reclaimed', `${id} was not removed`, (context) => {
+    check('not-reclaimed', msg`${hostRef(id)} was not removed`, (context) => {
       const mark = context.view.removed.find(({ address }) => address === id);
       return mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false
         ? null
-        : `${id} was removed (${mark.run}), and its addresses belong to others now. Reset it first: weave-console reset ${id}.`;
+        : msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
     }),
   );

@@ -1,4 +1,5 @@
-import { formatCount, listNames, plural } from '../../../base/text/formatting.ts';
+import { formatCount, listHosts, plural } from '../../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { Secret } from '../../../base/text/secret.ts';
 import type { Container } from '../../../host/containers.ts';
 import { countContainers } from '../../../host/containers.ts';
@@ -44,20 +45,20 @@ const containerWarning = (
   affected: (context: CheckContext) => readonly HostAddress[],
   describe: (
     containers: readonly Container[],
-    words: { loss: string; names: string },
+    words: { loss: Message; names: string },
     hosts: number,
-  ) => string,
+  ) => Message,
 ): Check =>
   withReads(
     readsOn(ids, 'attached'),
-    check('containers', `No container on ${listNames(ids)} loses its network`, (context): CheckIssue => {
+    check('containers', msg`No container on ${listHosts(ids)} loses its network`, (context): CheckIssue => {
       const hosts = affected(context);
       const occupied = hosts.filter((id) => attachedContainers(context, id).length > 0);
       const containers = occupied.flatMap((id) => attachedContainers(context, id));
       const doubts = hosts.map((id) =>
         checkHostFacts(context, id, ({ containers }) =>
           containers?.known === false
-            ? warn(`Which containers on ${id} use weave is not known: ${containers.because}.`)
+            ? warn(msg`Which containers on ${hostRef(id)} use weave is not known: ${containers.because}.`)
             : null,
         ),
       );
@@ -65,7 +66,7 @@ const containerWarning = (
         const known = lookUpHost(context, id).facts?.containers;
         return sum + (known?.known ? countContainers(known.value) : 0);
       }, 0);
-      const loss = `${plural(total, 'container')} on ${listNames(occupied)} will lose the weave network`;
+      const loss = msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network`;
       const names = listSome(
         containers.map(({ name }) => name),
         ' ',
@@ -102,15 +103,15 @@ export const warnOfContainerOutage = (
     ids,
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
     (containers, { loss, names }, hosts) => {
-      if (isTogether) return `${loss} until weave is back: ${names}.`;
-      const outage = `${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
+      if (isTogether) return msg`${loss} until weave is back: ${names}.`;
+      const outage = msg`${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
       if (!mayReboot) return outage;
       const lost = containers.flatMap((one) =>
         whyLostByReboot(one) ? `${one.name} (${whyLostByReboot(one)})` : [],
       );
       return lost.length === 0
-        ? `${outage} After a reboot all come back by themselves.`
-        : `${outage} After a reboot ${formatCount(lost.length)} won't come back without help: ${listSome(lost, ', ')}.`;
+        ? msg`${outage} After a reboot all come back by themselves.`
+        : msg`${outage} After a reboot ${formatCount(lost.length)} won't come back without help: ${listSome(lost, ', ')}.`;
     },
   );
 
@@ -125,6 +126,6 @@ export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =
         proxied.length > 0
           ? ` What weave's proxy has started can't be restarted afterwards, and must be recreated: ${listSome(proxied)}.`
           : '';
-      return `${loss}: ${names}. Move them first.${anew}`;
+      return msg`${loss}: ${names}. Move them first.${anew}`;
     },
   );

@@ -1,4 +1,12 @@
-import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts, listNames } from '../../../base/text/formatting.ts';
+import {
+  allHostRefs,
+  consoleCommand,
+  hostRef,
+  joinMessages,
+  msg,
+  uniqueMessages,
+} from '../../../base/text/message.ts';
 import { reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
 import { detectPartition } from '../../../cluster/link-states.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -35,7 +43,7 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
     const advice = isByPassword
       ? 'They run with different passwords. By hand, give all the same WEAVE_PASSWORD, and restart weave where it differs.'
       : otherwise;
-    return `The cluster is partitioned: ${parts.map(listNames).join(' | ')}. ${advice}`;
+    return msg`The cluster is partitioned: ${joinMessages(parts.map(listHosts), ' | ')}. ${advice}`;
   });
 
 /**
@@ -48,19 +56,19 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
       const missing = reports.flatMap((one) =>
         reports
           .filter((other) => other !== one && !isLinked(one.report, other.report.name))
-          .map((other) => [one.id, other.id].sort().join('–')),
+          .map((other) => allHostRefs([one.id, other.id].sort(), '–')),
       );
       return missing.length === 0
         ? null
         : level(
-            `No direct link: ${listNames([...new Set(missing)])}. Traffic goes through another peer, or is lost. After a restart, a link can take more than a minute.`,
+            msg`No direct link: ${listNames(uniqueMessages(missing))}. Traffic goes through another peer, or is lost. After a restart, a link can take more than a minute.`,
           );
     }),
   );
 
 /** Checks that no other peer sees the host any more. `as` is the id of the check. */
 export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], as = 'gone'): Check =>
-  check(as, `No other peer sees ${id}`, (context) =>
+  check(as, msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAllReports(context, others, (reports) => {
       const name = removedPeerName(context, id);
       const seeing =
@@ -71,7 +79,9 @@ export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], as
                 ({ state, address }) => state === 'established' && address.startsWith(`${id}:`),
               ),
             );
-      return seeing.length === 0 ? null : `${namesWithVerb(seeing, 'still sees', 'still see')} ${id}.`;
+      return seeing.length === 0
+        ? null
+        : msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}.`;
     }),
   );
 
@@ -81,11 +91,15 @@ export const stoppedPeerGoneFromMesh = (id: HostAddress, others: readonly HostAd
 
 /** Checks that the host is linked in both directions with every other peer that is present. */
 export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  peerCheck(block)(id, 'joined', `${id} and the other peers are linked both ways`, (report, context) =>
-    checkAllReports(context, others, (reports) => {
-      const open = reports.filter((other) => !areLinked(report, other.report));
-      return open.length === 0 ? null : `${id} is not linked with ${listNames(open)} yet.`;
-    }),
+  peerCheck(block)(
+    id,
+    'joined',
+    msg`${hostRef(id)} and the other peers are linked both ways`,
+    (report, context) =>
+      checkAllReports(context, others, (reports) => {
+        const open = reports.filter((other) => !areLinked(report, other.report));
+        return open.length === 0 ? null : msg`${hostRef(id)} is not linked with ${listHosts(open)} yet.`;
+      }),
   );
 
 /**
@@ -95,57 +109,71 @@ export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress
 export const runsForHandover = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('runs', `Weave runs on ${id}`, (context) => {
+    check('runs', msg`Weave runs on ${hostRef(id)}`, (context) => {
       const { problem, lastFacts, name } = lookUpHost(context, id);
       if (problem !== null) {
         const members = context.view.peers.filter((peer) => peer.id !== id).map((peer) => peer.id);
         const seeing = name === null ? [] : reportsSeeingPeer(answeringPeerReports(context, members), name);
         const advice =
           seeing.length === 0
-            ? `If the host is dead for good: weave-console remove-dead ${id}.`
-            : `${namesWithVerb(seeing, 'still sees', 'still see')} it, so it is alive: fix SSH first.`;
+            ? msg`If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`
+            : msg`${hostsWithVerb(seeing, 'still sees', 'still see')} it, so it is alive: fix SSH first.`;
         return (
           describeMove(context, id) ??
-          `${id} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`
+          msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`
         );
       }
       const container = lastFacts?.container;
       return container?.known && container.value.status !== 'running'
-        ? startFirst(context, id, `Weave is stopped on ${id}, and can't hand its addresses over.`)
+        ? startFirst(context, id, msg`Weave is stopped on ${hostRef(id)}, and can't hand its addresses over.`)
         : noAnswerIssue(context, id, block, ' Fix or restart it first (systemctl restart).');
     }),
   );
 
 /** Checks that the host is linked with a peer that can take over its addresses. Otherwise a reset would lose them. */
 export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('heir', `Another peer can take over the addresses of ${id}`, (context) => {
+  mandatoryCheck('heir', msg`Another peer can take over the addresses of ${hostRef(id)}`, (context) => {
     const { report } = lookUpHost(context, id);
-    if (report === null) return inconclusive(`Weave on ${id} doesn't answer now.`);
+    if (report === null) return inconclusive(msg`Weave on ${hostRef(id)} doesn't answer now.`);
     return answeringPeerReports(context, others).some((other) => areLinked(report, other.report))
       ? null
-      : `${id} is linked with no other peer: its addresses would be lost. Fix its links first.`;
+      : msg`${hostRef(id)} is linked with no other peer: its addresses would be lost. Fix its links first.`;
   });
 
 /** Checks that the peer `on` has the addresses among its targets, which it connects to automatically. */
 export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[]): Check =>
-  peerCheck(inconclusive)(on, `target:${on}`, `${on} connects to ${listNames(addresses)}`, ({ targets }) => {
-    const open = addresses.filter((address) => !targets.includes(address));
-    return open.length === 0 ? null : `${on} doesn't connect to ${listNames(open)} by itself yet.`;
-  });
+  peerCheck(inconclusive)(
+    on,
+    `target:${on}`,
+    msg`${hostRef(on)} connects to ${listHosts(addresses)}`,
+    ({ targets }) => {
+      const open = addresses.filter((address) => !targets.includes(address));
+      return open.length === 0
+        ? null
+        : msg`${hostRef(on)} doesn't connect to ${listHosts(open)} by itself yet.`;
+    },
+  );
 
 /**
  * Checks that the peer `on` has neither a target for the removed host nor a connection to it. `strings` are the
  * targets that may stand for that host.
  */
 export const peerForgotten = (on: HostAddress, id: HostAddress, strings: readonly string[]): Check =>
-  peerCheck(inconclusive)(on, `forgotten:${on}`, `${on} doesn't connect to ${id}`, (report, context) => {
-    const left = report.targets.filter((target) => strings.includes(target));
-    if (left.length > 0) return `${on} still connects to ${listNames(left)}.`;
-    const name = removedPeerName(context, id);
-    const row = report.connections.find(
-      ({ outbound, address, peer }) =>
-        peer?.name === name ||
-        (outbound && (removalState.read(context.saved).endpoints ?? []).includes(address)),
-    );
-    return row === undefined ? null : `${on} still has a connection to ${id} (${row.state}).`;
-  });
+  peerCheck(inconclusive)(
+    on,
+    `forgotten:${on}`,
+    msg`${hostRef(on)} doesn't connect to ${hostRef(id)}`,
+    (report, context) => {
+      const left = report.targets.filter((target) => strings.includes(target));
+      if (left.length > 0) return msg`${hostRef(on)} still connects to ${listHosts(left)}.`;
+      const name = removedPeerName(context, id);
+      const row = report.connections.find(
+        ({ outbound, address, peer }) =>
+          peer?.name === name ||
+          (outbound && (removalState.read(context.saved).endpoints ?? []).includes(address)),
+      );
+      return row === undefined
+        ? null
+        : msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${row.state}).`;
+    },
+  );

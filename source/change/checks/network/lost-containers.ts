@@ -1,4 +1,5 @@
 import { listNames, plural } from '../../../base/text/formatting.ts';
+import { commandLines, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { rangesOverlap } from '../../../host/address.ts';
 import {
   type Container,
@@ -98,27 +99,28 @@ export const keepLostContainers = (context: CheckContext, id: HostAddress, wasRe
   return lost === null ? {} : save(lost, id);
 };
 
-const headline = (lost: readonly LostContainer[], id: HostAddress): string =>
-  `${plural(lost.length, 'container')} on ${id} did not come back`;
+const headline = (lost: readonly LostContainer[], id: HostAddress): Message =>
+  msg`${plural(lost.length, 'container')} on ${hostRef(id)} did not come back`;
 
 /** Returns a sentence if the containers of a host can't be compared with those from before; otherwise none. */
-export const describeUncomparedContainers = (context: CheckContext, id: HostAddress): readonly string[] =>
+export const describeUncomparedContainers = (context: CheckContext, id: HostAddress): readonly Message[] =>
   expectsContainers(context.saved, id) && lostContainers(context, id, false) === null
-    ? [`Whether the containers on ${id} came back is not known. Check with weave ps there.`]
+    ? [msg`Whether the containers on ${hostRef(id)} came back is not known. Check with weave ps there.`]
     : [];
 
-/** Returns a line for each lost container of a host. The commands that bring it back follow on indented lines. */
+/** Describes each lost container of a host, with the commands that bring it back. */
 export const describeLostContainers = (
   context: CheckContext,
   id: HostAddress,
   wasReset: boolean,
-): readonly string[] => {
+): readonly Message[] => {
   const lost = lostContainers(context, id, wasReset) ?? [];
-  const lines = lost.flatMap(({ name, state, commands }) => [
-    `${name} ${state}${commands.length > 0 ? `. On ${id}:` : '.'}`,
-    ...commands.map((command) => `  ${command}`),
-  ]);
-  return lost.length === 0 ? [] : [`${headline(lost, id)}.`, ...lines];
+  const lines = lost.map(({ name, state, commands }) =>
+    commands.length > 0
+      ? msg`${name} ${state}. On ${hostRef(id)}:${commandLines(commands)}`
+      : `${name} ${state}.`,
+  );
+  return lost.length === 0 ? [] : [msg`${headline(lost, id)}.`, ...lines];
 };
 
 /** How many lost containers the warning describes. The end of the change lists all. */
@@ -128,7 +130,7 @@ const DESCRIBED = 4;
 export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: boolean): Check =>
   withReads(
     expectsContainers(saved, id) ? readsOn([id], 'attached') : [],
-    check('containers-back', `No container on ${id} is missing`, (context) => {
+    check('containers-back', msg`No container on ${hostRef(id)} is missing`, (context) => {
       if (!expectsContainers(context.saved, id)) return null;
       return checkHostFacts(context, id, () => {
         const [doubt] = describeUncomparedContainers(context, id);
@@ -142,7 +144,7 @@ export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: 
           lost.length > DESCRIBED
             ? ` The end of the change also has the commands for ${listNames(lost.slice(DESCRIBED).map(({ name }) => name))}.`
             : '';
-        return withCommands(warn(`${headline(lost, id)}. ${states.join(' ')}${rest}`), id, commands);
+        return withCommands(warn(msg`${headline(lost, id)}. ${states.join(' ')}${rest}`), id, commands);
       });
     }),
   );

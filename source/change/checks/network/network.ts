@@ -1,5 +1,6 @@
 import { groupsBy } from '../../../base/majority.ts';
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts, listNames } from '../../../base/text/formatting.ts';
+import { msg } from '../../../base/text/message.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import { findWeavePort, firewallPorts, portAfterCopy } from '../../../cluster/weave-port.ts';
@@ -53,7 +54,9 @@ export const peerEntriesResolve = (
       return mergeIssues([
         ...obstaclesToIssues(asked.map((on) => [on, nameObstacle(entries(on, false))])),
         ...[...open].map(([words, on]) =>
-          words === '' ? null : inconclusive(`Whether ${listNames(on)} can resolve ${words} is not known.`),
+          words === ''
+            ? null
+            : inconclusive(msg`Whether ${listHosts(on)} can resolve ${words} is not known.`),
         ),
       ]);
     }),
@@ -84,13 +87,13 @@ const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]):
   const [first] = probes;
   if (first === undefined) return null;
   const { port, reach } = first;
-  const hostsAt = (end: 'on' | 'to') => listNames([...new Set(probes.map((probe) => probe[end]))]);
+  const hostsAt = (end: 'on' | 'to') => listHosts([...new Set(probes.map((probe) => probe[end]))]);
   if (reach === 'open')
-    return `Something listens on port ${port} of ${hostsAt('to')} already.${probes.every(({ to }) => lookUpHost(context, to).report === null) ? ' Stop it first.' : ''}`;
-  const where = `port ${port} of ${probes.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
+    return msg`Something listens on port ${port} of ${hostsAt('to')} already.${probes.every(({ to }) => lookUpHost(context, to).report === null) ? ' Stop it first.' : ''}`;
+  const where = msg`port ${port} of ${probes.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
   return reach === 'unknown'
-    ? inconclusive(`Whether ${hostsAt('on')} can reach ${where} is not known.`)
-    : `${hostsAt('on')} can't reach ${where} (${reach}).`;
+    ? inconclusive(msg`Whether ${hostsAt('on')} can reach ${where} is not known.`)
+    : msg`${hostsAt('on')} can't reach ${where} (${reach}).`;
 };
 
 /**
@@ -146,7 +149,7 @@ export const reachesRunningPeers = (
       host,
       entries: (view) => new Map(peers.map((id) => [entryOf(view, id), findWeavePort(view, id)])),
     })),
-    check('ports', `Weave's port on ${listNames(peers)} can be reached`, (context) => {
+    check('ports', msg`Weave's port on ${listHosts(peers)} can be reached`, (context) => {
       const running = peers.filter((id) => lookUpHost(context, id).report !== null);
       const failed = running.flatMap((to): readonly PortProbe[] => {
         const entry = entryOf(context.view, to);

@@ -1,3 +1,4 @@
+import { consoleCommand, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import { describeUntested } from '../../../cluster/traffic/describe.ts';
 import { diagnoseBridge, diagnoseFirewall } from '../../../cluster/traffic/diagnosis.ts';
 import {
@@ -96,26 +97,26 @@ export const withoutContainerFaults = (
   ),
 });
 
-const MEND_IT = ' To mend it there:';
+type TrafficFault = {
+  readonly text: Message;
+  readonly on?: HostAddress;
+  readonly commands?: readonly string[];
+};
 
-/** Returns the hosts whose containers a test found cut off, each with the cause and the commands that mend it, if known. */
-const cutOffHosts = (test: TrafficTest, { view }: Pick<CheckContext, 'view'>) =>
-  test.hosts.filter(isCutOff).map(({ id, faults }) => {
-    const path = trafficPaths(view).find((one) => one.id === id);
-    const { because = '', commands = [] } =
-      (path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path)) ?? {};
-    return { id, because, commands };
-  });
-
-/** Returns lines that describe each fault that a test has found. Where a host shows the cause, indented commands mend it. */
+/** Describes each fault that a test has found. Where a host shows the cause, `commands` mend it there. */
 export const describeTrafficFaults = (
   test: TrafficTest,
   { view }: Pick<CheckContext, 'view'>,
-): readonly string[] => {
-  const ofHosts = cutOffHosts(test, { view }).flatMap(({ id, because, commands }) => [
-    `${cutOffTitle([id])}. ${because}`.trim() + (commands.length > 0 ? MEND_IT : ''),
-    ...commands.map((command) => `  ${command}`),
-  ]);
+): readonly TrafficFault[] => {
+  const ofHosts = test.hosts.filter(isCutOff).map(({ id, faults }) => {
+    const path = trafficPaths(view).find((one) => one.id === id);
+    const found = path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path);
+    return {
+      on: id,
+      text: msg`${cutOffTitle([id])}.${found && msg` ${found.because}`}`,
+      commands: found?.commands,
+    };
+  });
   const ofContainers = test.hosts
     .filter((host) => host.faults.includes('containers') && !isCutOff(host))
     .map(({ id }) => {
@@ -127,24 +128,15 @@ export const describeTrafficFaults = (
     ...test.hosts.flatMap(({ id, dns }) => (isDnsFailure(dns) ? dnsFailureTitle([id]) : [])),
     ...ofContainers,
   ];
-  return [
-    ...ofHosts,
-    ...(others.length > 0
-      ? [`${others.slice(0, 4).join('. ')}. For the cause, run: weave-console traffic`]
-      : []),
-  ];
+  const text = msg`${joinMessages(others.slice(0, 4), '. ')}. For the cause, run: ${consoleCommand('traffic')}`;
+  return others.length > 0 ? [...ofHosts, { text }] : ofHosts;
 };
 
-/** Returns a result with these lines as its sentence, and under it the commands that mend the faults of `test`. */
-const faultResult = (
-  level: typeof warn,
-  lines: readonly string[],
-  test: TrafficTest,
-  context: CheckContext,
-) =>
-  cutOffHosts(test, context).reduce(
-    (result, { id, commands }) => withCommands(result, id, commands),
-    level(lines.flatMap((line) => (line.startsWith(' ') ? [] : line.replace(MEND_IT, ''))).join(' ')),
+/** Returns a result that describes these faults, with the commands that mend them under it. */
+const faultResult = (level: typeof warn, faults: readonly TrafficFault[]) =>
+  faults.reduce(
+    (result, { on = '', commands = [] }) => withCommands(result, on, commands),
+    level(joinMessages(faults.map(({ text }) => text))),
   );
 
 /** Creates a check of the step's traffic test. */
@@ -165,15 +157,14 @@ export const warnOfOldTrafficFaults: Check = trafficCheck(
     if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
     const [faults, untested] = [describeTrafficFaults(test, context), describeUntested(test)];
     if (faults.length > 0)
-      return faultResult(
-        warn,
-        ['Traffic was already failing before this change.', ...faults, ...untested],
-        test,
-        context,
-      );
+      return faultResult(warn, [
+        { text: 'Traffic was already failing before this change.' },
+        ...faults,
+        ...untested.map((text) => ({ text })),
+      ]);
     return untested.length === 0
       ? null
-      : warn(["This change can't prove all traffic.", ...untested].join(' '));
+      : warn(joinMessages(["This change can't prove all traffic.", ...untested]));
   },
 );
 
@@ -184,8 +175,8 @@ export const trafficAsBefore: Check = trafficCheck(
   (test, context) => {
     const news = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
     const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
-    if (faults.length > 0) return faultResult(block, faults, news, context);
-    if (untested.length > 0) return inconclusive(untested.join(' '));
+    if (faults.length > 0) return faultResult(block, faults);
+    if (untested.length > 0) return inconclusive(joinMessages(untested));
     return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
   },
 );

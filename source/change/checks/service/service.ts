@@ -1,3 +1,4 @@
+import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { startsAtBoot, type UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { FORK_SINCE, isOlderVersion } from '../../../host/release.ts';
@@ -31,7 +32,9 @@ export const checkUnitFacts = (
   run: (unit: UnitFacts) => CheckIssue,
 ): CheckIssue =>
   checkHostFacts(context, id, ({ unit }) =>
-    unit.known ? run(unit.value) : inconclusive(`The unit of ${id} is not known: ${unit.because}.`),
+    unit.known
+      ? run(unit.value)
+      : inconclusive(msg`The unit of ${hostRef(id)} is not known: ${unit.because}.`),
   );
 
 /** Creates a check of one host's weave unit. Its result is unknown if the state of the unit is. */
@@ -41,7 +44,8 @@ export const unitCheck = checkFactory(checkUnitFacts, (id) => [id]);
 const unitAndContainerCheck = checkFactory<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
   (context, id, run) =>
     checkHostFacts(context, id, ({ unit, container }) => {
-      if (!unit.known || !container.known) return inconclusive(`Whether weave runs on ${id} is not known.`);
+      if (!unit.known || !container.known)
+        return inconclusive(msg`Whether weave runs on ${hostRef(id)} is not known.`);
       const [active, enabled] = [unit.value.active || 'inactive', unit.value.enabled || 'not enabled'];
       return run({ active, enabled, container: container.value.status });
     }),
@@ -49,22 +53,22 @@ const unitAndContainerCheck = checkFactory<HostAddress, Record<'active' | 'conta
 );
 
 /** Returns the message that a host's unit is masked and must be unmasked first. */
-export const maskedUnitMessage = (id: HostAddress): string =>
-  `The unit of ${id} is masked. Run systemctl unmask there first.`;
+export const maskedUnitMessage = (id: HostAddress): Message =>
+  msg`The unit of ${hostRef(id)} is masked. Run systemctl unmask there first.`;
 
-const whyNotLoaded = (id: HostAddress, { load }: UnitFacts): string | null => {
+const whyNotLoaded = (id: HostAddress, { load }: UnitFacts): Message | null => {
   if (load === 'loaded') return null;
-  return load === 'masked' ? maskedUnitMessage(id) : `${id} has no weave unit (${load}).`;
+  return load === 'masked' ? maskedUnitMessage(id) : msg`${hostRef(id)} has no weave unit (${load}).`;
 };
 
 /** Checks that the host has a weave unit that systemd has loaded. */
 export const unitLoaded = (id: HostAddress): Check =>
   predictable(
-    unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit, context) => {
+    unitCheck(id, 'unit-loaded', msg`${hostRef(id)} has a weave unit`, (unit, context) => {
       const { facts } = lookUpHost(context, id);
       const why = whyNotLoaded(id, unit);
       return why && facts && analyzeStartup(facts).list.kind === 'no-unit'
-        ? `${why} To give it one: ${ADOPT_COMMAND}.`
+        ? msg`${why} To give it one: ${ADOPT_COMMAND}.`
         : why;
     }),
   );
@@ -72,9 +76,9 @@ export const unitLoaded = (id: HostAddress): Check =>
 /** Checks that the host's unit is loaded and has an [Install] section, which `systemctl enable` needs. */
 export const unitCanBeEnabled = (id: HostAddress): Check =>
   predictable(
-    unitCheck(id, 'can-be-enabled', `The unit of ${id} can be enabled`, (unit) =>
+    unitCheck(id, 'can-be-enabled', msg`The unit of ${hostRef(id)} can be enabled`, (unit) =>
       unit.enabled === 'static'
-        ? `The unit of ${id} has no [Install] section, so it can't be enabled. Add WantedBy=multi-user.target to it on the peers.`
+        ? msg`The unit of ${hostRef(id)} has no [Install] section, so it can't be enabled. Add WantedBy=multi-user.target to it on the peers.`
         : whyNotLoaded(id, unit),
     ),
   );
@@ -106,22 +110,26 @@ export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
   unitAndContainerCheck(
     id,
     'unit-runs',
-    `Weave runs on ${id}${atBoot ? ' and starts at boot' : ''}`,
+    msg`Weave runs on ${hostRef(id)}${atBoot ? ' and starts at boot' : ''}`,
     (state, context) => {
       const { active, container, enabled } = state;
       const isWell = active === 'active' || (active === 'inactive' && endsAfterLaunch(context, id));
       return isWell && container === 'running' && (!atBoot || startsAtBoot(enabled))
         ? null
-        : `On ${id} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
+        : msg`On ${hostRef(id)} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
     },
   );
 
 /** Checks that neither the unit nor the container of weave runs on the host. */
 export const weaveStopped = (id: HostAddress): Check =>
-  unitAndContainerCheck(id, 'stopped', `Weave is stopped on ${id}`, ({ active, container }, context) =>
-    isWeaveStopped(context, id)
-      ? null
-      : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
+  unitAndContainerCheck(
+    id,
+    'stopped',
+    msg`Weave is stopped on ${hostRef(id)}`,
+    ({ active, container }, context) =>
+      isWeaveStopped(context, id)
+        ? null
+        : msg`Weave on ${hostRef(id)} is not stopped: the unit is ${active}, the container ${container}.`,
   );
 
 /** Checks that weave has stayed stopped since an earlier step stopped it. A reboot starts it again, and that step is over. */
@@ -132,7 +140,7 @@ export const weaveStillStopped = (host: HostConfig): Check => {
     run: (context) => {
       const result = stopped.run(context);
       if (result.level !== 'block') return result;
-      const because = `${result.because} It has started again since this change stopped it.`;
+      const because = msg`${result.because} It has started again since this change stopped it.`;
       return withCommands({ ...result, because }, host.address, [`${unitStop(host).says}`]);
     },
   });
@@ -146,11 +154,11 @@ export const managedBySystemd = (id: HostAddress): Check =>
   unitAndContainerCheck(
     id,
     'under-unit',
-    `The unit runs weave on ${id}`,
+    msg`The unit runs weave on ${hostRef(id)}`,
     ({ active, container }, context) => {
       if (isWeaveStopped(context, id) || active === 'active') return null;
       if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
-        return `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
+        return msg`The unit of ${hostRef(id)} is ${active}, the container ${container}. Wait until that ends.`;
       // Without a unit, another check says what to do.
       const isFine =
         endsAfterLaunch(context, id) ||
@@ -158,7 +166,9 @@ export const managedBySystemd = (id: HostAddress): Check =>
         lookUpHost(context, id).unit?.load === 'not-found';
       return isFine
         ? null
-        : withCommands(block(`Weave on ${id} was started by hand. Stop it first.`), id, ['weave stop']);
+        : withCommands(block(msg`Weave on ${hostRef(id)} was started by hand. Stop it first.`), id, [
+            'weave stop',
+          ]);
     },
   );
 
@@ -167,11 +177,18 @@ export const managedBySystemd = (id: HostAddress): Check =>
  * which says that a step has just enabled the unit, it blocks in both cases.
  */
 export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check =>
-  unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, `Weave starts at boot on ${id}`, (unit) => {
-    if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
-    const level = enabling ? block : warn;
-    return level(`Weave doesn't start at boot on ${id}: its unit is ${unit.enabled || 'not enabled'}.`);
-  });
+  unitCheck(
+    id,
+    enabling ? 'unit-enabled' : `enabled:${id}`,
+    msg`Weave starts at boot on ${hostRef(id)}`,
+    (unit) => {
+      if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
+      const level = enabling ? block : warn;
+      return level(
+        msg`Weave doesn't start at boot on ${hostRef(id)}: its unit is ${unit.enabled || 'not enabled'}.`,
+      );
+    },
+  );
 
 /**
  * Checks that weave doesn't start at boot on the host. With `orAway` it passes for a host that SSH can't reach,
@@ -181,12 +198,12 @@ export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
   readsHosts(
     [id],
     predictable(
-      check('disabled', `Weave doesn't start at boot on ${id}`, (context) => {
+      check('disabled', msg`Weave doesn't start at boot on ${hostRef(id)}`, (context) => {
         if (orAway && lookUpHost(context, id).problem !== null) return null;
         return checkUnitFacts(context, id, ({ enabled, load }) => {
           if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
           const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
-          return `The unit of ${id} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
+          return msg`The unit of ${hostRef(id)} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
         });
       }),
     ),
@@ -194,9 +211,9 @@ export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
 
 /** Returns a check that warns if the host has no weave unit, because it is then unknown what might start weave again. */
 export const warnIfNoUnit = (id: HostAddress): Check =>
-  unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ load }) =>
+  unitCheck(id, 'restart-policy', msg`Nothing restarts weave on ${hostRef(id)}`, ({ load }) =>
     load === 'not-found'
-      ? warn(`Weave on ${id} was started by hand. Make sure that nothing starts it again.`)
+      ? warn(msg`Weave on ${hostRef(id)} was started by hand. Make sure that nothing starts it again.`)
       : null,
   );
 
@@ -205,11 +222,11 @@ export const warnIfNoUnit = (id: HostAddress): Check =>
  * reboot ends the lock there. The check always passes while the change is only planned.
  */
 export const lockHeldOn = (id: HostAddress): Check =>
-  mandatoryCheck('locked', `The lock is held on ${id}`, ({ unlocked }) => {
+  mandatoryCheck('locked', msg`The lock is held on ${hostRef(id)}`, ({ unlocked }) => {
     const why = unlocked?.get(id);
     return why === undefined
       ? null
-      : `The lock is not held on ${id}: ${why}. The console is taking it again.`;
+      : msg`The lock is not held on ${hostRef(id)}: ${why}. The console is taking it again.`;
   });
 
 /** Checks that this session holds the maintenance lock on all these hosts. */
@@ -229,15 +246,15 @@ export const captureBootId = (context: CheckContext, id: HostAddress): SavedStat
 export const hasRebooted = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('rebooted', `${id} has rebooted`, (context) => {
+    check('rebooted', msg`${hostRef(id)} has rebooted`, (context) => {
       const [read, polled] = [context.readings.get(id), lookUpHost(context, id).state?.lastReading];
       const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
       const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
       const before = hostState.read(context.saved, id).bootId ?? undefined;
-      if (boot === undefined) return `${id} doesn't answer yet.`;
+      if (boot === undefined) return msg`${hostRef(id)} doesn't answer yet.`;
       if (!boot.known || before === undefined)
-        return inconclusive(`${id} answers. Whether it has rebooted is not known.`);
-      return boot.value === before ? `${id} answers, and has not rebooted yet.` : null;
+        return inconclusive(msg`${hostRef(id)} answers. Whether it has rebooted is not known.`);
+      return boot.value === before ? msg`${hostRef(id)} answers, and has not rebooted yet.` : null;
     }),
   );
 
@@ -248,12 +265,12 @@ export const hasRebooted = (id: HostAddress): Check =>
 export const stoppedBeforeReboot = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('down', `Weave is stopped on ${id}`, (context) =>
+    check('down', msg`Weave is stopped on ${hostRef(id)}`, (context) =>
       lookUpHost(context, id).facts === null ||
       isWeaveStopped(context, id) ||
       hasRebooted(id).run(context).level === 'pass'
         ? null
-        : warn(`Weave still runs on ${id}: a reboot would cut its links at once.`),
+        : warn(msg`Weave still runs on ${hostRef(id)}: a reboot would cut its links at once.`),
     ),
   );
 
@@ -264,7 +281,7 @@ export const stoppedBeforeReboot = (id: HostAddress): Check =>
 export const restartsWithSameVersion = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check(`version:${id}`, `${id} comes back with the same version`, (context) => {
+    check(`version:${id}`, msg`${hostRef(id)} comes back with the same version`, (context) => {
       const { report, facts } = lookUpHost(context, id);
       const installed = facts?.scriptVersion;
       if (!report || !facts || !installed?.known || report.version === installed.value) return null;
@@ -272,7 +289,7 @@ export const restartsWithSameVersion = (id: HostAddress): Check =>
         isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
         !launchVariable(facts, 'DOCKERHUB_USER');
       return isRenamed
-        ? `${id} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use weave-console upgrade --from ${id}.`
-        : warn(`${id} runs weave ${report.version} and comes back with ${installed.value}.`);
+        ? msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`
+        : warn(msg`${hostRef(id)} runs weave ${report.version} and comes back with ${installed.value}.`);
     }),
   );

@@ -1,4 +1,6 @@
 import { listNames } from '../../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { render } from '../../../base/text/render.ts';
 import type { Millis } from '../../../base/time.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
@@ -50,11 +52,11 @@ export const obstaclesToIssues = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly CheckIssue[] =>
   groupObstacles(found).map(({ because, remedy, weight }) =>
-    (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
+    (weight === 'fatal' ? block : warn)(remedy ? msg`${because} ${remedy}` : because),
   );
 
 /** A function that returns a sentence about a fact that the host didn't report, or null if none is missing. */
-type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => string | null;
+type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => Message | null;
 
 /**
  * Runs `obstacle` on each host to find what would keep weave from starting, and returns one merged issue, or null. A
@@ -120,7 +122,8 @@ const noRouteOverlaps = obstacleCheck(
   'range-free',
   'No route overlaps the IP range',
   (facts, { view }) => routeObstacle(facts, lastKnownRange(view)),
-  ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
+  ({ routes }, id) =>
+    routes.known ? null : msg`The routes of ${hostRef(id)} are not known: ${routes.because}.`,
 );
 
 const ownPeerListResolves = obstacleCheck(
@@ -132,7 +135,7 @@ const ownPeerListResolves = obstacleCheck(
     const open = (launchPeers(facts) ?? []).filter(
       (one) => !isIp(one) && !resolved[one] && !unresolved.includes(one),
     );
-    return open.length === 0 ? null : `Whether ${id} resolves ${listNames(open)} is not known.`;
+    return open.length === 0 ? null : msg`Whether ${hostRef(id)} resolves ${listNames(open)} is not known.`;
   },
 );
 
@@ -201,7 +204,7 @@ export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): 
       const found = ids.map((id) => {
         const { facts } = lookUpHost(context, id);
         const obstacle = facts && source && copiedApiObstacle(facts, source);
-        const because = (on: string) => `After the sync: ${obstacle?.because(on)}`;
+        const because = (on: Message) => msg`After the sync: ${obstacle?.because(on)}`;
         return [id, obstacle && { ...obstacle, because }] as const;
       });
       return mergeIssues(obstaclesToIssues(found));
@@ -227,7 +230,7 @@ export const willStartWithCopy = (
 const captureDockerUpdates = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
   const hosts = Map.groupBy(ids, (id) => {
     const { facts } = lookUpHost(context, id);
-    return facts && describeDockerUpdate(facts);
+    return facts && render(describeDockerUpdate(facts) ?? '', { clusterOptions: context.view.naming });
   });
   return Object.fromEntries(
     [...hosts].flatMap(([words, same], index) => (words ? [[`update:${index}`, [words, ...same]]] : [])),
@@ -256,13 +259,13 @@ export const captureVersions = (context: CheckContext, ids: readonly HostAddress
  */
 export const startFailureReason =
   (id: HostAddress) =>
-  (context: CheckContext, since: Millis): string | null => {
+  (context: CheckContext, since: Millis): Message | null => {
     const { unit, facts, container } = lookUpHost(context, id);
     const wrongRange = wrongRangeReason(context, id, since);
     if (wrongRange !== null) return wrongRange;
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
     if (unit === null || (context.readings.get(id)?.at ?? 0) < since) return null;
     return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'
-      ? `Weave did not start on ${id}. ${describeUnitFailure(unit, facts?.lastLine ?? null)}`
+      ? msg`Weave did not start on ${hostRef(id)}. ${describeUnitFailure(unit, facts?.lastLine ?? null)}`
       : null;
   };

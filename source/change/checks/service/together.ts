@@ -1,4 +1,5 @@
-import { listNames, namesWithVerb } from '../../../base/text/formatting.ts';
+import { listHosts, namesWithVerb } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIpv4, rangesOverlap } from '../../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
@@ -36,8 +37,11 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
           const isLinked = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
           const advice = isLinked
             ? 'Weave runs there, so fix SSH first.'
-            : `Bring it back first. If it is gone for good: weave-console remove-dead ${id}.`;
-          return describeMove(context, id) ?? `${id} is away: ${whyNotRead(host)} ${consequence} ${advice}`;
+            : msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
+          return (
+            describeMove(context, id) ??
+            msg`${hostRef(id)} is away: ${whyNotRead(host)} ${consequence} ${advice}`
+          );
         }),
       ]);
     }),
@@ -72,7 +76,7 @@ export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
       });
       return found.length === 0
         ? null
-        : `SSH to ${listNames(found.map(({ address }) => address))} goes through the weave network, by ${found[0]?.over}. If weave didn't come back, nobody could repair it. Connect by an address outside of weave.`;
+        : msg`SSH to ${listHosts(found.map(({ address }) => address))} goes through the weave network, by ${found[0]?.over}. If weave didn't come back, nobody could repair it. Connect by an address outside of weave.`;
     }),
   );
 
@@ -105,7 +109,7 @@ export const allRestarted = (step: string, ids: readonly HostAddress[]): Check =
         return lookUpHost(context, id).facts !== null && (!before || !start || before.includes(start));
       });
       return mergeIssues([
-        old.length === 0 ? null : `Weave was not restarted on ${listNames(old)} yet.`,
+        old.length === 0 ? null : msg`Weave was not restarted on ${listHosts(old)} yet.`,
         ...ids.map((id) => checkHostFacts(context, id, () => null)),
       ]);
     }),

@@ -1,4 +1,5 @@
-import { listNames } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { knownFact } from '../../../host/probe-fields.ts';
@@ -90,7 +91,7 @@ const hasImageFacts = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.
 /** Creates a check that looks for an obstacle to the upgrade on each host. `running` is the version that it has now. */
 const upgradeObstacleCheck = (
   id: string,
-  title: string,
+  title: Message,
   ids: readonly HostAddress[],
   obstacle: (own: UpgradeFacts, facts: HostFacts, running: string | undefined) => Obstacle | null,
 ): Check =>
@@ -103,7 +104,8 @@ const upgradeObstacleCheck = (
           hasImageFacts(facts.upgrade)
             ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
             : null,
-        ({ upgrade }, on) => (hasImageFacts(upgrade) ? null : `Docker on ${on} doesn't list its images.`),
+        ({ upgrade }, on) =>
+          hasImageFacts(upgrade) ? null : msg`Docker on ${hostRef(on)} doesn't list its images.`,
       ),
     ),
   );
@@ -114,10 +116,10 @@ export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetR
   const missing =
     place === 'old'
       ? fatalObstacle(
-          (on) => `No weave.old of ${version} is on ${on}.`,
-          'Upgrade to the old script instead: weave-console upgrade --from FILE.',
+          (on) => msg`No weave.old of ${version} is on ${on}.`,
+          msg`Upgrade to the old script instead: ${consoleCommand('upgrade', '--from', 'FILE')}.`,
         )
-      : fatalObstacle((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
+      : fatalObstacle((on) => msg`No weave.new with the checksum of the plan is on ${on}.`, '');
   const title = `The script of ${version} is there`;
   return mandatory(
     upgradeObstacleCheck('next-script', title, ids, (own) =>
@@ -128,23 +130,27 @@ export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetR
 
 /** Checks that the host's installed weave script is that of the target release. */
 export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): Check =>
-  upgradeObstacleCheck('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
-    findTargetScriptPlace(own, target) === 'installed'
-      ? null
-      : fatalObstacle((on) => `${on} still has another weave script.`, ''),
+  upgradeObstacleCheck(
+    'script-installed',
+    msg`${hostRef(id)} has the script of ${target.version}`,
+    [id],
+    (own) =>
+      findTargetScriptPlace(own, target) === 'installed'
+        ? null
+        : fatalObstacle((on) => msg`${on} still has another weave script.`, ''),
   );
 
 /** Checks that the stopped weave container has been removed from the host. */
 export const weaveContainerRemoved = (id: HostAddress): Check =>
   readsHosts(
     [id],
-    check('container-gone', `The stopped container is gone on ${id}`, (context) => {
+    check('container-gone', msg`The stopped container is gone on ${hostRef(id)}`, (context) => {
       const { container } = lookUpHost(context, id);
       if (container === null)
-        return inconclusive(`Whether the container weave is still on ${id} is not known.`);
+        return inconclusive(msg`Whether the container weave is still on ${hostRef(id)} is not known.`);
       return container.status === 'absent'
         ? null
-        : `The container weave is still on ${id}. Run docker rm weave there to see why.`;
+        : msg`The container weave is still on ${hostRef(id)}. Run docker rm weave there to see why.`;
     }),
   );
 
@@ -155,14 +161,17 @@ export const targetImagesPresent = (ids: readonly HostAddress[], target: TargetR
       const missing = findMissingImages(own, own, target);
       return missing.length === 0
         ? null
-        : fatalObstacle((on) => `Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`, '');
+        : fatalObstacle(
+            (on) => msg`Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`,
+            '',
+          );
     }),
   );
 
 /** Checks that weave answers on the host with the version of this release. */
 export const runsVersion = (id: HostAddress, { version }: Release): Check =>
-  peerCheck(block)(id, `runs:${id}`, `${id} runs weave ${version}`, (report) =>
-    report.version === version ? null : `${id} runs weave ${report.version}, not ${version}.`,
+  peerCheck(block)(id, `runs:${id}`, msg`${hostRef(id)} runs weave ${version}`, (report) =>
+    report.version === version ? null : msg`${hostRef(id)} runs weave ${report.version}, not ${version}.`,
   );
 
 /** The free disk space that loading the images needs. Docker unpacks an archive first, so they need their size twice. */
@@ -174,7 +183,7 @@ export const hasRoomForImages = (ids: readonly HostAddress[], target: TargetRele
     disk === null || disk.freeKib >= ROOM_MIB * 1024 || findMissingImages(own, own, target).length === 0
       ? null
       : fatalObstacle(
-          (on) => `The disk of ${disk.folder} on ${on} is too full for the images.`,
+          (on) => msg`The disk of ${disk.folder} on ${on} is too full for the images.`,
           `Free ${ROOM_MIB} MiB there first.`,
         ),
   );
@@ -195,16 +204,16 @@ export const targetReleaseWillStart = (
       const unset = 'Remove that setting first.';
       const pinned = launchVariable(facts, 'WEAVE_VERSION') ?? version;
       if (pinned !== version)
-        return fatalObstacle((on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
+        return fatalObstacle((on) => msg`WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
       if (owner === 'weaveworks' && !isOlderVersion(version, FORK_SINCE))
         return fatalObstacle(
-          (on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
+          (on) => msg`DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
           unset,
         );
       return otherScript === null
         ? null
         : fatalObstacle(
-            (on) => `The unit on ${on} launches ${otherScript}.`,
+            (on) => msg`The unit on ${on} launches ${otherScript}.`,
             'Set "weave" in the config to that path.',
           );
     },
@@ -229,12 +238,12 @@ export const targetReleaseCompatible = (
         if (Math.abs(to - from) > 1)
           return fatalObstacle(
             (on) =>
-              `Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
+              msg`Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
             `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
           );
         return place === 'new' && isOlderVersion(version, running)
           ? possibleObstacle(
-              (on) => `Weave ${version} is older than ${running} on ${on}.`,
+              (on) => msg`Weave ${version} is older than ${running} on ${on}.`,
               'Accept only if you want a downgrade.',
             )
           : null;
@@ -244,12 +253,12 @@ export const targetReleaseCompatible = (
   upgradeObstacleCheck(...IPTABLES_CHECK, ids, (_, facts) => iptablesObstacle(facts, version)),
   check('architectures', 'All hosts have the same architecture', (context) => {
     const kinds = [...Map.groupBy(ids, (id) => upgradeFactsOf(context, id)?.architecture)].flatMap(
-      ([kind, hosts]) => (kind ? `${kind} on ${listNames(hosts)}` : []),
+      ([kind, hosts]) => (kind ? msg`${kind} on ${listHosts(hosts)}` : []),
     );
     return kinds.length < 2
       ? null
       : warn(
-          `The architectures differ: ${kinds.join(', ')}. Each needs a host that has the images or can pull them.`,
+          msg`The architectures differ: ${joinMessages(kinds, ', ')}. Each needs a host that has the images or can pull them.`,
         );
   }),
 ];

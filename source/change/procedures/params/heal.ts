@@ -1,6 +1,7 @@
+import { consoleCommand, hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
-import { hostDisplayName, withHostNames } from '../../../cluster/describe/peer-status.ts';
+import { renderForView } from '../../../cluster/describe/names.ts';
 import { findLargestSide, findSides, formatSides } from '../../../cluster/ipam/sides.ts';
 import { detectPartition } from '../../../cluster/link-states.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -35,28 +36,28 @@ const restoreSides = ({ saved }: StoredParams): HealParams | undefined => {
 };
 
 /** Says why a cluster without known sides can't be healed. */
-const describeNoSplit = ({ cluster, quorum, reports }: ClusterView): string => {
+const describeNoSplit = ({ cluster, quorum, reports }: ClusterView): Message => {
   if (quorum.ipam.phase === 'split')
     return 'Only one side of the split answers. Make SSH and weave work on the other side first.';
   const { state, parts } = detectPartition(reports);
   return state === 'split'
-    ? `The peers are one cluster, but can't reach each other: ${formatSides(parts.map((part) => part.map(({ id }) => id)))}. Do not reset any peer. They rejoin once the cause is fixed; weave-console status shows it.`
+    ? msg`The peers are one cluster, but can't reach each other: ${formatSides(parts.map((part) => part.map(({ id }) => id)))}. Do not reset any peer. They rejoin once the cause is fixed; ${consoleCommand('status')} shows it.`
     : `There is nothing to heal: the peers of ${cluster} that answer are all in one cluster.`;
 };
 
 /** Returns the commands that keep one side or another, for a split in which none is the largest. */
-export const keepCommands = (view: ClusterView): readonly string[] =>
-  findSides(view).map(([first]) => `weave-console heal --keep ${first}`);
+export const keepCommands = (view: ClusterView) =>
+  findSides(view).map(([first]) => consoleCommand('heal', '--keep', hostRef(first)));
 
 /** Chooses the side of the peer `keep`, or else the largest one. Throws UsageProblem. */
 const chooseSides = (view: ClusterView, keep?: HostAddress): StoredParams => {
-  const refuse = (text: string) => new UsageProblem(withHostNames(view, text));
+  const refuse = (text: Message) => new UsageProblem(renderForView(view, text));
   const sides = findSides(view);
   if (sides.length === 0) throw refuse(describeNoSplit(view));
   const kept = keep === undefined ? findLargestSide(view) : sides.find((side) => side.includes(keep));
   if (!kept?.[0])
     throw refuse(
-      `${keep === undefined ? 'No side is clearly the largest' : `${keep} is on no known side`}: ${formatSides(sides)}. Name a peer of the side to keep: ${keepCommands(view).join(', or ')}`,
+      msg`${keep === undefined ? 'No side is clearly the largest' : msg`${hostRef(keep)} is on no known side`}: ${formatSides(sides)}. Name a peer of the side to keep: ${joinMessages(keepCommands(view), ', or ')}`,
     );
   return storeSides({ keep: keep ?? kept[0], reset: sides.filter((side) => side !== kept).flat() });
 };
@@ -76,7 +77,7 @@ export const healParams: ParamsSpec<HealParams> = {
   prompt: {
     isNeeded: (view) => findSides(view).length > 0 && findLargestSide(view) === null,
     about: (view) => [
-      `No side is clearly the largest: ${formatSides(findSides(view).map((side) => side.map((id) => hostDisplayName(view, id))))}.`,
+      `No side is clearly the largest: ${renderForView(view, formatSides(findSides(view)))}.`,
       'Name a peer of the side to keep. All other sides are reset.',
     ],
     label: 'Keep the side of',

@@ -1,3 +1,4 @@
+import { consoleCommand, type Message, msg } from '../../../base/text/message.ts';
 import { redactLabelledSecrets } from '../../../base/text/secret.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import { isHostSpecific } from '../../../host/files/host-specific-settings.ts';
@@ -9,16 +10,16 @@ import { defineParams, type ParamsSpec } from '../../params.ts';
 /** The variables that `set` changes, and what applies them all. */
 export type SettingsChange = { readonly values: Assignments; readonly rollout: Rollout };
 
-const refuse = (why: string) => new UsageProblem(`${why} Nothing was changed.`);
+const refuse = (why: Message) => new UsageProblem(msg`${why} Nothing was changed.`);
 
 const MOST_VARIABLES = 16;
 
 /** Returns why a variable can't have this value, or can't be removed if that is null; undefined if it can. */
-const whyRefused = (name: string, value: string | null): string | undefined => {
+const whyRefused = (name: string, value: string | null): Message | undefined => {
   if (new RegExp(SECRET_NAME, 'i').test(name) || redactLabelledSecrets(value ?? '') !== (value ?? ''))
-    return `${name} may hold a secret, and set writes its values into the log and the lock. For the password of weave, use weave-console password${value === null ? ' --off' : ''}. For any other secret, edit one host and use weave-console sync.`;
+    return msg`${name} may hold a secret, and set writes its values into the log and the lock. For the password of weave, use ${consoleCommand('password')}${value === null ? ' --off' : ''}. For any other secret, edit one host and use ${consoleCommand('sync')}.`;
   const refusal = refusedSettings.find(([pattern]) => pattern.test(name.toUpperCase()));
-  if (refusal) return `set doesn't change ${name}. ${refusal[1]}`;
+  if (refusal) return msg`set doesn't change ${name}. ${refusal[1]}`;
   if (value === null) return undefined;
   if (isHostSpecific({ name, value }))
     return `${name}=${value} fits one host only, and set gives all hosts the same value.`;
@@ -73,7 +74,8 @@ const declared = defineParams({
     ];
     const names = all.map(([name]) => name);
     const twice = names.find((name, at) => names.indexOf(name) !== at);
-    if (all.length === 0) throw refuse('Name a setting, as in: weave-console set WEAVE_MTU=1376.');
+    if (all.length === 0)
+      throw refuse(msg`Name a setting, as in: ${consoleCommand('set', 'WEAVE_MTU=1376')}.`);
     if (all.length > MOST_VARIABLES)
       throw refuse(`set changes at most ${MOST_VARIABLES} variables at a time.`);
     if (twice) throw refuse(`${twice} is named twice.`);

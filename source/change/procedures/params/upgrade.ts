@@ -1,5 +1,6 @@
 import { majorityOf, mostCommon } from '../../../base/majority.ts';
 import { errorMessage } from '../../../base/text/formatting.ts';
+import { consoleCommand, msg } from '../../../base/text/message.ts';
 import type { Secret } from '../../../base/text/secret.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
@@ -205,7 +206,7 @@ const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<R
     .at(-1);
   if (newest && upgradeProgress(peers) !== null)
     throw new UsageProblem(
-      `The peers have no new script. Continue with weave-console upgrade --download ${newest}.`,
+      msg`The peers have no new script. Continue with ${consoleCommand('upgrade', '--download', newest)}.`,
     );
   throw new UsageProblem(
     orNewest

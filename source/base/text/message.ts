@@ -1,0 +1,107 @@
+// Sentences that keep their hosts, paths and commands as data. `render.ts` turns them into text, once, where they are shown or stored.
+
+type HostPart = { readonly kind: 'host'; readonly address: string };
+
+/** A piece of a message. A string is never searched or rewritten. */
+export type Part =
+  | string
+  | HostPart
+  | { readonly kind: 'path'; readonly on: string; readonly path: string }
+  /** A command of this program, without its name and the options that select the cluster. */
+  | { readonly kind: 'command'; readonly words: readonly (string | HostPart)[]; readonly hasOwnLine?: true }
+  /** A command to paste into a shell on a host. It has a line of its own. */
+  | { readonly kind: 'shell'; readonly line: string }
+  /** Advice in words to run a change, such as `Sync the config`. */
+  | { readonly kind: 'change'; readonly text: string };
+
+/** A text for people. It is a plain string unless it has a typed part, so only `messageKey` can compare two. */
+export type Message = string | { readonly parts: readonly Part[] };
+
+const isHost = (part: Part): part is HostPart => typeof part !== 'string' && part.kind === 'host';
+
+/** Returns the parts of a message. */
+export const partsOf = (message: Message): readonly Part[] =>
+  typeof message === 'string' ? [message] : message.parts;
+
+/** Joins messages into one. */
+export const joinMessages = (messages: readonly Message[], separator = ' '): Message => {
+  const parts: Part[] = [];
+  for (const part of messages.flatMap((one, at) => (at > 0 ? [separator, ...partsOf(one)] : partsOf(one)))) {
+    const last = parts.at(-1);
+    if (typeof part === 'string' && typeof last === 'string') parts[parts.length - 1] = last + part;
+    else if (part !== '') parts.push(part);
+  }
+  return parts.every((part) => typeof part === 'string') ? parts.join('') : { parts };
+};
+
+/** Builds a message from a template, as in msg`Weave on ${hostRef(id)} is stopped.` A missing value adds nothing. */
+export const msg = (
+  texts: TemplateStringsArray,
+  ...values: readonly (Message | number | null | undefined)[]
+): Message =>
+  joinMessages(
+    texts.flatMap((text, at) => [
+      text,
+      typeof values[at] === 'number' ? String(values[at]) : (values[at] ?? ''),
+    ]),
+    '',
+  );
+
+/** Refers to a host, which is shown by its name. An address that is meant as an address goes into a message as a string. */
+export const hostRef = (address: string | null | undefined) =>
+  ({ parts: [{ kind: 'host', address: address ?? '' }] }) as const;
+
+/** Refers to each of these hosts, however many they are. */
+export const allHostRefs = (addresses: Iterable<string>, separator = ' '): Message =>
+  joinMessages([...addresses].map(hostRef), separator);
+
+/** Refers to a file on the host `on`. */
+export const pathRef = (on: string, path: string): Message => ({ parts: [{ kind: 'path', on, path }] });
+
+/** Advises a change in words, without its command. */
+export const changeRef = (text: string): Message => ({ parts: [{ kind: 'change', text }] });
+
+/** Refers to a command of this program, as in `consoleCommand('restart', hostRef(id))`. */
+export const consoleCommand = (...given: readonly (string | ReturnType<typeof hostRef>)[]) => {
+  const words = given.map((word) => (typeof word === 'string' ? word : word.parts[0]));
+  return { parts: [{ kind: 'command', words }] } as const;
+};
+
+/** A command that a person can paste: one of this program, or a string for a shell on a host. */
+export type PastedCommand = string | ReturnType<typeof consoleCommand>;
+
+/** Gives each command a line of its own. */
+export const commandLines = (commands: readonly PastedCommand[]): Message => ({
+  parts: commands.map((one) =>
+    typeof one === 'string' ? { kind: 'shell', line: one } : { ...one.parts[0], hasOwnLine: true },
+  ),
+});
+
+/** Whether a message has a part of one of these kinds. */
+export const hasPart = (message: Message, ...kinds: readonly Exclude<Part, string>['kind'][]): boolean =>
+  partsOf(message).some((part) => typeof part !== 'string' && kinds.includes(part.kind));
+
+/** Returns a string that is equal for messages with equal parts. The host `except` counts as equal to any other. */
+export const messageKey = (
+  message: Message | readonly Message[] | null | undefined,
+  except?: string,
+): string =>
+  JSON.stringify(message ?? null, (key, value) =>
+    ['address', 'on'].includes(key) && value === except ? '' : value,
+  );
+
+/** Returns each of the messages once. */
+export const uniqueMessages = (messages: readonly Message[]): readonly Message[] => [
+  ...new Map(messages.map((one) => [messageKey(one), one])).values(),
+];
+
+/** Returns the addresses of the hosts that a message names outside of commands. */
+export const hostsIn = (message: Message): readonly string[] =>
+  partsOf(message).flatMap((part) => (isHost(part) ? part.address : []));
+
+/** Returns the message with `other` in the place of a host, except in commands. */
+export const replaceHost = (message: Message, address: string, other: Message): Message => ({
+  parts: partsOf(message).flatMap((part) =>
+    isHost(part) && part.address === address ? partsOf(other) : part,
+  ),
+});

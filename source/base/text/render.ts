@@ -1,0 +1,56 @@
+import { type Message, type Part, partsOf } from './message.ts';
+
+/** How the parts of a message are written for a reader. What is missing stays as it is in the part. */
+export type Names = {
+  readonly host?: (address: string) => string;
+  /** Returns the word by which a command finds this host and no other. */
+  readonly argument?: (address: string) => string;
+  readonly path?: (on: string, path: string) => string;
+  /** The options that select the cluster, such as `--cluster prod`. */
+  readonly clusterOptions?: string;
+};
+
+/** A line of a rendered message. A command must not be wrapped between words, so that it can be pasted. */
+export type TextLine = { readonly text: string; readonly isCommand?: boolean };
+
+const renderPart = (part: Part, { host, argument, path, clusterOptions }: Names): string => {
+  if (typeof part === 'string') return part;
+  switch (part.kind) {
+    case 'host':
+      return host?.(part.address) ?? part.address;
+    case 'path':
+      return path?.(part.on, part.path) ?? part.path;
+    case 'shell':
+      return part.line;
+    case 'change':
+      return part.text;
+    case 'command': {
+      const words = part.words.map((word) => renderPart(word, { host: argument }));
+      return ['weave-console', ...words, ...(clusterOptions ? [clusterOptions] : [])].join(' ');
+    }
+  }
+};
+
+/** Renders a message as its sentences and the commands that have a line of their own. */
+export const renderLines = (message: Message, names: Names = {}): readonly TextLine[] => {
+  const lines: TextLine[] = [];
+  for (const part of partsOf(message)) {
+    const text = renderPart(part, names);
+    const isCommand = typeof part !== 'string' && (part.kind === 'shell' || 'hasOwnLine' in part);
+    const last = lines.at(-1);
+    if (isCommand || last === undefined || last.isCommand) lines.push({ text, isCommand });
+    else lines[lines.length - 1] = { ...last, text: last.text + text };
+  }
+  return lines;
+};
+
+/** Renders a message as one line. Without `names`, hosts keep their addresses, as in logs. */
+export const render = (message: Message, names: Names = {}): string =>
+  renderLines(message, names)
+    .map(({ text, isCommand }, at, all) =>
+      at === 0 ? text : `${isCommand && all[at - 1]?.isCommand ? ';' : ''} ${text}`,
+    )
+    .join('');
+
+/** Formats a line for plain output, in which a command is indented. */
+export const formatLine = ({ text, isCommand }: TextLine): string => (isCommand ? `  ${text}` : text);

@@ -1,0 +1,62 @@
+import { commandLines, hostRef, joinMessages, type Message } from '../../base/text/message.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { UNDO_PREFIXES, type Undo } from '../steps/undo.ts';
+
+// Logs of all releases store sentences, with hosts as addresses. This is the only place that finds the parts in them again.
+
+/** The names of hosts by address, as a log has them. */
+export type LoggedNames = ReadonlyMap<HostAddress, string>;
+
+/** Matches a word that may be an address, and an address in brackets behind it: `h6 (10.0.0.16)`. */
+const WORD = /([\w.:/@%-]*\w)(?: \(([^ )]+)\))?/g;
+/** Matches the text before an address that is meant as an address. */
+const BEFORE_ADDRESS =
+  /\b(?:(?:old|new) address|ssh-keygen -R|weave-console move(?: \S+)?|weave (?:connect|forget)(?: [\d.:]+)*) '?\[?$/;
+/** Matches the text before an argument of this program. */
+const BEFORE_ARGUMENT = /\bweave-console [a-z-]+ (?:--[a-z]+ |\S*\d )?$/;
+
+/** Whether a name can be pasted into a command, and means only one host. */
+const isPlainName = (names: LoggedNames, name = ''): boolean =>
+  /^\w[\w.-]*$/.test(name) && [...names.values()].filter((one) => one === name).length === 1;
+
+const readSentence = (names: LoggedNames, text: string): Message => {
+  const parts: Message[] = [];
+  let end = 0;
+  for (const { 0: whole, 1: word = '', 2: inBrackets = '', index } of text.matchAll(WORD)) {
+    const isNamed = [word, whole].includes(names.get(inBrackets) ?? '');
+    const [address, before] = [isNamed ? inBrackets : word, text.slice(0, index)];
+    if (!names.has(address) || BEFORE_ADDRESS.test(before)) continue;
+    if (BEFORE_ARGUMENT.test(before) && !isPlainName(names, names.get(address))) continue;
+    parts.push(text.slice(end, index), hostRef(address));
+    end = index + (isNamed ? whole : word).length;
+  }
+  return joinMessages([...parts, text.slice(end)], '');
+};
+
+/** Reads a text of a log as a message. An indented line is a command. */
+export const readLoggedText = (names: LoggedNames, text: string): Message =>
+  joinMessages(
+    text
+      .split('\n')
+      .map((line) => (/^ /.test(line) ? commandLines([line.trim()]) : readSentence(names, line))),
+    '',
+  );
+
+/** Reads the undo text of a log. */
+export const readLoggedUndo = (names: LoggedNames, text: string): Undo => ({
+  kind: (['none', 'impossible'] as const).find((kind) => text.startsWith(UNDO_PREFIXES[kind])) ?? 'manual',
+  text: readLoggedText(names, text),
+});
+
+/** Rewords an accepted warning: `Accept only if it is stopped` becomes `Accepted on the condition that it is stopped`. */
+export const rewordAsAccepted = (warning: string): string =>
+  warning.replace(/\bAccept(?: only)? if /, 'Accepted on the condition that ');
+
+/** Returns the last name and address in the title of a change, such as `Add h6 (10.0.0.16)`. Format 2 first had no other names. */
+export const nameInTitle = (title = ''): readonly (readonly [HostAddress, string])[] => {
+  const [, name, address] = / (\S+) \(([^)]+)\)$/.exec(title) ?? [];
+  return name === undefined || address === undefined ? [] : [[address, name]];
+};
+
+/** Returns the title of a change without the addresses behind the names. */
+export const titleWithoutAddresses = (title: string): string => title.replace(/ \([\w-]*[.:][\w.:-]+\)/g, '');
