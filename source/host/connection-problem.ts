@@ -31,6 +31,8 @@ export type ConnectionProblem = {
   readonly answered?: true;
   /** Set if the host itself was never reached, because something on the way failed, such as a jump host. */
   readonly unasked?: true;
+  /** Set if a login was refused although `kind` isn't `auth`, such as that of a ProxyCommand. */
+  readonly loginRefused?: true;
   /** Set if nothing has failed yet, and the login only waits: for ssh_config to be read, for the host, or for the user. */
   readonly waitsFor?: 'ssh_config' | 'host' | 'person';
   /** Set while the question for sudo's password is open. */
@@ -56,12 +58,9 @@ export const reasonMayBeAlive = ({ kind, answered, unasked }: ConnectionProblem)
 export const textWithCountdown = ({ text, nextTryIn }: ConnectionProblem): string =>
   nextTryIn === undefined ? text : `${text} Next try in ${Math.max(1, Math.ceil(nextTryIn / 1000))} s.`;
 
-/** Matches the messages by which `ssh` reports a refused login. */
-export const loginRefusal = /permission denied \(|too many authentication failures/i;
-
 /** Whether a host, or a jump host on the way to it, has refused a login. fail2ban counts these. */
-export const isRefusedLogin = ({ kind, text, waitsFor }: ConnectionProblem): boolean =>
-  waitsFor === undefined && (kind === 'auth' || loginRefusal.test(text));
+export const isRefusedLogin = ({ kind, loginRefused, waitsFor }: ConnectionProblem): boolean =>
+  waitsFor === undefined && (kind === 'auth' || loginRefused === true);
 
 /** Creates the problem that weave did not answer at `endpoint` on a host that SSH has reached. */
 export const weaveProblem = (

@@ -67,9 +67,10 @@ const reasonFor = (word: string): string => describeReason('lock', word) ?? `it 
 export const whyNoAnswer = (outcome: Outcome): string => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost')
     return clean(outcome.why.sharedText ?? outcome.why.text, 200);
-  const said = redactUnknownWords(clean(outcome.stderr.trim(), 160));
+  const stderr = redactUnknownWords(clean(outcome.stderr.trim(), 160));
   return (
-    explainShellError(outcome.stderr) ?? `no answer from the lock's script${said === '' ? '' : `: ${said}`}`
+    explainShellError(outcome.stderr) ??
+    `no answer from the lock's script${stderr === '' ? '' : `: ${stderr}`}`
   );
 };
 
@@ -138,9 +139,9 @@ export const parseLeaseLine = (line: string): LeaseLine | null => {
 export const parseSwapResult = (outcome: Outcome): SwapResult => {
   if (outcome.kind === 'unsent') return { kind: 'unsent' };
   const lines = [...outcome.stdout.matchAll(new RegExp(`${RECORD_WORD} ([a-z-]+)\\n`, 'g'))];
-  const said = lines.at(-1)?.[1];
-  const kind = SWAP_WORDS.find((word) => word === said);
-  if (said !== undefined) return kind ? { kind } : { kind: 'cannot', why: reasonFor(said) };
+  const answer = lines.at(-1)?.[1];
+  const kind = SWAP_WORDS.find((word) => word === answer);
+  if (answer !== undefined) return kind ? { kind } : { kind: 'cannot', why: reasonFor(answer) };
   // 128 and up: killed by a signal.
   const hasEnded = outcome.kind === 'exited' && outcome.code < 128;
   return hasEnded ? { kind: 'cannot', why: whyNoAnswer(outcome) } : { kind: 'maybe' };

@@ -84,15 +84,15 @@ export const takeoverOffer = (decision: LockDecision, peerLocks: PeerLocks): Tak
  */
 export const validateTakeover = (
   shown: TakeoverConsent,
-  said: Record<'typed' | 'reason' | 'cluster', string>,
+  input: Record<'typed' | 'reason' | 'cluster', string>,
 ) => {
-  const word = shown.locks[0]?.id.slice(0, TYPED_ID_LENGTH) ?? said.cluster;
+  const word = shown.locks[0]?.id.slice(0, TYPED_ID_LENGTH) ?? input.cluster;
   const what =
     shown.locks.length === 0
       ? "the cluster's name"
       : `the first ${TYPED_ID_LENGTH} characters of the lock's id`;
-  if (said.typed.trim() !== word) return `type ${what} (${word}) to take it over`;
-  return said.reason.trim() === '' ? 'give a reason: it is written to every peer' : null;
+  if (input.typed.trim() !== word) return `type ${what} (${word}) to take it over`;
+  return input.reason.trim() === '' ? 'give a reason: it is written to every peer' : null;
 };
 
 /** Returns the reason why a person can't continue without the missing peers, or null if they can. */

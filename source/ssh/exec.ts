@@ -206,18 +206,18 @@ export const createExec = (
         ? send(command, options, false)
         : { kind: 'unsent', why: access };
     await detectCsh();
-    let said = '';
-    const hasStarted = () => said.includes(sudoMarks.started);
+    let stderr = '';
+    const hasStarted = () => stderr.includes(sudoMarks.started);
     const onStart = (channel: ClientChannel) => {
       channel.write(`${access.reveal()}\n`);
       // Until then sudo would take each further line for another password.
       channel.stderr.on('data', (piece: Buffer) => {
         if (hasStarted()) return;
-        said = `${said.slice(-4000)}${piece}`;
+        stderr = `${stderr.slice(-4000)}${piece}`;
         if (hasStarted()) {
           channel.write(`${endOfPassword}\n`);
           options.onStart(channel);
-        } else if (said.split(sudoMarks.asks).length > 2) channel.end();
+        } else if (stderr.split(sudoMarks.asks).length > 2) channel.end();
       });
     };
     const outcome = await send(command, { ...options, onStart }, 'password');

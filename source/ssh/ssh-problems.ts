@@ -1,9 +1,5 @@
 import { clean } from '../base/text/clean.ts';
-import {
-  type ConnectionProblem,
-  type ConnectionProblemKind,
-  loginRefusal,
-} from '../host/connection-problem.ts';
+import type { ConnectionProblem, ConnectionProblemKind } from '../host/connection-problem.ts';
 import { formatHostPort, type HostConfig, type Jump } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
 import { sshCommandLine } from './ssh-command.ts';
@@ -52,6 +48,13 @@ export const jumpProblem = (
 /** Marks a problem of the handshake or login as answered: the host has accepted the connection by then. */
 const markAnsweredIn = (phase: Phase, why: ConnectionProblem): ConnectionProblem =>
   phase === 'handshake' || phase === 'login' ? markAnswered(why) : why;
+
+/** Matches the messages by which `ssh` or sshd reports a refused login. */
+const loginRefusal = /permission denied \(|too many authentication failures/i;
+
+/** Marks a problem of another kind than `auth` if the `output` of `ssh` or sshd tells of a refused login. */
+const markRefusal = (why: ConnectionProblem, output: string): ConnectionProblem =>
+  why.kind !== 'auth' && loginRefusal.test(output) ? { ...why, loginRefused: true } : why;
 
 type ErrorKind = Exclude<ConnectionProblemKind, 'host-key' | 'no-shell'>;
 
@@ -105,7 +108,7 @@ export const problemFromError = (error: SshError, where: string, phase: Phase): 
   const { code, message } = cause;
   const kind = classifyError(cause, phase);
   const detail = typeof code === 'string' ? code : clean(message, 160) || 'no reason given';
-  const why = createProblem(kind, advice[kind](where, detail));
+  const why = markRefusal(createProblem(kind, advice[kind](where, detail)), detail);
   return typeof code === 'string' && kind !== 'closed' ? why : markAnsweredIn(phase, why);
 };
 
@@ -214,16 +217,19 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
   const lines = stderr
     .split(/\r?\n/)
     .filter((line) => !/^(?:@|\*\* |Warning: (?:Identity file|Permanently added)|$)/.test(line));
-  const said = `${clean(lines.slice(-6).join(' ').slice(-600), 600).replace(/[.:]$/, '') || 'it gave no reason'}. To try it: ${sshCommandLine(peer)}`;
+  const output = clean(lines.slice(-6).join(' ').slice(-600), 600);
+  const problem = (kind: ConnectionProblemKind, text: string) =>
+    markRefusal(createProblem(kind, text), output);
+  const detail = `${output.replace(/[.:]$/, '') || 'it gave no reason'}. To try it: ${sshCommandLine(peer)}`;
   // The banner of the host may stand before these.
   const end = lines.slice(-2).join('\n');
   const [, kind = 'closed', isAnswer] = sshMessageKinds.find(([known]) => known.test(end)) ?? [];
   // What the command says may be about another host.
   if (peer.ssh?.hasProxyCommand && (!isAnswer || /closed by UNKNOWN|banner exchange/.test(end)))
     return {
-      ...createProblem(
+      ...problem(
         'unreachable',
-        `${where} was not asked: its ProxyCommand ${bannerTimeoutPattern.test(stderr) ? 'hangs' : 'failed'}: ${said}`,
+        `${where} was not asked: its ProxyCommand ${bannerTimeoutPattern.test(stderr) ? 'hangs' : 'failed'}: ${detail}`,
       ),
       unasked: true,
       help: 'Fix the ProxyCommand of your ssh_config.',
@@ -232,10 +238,7 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
     /^kex_exchange_identification: /m.test(stderr) && !loginRefusal.test(stderr)
       ? ` ${whyTurnedAway} It said`
       : '';
-  const why = createProblem(
-    kind,
-    `The system's ssh did not log in to ${where}${cause && `.${cause}`}: ${said}`,
-  );
+  const why = problem(kind, `The system's ssh did not log in to ${where}${cause && `.${cause}`}: ${detail}`);
   if (isAnswer === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
   return isAnswer ? markAnswered(why) : why;
 };
