@@ -61,8 +61,6 @@ export type DemoCluster = {
   readonly cluster: string;
   readonly peers: readonly DemoHost[];
   readonly spares: readonly DemoHost[];
-  /** Returns the folder that is the root of a host's file system. */
-  readonly rootOf: (address: string) => string;
   readonly faults: Faults;
   /** The simulation itself, for tests. */
   readonly stage: Stage;
@@ -115,12 +113,8 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     const isCopy = typeof scenario !== 'string';
     const copies = addCopies(stage, isCopy ? scenario : [], path);
     // All fresh hosts become peers of the new cluster, so there are no spares.
-    if (!isCopy)
-      stage.populate(
-        options.peers ?? (scenario === 'big' ? 100 : 5),
-        scenario === 'fresh-hosts' ? 0 : 2,
-        release,
-      );
+    const spares = scenario === 'fresh-hosts' ? 0 : 2;
+    if (!isCopy) stage.populate(options.peers ?? (scenario === 'big' ? 100 : 5), spares, release);
     const machines = [...stage.peers, ...stage.spares];
 
     let tick = () => {};
@@ -236,11 +230,6 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       cluster,
       peers: stage.peers.map(login),
       spares: stage.spares.map(login),
-      rootOf: (address) => {
-        const machine = machines.find(({ host }) => host.address === address);
-        if (machine === undefined) throw new Error(`no host ${address}`);
-        return machine.files.root;
-      },
       faults: createFaultMenu(stage, servers, tick),
       stage,
       stop,

@@ -94,10 +94,8 @@ export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<
   for (const [machine, plan] of copies) {
     const { weave, state, unit, cutFrom, isUdpBlocked } = plan;
     const { host } = machine;
-    world.cut(
-      [host.id],
-      cutFrom.flatMap((address) => ids.get(address) ?? []),
-    );
+    const cutIds = cutFrom.flatMap((address) => ids.get(address) ?? []);
+    world.cut([host.id], cutIds);
     host.udpBlocked = isUdpBlocked;
     if (weave !== null) {
       host.volume = { name: weave.name ?? derivePeerName(host), ring: buildRing(weave) };
@@ -107,11 +105,8 @@ export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<
       const options = parseArguments((typed ?? []).map((text) => ({ text }))).flatMap(({ option, words }) =>
         option === null ? [] : words.map(({ text }) => text),
       );
-      world.launch(
-        host.id,
-        { ...weave, variables, typed: [...options, ...weave.peers] },
-        nearestRelease(weave.version),
-      );
+      const launch = { ...weave, variables, typed: [...options, ...weave.peers] };
+      world.launch(host.id, launch, nearestRelease(weave.version));
       restorePath(host, plan);
       restoreContainers(machine, plan);
       if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);

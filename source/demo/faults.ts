@@ -186,8 +186,8 @@ export const createFaultMenu = (
         (peers.includes(machine) || machine.host.weaver !== null || forSpares.includes(verb)) &&
         fault.possible(machine, server),
       run: async () => {
-        const said = await fault.run(machine, server);
-        return text(typeof said === 'string' ? said : (fault.done ?? 'Done.'));
+        const result = await fault.run(machine, server);
+        return text(typeof result === 'string' ? result : (fault.done ?? 'Done.'));
       },
     }));
   });

@@ -33,11 +33,7 @@ const listAllocations = ({ containers }: Host): string => {
  * Returns a simulated weave's answer to an HTTP GET. It knows `/ip`, and `/report` with the console's templates; the rest is 404.
  * Tests compare it with recorded answers of real peers.
  */
-export const reportAnswer = (
-  world: World,
-  weaver: Weaver,
-  path: string,
-): { readonly status: number; readonly body: string } => {
+export const reportAnswer = (world: World, weaver: Weaver, path: string) => {
   const { pathname, searchParams } = new URL(path, 'http://weave');
   const format = searchParams.get('format') ?? '';
   if (pathname === '/ip') return { status: 200, body: listAllocations(weaver.host) };
@@ -51,25 +47,12 @@ export const reportAnswer = (
 
 /** Adds to an SSH channel the methods of a socket that http.Server calls. They do nothing. */
 const asSocket = (channel: Duplex): Duplex => {
-  const nothing = () => channel;
-  return Object.assign(channel, {
-    setTimeout: nothing,
-    setNoDelay: nothing,
-    setKeepAlive: nothing,
-    ref: nothing,
-    unref: nothing,
-  });
+  const methods = ['setTimeout', 'setNoDelay', 'setKeepAlive', 'ref', 'unref'];
+  return Object.assign(channel, Object.fromEntries(methods.map((name) => [name, () => channel])));
 };
 
-/** Weave's status port, served on channels instead of a real port. */
-type StatusPort = {
-  /** Serves HTTP on the channel that `open` returns. False, and nothing is opened, if weave doesn't run. */
-  accept(open: () => Duplex): boolean;
-  close(): void;
-};
-
-/** Creates the status port of a simulated host. `tick` brings simulated time up to date before each answer. */
-export const createStatusPort = (world: World, host: Host, tick: () => void): StatusPort => {
+/** Creates the status port of a simulated host, served on channels. `tick` brings simulated time up to date before each answer. */
+export const createStatusPort = (world: World, host: Host, tick: () => void) => {
   const channels = new Set<Duplex>();
   const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0 }, (request, response) => {
     tick();
@@ -87,7 +70,8 @@ export const createStatusPort = (world: World, host: Host, tick: () => void): St
     if (changed === host && runningWeaver(host) === null) close();
   });
   return {
-    accept: (open) => {
+    /** Serves HTTP on the channel that `open` returns. False, and nothing is opened, if weave doesn't run. */
+    accept: (open: () => Duplex): boolean => {
       tick();
       if (runningWeaver(host) === null) return false;
       const channel = open();

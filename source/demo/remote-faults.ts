@@ -4,7 +4,7 @@ import type { Faults } from '../ports.ts';
 type Items = ReturnType<Faults['items']>;
 /** A message to the demo's process: run the fault `run`, as call number `call`. Without `run` it only asks for the menu's items. */
 type Request = { readonly run?: string; readonly call?: number };
-type Reply = Request & { readonly items: Items; readonly said?: string; readonly failed?: string };
+type Reply = Request & { readonly items: Items; readonly result?: string; readonly failed?: string };
 
 /** The IPC channel to the console: `process`, or a fake in tests. `send` is missing if the process has no channel. */
 type FaultsChannel = {
@@ -15,9 +15,9 @@ type FaultsChannel = {
 /** Answers the requests of `remoteFaults` over IPC. Runs in the demo's process. */
 export const serveFaults = (channel: FaultsChannel, faults: Faults): void => {
   if (channel.send === undefined) return;
-  const reply = (result: Omit<Reply, 'items'>) => {
+  const reply = (answer: Omit<Reply, 'items'>) => {
     try {
-      channel.send?.({ ...result, items: faults.items() });
+      channel.send?.({ ...answer, items: faults.items() });
     } catch {
       // The console is gone.
     }
@@ -25,7 +25,7 @@ export const serveFaults = (channel: FaultsChannel, faults: Faults): void => {
   channel.on('message', ({ run, call }) => {
     if (run === undefined) return reply({});
     faults.run(run).then(
-      (said) => reply({ call, said }),
+      (result) => reply({ call, result }),
       (problem: unknown) => reply({ call, failed: String(problem) }),
     );
   });
@@ -35,14 +35,14 @@ export const serveFaults = (channel: FaultsChannel, faults: Faults): void => {
 /** Returns the menu of faults of a demo that runs in a child process. `items` returns the last reply, so it may lag a little. */
 export const remoteFaults = (child: Pick<ChildProcess, 'send' | 'on' | 'connected'>): Faults => {
   let items: Items = [];
-  const calls: { resolve: (said: string) => void; reject: (why: Error) => void }[] = [];
+  const calls: { resolve: (result: string) => void; reject: (why: Error) => void }[] = [];
   const send = (request: Request) => {
     if (child.connected) child.send(request);
   };
-  child.on('message', ({ items: now, call = -1, said, failed }: Reply) => {
+  child.on('message', ({ items: now, call = -1, result, failed }: Reply) => {
     items = now ?? items;
-    if (said === undefined) calls[call]?.reject(new Error(failed));
-    else calls[call]?.resolve(said);
+    if (result === undefined) calls[call]?.reject(new Error(failed));
+    else calls[call]?.resolve(result);
   });
   child.on('exit', () => {
     for (const { reject } of calls) reject(new Error('The demo cluster ended.'));

@@ -2,26 +2,21 @@ import { spawn } from 'node:child_process';
 import type { ServerChannel } from 'ssh2';
 import type { RunningCommand } from './ssh-server.ts';
 
-type Shell = {
-  exec(command: string, channel: ServerChannel): RunningCommand;
-  killAll(): void;
-};
-
-/** Sends a signal to a process group. Returns false if no process of the group is left. */
-const signalGroup = (group: number, signal: NodeJS.Signals | 0): boolean => {
+/** Sends a signal to a process, or to a process group if `pid` is negative. Returns false if no such process is left. */
+export const sendSignal = (pid: number, signal: NodeJS.Signals | 0): boolean => {
   try {
-    return process.kill(-group, signal);
+    return process.kill(pid, signal);
   } catch {
     return false;
   }
 };
 
 /** Creates the shell of one simulated host, which runs command lines as sshd does: by `/bin/sh -c`, without a pty. */
-export const createHostShell = (folder: string, environment: Readonly<Record<string, string>>): Shell => {
+export const createHostShell = (folder: string, environment: Readonly<Record<string, string>>) => {
   /** Process groups, including background processes of commands that have ended. */
   const groups = new Set<number>();
   return {
-    exec: (command, channel) => {
+    exec: (command: string, channel: ServerChannel): RunningCommand => {
       const child = spawn('/bin/sh', ['-c', command], {
         cwd: folder,
         env: { ...environment },
@@ -43,11 +38,11 @@ export const createHostShell = (folder: string, environment: Readonly<Record<str
         else channel.exit(code ?? 255);
       });
       child.once('close', () => {
-        for (const one of groups) if (!signalGroup(one, 0)) groups.delete(one);
+        for (const one of groups) if (!sendSignal(-one, 0)) groups.delete(one);
         channel.end();
       });
       return {
-        signal: (name) => signalGroup(group, `SIG${name}` as NodeJS.Signals),
+        signal: (name) => sendSignal(-group, `SIG${name}` as NodeJS.Signals),
         // Without a pty sshd doesn't kill the command. Its input ends, and its next output fails.
         abandon: () => {
           child.stdin.end();
@@ -57,7 +52,7 @@ export const createHostShell = (folder: string, environment: Readonly<Record<str
       };
     },
     killAll: () => {
-      for (const group of groups) signalGroup(group, 'SIGKILL');
+      for (const group of groups) sendSignal(-group, 'SIGKILL');
       groups.clear();
     },
   };

@@ -34,17 +34,7 @@ type SshServerOptions = {
 export type RunningCommand = { readonly signal: (name: string) => void; readonly abandon: () => void };
 
 /** The sshd of one host. */
-export type SshServer = {
-  /** Starts to listen, and returns the port. It is the same each time. */
-  listen(): Promise<number>;
-  /** Closes all connections and the port, like a power failure. */
-  down(): Promise<void>;
-  /** Closes all connections; new ones work. */
-  dropConnections(): void;
-  /** Silently holds back all traffic until called with false. */
-  freeze(frozen: boolean): void;
-  readonly frozen: () => boolean;
-};
+export type SshServer = ReturnType<typeof createSshServer>;
 
 const mayLogIn = (context: AuthContext, { user, clientKey }: SshServerOptions): boolean => {
   if (context.method !== 'publickey' || context.username !== user) return false;
@@ -85,7 +75,7 @@ const serve = (client: Connection, options: SshServerOptions): void => {
 };
 
 /** Creates the SSH server of one simulated host. It takes one user with one key, and doesn't listen yet. */
-export const createSshServer = (options: SshServerOptions): SshServer => {
+export const createSshServer = (options: SshServerOptions) => {
   const server = new ssh2.Server({ hostKeys: [options.hostKey.private], ident: 'demo' }, (client) =>
     serve(client, options),
   );
@@ -99,8 +89,9 @@ export const createSshServer = (options: SshServerOptions): SshServer => {
     wires.clear();
   };
   return {
+    /** Starts to listen, and returns the port. It is the same each time. */
     listen: () =>
-      new Promise((resolve, reject) => {
+      new Promise<number>((resolve, reject) => {
         const listener = createServer((socket) => {
           const wire = new DelayedSocket(socket, options.delay);
           wires.add(wire);
@@ -116,15 +107,18 @@ export const createSshServer = (options: SshServerOptions): SshServer => {
           resolve(port);
         });
       }),
+    /** Closes all connections and the port, like a power failure. */
     down: () =>
-      new Promise((resolve) => {
+      new Promise<void>((resolve) => {
         dropConnections();
         if (tcp === null) return resolve();
         tcp.close(() => resolve());
         tcp = null;
       }),
+    /** Closes all connections; new ones work. */
     dropConnections,
-    freeze: (silent) => {
+    /** Silently holds back all traffic until called with false. */
+    freeze: (silent: boolean) => {
       frozen = silent;
       for (const wire of wires) wire.freeze(silent);
     },

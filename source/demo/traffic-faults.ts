@@ -32,32 +32,30 @@ const rebootWithSettings = (machine: Machine, text: string): void => {
   machine.reboot();
 };
 
+/** Returns the action that changes the path of traffic on a host. */
+const changePath = (change: Partial<Host['path']>) => (machine: Machine) =>
+  void Object.assign(machine.host.path, change);
+
 /** The faults that cut containers off while the routers stay linked. */
 export const trafficFaults = {
   flush: {
     label: 'Flush iptables on *',
     done: "The firewall of * has lost weave's rules. A restart of weave adds them again.",
     possible: (machine) => hasBridge(machine) && machine.host.path.hasWeaveRules,
-    run: ({ host }) => {
-      Object.assign(host.path, { hasWeaveRules: false, blockingRule: null, dropsTest: false });
-    },
+    run: changePath({ hasWeaveRules: false, blockingRule: null, dropsTest: false }),
   },
   'drop-rule': {
     label: 'Add a DROP rule to DOCKER-USER on *',
     done: 'The firewall of * drops the packets of containers. A restart of weave does not change that.',
     possible: (machine) =>
       hasBridge(machine) && machine.system.isUserChainFirst && machine.host.path.blockingRule === null,
-    run: ({ host }) => {
-      host.path.blockingRule = { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' };
-    },
+    run: changePath({ blockingRule: { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' } }),
   },
   'bridge-down': {
     label: 'Take the bridge down on *',
     done: 'The bridge "weave" on * is down.',
     possible: (machine) => hasBridge(machine) && machine.host.path.isBridgeUp,
-    run: ({ host }) => {
-      host.path.isBridgeUp = false;
-    },
+    run: changePath({ isBridgeUp: false }),
   },
   'delete-bridge': {
     label: 'Delete the bridge on *',
@@ -117,17 +115,13 @@ export const trafficCures = {
     label: 'Delete the blocking rule on *',
     done: 'The rule that stopped the packets of containers on * is gone.',
     possible: ({ host }) => host.up && host.path.blockingRule !== null,
-    run: ({ host }) => {
-      host.path.blockingRule = null;
-    },
+    run: changePath({ blockingRule: null }),
   },
   'bridge-up': {
     label: 'Bring the bridge up on *',
     done: 'The bridge "weave" on * is up.',
     possible: ({ host }) => host.up && host.bridge !== null && !host.path.isBridgeUp,
-    run: ({ host }) => {
-      host.path.isBridgeUp = true;
-    },
+    run: changePath({ isBridgeUp: true }),
   },
   'pass-large': {
     label: 'Let large packets through to *',
@@ -147,9 +141,7 @@ export const trafficCures = {
     label: 'Empty the conntrack table on *',
     done: 'The conntrack table on * has room again.',
     possible: ({ host }) => host.up && isConntrackFull(host),
-    run: ({ host }) => {
-      host.path.conntrack = newPath().conntrack;
-    },
+    run: changePath({ conntrack: newPath().conntrack }),
   },
   'bring-back': {
     label: 'Bring the containers on * back',

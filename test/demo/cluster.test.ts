@@ -3,6 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
+import { rootOf } from '../support/demo-root.ts';
 import { needs } from '../support/requirements.ts';
 
 let demo: DemoCluster;
@@ -66,14 +67,14 @@ describe('the demo cluster, with a real ssh client', needs('ssh'), () => {
   });
 
   it('runs the programs of the host, also with sudo, and keeps every byte of an argument', async () => {
-    expect((await run(2, 'hostname; pwd')).stdout).toBe(`h2\n${demo.rootOf('127.77.0.12')}\n`);
+    expect((await run(2, 'hostname; pwd')).stdout).toBe(`h2\n${rootOf(demo, '127.77.0.12')}\n`);
     const odd = 'a b\n\'"$(id)`*\\ü';
     const { stdout } = await run(1, `sudo -n weave rmpeer '${odd.replaceAll("'", "'\\''")}'`);
     expect(stdout).toBe(`0 IPs taken over from ${odd}\n`);
   });
 
   it('continues a command after its client was killed, and ends its input', async () => {
-    const file = join(demo.rootOf('127.77.0.11'), 'survived');
+    const file = join(rootOf(demo, '127.77.0.11'), 'survived');
     const child = ssh(demo.peers[0], 'echo ready; cat >/dev/null; echo yes >survived');
     await new Promise((resolve) => child.stdout.once('data', resolve));
     expect(existsSync(file)).toBe(false);
@@ -112,7 +113,7 @@ describe('the demo cluster, with a real ssh client', needs('ssh'), () => {
 
   it('leaves no process and no file when it stops', async () => {
     const other = await startDemo({ scenario: 'idle', peers: 1 });
-    const pidFile = join(other.rootOf('127.77.0.11'), 'pid');
+    const pidFile = join(rootOf(other, '127.77.0.11'), 'pid');
     const sleeper = ssh(other.peers[0], 'echo $$ >pid; exec sleep 1000');
     const closed = new Promise((resolve) => sleeper.once('close', resolve));
     const readPid = () => (existsSync(pidFile) ? Number(readFileSync(pidFile, 'utf8')) : 0);

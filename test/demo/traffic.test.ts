@@ -11,6 +11,7 @@ import { sendPackets } from '../../source/demo/world/traffic.ts';
 import { commandLine } from '../../source/remote/command.ts';
 import { trafficEndpointCommand } from '../../source/remote/traffic.ts';
 import { inventoryAt } from '../support/change-console.ts';
+import { rootOf } from '../support/demo-root.ts';
 import { openHosts } from './support.ts';
 
 const openCluster = async (scenario: ScenarioName = 'containers') => {
@@ -114,7 +115,7 @@ it("frees the link of a test's end when its input ends", async () => {
     const [peer] = inventoryAt(demo.configFile).hosts;
     if (peer === undefined) throw new Error('The demo has no host.');
     const line = commandLine(trafficEndpointCommand(peer, 0, 0), { sudo: false });
-    const env = loginEnvironment(demo.rootOf(peer.address), 'root', process.env.PATH ?? '');
+    const env = loginEnvironment(rootOf(demo, peer.address), 'root', process.env.PATH ?? '');
     const child = spawn('/bin/sh', ['-c', line], { env });
     const closed = once(child, 'close');
     return { child, closed, said: `${await once(child.stdout, 'data')}` };

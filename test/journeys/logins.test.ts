@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
+import { rootOf } from '../support/demo-root.ts';
 import { keys } from '../support/journey.ts';
 import { openScreen, type Screen } from '../support/pty.ts';
 import { startSsh2Server } from '../support/ssh2-server.ts';
@@ -20,8 +21,8 @@ const passwordForLogin = async ({ configFile, cluster }: DemoCluster): Promise<v
 };
 
 /** sudo wants a password on all hosts, and the config doesn't say so. */
-const passwordForSudo = async ({ rootOf, peers }: DemoCluster): Promise<void> => {
-  const programs = join(rootOf(peers[0]?.address ?? ''), '../../bin');
+const passwordForSudo = async (demo: DemoCluster): Promise<void> => {
+  const programs = join(rootOf(demo, demo.peers[0]?.address ?? ''), '../../bin');
   writeFileSync(join(programs, 'password'), password);
   sudoWithPassword(programs);
 };

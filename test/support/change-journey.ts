@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DemoCluster, type DemoOptions, startDemo } from '../../source/demo/cluster.ts';
 import { startCli } from './cli.ts';
+import { rootOf } from './demo-root.ts';
 import { openScreen, type Screen } from './pty.ts';
 
 const size = { columns: 140, rows: 44 };
@@ -116,7 +117,7 @@ export const walk = async (
 
 /** The environment file of a host; null without one. */
 export const environmentFile = (demo: DemoCluster, address: string): string | null => {
-  const path = join(demo.rootOf(address), 'etc/sysconfig/weave');
+  const path = join(rootOf(demo, address), 'etc/sysconfig/weave');
   return existsSync(path) ? readFileSync(path, 'utf8') : null;
 };
 

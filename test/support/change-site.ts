@@ -16,6 +16,7 @@ import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import type { ChildNews, ChildTask } from './change-child.ts';
+import { rootOf } from './demo-root.ts';
 import { built } from './programs.ts';
 
 /** A lease that ends soon, so that many consoles can die in a minute. It outlasts a stall of 3 s on a busy machine. */
@@ -100,7 +101,7 @@ export const runConsole = (
       };
       if (task.die?.when === 'sent') return kill();
       // The fence writes the command's name there when it has let it go.
-      const running = join(site.demo.rootOf(on), 'var/lib/weave-console/lock.running');
+      const running = join(rootOf(site.demo, on), 'var/lib/weave-console/lock.running');
       watchers.push(
         watch(running, () => {
           if (readFileSync(running, 'utf8') !== '') kill();
@@ -132,7 +133,7 @@ export const dropWhileRunning = ({ demo, onCommand }: Site): readonly string[] =
   onCommand.add((on, line) => {
     const command = /fenced-([a-z-]+)/.exec(line)?.[1];
     if (command === undefined) return;
-    const running = join(demo.rootOf(on), 'var/lib/weave-console/lock.running');
+    const running = join(rootOf(demo, on), 'var/lib/weave-console/lock.running');
     const watcher = watch(running, () => {
       if (readFileSync(running, 'utf8') === '') return;
       watcher.close();
@@ -147,7 +148,7 @@ export const dropWhileRunning = ({ demo, onCommand }: Site): readonly string[] =
 
 /** A file on a host, by its place below the sandbox; null when it isn't there. */
 export const fileOn = (site: Site, address: string, place: string): string | null => {
-  const path = join(site.demo.rootOf(address), place);
+  const path = join(rootOf(site.demo, address), place);
   return existsSync(path) ? readFileSync(path, 'utf8') : null;
 };
 
@@ -171,6 +172,6 @@ export const reinstall = ({ demo: { stage } }: Site, id: string, machineId?: str
 
 /** What lies in a folder of a host. */
 export const folderOn = (site: Site, address: string, place: string): readonly string[] => {
-  const path = join(site.demo.rootOf(address), place);
+  const path = join(rootOf(site.demo, address), place);
   return existsSync(path) ? readdirSync(path).sort() : [];
 };

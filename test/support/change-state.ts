@@ -4,6 +4,7 @@ import { expect } from 'vitest';
 import { documentedUnit } from '../../source/demo/machine/files.ts';
 import { fileOn, folderOn, type Site } from './change-site.ts';
 import { runCli } from './cli.ts';
+import { rootOf } from './demo-root.ts';
 import { readStatus } from './status.ts';
 
 /** The environment file of the demo with this list in it, byte for byte. */
@@ -70,7 +71,7 @@ export const expectAdded = async (site: Site, before: readonly string[], target:
   for (const host of before) expect(folderOn(site, host, 'etc/sysconfig')).toHaveLength(2);
   expect(folderOn(site, target, 'etc/sysconfig')).toEqual(['weave']);
   expect(
-    existsSync(join(site.demo.rootOf(target), 'etc/systemd/system/multi-user.target.wants/weave.service')),
+    existsSync(join(rootOf(site.demo, target), 'etc/systemd/system/multi-user.target.wants/weave.service')),
   ).toBe(true);
   const { world } = site.demo.stage;
   for (const weaver of world.weavers().filter(({ host }) => before.includes(host.address)))
@@ -152,7 +153,7 @@ export const expectRemoved = async (site: Site, before: readonly string[], targe
   expect(fileOn(site, target, 'etc/sysconfig/weave')).toBe(null);
   const [kept, ...more] = folderOn(site, target, 'etc/sysconfig');
   expect(more).toEqual([]);
-  expect(readFileSync(join(site.demo.rootOf(target), 'etc/sysconfig', kept ?? ''), 'utf8')).toBe(
+  expect(readFileSync(join(rootOf(site.demo, target), 'etc/sysconfig', kept ?? ''), 'utf8')).toBe(
     environmentOf(before),
   );
   expect(folderOn(site, target, 'etc/systemd/system/multi-user.target.wants')).toEqual([]);

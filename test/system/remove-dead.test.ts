@@ -7,6 +7,7 @@ import { drive, type Human } from '../support/change-driver.ts';
 import { fileOn, quickPace, type Site } from '../support/change-site.ts';
 import { expectDeadRemoved } from '../support/change-state.ts';
 import { addresses, begin, changeTest, run, unfinished } from '../support/change-test.ts';
+import { rootOf } from '../support/demo-root.ts';
 
 const { openSite, openConsole } = changeTest();
 const three = addresses(3);
@@ -63,7 +64,7 @@ describe('removing a dead peer', () => {
   it('never sends rmpeer twice, also when the SSH connection breaks while it runs', async () => {
     site.onCommand.add((on, line) => {
       if (!line.includes('fenced-weave-rmpeer')) return;
-      const running = join(site.demo.rootOf(on), 'var/lib/weave-console/lock.running');
+      const running = join(rootOf(site.demo, on), 'var/lib/weave-console/lock.running');
       const watcher = watch(running, () => {
         if (readFileSync(running, 'utf8') === '') return;
         watcher.close();

@@ -14,6 +14,7 @@ import { fileOn, folderOn, type Site } from '../support/change-site.ts';
 import { unitPlace } from '../support/change-state.ts';
 import { begin, changeTest } from '../support/change-test.ts';
 import { runCli } from '../support/cli.ts';
+import { rootOf } from '../support/demo-root.ts';
 import { fullOnly } from '../support/depth.ts';
 import { LINES, leaksIn, plantIn, SECRET_SEED } from '../support/planted-secrets.ts';
 import { openScreen } from '../support/screen.ts';
@@ -58,7 +59,7 @@ const { openSite, openConsole } = changeTest();
 const filePlaces = ['etc/sysconfig', 'etc/systemd/system'] as const;
 
 /** Where the programs of all hosts lie. */
-const programsOf = ({ demo }: Site): string => join(demo.rootOf(demo.peers[0]?.address ?? ''), '../../bin');
+const programsOf = ({ demo }: Site): string => join(rootOf(demo, demo.peers[0]?.address ?? ''), '../../bin');
 
 /** From now on sudo wants a password on all hosts, and the config says so. */
 const wantPassword = (at: Site): void => {
@@ -96,7 +97,7 @@ const opened = async (
       filePlaces.flatMap((place) =>
         folderOn(at, host, place)
           .filter((name) => name.includes('weave'))
-          .map((name) => ({ host, path: join(at.demo.rootOf(host), place, name) })),
+          .map((name) => ({ host, path: join(rootOf(at.demo, host), place, name) })),
       ),
     );
   const sum = () => {

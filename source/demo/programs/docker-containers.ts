@@ -1,6 +1,7 @@
 import { CONTAINER_QUERIES } from '../../remote/containers.ts';
 import type { Machine } from '../machine/machine.ts';
 import { openTestEndpoint, type TestEndpoint } from '../machine/test-endpoint.ts';
+import { sendSignal } from '../shell.ts';
 import type { Container } from '../world/host.ts';
 import { runningWeaver } from '../world/host.ts';
 import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
@@ -79,14 +80,6 @@ export const weaveIsNotRunning = (machine: Machine): Result => {
   );
 };
 
-const isAlive = (pid: number): boolean => {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-};
-
 const endpointsByPid = new WeakMap<Machine, Map<string, TestEndpoint>>();
 
 /**
@@ -99,7 +92,7 @@ export const trafficEndpoint: StandIn = async (machine, [pid = '', line = '', li
   endpointsByPid.set(machine, endpoints);
   if (line === 'start') {
     if (runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
-    const opened = openTestEndpoint(machine, link, address, () => isAlive(Number(pid)));
+    const opened = openTestEndpoint(machine, link, address, () => sendSignal(Number(pid), 0));
     if (typeof opened === 'string') return result(0, `${opened}\n`);
     endpoints.set(pid, opened);
     return result(0, 'up tcp\n');

@@ -4,17 +4,14 @@ import { lines, optionValue, result, type StandIn } from './command.ts';
 export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
 
 /** Lists the boots as `journalctl --list-boots --utc` does, without their ids and ends. */
-const listBoots: StandIn = ({ host: { boots }, world }) =>
-  result(
-    0,
-    lines(
-      boots.map((at, index) => {
-        const date = new Date(world.wallAt(at));
-        const time = date.toISOString().slice(0, 19).replace('T', ' ');
-        return `${index + 1 - boots.length} ID ${date.toUTCString().slice(0, 3)} ${time} UTC`;
-      }),
-    ),
-  );
+const listBoots: StandIn = ({ host: { boots }, world }) => {
+  const rows = boots.map((at, index) => {
+    const date = new Date(world.wallAt(at));
+    const time = date.toISOString().slice(0, 19).replace('T', ' ');
+    return `${index + 1 - boots.length} ID ${date.toUTCString().slice(0, 3)} ${time} UTC`;
+  });
+  return result(0, lines(rows));
+};
 
 /** The simulated journalctl, which prints the last lines of weave's unit. With `_PID=1` these are only systemd's. */
 export const journalctl: StandIn = (machine, args) => {

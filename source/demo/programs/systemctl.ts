@@ -58,10 +58,10 @@ const show = (machine: Machine, args: readonly string[]): Result => {
   if (wanted.endsWith('TimestampMonotonic')) return showTimes(machine, wanted.split(','));
   const name = args.slice(1).find((word) => !word.startsWith('-') && word !== wanted) ?? '';
   const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
-  const lines = all.filter(([key]) => wanted.split(',').includes(key));
+  const shown = all.filter(([key]) => wanted.split(',').includes(key));
   return result(
     0,
-    lines.flatMap(([key, values]) => [values].flat().map((value) => `${key}=${value}\n`)).join(''),
+    lines(shown.flatMap(([key, values]) => [values].flat().map((value) => `${key}=${value}`))),
   );
 };
 

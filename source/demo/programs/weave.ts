@@ -105,13 +105,9 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
         (await new Promise<boolean>((resolve) => prime(world, weaver, resolve))) ? result(0) : emptyReply,
       );
     case 'connect':
-      return withWeaver(machine, 7, (weaver) => {
-        for (const target of args) addTarget(world, weaver, target);
-        return result(0);
-      });
     case 'forget':
       return withWeaver(machine, 7, (weaver) => {
-        for (const target of args) removeTarget(world, weaver, target);
+        for (const target of args) (name === 'connect' ? addTarget : removeTarget)(world, weaver, target);
         return result(0);
       });
     case 'rmpeer':

@@ -35,19 +35,12 @@ export const writePrograms = (folder: string, path: string, release: Release): v
     writeFileSync(join(folder, name), script, { mode: 0o755 });
 };
 
+const FOLDERS = ['.world', 'bin', 'home', 'var/lib/docker', 'run', 'etc/systemd/system', 'etc/sysconfig'];
+
 /** Creates the root folder of one host, with links to the scripts in `programs`. `requests` is the named pipe to the demo. */
 export const makeHost = (root: string, programs: string, requests: string): HostFiles => {
   const files = new HostFiles(root);
-  for (const folder of [
-    '.world',
-    'bin',
-    'home',
-    'var/lib/docker',
-    'run',
-    'etc/systemd/system',
-    'etc/sysconfig',
-  ])
-    files.folder(folder);
+  for (const folder of FOLDERS) files.folder(folder);
   // A link for each, so that an upgrade replaces the script of one host.
   for (const name of readdirSync(programs)) symlinkSync(join(programs, name), join(root, 'bin', name));
   files.link('usr/local/bin', join(root, 'bin'));

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import type { Millis } from '../../base/time.ts';
 import type { FirewallVerdict, RouterLinkFault } from '../../host/bridge-facts.ts';
 import type { AttachMethod } from '../../host/containers.ts';
-import type { PeerName } from '../../weave/peer-report.ts';
+import type { PeerName, PeerRef } from '../../weave/peer-report.ts';
 import type { Random } from './random.ts';
-import type { Ring, Seed } from './ring.ts';
+import type { Ring } from './ring.ts';
 
 /** The id of a simulated host, such as `h1`. It names the host's folder, and is usually its host name. */
 export type HostId = string;
@@ -228,7 +228,7 @@ export type Weaver = {
 };
 
 /** Returns the name and nickname of a weaver, as a ring records them. */
-export const seedOf = (weaver: Weaver): Seed => ({ name: weaver.name, nickname: weaver.nickname });
+export const seedOf = (weaver: Weaver): PeerRef => ({ name: weaver.name, nickname: weaver.nickname });
 
 /** Formats a peer as weave does: `12:e0:96:5c:ff:26(h1)`. */
 export const formatPeer = (weaver: Weaver): string => `${weaver.name}(${weaver.nickname})`;

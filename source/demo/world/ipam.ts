@@ -43,8 +43,8 @@ const receiveRing = (world: Network, end: LinkEnd, fresh: boolean): boolean => {
   }
   const times = refusals.get(end.owner) ?? new Map<Weaver, Millis>();
   const last = times.get(end.peer) ?? Number.NEGATIVE_INFINITY;
-  const own = /^(?:Received update|Inconsistent)/.test(result.conflict);
-  if (own && world.now - last < (fresh ? 25_000 : 2000)) return false;
+  const isAboutOwner = /^(?:Received update|Inconsistent)/.test(result.conflict);
+  if (isAboutOwner && world.now - last < (fresh ? 25_000 : 2000)) return false;
   refusals.set(end.owner, times.set(end.peer, world.now));
   refuseLink(world, end, result.conflict);
   return false;
@@ -92,15 +92,15 @@ export const exchangeRings = (world: Network, { dialer, acceptor }: Link): void 
 const broadcast = (world: Network, from: Weaver, delay = world.random.between(50, 250)): void => {
   world.after(delay, () => {
     if (!from.running || from.hung) return;
-    const told = new Set([from]);
+    const reached = new Set([from]);
     const all = world.weavers().length;
-    for (const one of told) {
-      if (told.size === all) return;
+    for (const one of reached) {
+      if (reached.size === all) return;
       for (const end of [...one.ends]) {
-        if (told.has(end.peer)) continue;
+        if (reached.has(end.peer)) continue;
         const there = otherEnd(end);
         const open = there.up && !there.owner.hung && world.reaches(one.host.id, there.owner.host.id);
-        if (open && receiveRing(world, there, false)) told.add(there.owner);
+        if (open && receiveRing(world, there, false)) reached.add(there.owner);
       }
     }
   });

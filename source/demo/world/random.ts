@@ -1,19 +1,8 @@
 /** Seeded random numbers: the same seed gives the same cluster. */
-export type Random = {
-  /** 0 <= x < 1. */
-  next(): number;
-  /** low <= x < high. */
-  between(low: number, high: number): number;
-  /** A whole number, 0 <= x < count. */
-  below(count: number): number;
-  /** A shuffled copy. */
-  shuffle<T>(items: Iterable<T>): T[];
-  /** Hexadecimal digits. */
-  hex(length: number): string;
-};
+export type Random = ReturnType<typeof seededRandom>;
 
 /** Creates a generator of random numbers that depend only on the seed. The algorithm is mulberry32. */
-export const seededRandom = (seed: number): Random => {
+export const seededRandom = (seed: number) => {
   let state = seed >>> 0;
   const next = () => {
     state = (state + 0x6d2b79f5) >>> 0;
@@ -23,11 +12,16 @@ export const seededRandom = (seed: number): Random => {
   };
   const below = (count: number) => Math.floor(next() * count);
   return {
+    /** 0 <= x < 1. */
     next,
+    /** A whole number, 0 <= x < count. */
     below,
-    hex: (length) => Array.from({ length }, () => below(16).toString(16)).join(''),
-    between: (low, high) => low + next() * (high - low),
-    shuffle: (items) =>
+    /** Hexadecimal digits. */
+    hex: (length: number) => Array.from({ length }, () => below(16).toString(16)).join(''),
+    /** low <= x < high. */
+    between: (low: number, high: number) => low + next() * (high - low),
+    /** A shuffled copy. */
+    shuffle: <T>(items: Iterable<T>): T[] =>
       [...items]
         .map((item) => ({ item, order: next() }))
         .sort((a, b) => a.order - b.order)

@@ -3,18 +3,10 @@ import { formatIpv4, tokensWithSize } from './ring.ts';
 import { formatGoTime } from './timeline.ts';
 import type { World } from './world.ts';
 
-type Connection = {
-  readonly Address: string;
-  readonly Outbound: boolean;
-  readonly State: string;
-  readonly Info: string;
-  readonly Attrs: { readonly encrypted?: boolean; readonly mtu: number; readonly name: string } | null;
-};
-
 /** Returns `Router.Connections` of the report (weave's `status.go`): open connections, then failed and waiting ones. */
-const connections = (world: World, weaver: Weaver): Connection[] => {
+const connections = (world: World, weaver: Weaver) => {
   const encrypted = weaver.options.password !== null;
-  const open = [...weaver.ends].map(({ address, outbound, link, peer }): Connection => {
+  const open = [...weaver.ends].map(({ address, outbound, link, peer }) => {
     const info = `sleeve ${formatPeer(peer)}`;
     return {
       Address: address,
@@ -28,7 +20,7 @@ const connections = (world: World, weaver: Weaver): Connection[] => {
       },
     };
   });
-  const closed = [...weaver.targets].flatMap(([Address, { state, lastError, tryAfter }]): Connection[] => {
+  const closed = [...weaver.targets].flatMap(([Address, { state, lastError, tryAfter }]) => {
     const row = (State: string, Info: string) => [{ Address, Outbound: true, State, Info, Attrs: null }];
     if (state === 'attempting') return row(lastError === null ? 'connecting' : 'retrying', lastError ?? '');
     if (state !== 'waiting') return [];

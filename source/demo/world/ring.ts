@@ -1,4 +1,4 @@
-import type { PeerName } from '../../weave/peer-report.ts';
+import type { PeerName, PeerRef } from '../../weave/peer-report.ts';
 
 /** A block of IPv4 addresses; `start` as a number. */
 export type Range = { readonly cidr: string; readonly start: number; readonly size: number };
@@ -19,13 +19,11 @@ export const parseRange = (cidr: string): Range => {
 /** An entry of the ring: `owner` has the addresses from `start` up to the next token. The higher `version` wins in a merge. */
 export type Token = { readonly start: number; readonly owner: PeerName; readonly version: number };
 
-/** The name and nickname of a peer, as a ring records them. A ring's `seeds` got a share in the first election. */
-export type Seed = { readonly name: PeerName; readonly nickname: string };
-
 /** The ring, which says who owns which addresses (weave's `ipam/ring`). It is immutable, and its tokens are sorted by `start`. */
 export type Ring = {
   readonly range: Range;
-  readonly seeds: readonly Seed[];
+  /** The peers that got a share in the first election. */
+  readonly seeds: readonly PeerRef[];
   readonly tokens: readonly Token[];
   readonly nicknames: ReadonlyMap<PeerName, string>;
 };
@@ -37,19 +35,19 @@ export const emptyRing = (range: Range): Ring => ({ range, seeds: [], tokens: []
 export const isEmpty = (ring: Ring): boolean => ring.tokens.length === 0;
 
 /** Makes the first ring: halves the range again and again among the seeds, sorted by name. */
-export const seedRing = (range: Range, electorate: readonly Seed[]): Ring => {
+export const seedRing = (range: Range, electorate: readonly PeerRef[]): Ring => {
   const seeds = electorate.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const tokens: Token[] = [];
-  const divide = (start: number, size: number, part: readonly Seed[]): void => {
+  const divide = (start: number, size: number, part: readonly PeerRef[]): void => {
     const first = part[0];
     if (first === undefined) return;
     if (part.length === 1) {
       tokens.push({ start, owner: first.name, version: 0 });
       return;
     }
-    const half = part.length >> 1;
-    divide(start, size / 2, part.slice(0, half));
-    divide(start + size / 2, size / 2, part.slice(half));
+    const middle = part.length >> 1;
+    divide(start, size / 2, part.slice(0, middle));
+    divide(start + size / 2, size / 2, part.slice(middle));
   };
   divide(range.start, range.size, seeds);
   return { range, seeds, tokens, nicknames: new Map(seeds.map(({ name, nickname }) => [name, nickname])) };
@@ -67,7 +65,7 @@ export const countAddressesInRing = (ring: Ring, name: PeerName): number =>
   tokensWithSize(ring).reduce((sum, { owner, size }) => (owner === name ? sum + size : sum), 0);
 
 /** Returns the ring in which `to` owns all that `from` had. As in weave, that adds 100 to the versions. */
-export const transfer = (ring: Ring, from: PeerName, to: Seed): Ring => ({
+export const transfer = (ring: Ring, from: PeerName, to: PeerRef): Ring => ({
   ...ring,
   tokens: ring.tokens.map((token) =>
     token.owner === from ? { ...token, owner: to.name, version: token.version + 100 } : token,
@@ -93,7 +91,12 @@ const largestBlock = (from: number, end: number, size = 2 ** 32): { start: numbe
  * Returns the ring after the donor has given `to` its largest free block, but at most half of its free space.
  * Null if it has too little. `used` are the donor's allocated addresses.
  */
-export const donate = (ring: Ring, donor: PeerName, to: Seed, used: readonly number[] = []): Ring | null => {
+export const donate = (
+  ring: Ring,
+  donor: PeerName,
+  to: PeerRef,
+  used: readonly number[] = [],
+): Ring | null => {
   const [block] = tokensWithSize(ring)
     .filter(({ owner }) => owner === donor)
     .map((share) => {
@@ -116,7 +119,7 @@ export const donate = (ring: Ring, donor: PeerName, to: Seed, used: readonly num
   return { ...ring, tokens, nicknames: new Map([...ring.nicknames, [to.name, to.nickname]]) };
 };
 
-const seedList = (seeds: readonly Seed[]) =>
+const seedList = (seeds: readonly PeerRef[]) =>
   `[${seeds.map(({ name, nickname }) => `${name}(${nickname})`).join(' ')}]`;
 
 /** The merged ring, or the error with which weave drops the connection. */

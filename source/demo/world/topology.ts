@@ -1,3 +1,5 @@
+import type { Millis } from '../../base/time.ts';
+import { formatPeer } from './host.ts';
 import { tallyElection } from './ipam.ts';
 import { dialDueTargets } from './mesh.ts';
 import type { Network } from './network.ts';
@@ -6,37 +8,31 @@ import { computeReachability } from './reach.ts';
 /** How long an unreachable peer stays in Peers, as seen on a real cluster. */
 const lingering = 2000;
 
-/** For each network, which of the two delayed refreshes are scheduled. */
-const pending = new WeakMap<Network, { soon: boolean; late: boolean }>();
+/** The networks for which the early and the late refresh are scheduled. */
+const [early, late] = [new WeakSet<Network>(), new WeakSet<Network>()];
+
+const scheduleRefresh = (world: Network, scheduled: WeakSet<Network>, delay: Millis): void => {
+  scheduled.add(world);
+  world.after(delay, () => {
+    scheduled.delete(world);
+    refresh(world);
+  });
+};
 
 /**
  * Schedules the update of which peers each simulated router knows. Call it when a connection opens or closes. Routers
  * learn of new peers within about 250 ms, and forget lost ones after 2 s.
  */
 export const topologyChanged = (world: Network): void => {
-  const state = pending.get(world) ?? { soon: false, late: false };
-  pending.set(world, state);
-  if (!state.soon) {
-    state.soon = true;
-    world.after(world.random.between(120, 250) + world.latency, () => {
-      state.soon = false;
-      refresh(world);
-    });
-  }
-  if (!state.late) {
-    state.late = true;
-    world.after(lingering + 300, () => {
-      state.late = false;
-      refresh(world);
-    });
-  }
+  if (!early.has(world)) scheduleRefresh(world, early, world.random.between(120, 250) + world.latency);
+  if (!late.has(world)) scheduleRefresh(world, late, lingering + 300);
 };
 
 /** Updates what all weavers know of each other. */
 const refresh = (world: Network): void => {
   const weavers = world.weavers();
-  const half = weavers.flatMap((weaver) => [...weaver.ends].map(({ peer }) => peer));
-  const reach = computeReachability([...new Set([...weavers, ...half])]);
+  const neighbours = weavers.flatMap((weaver) => [...weaver.ends].map(({ peer }) => peer));
+  const reach = computeReachability([...new Set([...weavers, ...neighbours])]);
   for (const weaver of weavers) {
     if (weaver.hung) continue;
     let news = false;
@@ -52,7 +48,7 @@ const refresh = (world: Network): void => {
       else if (world.now - lostAt >= lingering) {
         weaver.known.delete(other);
         news = true;
-        world.log(weaver, `Removed unreachable peer ${other.name}(${other.nickname})`);
+        world.log(weaver, `Removed unreachable peer ${formatPeer(other)}`);
       }
     }
     if ([...weaver.known.values()].some((lostAt) => lostAt !== null)) topologyChanged(world);

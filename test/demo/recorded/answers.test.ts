@@ -13,6 +13,7 @@ import { pathWithFormat } from '../../../source/remote/report.ts';
 import * as traffic from '../../../source/remote/traffic.ts';
 import * as unit from '../../../source/remote/unit.ts';
 import * as weave from '../../../source/remote/weave.ts';
+import { rootOf } from '../../support/demo-root.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { needs } from '../../support/requirements.ts';
 import { formOf, withoutFields } from './form.ts';
@@ -30,7 +31,7 @@ const simulated = async (release: Release): Promise<Hosts> => {
     peers: [inventoryPeer(first), inventoryPeer(second)],
     shell: ({ address }, line) =>
       spawn('/bin/sh', ['-c', line], {
-        env: loginEnvironment(demo.rootOf(address), 'root', process.env.PATH ?? ''),
+        env: loginEnvironment(rootOf(demo, address), 'root', process.env.PATH ?? ''),
       }),
     byHand: (peer, work) => {
       const { world, host } = demo.stage.machine(`${idOf(peer)}`);
