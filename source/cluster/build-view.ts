@@ -36,7 +36,7 @@ import { findMissingLinks } from './missing-links.ts';
 import { clockRule, consistencyRules, driftRules, startAtBootRule } from './rules/consistency-rules.ts';
 import { passwordInUseRule } from './rules/password-rules.ts';
 import { findUnconfiguredPeers } from './rules/peer-list-rules.ts';
-import { createRuleContext, failedResults, type Rule } from './rules/rule.ts';
+import { createRuleContext, hostsInState, type Rule } from './rules/rule.ts';
 import type { TrafficTest } from './traffic/traffic-test.ts';
 import { dropUntrustedAnswers } from './trusted-hosts.ts';
 
@@ -71,7 +71,7 @@ export function buildView(
   const elsewhere = findForeignHosts(known, hostOf);
   const ours = known.filter(({ peer }) => !elsewhere.has(peer.address));
   const removed = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
-  const listed = findMembers(ours, hostOf, removed, { before: memory?.members ?? null, change });
+  const listed = findMembers(ours, hostOf, removed, memory?.members ?? null, change);
   const members = ours.filter(({ peer }) => listed.members.has(peer.address));
   const outside = known.filter(
     (host) => elsewhere.has(host.peer.address) || !listed.members.has(host.peer.address),
@@ -98,9 +98,7 @@ export function buildView(
   const stable = members.filter(({ peer }) => !passing.includes(peer.address));
   const cluster = createRuleContext(stable, hostOf, passing);
   // Before there is a cluster, weave should start at boot nowhere.
-  const rules = isFresh(ours)
-    ? consistencyRules.filter((rule) => rule !== startAtBootRule)
-    : consistencyRules;
+  const rules = consistencyRules.filter((rule) => rule !== startAtBootRule || !isFresh(ours));
   const newcomers = findNewcomers(reports);
   const resultsOf = (rule: Rule) =>
     overruleNewcomers(rule.check(cluster, directory.ids), BY_ITSELF.includes(rule) ? [] : newcomers);
@@ -224,11 +222,11 @@ function buildPeerViews(
   { results, clusters, missingLinks }: Pick<ClusterView, 'results' | 'clusters' | 'missingLinks'>,
 ): readonly PeerView[] {
   const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
-  const seenBy = (id: HostAddress) => observersByPeer(reported, directory).get(id) ?? [];
+
   const atFault = new Set(missingLinks.flatMap((link) => link.atFault));
   const differing = driftRules
     .filter(({ kind }) => kind !== 'version' || !isUpgrading)
-    .map(({ rule, kind }) => ({ kind, found: failedResults(results.get(rule.id) ?? []) }));
+    .map(({ rule, kind }) => ({ kind, hosts: hostsInState(results.get(rule.id), 'problem') }));
   return members.map((host): PeerView => {
     const id = host.peer.address;
     const report = currentReport(host);
@@ -252,12 +250,8 @@ function buildPeerViews(
       links: { established, expected },
       reported: links,
       ipam: { ...ipamStatus(report), owned: share?.size ?? null, share: share?.share ?? null },
-      drift: [
-        ...new Set(
-          differing.filter(({ found }) => found.some((one) => one.host === id)).map(({ kind }) => kind),
-        ),
-      ],
-      seenBy: seenBy(id),
+      drift: [...new Set(differing.flatMap(({ kind, hosts }) => (hosts.includes(id) ? kind : [])))],
+      seenBy: observersByPeer(reported, directory).get(id) ?? [],
     };
   });
 }

@@ -157,3 +157,9 @@ export const allHosts = memoize(
 /** Returns the address range that the peers last reported, even if none answers now. */
 export const lastKnownRange = ({ peers }: ClusterView): string | null =>
   peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;
+
+/** Returns the peer with the fewest links, because resetting it breaks the fewest. In a tie, returns the last one. */
+export const leastLinkedPeer = ({ peers }: Pick<ClusterView, 'peers'>, ids: readonly HostAddress[]) => {
+  const linksOf = (id: HostAddress) => peers.find((peer) => peer.id === id)?.links.established ?? 0;
+  return ids.toReversed().sort((a, b) => linksOf(a) - linksOf(b))[0] ?? '';
+};

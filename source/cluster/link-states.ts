@@ -101,13 +101,8 @@ function readLinks(
   }
   for (const row of elsewhere) addFault(null, row);
   const { established = [], pending = [] } = Object.groupBy(states.keys(), (to) => states.get(to) ?? 'none');
-  return {
-    states,
-    established,
-    pending,
-    faults,
-    sees: new Set([from, ...peers.map(directory.byRef).filter((id) => id !== null)]),
-  };
+  const sees = new Set([from, ...peers.map(directory.byRef).filter((id) => id !== null)]);
+  return { states, established, pending, faults, sees };
 }
 
 /**
@@ -161,18 +156,16 @@ export function findConnectedGroups(
  * Splits the reporting peers into parts that see each other, and says whether that is a partition (`split`). It is only
  * `settling` if every part touches the largest: weave routes around missing links, so the reports just differ in age.
  */
-export const detectPartition = (
-  reports: readonly HostReport[],
-): { readonly state: 'whole' | 'settling' | 'split'; readonly parts: readonly (readonly HostReport[])[] } => {
+export const detectPartition = (reports: readonly HostReport[]) => {
   const linked: Linked<HostReport> = ({ report: a }, { report: b }) =>
     seesPeer(a, b.name) && seesPeer(b, a.name);
   const parts = splitIntoCliques(reports, linked)
     .map((part) => reports.filter((one) => part.has(one)))
     .sort(largestFirst);
   const [first = [], ...rest] = parts;
-  if (rest.length === 0) return { state: 'whole', parts };
+  if (rest.length === 0) return { state: 'whole', parts } as const;
   const touch = rest.every((part) => part.some((a) => first.some((b) => linked(a, b))));
-  return { state: touch ? 'settling' : 'split', parts };
+  return { state: touch ? 'settling' : 'split', parts } as const;
 };
 
 const splitIntoCliques = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {

@@ -62,16 +62,3 @@ export const findMissingLink = (
   a: HostAddress,
   b: HostAddress,
 ): MissingLink | undefined => byEnds(links).get(`${a} ${b}`) ?? byEnds(links).get(`${b} ${a}`);
-
-/** Returns the peer with the fewest links, because resetting it breaks the fewest. In a tie, returns the last one. */
-export const leastLinkedPeer = (
-  {
-    peers,
-  }: {
-    readonly peers: readonly { readonly id: HostAddress; readonly links: { readonly established: number } }[];
-  },
-  ids: readonly HostAddress[],
-): HostAddress => {
-  const linksOf = (id: HostAddress) => peers.find((peer) => peer.id === id)?.links.established ?? 0;
-  return ids.toReversed().sort((a, b) => linksOf(a) - linksOf(b))[0] ?? '';
-};

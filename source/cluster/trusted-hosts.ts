@@ -9,9 +9,7 @@ import type { PeerReport } from '../weave/peer-report.ts';
  * Returns the hosts without the answers that can't be trusted: a report from a host where weave is stopped, and all
  * answers of config entries that lead to the same machine. `duplicates` are the groups of such entries.
  */
-export const dropUntrustedAnswers = (
-  hosts: readonly HostState[],
-): { readonly hosts: readonly HostState[]; readonly duplicates: readonly (readonly HostAddress[])[] } => {
+export const dropUntrustedAnswers = (hosts: readonly HostState[]) => {
   const checked = hosts.map(withoutImpostor);
   const duplicates = findDuplicates(checked);
   const wrong = new Set(duplicates.flat());

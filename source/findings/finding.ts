@@ -31,8 +31,10 @@ import type { LinkFault } from '../cluster/link-states.ts';
 import type { PeerDirectory } from '../cluster/members/peer-directory.ts';
 import { findMissingLink, type MissingLink } from '../cluster/missing-links.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
+import { hostsInState, type RuleResult } from '../cluster/rules/rule.ts';
 import { currentHost, type Host, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
+import { unitName } from '../remote/unit.ts';
 
 /** The changes that can fix a finding, as `status --json` calls them. */
 export const fixKinds = [
@@ -88,6 +90,9 @@ export type RawFinding<Id extends string = string> = {
   /** The peers with the cause, if not all of `peers`. */
   readonly culprits?: readonly HostAddress[];
 };
+
+/** What to do about a finding. */
+export type Advice = Pick<RawFinding, 'remedy' | 'suggestedChange'>;
 
 /** Whether weave on this host made a cluster of its own: none of the owners in its ring is in a ring of the members. */
 const hasOwnRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
@@ -159,13 +164,13 @@ export const findingAbout = <Id extends string>(
   return ids.length === 0 ? [] : [{ severity: 'warning', ...given, peers: ids }];
 };
 
+/** Returns the members for which a rule has this result. */
+export const ruleHosts = ({ results }: FindingContext, rule: Rule, state: RuleResult['state']) =>
+  hostsInState(results.get(rule.id), state);
+
 /** Whether a rule fails for any of these peers. */
-export const ruleFailsOn = (
-  { results }: FindingContext,
-  rule: Rule,
-  peers: readonly HostAddress[],
-): boolean =>
-  results.get(rule.id)?.some(({ host, state }) => state === 'problem' && peers.includes(host)) === true;
+export const ruleFailsOn = (context: FindingContext, rule: Rule, peers: readonly HostAddress[]): boolean =>
+  ruleHosts(context, rule, 'problem').some((id) => peers.includes(id));
 
 /** Returns the members among `ids` in the order of the config, each once. */
 export const inConfigOrder = (
@@ -177,16 +182,16 @@ export const inConfigOrder = (
 };
 
 /** Returns the addresses of the members that pass a test. */
-export const membersWhere = (
-  { peers }: FindingContext,
-  is: (peer: Member) => boolean,
-): readonly HostAddress[] => peers.filter(is).map(({ id }) => id);
+export const membersWhere = ({ peers }: FindingContext, is: (peer: Member) => boolean) =>
+  peers.filter(is).map(({ id }) => id);
 
 /** Finds the member with this address. */
-export const findMember = (
-  { peers }: FindingContext,
-  id: HostAddress | null | undefined,
-): Member | undefined => peers.find((peer) => peer.id === id);
+export const findMember = ({ peers }: FindingContext, id: HostAddress | null | undefined) =>
+  peers.find((peer) => peer.id === id);
+
+/** Returns the name of weave's unit on a member. */
+export const unitOn = (context: FindingContext, id: HostAddress | undefined): string =>
+  unitName(findMember(context, id)?.host.peer.unit ?? 'weave.service');
 
 /** Quotes a text from a host in a sentence: safe to print, and cut to 160 characters. */
 export const excerpt = (text: string): string => `“${clean(text, 160)}”`;
@@ -196,7 +201,7 @@ export const linkErrorText = ({ from, to, info }: LinkFault): Message =>
   msg`${hostRef(from)} says of ${hostRef(to)}: ${excerpt(info)}`;
 
 /** Returns the end of a broken link that is likely its cause: the one that is stopped, or that fewer peers see. */
-export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): HostAddress => {
+export const suspectEnd = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): HostAddress => {
   const rank = (id: HostAddress): number => {
     if (peers.find((peer) => peer.id === id)?.state === 'stopped') return Number.POSITIVE_INFINITY;
     const group = quorum.mesh.cliques.findIndex((ids) => ids.includes(id));
@@ -207,34 +212,35 @@ export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: Bro
 
 /**
  * Converts a link with an error to a `MissingLink`, which names the ends at fault. It takes the view's own entry if there
- * is one, so that findings agree with the table of peers. Otherwise `likelyCause` picks the end.
+ * is one, so that findings agree with the table of peers. Otherwise `suspectEnd` picks the end.
  */
 export const toMissingLink = (context: FindingContext, link: BrokenLink): MissingLink =>
   findMissingLink(context.missingLinks, link.from, link.to) ?? {
     ends: [link.from, link.to],
-    atFault: [likelyCause(context, link)],
+    atFault: [suspectEnd(context, link)],
   };
 
-/** Returns the peers that are at fault for any of these broken links. */
-export const peersAtFault = (context: FindingContext, links: readonly BrokenLink[]): readonly HostAddress[] =>
-  inConfigOrder(
-    context,
-    links.flatMap((link) => toMissingLink(context, link).atFault),
-  );
+/** Returns the peers that are at fault for any of these links. */
+export const peersAtFault = (context: FindingContext, links: readonly (BrokenLink | MissingLink)[]) => {
+  const ends = links.flatMap((link) => ('ends' in link ? link : toMissingLink(context, link)).atFault);
+  return inConfigOrder(context, ends);
+};
 
 /** Returns a change to suggest for a finding. A null `target` means the whole cluster; an undefined one gives no suggestion. */
 export const suggestChange = (kind: Fix['kind'], target: HostAddress | null | undefined): Fix | undefined =>
   target === undefined ? undefined : { kind, target };
 
+/** Suggests a restart of weave on a peer, if there is one. */
+export const suggestRestart = (target: HostAddress | undefined) => suggestChange(restartPeer.kind, target);
+
+/** The suggestion to sync the config of the whole cluster. */
+export const SUGGEST_SYNC: Fix = { kind: syncConfig.kind, target: null };
+
 /** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
 export const fixCommand = ({ kind, target, args = [] }: Fix) => {
   const { command, variant } = procedures[kind];
-  return consoleCommand(
-    command,
-    ...(variant ? [`--${variant.flag}`] : []),
-    ...(target ? [hostRef(target)] : []),
-    ...args,
-  );
+  const flags = variant ? [`--${variant.flag}`] : [];
+  return consoleCommand(command, ...flags, ...(target ? [hostRef(target)] : []), ...args);
 };
 
 /** The most commands that advice lists. */

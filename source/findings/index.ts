@@ -45,13 +45,8 @@ export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'titl
 };
 
 /** Whether the change that runs now fixes this finding. */
-export const isBeingFixed = (
-  { change }: Pick<ClusterView, 'change'>,
-  { suggestedChange }: Finding,
-): boolean =>
-  suggestedChange !== undefined &&
-  suggestedChange.kind === change?.kind &&
-  (suggestedChange.target ?? change.target) === change.target;
+export const isBeingFixed = ({ change }: Pick<ClusterView, 'change'>, { suggestedChange: fix }: Finding) =>
+  fix !== undefined && fix.kind === change?.kind && (fix.target ?? change.target) === change.target;
 
 /** Whether a finding means that addresses may be used twice. */
 export const isDanger = (finding: Finding): boolean =>
@@ -67,12 +62,14 @@ export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
 /** The sort order of severities, worst first. */
 export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
-/** Leaves out what a running change causes, and the effects of an earlier finding. */
-const withoutEffects = (context: FindingContext, all: readonly RawFinding<FindingId>[]): typeof all => {
+/** Returns what these finders report, without what a running change causes, and without the effects of an earlier finding. */
+const runFinders = (context: FindingContext, some: readonly Finder[]): readonly RawFinding<FindingId>[] => {
+  const all = some.flatMap((find) => find(context));
   const [explained, down] = [new Set<HostAddress>(), new Set(findMoves(context).map(({ host }) => host))];
-  return all.filter(({ id, severity, peers, suggestedChange, culprits: where = peers }) => {
+  return all.filter(({ id, severity, peers, suggestedChange, culprits = peers }) => {
     const { suppressedBy, isUnreachable } = traitsOf({ id });
-    const isIn = (set: ReadonlySet<HostAddress>) => where.length > 0 && where.every((peer) => set.has(peer));
+    const isIn = (set: ReadonlySet<HostAddress>) =>
+      culprits.length > 0 && culprits.every((peer) => set.has(peer));
     const isAboutTarget = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
     const applies: Record<Suppressor, boolean> = {
       critical: isIn(explained),
@@ -83,8 +80,8 @@ const withoutEffects = (context: FindingContext, all: readonly RawFinding<Findin
       'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
     };
     if (suppressedBy?.some((reason) => applies[reason])) return false;
-    if (severity === 'critical') for (const peer of where) explained.add(peer);
-    if (isUnreachable) for (const peer of where) down.add(peer);
+    if (severity === 'critical') for (const peer of culprits) explained.add(peer);
+    if (isUnreachable) for (const peer of culprits) down.add(peer);
     return true;
   });
 };
@@ -92,15 +89,10 @@ const withoutEffects = (context: FindingContext, all: readonly RawFinding<Findin
 /** Returns all findings of a view, worst first. Each peer that isn't ready is named by at least one. */
 export const collectFindings = memoize((view: ClusterView): readonly Finding[] => {
   const context = createFindingContext(view);
-  const foundBy = (some: readonly Finder[]) =>
-    withoutEffects(
-      context,
-      some.flatMap((find) => find(context)),
-    );
   const findings = [
-    ...withSymptoms(context, foundBy(finders)),
-    ...foundBy(trafficFinders),
-    ...foundBy(latentFinders),
+    ...withSymptoms(context, runFinders(context, finders)),
+    ...runFinders(context, trafficFinders),
+    ...runFinders(context, latentFinders),
   ];
 
   const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked'> => {
@@ -157,8 +149,8 @@ export const describeHealth = (view: ClusterView): StatusText => {
   const split = open.find(isPartition)?.title;
   if (split)
     return { tone: 'critical', text: split.length <= MAX_HEADLINE ? split : 'SPLIT', short: 'SPLIT' };
-  const [worst] = open;
-  if (worst === undefined) {
+  const [mostSevere] = open;
+  if (mostSevere === undefined) {
     // Most findings leave out the hosts that a running change is about.
     const changing = changedHosts(view.change);
     const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');
@@ -176,8 +168,8 @@ export const describeHealth = (view: ClusterView): StatusText => {
   }
   const count = plural(open.length, 'finding');
   return {
-    tone: worst.severity,
-    text: worst.title.length <= MAX_HEADLINE ? worst.title : count,
-    short: worst.title.length <= 18 ? worst.title : count,
+    tone: mostSevere.severity,
+    text: mostSevere.title.length <= MAX_HEADLINE ? mostSevere.title : count,
+    short: mostSevere.title.length <= 18 ? mostSevere.title : count,
   };
 };

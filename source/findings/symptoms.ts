@@ -12,9 +12,9 @@ import {
   type FindingContext,
   findingAbout,
   findMember,
-  inConfigOrder,
   type Member,
   membersWhere,
+  peersAtFault,
   type RawFinding,
 } from './finding.ts';
 import { describeDetour, describeUdpPorts } from './network/blocked-udp.ts';
@@ -27,23 +27,19 @@ const explainsLinks = (finding: Found): boolean =>
   traitsOf(finding).explainsLinks ?? traitsOf(finding).isLinkFault ?? finding.severity === 'critical';
 
 const reportUnexplainedLinks = (context: FindingContext, links: readonly MissingLink[]): readonly Found[] => {
-  const causes = inConfigOrder(
-    context,
-    links.flatMap(({ atFault }) => atFault),
-  );
+  const causes = peersAtFault(context, links);
   const isPending = (from: HostAddress, to: HostAddress) =>
     linkState(findMember(context, from) ?? { reported: null }, to) === 'pending';
   const waitsForUdp = links.some(({ ends: [a, b] }) => isPending(a, b) || isPending(b, a));
+  const ports = waitsForUdp
+    ? describeUdpPorts(context, causes)
+    : `${firewallPorts(findWeavePort(context, ...causes))} between these hosts`;
   return findingAbout(causes, {
     id: 'link-missing',
     symptom: 'no-link',
     title: describeMissingLinks(context, links),
     because: `${waitsForUdp ? 'TCP connects, but no UDP heartbeat has come through yet.' : 'Weave runs at both ends. The cause is not known yet.'}${describeDetour(context, links)}`,
-    remedy: `A new link needs a few seconds. If this stays, open ${
-      waitsForUdp
-        ? describeUdpPorts(context, causes)
-        : `${firewallPorts(findWeavePort(context, ...causes))} between these hosts`
-    }.`,
+    remedy: `A new link needs a few seconds. If this stays, open ${ports}.`,
   });
 };
 
@@ -106,7 +102,7 @@ const isTooEarly = (peer: Member, now: Millis): boolean =>
   isBeingChecked(peer) && now - (peer.host.since ?? now) < readingWait;
 
 const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
-  const peers = context.peers.filter(({ id }) => ids.includes(id));
+  const peers = context.peers.filter(({ id }) => ids.includes(id) && !context.changing.includes(id));
   return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((same) =>
     findingAbout(same, {
       ...(BY_STATE[same[0].state] ?? UNEXPLAINED),
@@ -156,22 +152,17 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   };
   const joining = Map.groupBy(unnamed, explanationOf);
   const rest = joining.get(undefined) ?? [];
+  const beingChanged = rest.filter((id) => changing.includes(id));
   return [
     ...all.map((one) => ({ subject: one.peers, ...one, peers: [...one.peers, ...(joining.get(one) ?? [])] })),
-    ...reportByState(
-      context,
-      rest.filter((id) => !changing.includes(id)),
-    ),
-    ...findingAbout(
-      rest.filter((id) => changing.includes(id)),
-      {
-        id: 'being-changed',
-        severity: 'info',
-        subject: changing,
-        title: msg`A change is under way on ${allHostRefs(changing)}`,
-        because: 'The peer is not ready meanwhile.',
-        remedy: 'Wait until the change is finished.',
-      },
-    ),
+    ...reportByState(context, rest),
+    ...findingAbout(beingChanged, {
+      id: 'being-changed',
+      severity: 'info',
+      subject: changing,
+      title: msg`A change is under way on ${allHostRefs(changing)}`,
+      because: 'The peer is not ready meanwhile.',
+      remedy: 'Wait until the change is finished.',
+    }),
   ];
 };

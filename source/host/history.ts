@@ -111,8 +111,8 @@ function withContainerStart(events: readonly UnitEvent[], moment: HistoryMoment)
   const wall = toOurClock(container.value.startedAt, moment);
   if (wall === null) return events;
   const kept = events.filter((one) => one.kind !== 'stopped' || one.wall < wall);
-  const isTold = kept.some((one) => one.kind === 'started' && Math.abs(one.wall - wall) < SAME_START);
-  return isTold ? kept : [...kept, { wall, kind: 'started' } as const].sort((a, b) => a.wall - b.wall);
+  const isLogged = kept.some((one) => one.kind === 'started' && Math.abs(one.wall - wall) < SAME_START);
+  return isLogged ? kept : [...kept, { wall, kind: 'started' } as const].sort((a, b) => a.wall - b.wall);
 }
 
 function readUnit(fields: ProbeFields, moment: HistoryMoment): HostHistory['unit'] {

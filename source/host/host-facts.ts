@@ -188,7 +188,7 @@ export type HostFacts = {
   /** Whether sudo works without a password; null if not tried. */
   readonly sudo: boolean | null;
   /** What sudo said when it refused. */
-  readonly sudoSaid?: string;
+  readonly sudoRefusal?: string;
   readonly machineId: Known<string>;
   readonly bootId: Known<string>;
   /** Wall clock of the host at the end of the reading, in ms since 1970. */
@@ -267,6 +267,10 @@ export const describeUnitFailure = (
     .join(', ');
   return `systemd says: “${state}”.${lastLine === null ? '' : ` Its log ends: “${lastLine}”.`}`;
 };
+
+/** Whether weave's container is known to run. */
+export const isContainerRunning = ({ container }: HostFacts): boolean =>
+  container.known && container.value.status === 'running';
 
 /** Whether Docker is installed on a host but doesn't run, as opposed to hanging or refusing this user. */
 export const isDockerDown = ({ container }: HostFacts): boolean =>

@@ -46,13 +46,8 @@ export const wasReadSince =
 export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
 
 /** Whether a peer's state is not settled yet: it was never polled, or it seems stopped and its host was not probed yet. */
-export const isBeingChecked = ({
-  state,
-  host,
-}: {
-  readonly state: PeerState;
-  readonly host: HostState;
-}): boolean => state === 'unseen' || (state === 'stopped' && host.reading === null);
+export const isBeingChecked = ({ state, host }: { readonly state: PeerState; readonly host: HostState }) =>
+  state === 'unseen' || (state === 'stopped' && host.reading === null);
 
 /** Whether the host has a weave unit or container; null if not known. */
 export function isInstalled(state: HostState): boolean | null {

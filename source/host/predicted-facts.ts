@@ -19,10 +19,7 @@ const isDropIn = ({ name }: FileState): boolean => name.endsWith('.conf');
  * Returns the unredacted texts of the unit and its drop-ins, in the order in which systemd reads them. Files whose content
  * was not read are left out, so the facts must have been read for a change.
  */
-export const unitTexts = ({
-  unitFile,
-  setup,
-}: HostFacts): readonly { readonly name: string; readonly text: string }[] =>
+export const unitTexts = ({ unitFile, setup }: HostFacts) =>
   [
     { name: unitFile.path, content: unitFile.content },
     ...(setup?.unitFiles ?? [])
@@ -32,16 +29,10 @@ export const unitTexts = ({
 
 /** Parses the settings again from the contents of the files. The lines of a script stay as the host reported them. */
 const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts => {
+  const blank = { variable: '', peers: null, hidden: {}, passwordDigest: null };
   const [file = facts.file, ...otherFiles] = files.map((one) =>
     one.content
-      ? {
-          ...one,
-          variable: '',
-          peers: null,
-          settings: parseVariables(one.content.reveal()),
-          hidden: {},
-          passwordDigest: null,
-        }
+      ? { ...one, ...blank, settings: parseVariables(one.content.reveal()) }
       : mergeListIntoSettings(one),
   );
   const texts = unitTexts(facts);

@@ -95,9 +95,9 @@ const readDisk = (fields: ProbeFields): StartFacts['disk'] => {
 };
 
 /** Reads `iptables -V`. Versions before 1.8 are legacy, and don't say so. */
-const readIptables = (said: string | undefined): StartFacts['iptables'] => {
-  if (said === undefined) return undefined;
-  return said.includes('nf_tables') ? 'nft' : /v\d/.test(said) ? 'legacy' : null;
+const readIptables = (output: string | undefined): StartFacts['iptables'] => {
+  if (output === undefined) return undefined;
+  return output.includes('nf_tables') ? 'nft' : /v\d/.test(output) ? 'legacy' : null;
 };
 
 const readStart = (fields: ProbeFields): StartFacts => {
@@ -179,16 +179,17 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
   if (begin < 0)
     return { kind: 'garbled', began: false, why: 'this is not the output of the probe', excerpt };
   if (end < begin) return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
-  const said = probeLines(stdout);
-  const fields = new ProbeFields(said);
-  const { file, setup } = readSetup(said, fields, environmentFile);
+  const output = lines.slice(begin + 1, end);
+  const fields = new ProbeFields(output);
+  const { file, setup } = readSetup(output, fields, environmentFile);
   const version = fields.text('script-version');
+  const logLine = (line: string) => redactUnknownWords(clean(line, 300), fields.all('unresolved'));
   const facts: HostFacts = {
     hostname: clean(fields.first('hostname') ?? '', 300),
     user: clean(fields.first('user') ?? '', 300),
     root: fields.first('uid') === '0',
     sudo: parseYesNo(fields.first('sudo')),
-    sudoSaid: clean(fields.all('sudo-said').join(' '), 300) || undefined,
+    sudoRefusal: clean(fields.all('sudo-said').join(' '), 300) || undefined,
     machineId: fields.text('machine-id'),
     bootId: fields.text('boot-id'),
     clock: readClock(fields),
@@ -210,12 +211,8 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
       bridge: parseYesNo(fields.first('left-bridge')),
     },
     routes: readRoutes(fields),
-    fatalLogLines: fields
-      .all('last-words')
-      .slice(0, 4)
-      .map((words) => redactUnknownWords(clean(words, 300), fields.all('unresolved'))),
-    lastLine:
-      redactUnknownWords(clean(fields.first('last-line') ?? '', 300), fields.all('unresolved')) || null,
+    fatalLogLines: fields.all('last-words').slice(0, 4).map(logLine),
+    lastLine: logLine(fields.first('last-line') ?? '') || null,
     start: readStart(fields),
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), parseYesNo),
@@ -264,12 +261,10 @@ export const createFactsReader = (): typeof readHostFacts => {
     if (last?.text === text) return last.read;
     const rest = text.replace(CONTAINER_LINES, '');
     const earlier = last?.rest === rest ? last.read : null;
+    const containers = () => readContainers(new ProbeFields(probeLines(stdout)));
     const read =
       earlier?.kind === 'facts'
-        ? {
-            ...earlier,
-            facts: { ...earlier.facts, containers: readContainers(new ProbeFields(probeLines(stdout))) },
-          }
+        ? { ...earlier, facts: { ...earlier.facts, containers: containers() } }
         : readHostFacts(stdout, environmentFile);
     last = { text, rest, read };
     return read;

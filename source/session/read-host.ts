@@ -59,7 +59,7 @@ export const readHost = async (
  */
 export const readHostAsRoot: typeof readHost = async (shell, peer, command, clock) => {
   const first = await readHost(shell, peer, command, clock);
-  if (first.kind !== 'facts' || !wantsPassword(first.facts.sudoSaid ?? '')) return first;
+  if (first.kind !== 'facts' || !wantsPassword(first.facts.sudoRefusal ?? '')) return first;
   const second = await readHost(shell, peer, { ...command, privileged: true }, clock);
   return second.kind === 'facts' ? second : first;
 };

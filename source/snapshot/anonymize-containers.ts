@@ -1,5 +1,6 @@
 import { createNumbering } from '../base/text/numbering.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import { NOT_TESTED } from '../cluster/traffic/traffic-test.ts';
 import { rangesOverlap } from '../host/address.ts';
 
 type Alias = (word: string) => string;
@@ -52,8 +53,7 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
   };
 };
 
-/** The reasons for not testing a host that quote nothing from it. */
-const NAMELESS_REASON = /^(?:weave (?:is stopped|does not answer) there|it has no bridge "weave")$/;
+const NAMELESS_REASONS = [null, ...Object.values(NOT_TESTED)];
 
 /** Replaces the hosts of a traffic test with their pseudonyms, and drops the reasons that may name a host. */
 export const anonymizeTraffic = (alias: Alias, test: TrafficTest): TrafficTest => ({
@@ -61,8 +61,7 @@ export const anonymizeTraffic = (alias: Alias, test: TrafficTest): TrafficTest =
   hosts: test.hosts.map(({ id, notTested, ...host }) => ({
     ...host,
     id: alias(id),
-    notTested:
-      notTested === null || NAMELESS_REASON.test(notTested) ? notTested : 'its end of the test did not run',
+    notTested: NAMELESS_REASONS.includes(notTested) ? notTested : 'its end of the test did not run',
   })),
   pairs: test.pairs.map((pair) => ({ ...pair, from: alias(pair.from), to: alias(pair.to) })),
 });

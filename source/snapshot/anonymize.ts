@@ -105,33 +105,20 @@ const anonymizeAssignment = (
 };
 
 /** Anonymises `LINE KEY=VALUE` of a unit. Options and the names of variables stay. */
-const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[]): string =>
-  text.replace(
-    /^(\d+ \w+=)(.*)$/s,
-    (_, key: string, value: string) =>
-      key +
-      value.replace(/[^\s"']+/g, (word) => {
-        const [, kept = '', rest = ''] =
-          /^(--?[\w-]+(?:=|$)|[A-Za-z_]\w*=|[-@+!]+(?=\/))?(.*)$/.exec(word) ?? [];
-        const isKept = rest === '' || UNIT_WORD.test(rest) || ranges.includes(rest);
-        if (
-          /^--?\w/.test(kept) &&
-          !UNIT_WORD.test(word) &&
-          mayHoldPassword(kept) &&
-          !/^--password/.test(kept)
-        )
-          return `--option=${REDACTED}`;
-        if (rest.startsWith('$(')) return `${kept}$(computed)`;
-        return (
-          kept +
-          (isKept
-            ? rest
-            : /weave[^/]*$/.test(rest) && key.includes('Exec') && rest.startsWith('/')
-              ? '/usr/local/bin/weave'
-              : alias(rest))
-        );
-      }),
-  );
+const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[]): string => {
+  const [, key, value = ''] = /^(\d+ \w+=)(.*)$/s.exec(text) ?? [];
+  if (key === undefined) return text;
+  const anonymizeWord = (word: string): string => {
+    const [, kept = '', rest = ''] = /^(--?[\w-]+(?:=|$)|[A-Za-z_]\w*=|[-@+!]+(?=\/))?(.*)$/.exec(word) ?? [];
+    const isOption = /^--?\w/.test(kept) && !UNIT_WORD.test(word);
+    if (isOption && mayHoldPassword(kept) && !/^--password/.test(kept)) return `--option=${REDACTED}`;
+    if (rest.startsWith('$(')) return `${kept}$(computed)`;
+    if (rest === '' || UNIT_WORD.test(rest) || ranges.includes(rest)) return kept + rest;
+    const isScript = /weave[^/]*$/.test(rest) && key.includes('Exec') && rest.startsWith('/');
+    return kept + (isScript ? '/usr/local/bin/weave' : alias(rest));
+  };
+  return key + value.replace(/[^\s"']+/g, anonymizeWord);
+};
 
 const createFactAnonymizer =
   (
@@ -171,13 +158,11 @@ const createFactAnonymizer =
       case 'unit':
         if (/^EnvironmentFiles?=\//.test(text)) return text.replace(/\/.*(?= \()/, alias);
         return text.includes('/') ? null : text;
-      case 'route':
-        if (words.includes('weave')) return null;
-        return (
-          words
-            .slice(0, 2)
-            .find((word) => word.includes('/') && ranges.some((range) => rangesOverlap(word, range))) ?? null
-        );
+      case 'route': {
+        const overlaps = (word: string) =>
+          word.includes('/') && ranges.some((one) => rangesOverlap(word, one));
+        return words.includes('weave') ? null : (words.slice(0, 2).find(overlaps) ?? null);
+      }
       default:
         return NAMELESS.has(field) ? text : anonymizeContainers(field, words);
     }
@@ -218,49 +203,42 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
     const reading = restoreReading(host);
     const holders = ['PEERS', ...(reading.kind === 'facts' ? analyzeStartup(reading.facts).holders : [])];
     const kept = [...ranges, ...(reading.kind === 'facts' ? configuredRanges(reading.facts) : [])];
-    const bare = ({ help: _, ...why }: ConnectionProblem) => ({
+    const withoutText = ({ help: _, ...why }: ConnectionProblem) => ({
       problem: { ...why, text: `${address}: no answer from ${why.layer} (${why.kind}).` },
     });
+    const anonymizeFact = createFactAnonymizer(keepScriptDefaults(alias), kept, holders, containers);
     return {
       address,
       settings: {},
       report:
         'problem' in report
-          ? bare(report.problem)
+          ? withoutText(report.problem)
           : 'json' in report
             ? { ...report, json: anonymizeReport(alias, report.json) }
             : { ...report, garbled: 'the answer is not a report' },
       facts:
         'problem' in facts
-          ? bare(facts.problem)
+          ? withoutText(facts.problem)
           : {
               ...facts,
-              lines: withoutFalseDifferences(
-                facts.lines,
-                rewriteFacts(
-                  facts.lines,
-                  createFactAnonymizer(keepScriptDefaults(alias), kept, holders, containers),
-                ),
-              ),
+              lines: withoutFalseDifferences(facts.lines, rewriteFacts(facts.lines, anonymizeFact)),
             },
       lock:
         'problem' in lock
-          ? bare(lock.problem)
+          ? withoutText(lock.problem)
           : {
               lines: lock.lines.filter((line) => !line.startsWith('file ')),
               record: anonymizeLockRecord(alias, lock.record),
             },
     };
   });
-  const wordBy = (word: string) =>
-    named.has(word)
-      ? alias(word)
-      : EVENT_WORDS.has(word.toLowerCase()) || /^(?:\d{1,3}|\|)$/.test(word)
-        ? word
-        : '…';
+  const anonymizeWord = (word: string) => {
+    if (named.has(word)) return alias(word);
+    return EVENT_WORDS.has(word.toLowerCase()) || /^(?:\d{1,3}|\|)$/.test(word) ? word : '…';
+  };
   const events = snapshot.events.map((event) => ({
     ...event,
-    text: event.text.replace(/[^\s(),]*[^\s(),.:;]/g, wordBy).replace(/…(?: …)+/g, '…'),
+    text: event.text.replace(/[^\s(),]*[^\s(),.:;]/g, anonymizeWord).replace(/…(?: …)+/g, '…'),
   }));
   const traffic = snapshot.traffic && anonymizeTraffic(alias, snapshot.traffic);
   return { ...snapshot, cluster: 'anonymous', events, ...(traffic && { traffic }), hosts };

@@ -70,10 +70,8 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
   const lines = [...variables].flatMap(([name, { value, digest }]) => {
     if (!/^\w+$/.test(name)) return [];
     if (name === facts.file.variable && list.kind === 'file') {
-      const words = optionWords(
-        options.filter(({ holder }) => holder),
-        serial(password?.digest ?? ''),
-      );
+      const held = options.filter(({ holder }) => holder);
+      const words = optionWords(held, serial(password?.digest ?? ''));
       return `${listVariable(facts)}="${[...words, ...safeEntries(peers ?? [])].join(' ')}"\n`;
     }
     if (holders.includes(name)) return [];
@@ -86,11 +84,9 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
 const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Substitutes): string => {
   const { options, list, peers, mode, stops, resets, password, directives } = analyzeStartup(facts);
   const restart = facts.unit.known && isSafeWord(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
+  const inUnit = options.filter(({ holder }) => !holder || list.kind !== 'file');
   const words = [
-    ...optionWords(
-      options.filter(({ holder }) => !holder || list.kind !== 'file'),
-      serial(password?.digest ?? ''),
-    ),
+    ...optionWords(inUnit, serial(password?.digest ?? '')),
     ...(facts.start.isRangeGiven ? [`--ipalloc-range ${range}`] : []),
     ...(list.kind === 'file' ? [`$${listVariable(facts)}`] : safeEntries(peers ?? [])),
   ];

@@ -2,8 +2,8 @@ import { createNumbering } from '../base/text/numbering.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { bridgeMtu, groupByMtu } from '../cluster/traffic/path-faults.ts';
 import { isIpv4 } from '../host/address.ts';
-import { startsAtBoot } from '../host/host-facts.ts';
-import { currentHost, type Host } from '../host/host-state.ts';
+import { type Docker, startsAtBoot } from '../host/host-facts.ts';
+import { createHost, currentHost, type Host } from '../host/host-state.ts';
 import { DEFAULT_RANGE } from '../host/startup/start-obstacles.ts';
 import { analyzeStartup, launchPeers } from '../host/startup/startup.ts';
 import type { Tombstone } from '../host/tombstone.ts';
@@ -18,12 +18,7 @@ import {
   startupBlueprint,
   withoutPort,
 } from './blueprint-startup.ts';
-import {
-  type ContainerBlueprint,
-  containerBlueprints,
-  type PathBlueprint,
-  pathBlueprint,
-} from './blueprint-traffic.ts';
+import { type ContainerBlueprint, containerBlueprints, pathBlueprint } from './blueprint-traffic.ts';
 
 /**
  * The description from which one host is simulated in a rehearsal. Scripts on this machine read the files made from it, so
@@ -40,16 +35,9 @@ export type HostBlueprint = {
   readonly hasSsh: boolean;
   readonly machineId: string;
   readonly scriptVersion: string;
-  readonly docker: {
-    readonly version: string;
-    readonly oldestApi: string;
-    readonly newestApi?: string;
-  } | null;
+  readonly docker: Docker | null;
   readonly startup: StartupBlueprint;
-  readonly unit: {
-    readonly isEnabled: boolean;
-    readonly isActive: boolean;
-  } | null;
+  readonly unit: { readonly isEnabled: boolean; readonly isActive: boolean } | null;
   /** The text of its file of tombstones. */
   readonly marks: string;
   /** The weave that runs or ran there. The files may have changed since its start. */
@@ -66,7 +54,7 @@ export type HostBlueprint = {
     readonly isSeededApart: boolean;
     readonly isPriming: boolean;
   } | null;
-  readonly path: PathBlueprint;
+  readonly path: ReturnType<typeof pathBlueprint>;
   /** The MTU that most bridges of the cluster have, and so a new one; null if none is known. */
   readonly usualMtu: number | null;
   readonly containers: readonly ContainerBlueprint[];
@@ -92,10 +80,7 @@ const lacksLink = (from: Host, to: Host): boolean =>
   from.report?.connections.every(({ peer }) => peer?.name !== to.report?.name) === true &&
   !hasFault(from, 'seeded-apart', 'range-mismatch', 'name-collision', 'password', 'ring-conflict');
 
-const simulatedState = (
-  { report, facts, unit }: Host,
-  peer: PeerView | undefined,
-): HostBlueprint['state'] => {
+const simulatedState = ({ report, facts, unit }: Host, peer?: PeerView): HostBlueprint['state'] => {
   if (peer?.state === 'hung') return 'hung';
   if (report !== null || (peer?.state !== 'stopped' && peer?.seenBy.length)) return 'running';
   if (facts === null && peer?.state !== 'stopped') return 'off';
@@ -132,7 +117,7 @@ export const createBlueprint = (view: ClusterView, spares: readonly string[]): B
   const [commonPath] = groupByMtu(view)[0] ?? [];
   const fresh = [...new Set(spares)]
     .filter((id) => hosts.every((host) => host.id !== id))
-    .map((id): Host => ({ id, report: null, facts: null, skew: null, unit: null, container: null }));
+    .map((id) => createHost({ id, report: null, facts: null, skew: null }));
 
   return [...hosts, ...fresh].map((host, index): HostBlueprint => {
     const { id, report, facts } = host;

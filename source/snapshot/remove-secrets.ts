@@ -45,11 +45,8 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
     if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolved);
     // The host has cut these already, and more would cut the list of peers short.
-    return (
-      /^(?:environment|unit-line|(?:running|container)-arguments|\w+-secret)$/.test(field)
-        ? text
-        : redactLabelledSecrets(text)
-    )
+    const isRedacted = /^(?:environment|unit-line|(?:running|container)-arguments|\w+-secret)$/.test(field);
+    return (isRedacted ? text : redactLabelledSecrets(text))
       .replace(DIGEST, serial)
       .replace(NAME_CHECKSUM, (sum) => String(numberOf(sum)));
   };

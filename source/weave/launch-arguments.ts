@@ -16,9 +16,7 @@ const QUOTED = /"([^"]*)"|'([^']*)'/g;
 const unquoted = (word: string): string => word.replace(QUOTED, '$1$2');
 
 /** Splits the value of a variable such as PEERS into words, each without its quotes (`text`) and as it is `written`. */
-export const splitArguments = (
-  list: string,
-): readonly { readonly text: string; readonly written: string }[] =>
+export const splitArguments = (list: string) =>
   (list.match(WORD) ?? []).map((written) => ({ text: unquoted(written), written }));
 
 /**
@@ -57,10 +55,6 @@ export const parsePeers = (list: string): readonly string[] =>
 /** Returns the options in the value of a variable such as PEERS, without the peers. */
 export const parseLaunchOptions = (list: string): readonly LaunchArgument[] =>
   parseLaunchArguments(list).filter(({ option }) => option !== null);
-
-/** Returns the value of an option such as `port` in a list of arguments; null if it isn't given. The last one counts. */
-export const optionValue = (list: string | undefined, name: string): string | null =>
-  parseLaunchArguments(list ?? '').findLast(({ option }) => option === name)?.value ?? null;
 
 /** Matches a word that needs no quoting, for a shell or for systemd. */
 export const PLAIN_WORD = /^[\w@%+=:,./[\]-]+$/;

@@ -208,6 +208,9 @@ export const seesPeer = (report: PeerReport, name: PeerName): boolean => knownPe
 /** Whether the reporting peer has an established connection to the named peer. */
 export const isLinked = (report: PeerReport, name: PeerName): boolean => linkedPeerNames(report).has(name);
 
+/** Whether a connection has got past its handshake. */
+export const isLive = ({ state }: Connection): boolean => state === 'established' || state === 'pending';
+
 /** Returns the error of a connection; null while weave retries, because it then shows an error that may be long out of date. */
 export const currentFault = ({ state, fault }: Connection): ConnectionFault | null =>
   state === 'retrying' ? null : fault;

@@ -17,32 +17,28 @@ const list = <Item extends z.ZodType>(item: Item, most = MAX_PEER_ROWS) =>
 const gossipRows = (peers: unknown): number =>
   Array.isArray(peers) ? peers.reduce((sum, one) => sum + rows(one?.Connections), 0) : 0;
 
-const connection = () => z.object({ Address: text, Outbound: flag, State: text, Info: text });
-
-const gossipLink = () =>
-  z.object({ Name: text, NickName: text, Address: text, Outbound: flag, Established: flag });
-
-const peer = () =>
-  z.object({
+/** Creates the schema of the parts of GET /report that this program uses. It is made on demand, to keep startup fast. */
+export const createReportSchema = () => {
+  const connection = z.object({ Address: text, Outbound: flag, State: text, Info: text });
+  const gossipLink = z.object({
     Name: text,
     NickName: text,
-    UID: z.union([z.string(), z.number()]).nullish(),
-    Connections: list(gossipLink()),
+    Address: text,
+    Outbound: flag,
+    Established: flag,
   });
-
-const router = () =>
-  z.object({
+  const uid = z.union([z.string(), z.number()]).nullish();
+  const peer = z.object({ Name: text, NickName: text, UID: uid, Connections: list(gossipLink) });
+  const router = z.object({
     Name: text,
     NickName: text,
     Encryption: flag,
     TerminationCount: number,
     Targets: list(z.string()),
-    Connections: list(connection()),
-    Peers: atMost(MAX_GOSSIP_ROWS, gossipRows).pipe(list(peer())).optional(),
+    Connections: list(connection),
+    Peers: atMost(MAX_GOSSIP_ROWS, gossipRows).pipe(list(peer)).optional(),
   });
-
-const entry = () =>
-  z.object({
+  const entry = z.object({
     Token: text,
     Size: number,
     Peer: text,
@@ -50,31 +46,22 @@ const entry = () =>
     IsKnownPeer: flag,
     Version: number,
   });
-
-const ipam = () =>
-  z.object({
+  const ipam = z.object({
     Paxos: z.object({ Elector: flag, KnownNodes: number, Quorum: number }).nullish(),
     Range: text,
     RangeNumIPs: number,
     ActiveIPs: number,
     DefaultSubnet: text,
-    Entries: list(entry(), MAX_RING_ROWS),
+    Entries: list(entry, MAX_RING_ROWS),
     PendingClaims: list(z.unknown()),
     PendingAllocates: list(z.unknown()),
   });
-
-/** Creates the schema of the parts of GET /report that this program uses. It is made on demand, to keep startup fast. */
-export const createReportSchema = () =>
-  z.object({
-    Ready: flag,
-    Version: text,
-    Router: router().nullish(),
-    IPAM: ipam().nullish(),
-  });
+  return z.object({ Ready: flag, Version: text, Router: router.nullish(), IPAM: ipam.nullish() });
+};
 
 /** A report with weave's own field names, as it is sent. `readReport` turns it into a `PeerReport`. */
 export type WeaveReport = z.infer<ReturnType<typeof createReportSchema>>;
 /** An entry of Router.Peers, as weave sends it. */
-export type WeavePeer = z.infer<ReturnType<typeof peer>>;
+export type WeavePeer = NonNullable<NonNullable<WeaveReport['Router']>['Peers']>[number];
 /** The IPAM part of a report, as weave sends it. */
-export type WeaveIpam = z.infer<ReturnType<typeof ipam>>;
+export type WeaveIpam = NonNullable<WeaveReport['IPAM']>;

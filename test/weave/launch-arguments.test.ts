@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import {
   hasSpecialCharacters,
   mayHoldPassword,
-  optionValue,
+  parseLaunchArguments,
   parsePeers,
 } from '../../source/weave/launch-arguments.ts';
 
@@ -34,7 +34,9 @@ it.each([
   ['--ipalloc-init=consensus=3', 'ipalloc-init', 'consensus=3'],
   ['--nickname --port a', 'port', null],
 ])('finds in %s the value of %s', (list, name, value) => {
-  expect(optionValue(list, name)).toBe(value);
+  expect(parseLaunchArguments(list ?? '').findLast(({ option }) => option === name)?.value ?? null).toBe(
+    value,
+  );
 });
 
 it.each(['--nickname $(hostname) a', '--hostname-match `id` a', `--hostname-match 'open a`, 'a;b'])(

@@ -77,12 +77,12 @@ export const warnIfUnreachable = (id: HostAddress): Check =>
 /** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */
 export const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'root', msg`${titleSubject(hosts)} runs commands as root`, (context, id) =>
-    checkHostFacts(context, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
+    checkHostFacts(context, id, ({ root, sudo, sudoRefusal = 'nothing', user, tools }) => {
       if (!root && sudo !== true) {
         const why =
           sudo === null
             ? 'the config says "sudo": "never"'
-            : (explainShellError(sudoSaid, user) ?? `sudo refused, and said: ${sudoSaid}`);
+            : (explainShellError(sudoRefusal, user) ?? `sudo refused, and said: ${sudoRefusal}`);
         return msg`${user || 'This account'} can't become root on ${hostRef(id)}: ${why}.`;
       }
       const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));

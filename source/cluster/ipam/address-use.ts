@@ -46,13 +46,13 @@ export type AddressUse = {
 /** Returns the used and free addresses of the cluster; null if no peer tells, or if the peers are separate clusters. */
 export const addressUse = ({ peers, space, clusters }: ClusterView): AddressUse | null => {
   const { range, rangeSize, rings } = space;
-  const telling = peers.flatMap(({ name, host }) => {
+  const reporting = peers.flatMap(({ name, host }) => {
     const used = currentReport(host)?.ipam?.activeIps;
     return used === undefined ? [] : { name, used };
   });
-  if (range === null || rangeSize === null || telling.length === 0 || clusters.length > 1) return null;
-  const used = telling.reduce((sum, peer) => sum + peer.used, 0);
-  const names = new Set(telling.map(({ name }) => name));
+  if (range === null || rangeSize === null || reporting.length === 0 || clusters.length > 1) return null;
+  const used = reporting.reduce((sum, peer) => sum + peer.used, 0);
+  const names = new Set(reporting.map(({ name }) => name));
   const usable = rangeSize - RESERVED;
   return {
     range,
@@ -60,7 +60,7 @@ export const addressUse = ({ peers, space, clusters }: ClusterView): AddressUse 
     used,
     free: Math.max(0, usable - used),
     isComplete:
-      telling.length === peers.length && (rings[0]?.shares ?? []).every(({ name }) => names.has(name)),
+      reporting.length === peers.length && (rings[0]?.shares ?? []).every(({ name }) => names.has(name)),
   };
 };
 

@@ -6,6 +6,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import {
   countOwnedAddresses,
   hasRing,
+  isLive,
   type PeerName,
   type PeerRef,
   type PeerReport,
@@ -27,9 +28,7 @@ export const reportsSeeingPeer = (reports: readonly HostReport[], name: PeerName
   reports.filter(
     ({ report }) =>
       seesPeer(report, name) ||
-      report.connections.some(
-        ({ state, peer }) => peer?.name === name && (state === 'established' || state === 'pending'),
-      ) ||
+      report.connections.some((row) => row.peer?.name === name && isLive(row)) ||
       report.ipam?.entries.some((entry) => entry.owner === name && entry.known),
   );
 
@@ -78,17 +77,14 @@ const ownersText = memoize((report: PeerReport): string =>
  * Groups the reports by who they say owns the addresses, or only the range at `token`. `sides` are the groups that agree,
  * largest first. `without` are the reports that have no ring.
  */
-export const groupByOwnership = (
-  reports: readonly HostReport[],
-  token?: string,
-): { readonly sides: readonly (readonly HostReport[])[]; readonly without: readonly HostReport[] } => {
-  const said = ({ report }: HostReport) =>
+export const groupByOwnership = (reports: readonly HostReport[], token?: string) => {
+  const ownership = ({ report }: HostReport) =>
     token === undefined
       ? ownersText(report)
       : ringEntries(report).find((entry) => entry.token === token)?.owner;
-  const ringed = reports.filter(({ report }) => hasRing(report));
+  const withRing = reports.filter(({ report }) => hasRing(report));
   const without = reports.filter(({ report }) => !hasRing(report));
-  return { sides: groupsBy(ringed, said).sort(largestFirst), without };
+  return { sides: groupsBy(withRing, ownership).sort(largestFirst), without };
 };
 
 /** A live peer whose name belongs to no known host. */

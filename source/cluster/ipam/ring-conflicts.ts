@@ -160,14 +160,8 @@ function findStuckRanges(
         if (entry?.owner === owner && entry.version === version) continue;
         if (now - since(entry ? staleEntryKey(entry) : `missing ${token}`) < lag) continue;
         const peers = ring.observers.filter((id) => group.includes(id));
-        stuck.push({
-          token,
-          kind: 'stuck',
-          certain: true,
-          lasts: true,
-          peers,
-          owners: [entry?.owner ?? '', owner],
-        });
+        const owners = [entry?.owner ?? '', owner] as const;
+        stuck.push({ token, kind: 'stuck', certain: true, lasts: true, peers, owners });
       }
     }
     return stuck;

@@ -63,11 +63,7 @@ export function readAddressSpace(all: readonly HostReport[]): AddressSpace {
           return { observers, entries, shares: sharesIfAllKnown(usual) };
         // Peers with the same text have the same entries, in the same order.
         const known = entries.filter((_, at) => held.some(({ ipam }) => ipam.entries[at]?.known));
-        return {
-          observers,
-          entries,
-          shares: computeShares(entries, new Set(known.map(({ owner }) => owner))),
-        };
+        return { observers, entries, shares: computeShares(entries, known) };
       })
       .sort((a, b) => b.observers.length - a.observers.length || ringAge(b.entries) - ringAge(a.entries)),
   };
@@ -77,14 +73,10 @@ const ringAge = memoize((entries: readonly RingEntry[]): number =>
   entries.reduce((sum, { version }) => sum + version, 0),
 );
 
-const sharesIfAllKnown = memoize((entries: readonly RingEntry[]) =>
-  computeShares(entries, new Set(entries.map(({ owner }) => owner))),
-);
+const sharesIfAllKnown = memoize((entries: readonly RingEntry[]) => computeShares(entries, entries));
 
-function computeShares(
-  entries: readonly RingEntry[],
-  reachable: ReadonlySet<PeerName>,
-): readonly OwnerShare[] {
+function computeShares(entries: readonly RingEntry[], known: readonly RingEntry[]): readonly OwnerShare[] {
+  const reachable = new Set(known.map(({ owner }) => owner));
   const total = entries.reduce((sum, { size }) => sum + size, 0);
   const shares = new Map<PeerName, OwnerShare>();
   for (const { owner: name, nickname, size: more } of entries) {

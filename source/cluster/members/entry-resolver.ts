@@ -11,9 +11,7 @@ export type EntryResolver = (entry: string) => HostAddress | null;
 /** Hosts by a name or an address. The value is null where several hosts have the same one. */
 type Index = ReadonlyMap<string, HostAddress | null>;
 
-const buildIndex = (
-  words: readonly (readonly [word: string | undefined, id: HostAddress | null | undefined])[],
-): Index => {
+const buildIndex = (words: readonly (readonly [word?: string, id?: HostAddress | null])[]): Index => {
   const found = new Map<string, HostAddress | null>();
   for (const [word, id] of words) {
     if (!word || !id) continue;
@@ -26,8 +24,7 @@ const buildIndex = (
 const indexBy = (
   hosts: readonly HostState[],
   wordsOf: (host: HostState) => readonly (string | undefined)[],
-): Index =>
-  buildIndex(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
+) => buildIndex(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
 
 const ownEndpoints = memoize((connections: PeerReport['connections']) =>
   connections.filter(({ outbound, fault }) => outbound && fault === 'ourself').map(({ address }) => address),
@@ -53,9 +50,9 @@ const portsOf = (host: HostState): readonly string[] => {
 /** Returns a test of whether a statement is new. Each host reports on every other one, and nearly all say the same. */
 const createRepeatFilter = () => {
   const last = new Map<string, string>();
-  return (about: string, said: string): boolean => {
-    const isNew = last.get(about) !== said;
-    if (isNew) last.set(about, said);
+  return (about: string, value: string): boolean => {
+    const isNew = last.get(about) !== value;
+    if (isNew) last.set(about, value);
     return isNew;
   };
 };

@@ -63,15 +63,15 @@ const isUniform = (hosts: readonly HostState[], hostOf: EntryResolver): boolean 
     (list) => new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry))),
   );
   const textOf = memoize((ids: ReadonlySet<string>) => [...ids].sort().join(' '));
-  const circles = hosts.filter(runsWeave).flatMap((host) => {
+  const lists = hosts.filter(runsWeave).flatMap((host) => {
     const list = peerListOf(host, true);
     if (list === null) return [];
     const ids = named(list);
     return textOf(ids.has(host.peer.address) ? ids : new Set(ids).add(host.peer.address));
   });
   return (
-    (groupsBy(circles, String).sort(largestFirst)[0]?.length ?? 0) >= majorityOf(circles.length) ||
-    circles.length === 0
+    (groupsBy(lists, String).sort(largestFirst)[0]?.length ?? 0) >= majorityOf(lists.length) ||
+    lists.length === 0
   );
 };
 
@@ -138,10 +138,8 @@ export const findMembers = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
   removed: readonly RemovedPeer[],
-  {
-    before,
-    change,
-  }: { readonly before: ReadonlySet<HostAddress> | null; readonly change: RunningChange | null },
+  before: ReadonlySet<HostAddress> | null,
+  change: RunningChange | null,
 ): { readonly members: ReadonlySet<HostAddress>; readonly known: ReadonlySet<HostAddress> | null } => {
   const listed = listedHosts(hosts, hostOf, removed) ?? before;
   if (listed === null) {
@@ -190,13 +188,12 @@ export const hostsForChange = (
  * Returns the hosts that count towards the majority for the maintenance lock: the members, and every other entry in their
  * PEERS, even if the config lacks it.
  */
-export const lockMembers = ({ peers, outside }: ClusterView): readonly HostAddress[] => {
-  const hosts = peers.map(({ host }) => host);
-  const hostOf = createEntryResolver([...hosts, ...outside]);
-  const listed = hosts
-    .flatMap(({ lastReading }) => launchPeers(lastReading?.facts) ?? [])
+export const lockMembers = (view: ClusterView): readonly HostAddress[] => {
+  const hostOf = createEntryResolver(allHosts(view));
+  const listed = view.peers
+    .flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? [])
     .map((entry) => hostOf(entry) ?? withoutDefaultPort(entry));
-  return [...new Set([...peers.map(({ id }) => id), ...listed])];
+  return [...new Set([...view.peers.map(({ id }) => id), ...listed])];
 };
 
 /** The members of a cluster according to one of its hosts. */
@@ -209,10 +206,7 @@ export type ListedMembers = {
 };
 
 /** The addresses of the peers that a host is linked with, and that none of these entries means. */
-const unlistedLinks = (
-  { lastReport, lastReading }: HostState,
-  entries: readonly string[],
-): readonly string[] => {
+const unlistedLinks = ({ lastReport, lastReading }: HostState, entries: readonly string[]) => {
   const resolved = Object.values(lastReading?.facts.file.resolved ?? {});
   const words = new Set(
     [...entries, ...resolved].flatMap((entry) => [hostPart(entry), shortName(hostPart(entry))]),

@@ -7,7 +7,9 @@ import {
   type Connection,
   type ConnectionFault,
   currentFault,
+  isLive,
   type PeerName,
+  type PeerRef,
   ringEntries,
 } from '../../weave/peer-report.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
@@ -36,9 +38,6 @@ export const listedAddresses = (host: HostState): readonly string[] =>
 export const isListed = ({ peers }: ClusterView, ...addresses: readonly string[]): boolean =>
   peers.some(({ host }) => addresses.every((address) => listedAddresses(host).includes(address)));
 
-/** Whether a connection has got past its handshake. */
-export const isLive = ({ state }: Connection): boolean => state === 'established' || state === 'pending';
-
 const unansweredAddresses = memoize((connections: readonly Connection[]): readonly string[] =>
   connections
     .filter((row) => !isLive(row) && row.state !== 'connecting' && NO_ANSWER.includes(currentFault(row)))
@@ -56,10 +55,7 @@ const deadAddresses = memoize((reports: readonly HostReport[]): readonly string[
 
 /** The peers that have a link with a member, each with the address of its end. */
 const linkedPeers = ({ reports }: ClusterView) => {
-  const found = new Map<
-    PeerName,
-    { readonly name: PeerName; readonly nickname: string; readonly to: string }
-  >();
+  const found = new Map<PeerName, PeerRef & { readonly to: string }>();
   for (const { report } of reports)
     for (const { state, peer, address } of report.connections)
       if (state === 'established' && peer && !found.has(peer.name))

@@ -3,7 +3,7 @@ import { msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import type { HostReport } from '../ipam/owners.ts';
-import { failedResults, okResult, problemResult, type RuleResult } from '../rules/rule.ts';
+import { hostsInState, okResult, problemResult, type RuleResult } from '../rules/rule.ts';
 
 /** Returns the peers that run without address data although others have it: they have not joined the cluster yet. */
 export const findNewcomers = (reports: readonly HostReport[]): readonly HostAddress[] => {
@@ -20,8 +20,8 @@ export const overruleNewcomers = (
   newcomers: readonly HostAddress[],
 ): readonly RuleResult[] => {
   if (newcomers.length === 0) return results;
-  const outvoted = failedResults(results).map(({ host }) => host);
-  const usual = results.flatMap(({ host, state }) => (state === 'ok' ? host : []));
+  const outvoted = hostsInState(results, 'problem');
+  const usual = hostsInState(results, 'ok');
   const isNew = (id: HostAddress) => newcomers.includes(id);
   if (outvoted.length === 0 || usual.length === 0 || !usual.every(isNew) || outvoted.some(isNew))
     return results;

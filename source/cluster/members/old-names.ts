@@ -23,13 +23,8 @@ const mayHaveName = ({ lastReport, lastReading }: HostState, { name, nickname }:
 };
 
 /** Finds the peer names that still own addresses, but that no peer sees and no known host has any more. */
-export const findOldNames = ({
-  peers,
-  outside,
-  elsewhere,
-  quorum,
-  reports,
-}: ClusterView): readonly OldName[] => {
+export const findOldNames = (view: ClusterView): readonly OldName[] => {
+  const { peers, outside, elsewhere, quorum, reports } = view;
   const members = peers.map(({ host }) => host);
   const hosts = [...members, ...outside.filter(({ peer }) => !elsewhere.has(peer.address))];
   const allAreNamed = peers.length === quorum.mesh.configured && peers.every(({ name }) => name !== null);

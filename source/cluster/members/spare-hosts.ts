@@ -1,7 +1,7 @@
 import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { isLive } from '../../weave/peer-report.ts';
 import { addedHosts, type ClusterView } from '../cluster-view.ts';
-import { isLive } from './moves.ts';
 
 /**
  * Returns the hosts of the config that could become peers. It leaves out one that was removed as dead, which must be reset

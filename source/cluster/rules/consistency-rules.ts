@@ -11,11 +11,18 @@ import type { Host } from '../../host/host-state.ts';
 import { dockerSpecificVariables } from '../../host/startup/start-obstacles.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
-import { bothValues, majorityRule } from './majority-rule.ts';
-import { unlessFileMissing } from './missing-file.ts';
 import { encryptionRule, PASSWORD, passwordInUseRule, passwordRule } from './password-rules.ts';
 import { activePeerListRule, peerListRule } from './peer-list-rules.ts';
-import { okResult, problemResult, type Rule, selectHosts, unknownResult } from './rule.ts';
+import {
+  bothValues,
+  majorityRule,
+  okResult,
+  problemResult,
+  type Rule,
+  selectHosts,
+  unknownResult,
+  unlessFileMissing,
+} from './rule.ts';
 
 /** The difference from the median clock that is still normal. */
 const CLOCK_TOLERANCE: Millis = 60_000;
@@ -33,28 +40,19 @@ const fileVariables = ({ facts }: Host, isOwn: HostSpecificTest) => {
   if (facts === null || facts.file.state !== 'there') return null;
   const { files, variables: all, holders } = analyzeStartup(facts);
   if (files.some(({ state }) => state === 'unreadable')) return null;
-  const entries = [...all].flatMap(([name, { value, digest, file }]) => {
-    const isList = holders.includes(name) || name === facts.file.variable;
-    const shown = isList ? sharedOptions(value, isOwn) : value;
-    if (!file || shown === '' || name === PASSWORD) return [];
-    const title = !isList
-      ? name
-      : name === facts.file.variable
-        ? 'launch options'
-        : `launch options in ${name}`;
-    const isHidden = shown.includes(REDACTED);
-    return [
-      [
-        title,
-        {
-          compared: `${digest ?? ''} ${shown}`,
-          shown: isHidden ? 'another value (hidden)' : clean(shown, 300),
-          isOwn: !isList && isOwn({ name, value }),
-        },
-      ] as const,
-    ];
-  });
-  return new Map(entries);
+  const entries = new Map<string, { compared: string; shown: string; isOwn: boolean }>();
+  for (const [name, { value, digest, file }] of all) {
+    const isMainList = name === facts.file.variable;
+    const isList = isMainList || holders.includes(name);
+    const shared = isList ? sharedOptions(value, isOwn) : value;
+    if (!file || shared === '' || name === PASSWORD) continue;
+    entries.set(isMainList ? 'launch options' : isList ? `launch options in ${name}` : name, {
+      compared: `${digest ?? ''} ${shared}`,
+      shown: shared.includes(REDACTED) ? 'another value (hidden)' : clean(shared, 300),
+      isOwn: !isList && isOwn({ name, value }),
+    });
+  }
+  return entries;
 };
 
 /**
@@ -158,10 +156,8 @@ export const versionRule: Rule = majorityRule({
 /** Whether each host gives its containers addresses from a subnet of its own. */
 const hasOwnSubnets = memoize((all: readonly Host[]): boolean => {
   const reports = all.flatMap(({ report }) => report?.ipam ?? []);
-  return areAllDistinct(
-    reports.map(({ range, defaultSubnet }) => (defaultSubnet === range ? null : defaultSubnet)),
-    2,
-  );
+  const subnets = reports.map(({ range, defaultSubnet }) => (defaultSubnet === range ? null : defaultSubnet));
+  return areAllDistinct(subnets, 2);
 });
 
 /** The rule that all peers have the same address range, and the same default subnet unless each has its own. */

@@ -2,9 +2,16 @@ import { changeRef, consoleCommand, msg } from '../../base/text/message.ts';
 import type { Host } from '../../host/host-state.ts';
 import { nextLaunch } from '../../host/startup/next-launch.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
-import { bothValues, majorityRule } from './majority-rule.ts';
-import { unlessFileMissing } from './missing-file.ts';
-import { okResult, problemResult, type Rule, selectHosts, unknownResult } from './rule.ts';
+import {
+  bothValues,
+  majorityRule,
+  okResult,
+  problemResult,
+  type Rule,
+  selectHosts,
+  unknownResult,
+  unlessFileMissing,
+} from './rule.ts';
 
 /** The variable that holds weave's password. */
 export const PASSWORD = 'WEAVE_PASSWORD';

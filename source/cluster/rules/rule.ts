@@ -1,8 +1,9 @@
-import { groupsBy } from '../../base/majority.ts';
+import { groupsBy, mostCommon } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, messageKey, msg } from '../../base/text/message.ts';
 import { createHost, currentHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { analyzeStartup } from '../../host/startup/startup.ts';
 import { createEntryResolver, type EntryResolver } from '../members/entry-resolver.ts';
 
 /** The input of rules: the hosts that they compare. */
@@ -65,6 +66,10 @@ export const unknownResult = (host: HostAddress): RuleResult => ({ host, state: 
 export const failedResults = (results: readonly RuleResult[]): readonly RuleResult[] =>
   results.filter(({ state }) => state === 'problem');
 
+/** Returns the hosts that have a result with this state. */
+export const hostsInState = (results: readonly RuleResult[] | undefined, state: RuleResult['state']) =>
+  (results ?? []).flatMap((one) => (one.state === state ? one.host : []));
+
 /** Returns the hosts with these addresses, in order. An address that the context lacks gives a host without any data. */
 export const selectHosts = ({ hosts }: RuleContext, ids: readonly HostAddress[]): readonly Host[] =>
   ids.map((id) => hosts.get(id) ?? createHost({ id, report: null, facts: null, skew: null }));
@@ -74,3 +79,42 @@ export const describeProblems = ({ subject }: Rule, results: readonly RuleResult
   groupsBy(failedResults(results), ({ reason }) => messageKey(reason)).map(
     (same) => msg`${subject} on ${listHosts(same.map(({ host }) => host))}: ${same[0].reason}.`,
   );
+
+type SameValue = Omit<Rule, 'check'> & {
+  /** Returns the value of a host; null if it is not known. */
+  readonly read: (host: Host, all: readonly Host[]) => string | null;
+  readonly reason: (own: string, usual: string) => string;
+};
+
+/** Creates a rule that all hosts have the same value. The most common value counts as the right one. */
+export const majorityRule = ({ read, reason, ...given }: SameValue): Rule => ({
+  ...given,
+  check: (cluster, ids) => {
+    const hosts = selectHosts(cluster, ids);
+    const values = hosts.map((host) => read(host, hosts));
+    const usual = mostCommon(values);
+    return ids.map((id, index) => {
+      const own = values[index] ?? null;
+      if (own === null || usual === null) return unknownResult(id);
+      return own === usual ? okResult(id) : problemResult(id, reason(own, usual));
+    });
+  },
+});
+
+/** Says which value a host has, and which the others have. */
+export const bothValues = (own: string, usual: string): string => `${own}, the others ${usual}`;
+
+const lacksFile = (host: Host | undefined): boolean =>
+  host?.facts?.file.state === 'missing' && !analyzeStartup(host.facts).password?.value;
+
+/**
+ * Wraps a rule that compares weave's environment file between hosts, so that it passes on a host without that file. The
+ * rule about PEERS already reports the missing file, and it should be reported only once.
+ */
+export const unlessFileMissing = (rule: Rule): Rule => ({
+  ...rule,
+  check: (cluster, ids) =>
+    rule
+      .check(cluster, ids)
+      .map((result) => (lacksFile(cluster.hosts.get(result.host)) ? okResult(result.host) : result)),
+});

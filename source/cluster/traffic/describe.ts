@@ -67,19 +67,17 @@ export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: Tr
 };
 
 /** Returns a sentence for each reason why hosts were not tested. */
-export const describeUntested = ({ hosts }: TrafficTest): readonly Message[] => [
-  ...groupsBy(
-    hosts.filter((host) => host.notTested !== null && !isCutOff(host)),
-    ({ notTested }) => notTested,
-  ).map((same) => endSentence(msg`The traffic of ${listHosts(same)} is not known: ${same[0].notTested}`)),
-  ...groupsBy(
-    hosts.filter(({ notTested, dns }) => notTested === null && dns === 'unknown'),
-    () => 0,
-  ).map(
-    (same) =>
-      msg`weaveDNS on ${listHosts(same)} was not tested: weave's image lacks nslookup, or weave did not tell its address.`,
-  ),
-];
+export const describeUntested = ({ hosts }: TrafficTest): readonly Message[] => {
+  const untested = hosts.filter((host) => host.notTested !== null && !isCutOff(host));
+  const noDns = hosts.filter(({ notTested, dns }) => notTested === null && dns === 'unknown');
+  const dns = msg`weaveDNS on ${listHosts(noDns)} was not tested: weave's image lacks nslookup, or weave did not tell its address.`;
+  return [
+    ...groupsBy(untested, ({ notTested }) => notTested).map((same) =>
+      endSentence(msg`The traffic of ${listHosts(same)} is not known: ${same[0].notTested}`),
+    ),
+    ...(noDns.length > 0 ? [dns] : []),
+  ];
+};
 
 /** How each result looks in the matrix: as a word, as one character, and in the legend. */
 const CELLS: Readonly<Record<PairResult, readonly [word: string, sign: string, meaning: string]>> = {
@@ -136,7 +134,7 @@ export const trafficTable = (
   ];
   const inOrder = (own: readonly TestedPair[]) => hosts.map(({ id }) => own.find(({ to }) => to === id));
   const isUntested = (id: HostAddress) => hosts.some((host) => host.id === id && host.notTested !== null);
-  const worstTone = (own: readonly TestedPair[]) =>
+  const rowTone = (own: readonly TestedPair[]) =>
     toneOf(
       pairResults.find((result) => result !== 'ok' && own.some((pair) => pair.result === result)) ??
         (own.length > 0 ? 'ok' : 'unknown'),
@@ -172,7 +170,7 @@ export const trafficTable = (
         .map((pair) => (pair ? CELLS[pair.result][1] : '-'))
         .join('');
     return {
-      rows: table(['TO, IN THE SAME ORDER'], (own) => [{ tone: worstTone(own), text: signs(own) }]),
+      rows: table(['TO, IN THE SAME ORDER'], (own) => [{ tone: rowTone(own), text: signs(own) }]),
       legend: usedResults.map((result) => `${CELLS[result][1]} ${CELLS[result][2]}`).join(', '),
     };
   }
@@ -181,7 +179,7 @@ export const trafficTable = (
     const failing = own.flatMap(({ to, result }) => (isFailure(result) ? nameOf(to) : []));
     return [
       {
-        tone: worstTone(own),
+        tone: rowTone(own),
         text: own.length > 0 ? `${own.filter(({ result }) => result === 'ok').length} of ${own.length}` : '?',
       },
       plain(times.length > 0 ? formatRtt(Math.max(...times)) : '-'),

@@ -32,21 +32,17 @@ const toEdges = (pairs: readonly TestedPair[]): readonly Edge[] =>
   }));
 
 /** Returns the edges of each host. */
-const edgesByHost = (edges: readonly Edge[]) =>
-  groupsBy(
-    edges.flatMap((edge) => edge.ends.map((id) => ({ id, edge }))),
-    ({ id }) => id,
-  ).map((rows) => ({
-    id: rows[0].id,
-    edges: rows.map(({ edge }) => edge),
-  }));
+const edgesByHost = (edges: readonly Edge[]) => {
+  const rows = edges.flatMap((edge) => edge.ends.map((id) => ({ id, edge })));
+  return groupsBy(rows, ({ id }) => id).map((own) => ({ id: own[0].id, edges: own.map(({ edge }) => edge) }));
+};
 
 const otherEnd = ({ ends: [a, b] }: Edge, id: HostAddress): HostAddress => (a === id ? b : a);
 
-/** Groups pairs with the same failure around the hosts that most of them involve. Hosts that fail with the same partners form one group. */
+/** Groups the pairs with this failure around the hosts that most of them involve. Hosts that fail with the same partners form one group. */
 const coverEdges = (failure: TrafficFailure, edges: readonly Edge[]): readonly FailureGroup[] => {
   const stars: { id: HostAddress; partners: readonly HostAddress[] }[] = [];
-  for (let left = edges; left.length > 0; ) {
+  for (let left = edges.filter(({ result }) => result === failure); left.length > 0; ) {
     const [busiest] = edgesByHost(left).sort((a, b) => largestFirst(a.edges, b.edges));
     if (busiest === undefined) break;
     stars.push({ id: busiest.id, partners: busiest.edges.map((edge) => otherEnd(edge, busiest.id)) });
@@ -85,12 +81,7 @@ export const groupFailures = memoize(({ hosts, pairs }: TrafficTest): readonly F
       hosts: same.map(({ id }) => id),
       partners: null,
     })),
-    ...pairResults.filter(isFailure).flatMap((failure) =>
-      coverEdges(
-        failure,
-        rest.filter(({ result }) => result === failure),
-      ),
-    ),
+    ...pairResults.filter(isFailure).flatMap((failure) => coverEdges(failure, rest)),
   ];
 });
 

@@ -2,6 +2,7 @@ import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import type { BridgeFacts } from '../../host/bridge-facts.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
+import { isContainerRunning } from '../../host/host-facts.ts';
 import { currentReading, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -44,22 +45,17 @@ export const groupByMtu = memoize((view: Peers) =>
 const NEARLY_FULL = 0.9;
 
 /** Returns the names of a host's running containers whose link to the bridge is gone, down or unplugged. */
-export const cutOffContainers = ({ containers }: HostFacts): readonly string[] =>
-  containers?.known
-    ? [...containers.value.attached.filter(({ brokenLink }) => brokenLink), ...containers.value.detached].map(
-        ({ name }) => name,
-      )
-    : [];
-
-const runsInContainer = ({ container }: HostFacts): boolean =>
-  container.known && container.value.status === 'running';
+export const cutOffContainers = ({ containers }: HostFacts): readonly string[] => {
+  const { attached = [], detached = [] } = containers?.known ? containers.value : {};
+  return [...attached.filter(({ brokenLink }) => brokenLink), ...detached].map(({ name }) => name);
+};
 
 /** The test for each kind of fault that a host shows without a traffic test. */
 const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Peers) => boolean>> = {
   bridge: ({ bridge, routerLinkFaults, facts }) => {
     if (!bridge.known) return false;
     // Without any trace of weave, this login may be in another network namespace than the router.
-    const isGone = bridge.value.state === 'missing' && runsInContainer(facts);
+    const isGone = bridge.value.state === 'missing' && isContainerRunning(facts);
     return isGone || bridge.value.state === 'down' || routerLinkFaults.length > 0;
   },
   firewall: ({ firewall }) =>

@@ -21,6 +21,13 @@ export const pathFaults = ['bridge', 'firewall', 'lookups', 'conntrack', 'mtu', 
 /** A fault on the path of traffic that a host shows at every reading. */
 export type PathFault = (typeof pathFaults)[number];
 
+/** The reasons for not testing a host that quote nothing from it, so that an anonymous snapshot keeps them. */
+export const NOT_TESTED = {
+  stopped: 'weave is stopped there',
+  silent: 'weave does not answer there',
+  noBridge: 'it has no bridge "weave"',
+};
+
 /** One host in a traffic test. */
 export type TestedHost = {
   readonly id: HostAddress;

@@ -1,11 +1,17 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
-import { restartPeer } from '../../change/procedures/restart.ts';
 import { groupByOwnership } from '../../cluster/ipam/owners.ts';
 import { isProvenConflict, type RingConflict } from '../../cluster/ipam/ring-conflicts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { excerpt, type FindingContext, inConfigOrder, type RawFinding, suggestChange } from '../finding.ts';
+import {
+  excerpt,
+  type FindingContext,
+  inConfigOrder,
+  type RawFinding,
+  suggestChange,
+  suggestRestart,
+} from '../finding.ts';
 
 /** Returns the peers that name another owner of a range than the majority does; none if no majority agrees. */
 const minorityAbout = (context: FindingContext, token: string): readonly HostAddress[] => {
@@ -63,7 +69,7 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
       title: msg`Old address data: ${listHosts(peers)}`,
       because: msg`${because} Updates from the other peers don't arrive there.`,
       remedy: msg`Do not reset any peer. Restart weave on ${listHosts(peers)}, one after the other: each gets the new data when it connects.`,
-      suggestedChange: suggestChange(restartPeer.kind, peers[0]),
+      suggestedChange: suggestRestart(peers[0]),
     };
   const mustWait = first !== undefined && isSpreading(context, first);
   return {
@@ -86,9 +92,10 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
 };
 
 const conflictText = (context: FindingContext, { kind, token, peers, owners }: RingConflict): Message => {
-  const [ours, theirs] = owners.map((name) =>
-    hostRef(context.directory.byRef({ name, nickname: '' }) ?? name),
-  );
+  const [ours, theirs] = owners.map((name) => {
+    const id = context.directory.byRef({ name, nickname: '' });
+    return id === null ? name : hostRef(id);
+  });
   switch (kind) {
     case 'two-owners':
       return msg`${ours} and ${theirs} both own ${token}.`;

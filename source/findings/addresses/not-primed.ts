@@ -1,30 +1,26 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import { primePeer } from '../../change/procedures/prime.ts';
-import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { configuredConsensus, findWrongQuorum, type WrongQuorum } from '../../cluster/ipam/election.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { adviseEditByHand } from '../config/peer-list-advice.ts';
 import {
+  type Advice,
   type FindingContext,
   findingAbout,
   findMember,
   type Member,
   membersWhere,
-  type RawFinding,
   ruleFailsOn,
+  ruleHosts,
   suggestChange,
+  suggestRestart,
 } from '../finding.ts';
 
 /** Returns the advice for a peer with a wrong quorum. A restart helps only once its PEERS is right. */
-const adviseOnQuorum = (
-  context: FindingContext,
-  { id, facts }: Member,
-  { remedy }: WrongQuorum,
-): Pick<RawFinding, 'remedy' | 'suggestedChange'> => {
-  const results = context.results.get(peerListRule.id) ?? [];
-  const rightLists = results.flatMap(({ host, state }) => (state === 'ok' ? host : []));
+const adviseOnQuorum = (context: FindingContext, { id, facts }: Member, { remedy }: WrongQuorum): Advice => {
+  const rightLists = ruleHosts(context, peerListRule, 'ok');
   const [source] = rightLists;
   const then = 'Then restart weave there, and prime again.';
   if (source === undefined || !ruleFailsOn(context, peerListRule, [id]))
@@ -33,7 +29,7 @@ const adviseOnQuorum = (
         rightLists.includes(id) && configuredConsensus(facts) === null
           ? msg`PEERS on ${hostRef(id)} is right now. Restart weave there, and prime again.`
           : remedy,
-      suggestedChange: suggestChange(restartPeer.kind, id),
+      suggestedChange: suggestRestart(id),
     };
   const byHand = adviseEditByHand(context, [id]);
   return byHand
@@ -62,7 +58,7 @@ const reportWrongQuorum = (context: FindingContext, peer: Member) => {
 export const reportNotPrimed = (context: FindingContext) => {
   const { peers } = context;
   const { phase, quorum, known } = context.quorum.ipam;
-  const { configured } = context.quorum.mesh;
+  const { configured, cliques } = context.quorum.mesh;
   const electors = peers.filter(({ ipam }) => ipam.phase === 'awaiting-consensus');
   const waiting = electors.map(({ id }) => id);
   const idle = phase === 'idle' ? membersWhere(context, ({ report }) => report !== null) : [];
@@ -79,10 +75,7 @@ export const reportNotPrimed = (context: FindingContext) => {
       because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
       remedy: 'When all peers are up, run weave prime on one of them.',
       // Prime on a peer outside the largest group may wait forever.
-      suggestedChange: suggestChange(
-        'prime',
-        idle.find((id) => context.quorum.mesh.cliques[0]?.includes(id)) ?? idle[0],
-      ),
+      suggestedChange: suggestChange(primePeer.kind, idle.find((id) => cliques[0]?.includes(id)) ?? idle[0]),
     }),
     ...findingAbout(isShort ? waiting : [], {
       id: 'awaiting-consensus',
@@ -95,8 +88,7 @@ export const reportNotPrimed = (context: FindingContext) => {
         ? { remedy: `Correct the quorum first: the cluster has only ${configured} peers.`, isEffect: true }
         : {
             remedy: msg`Start or reconnect ${absent.length > 0 ? listHosts(absent) : 'the missing peers'}. The prime then finishes by itself.`,
-            suggestedChange:
-              suggestChange(restartPeer.kind, stopped) ?? suggestChange(primePeer.kind, waiting[0]),
+            suggestedChange: suggestRestart(stopped) ?? suggestChange(primePeer.kind, waiting[0]),
           }),
     }),
     ...wrongQuorums,

@@ -6,6 +6,7 @@ import { findLargestSide, findSides } from '../../cluster/ipam/sides.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerRef } from '../../weave/peer-report.ts';
 import {
+  type Advice,
   adviceWithCommands,
   type FindingContext,
   inConfigOrder,
@@ -51,10 +52,7 @@ const sidesByRefusal = (context: FindingContext): readonly NamedSide[] => {
 };
 
 /** Returns what to do about a split. `others` names the peers that are not on the largest side. */
-const adviseOnSplit = (
-  context: FindingContext,
-  others: Message,
-): Pick<RawFinding, 'remedy' | 'suggestedChange'> => {
+const adviseOnSplit = (context: FindingContext, others: Message): Advice => {
   const heal = suggestChange(healSplit.kind, null);
   if (context.change?.kind === healSplit.kind)
     return { remedy: 'Make no other change: the split is being healed.', suggestedChange: heal };
@@ -64,14 +62,10 @@ const adviseOnSplit = (
         'Only one side answers here. Make SSH and weave work on the other side, with its hosts in the config. Then heal the split.',
     };
   const kept = findLargestSide(context);
-  return kept === null
-    ? {
-        remedy: adviceWithCommands(
-          'No side is clearly the largest. Choose the one to keep; the rest is reset and joins it:',
-          keepCommands(context),
-        ),
-      }
-    : { remedy: msg`Heal the split: keep ${listHosts(kept)}, reset ${others}.`, suggestedChange: heal };
+  if (kept)
+    return { remedy: msg`Heal the split: keep ${listHosts(kept)}, reset ${others}.`, suggestedChange: heal };
+  const advice = 'No side is clearly the largest. Choose the one to keep; the rest is reset and joins it:';
+  return { remedy: adviceWithCommands(advice, keepCommands(context)) };
 };
 
 /** Reports that there are several clusters, because peers were started with a wrong PEERS and made one of their own. */
@@ -81,15 +75,13 @@ export const reportSeededApart = (context: FindingContext): RawFinding<'seeded-a
   const [largest, ...others] = sides.toSorted((a, b) => b.peers.length - a.peers.length);
   if (largest === undefined || others.length === 0) return [];
   const culprits = others.flatMap(({ peers }) => peers);
+  const texts = [largest, ...others].map(({ text }) => text);
   return {
     id: 'seeded-apart',
     severity: 'critical',
     peers: [...largest.peers, ...culprits],
     culprits,
-    title: msg`${sides.length} clusters: ${joinMessages(
-      [largest, ...others].map(({ text }) => text),
-      ' | ',
-    )}`,
+    title: msg`${sides.length} clusters: ${joinMessages(texts, ' | ')}`,
     because: STARTED_APART,
     ...adviseOnSplit(context, listHosts(culprits)),
   };

@@ -1,11 +1,12 @@
 import { listHosts, listNames } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import {
   findUnreachableOwners,
   reportsSeeingPeer,
   type UnreachableOwner,
 } from '../../cluster/ipam/owners.ts';
+import { formatSides } from '../../cluster/ipam/sides.ts';
 import { detectPartition, type LinkState } from '../../cluster/link-states.ts';
 import { findOldNames, type OldName } from '../../cluster/members/old-names.ts';
 import type { RemovedPeer } from '../../cluster/members/removed-peers.ts';
@@ -23,6 +24,8 @@ import {
 } from '../finding.ts';
 import { peersWithSharedName } from '../membership/name-collisions.ts';
 import { isRefused } from '../network/broken-links.ts';
+
+type Found = RawFinding<'owner-unreachable'>;
 
 const describeShare = ({ space }: FindingContext, owners: readonly UnreachableOwner[]): string => {
   const size = owners.reduce((sum, owner) => sum + owner.size, 0);
@@ -79,7 +82,7 @@ const reportPartition = (context: FindingContext, cut: readonly UnreachableOwner
     id: 'owner-unreachable',
     severity: 'critical',
     subject: ['partition', ...parts.slice(1).flat()],
-    title: msg`SPLIT: ${joinMessages(parts.map(listHosts), ' | ')}`,
+    title: msg`SPLIT: ${formatSides(parts)}`,
     because: 'The network between them is down. Each part keeps handing out its own addresses.',
     remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
   });
@@ -93,10 +96,7 @@ const alreadyRemovedAdvice = ({ run }: RemovedPeer): string =>
   `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
 
 /** Reports owners of addresses that no peer can reach. */
-const reportDownOwners = (
-  context: FindingContext,
-  owners: readonly UnreachableOwner[],
-): readonly RawFinding<'owner-unreachable'>[] => {
+const reportDownOwners = (context: FindingContext, owners: readonly UnreachableOwner[]): Found | [] => {
   const { directory, peers } = context;
   const known = inConfigOrder(context, owners.map(directory.byOwner));
   // `reportStoppedPeers` covers this already.
@@ -108,11 +108,11 @@ const reportDownOwners = (
     context,
     ({ nickname, host }) => unknown.length > 0 && nickname === null && host.lastReading === null,
   );
-  const called = unknown.map(({ name, nickname }) => nickname || name);
+  const nicknames = unknown.map(({ name, nickname }) => nickname || name);
   const isMatch = silent.length === unknown.length;
-  const who = listHosts([...known, ...(isMatch ? silent : called)]);
+  const who = listNames([...known.map(hostRef), ...(isMatch ? silent.map(hostRef) : nicknames)]);
   const [it, is, owns] = owners.length === 1 ? ['it', 'is', 'It owns'] : ['them', 'are', 'They own'];
-  const alias = isMatch && called.length > 0 ? ` Weave calls ${it} ${listNames(called)}.` : '';
+  const alias = isMatch && nicknames.length > 0 ? ` Weave calls ${it} ${listNames(nicknames)}.` : '';
   const poll = owners.length === 1 ? findMember(context, known[0])?.host.poll : null;
   const refuses = poll?.kind === 'silent' && poll.why.kind === 'refused';
   // rmpeer must not run twice for a name.
@@ -122,28 +122,26 @@ const reportDownOwners = (
   const isOnlyOne =
     owners.length === 1 && majorityState === 'held' && cliques[0]?.length === peers.length - 1;
   const isLastOfTwo = peers.length === 2 && owners.length === 1 && other !== undefined;
-  return [
-    {
-      id: 'owner-unreachable',
-      severity: 'warning',
-      peers: [...known, ...silent],
-      subject: [...known, ...(isMatch ? silent : unknown.map(({ name }) => name))],
-      symptom: 'down',
-      title: msg`${who} ${is} down`,
-      because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${refuses ? msg` ${who} refuses SSH, so it may still be powered on.` : ''}`,
-      remedy: marked
-        ? alreadyRemovedAdvice(marked)
-        : isLastOfTwo
-          ? msg`Check the host itself: it may only be cut off. If it is dead for good: ${consoleCommand('remove-dead', hostRef(other))}.`
-          : 'Fix the host or its network. If it is dead for good, remove or replace it.',
-      // Several missing peers may be a partition, and so may one of two.
-      suggestedChange: suggestChange(removeDeadPeer.kind, !marked && isOnlyOne ? known[0] : undefined),
-    },
-  ];
+  return {
+    id: 'owner-unreachable',
+    severity: 'warning',
+    peers: [...known, ...silent],
+    subject: [...known, ...(isMatch ? silent : unknown.map(({ name }) => name))],
+    symptom: 'down',
+    title: msg`${who} ${is} down`,
+    because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${refuses ? msg` ${who} refuses SSH, so it may still be powered on.` : ''}`,
+    remedy: marked
+      ? alreadyRemovedAdvice(marked)
+      : isLastOfTwo
+        ? msg`Check the host itself: it may only be cut off. If it is dead for good: ${consoleCommand('remove-dead', hostRef(other))}.`
+        : 'Fix the host or its network. If it is dead for good, remove or replace it.',
+    // Several missing peers may be a partition, and so may one of two.
+    suggestedChange: suggestChange(removeDeadPeer.kind, !marked && isOnlyOne ? known[0] : undefined),
+  };
 };
 
 /** Reports a peer name that still owns addresses, although no host has it any more. */
-const reportOldName = (context: FindingContext, old: OldName): RawFinding<'owner-unreachable'> => {
+const reportOldName = (context: FindingContext, old: OldName): Found => {
   const { name, nickname, successor } = old;
   const { removed, quorum } = context;
   const marked = context.changing.includes(name) ? undefined : removed.find((one) => one.name === name);
@@ -185,12 +183,14 @@ export const reportUnreachableOwners = (context: FindingContext) => {
   );
   const isUp = (owner: UnreachableOwner) => up.has(directory.byRef(owner) ?? '');
   const [cutOff, dead] = [lost.filter(isUp), lost.filter((owner) => !isUp(owner))];
-  const gone = [...dead, ...old];
+  const removals = [...dead, ...old].map((owner) =>
+    consoleCommand('remove-dead', hostRef(directory.byOwner(owner) ?? owner.name)),
+  );
   const alone = membersWhere(context, ({ ipam }) => ipam.phase === 'owners-unreachable');
   const isCutOff = parts.length > 0 && !alone.some((id) => main.includes(id));
   return [
     ...(cutOff.length > 0 ? reportPartition(context, cutOff) : []),
-    ...(dead.length > 0 ? reportDownOwners(context, dead) : []),
+    ...(dead.length > 0 ? [reportDownOwners(context, dead)].flat() : []),
     ...old.map((one) => reportOldName(context, one)),
     ...findingAbout(alone, {
       id: 'all-owners-unreachable',
@@ -200,14 +200,9 @@ export const reportUnreachableOwners = (context: FindingContext) => {
         ? msg`It is cut off from ${listHosts(main)} and owns none.`
         : 'All owners of addresses are gone.',
       remedy:
-        isCutOff || gone.length === 0
+        isCutOff || removals.length === 0
           ? 'Fix the network, and wait.'
-          : adviceWithCommands(
-              'If the old owners are dead for good, remove each:',
-              gone.map((owner) =>
-                consoleCommand('remove-dead', hostRef(directory.byOwner(owner) ?? owner.name)),
-              ),
-            ),
+          : adviceWithCommands('If the old owners are dead for good, remove each:', removals),
     }),
   ];
 };

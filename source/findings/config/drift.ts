@@ -26,20 +26,23 @@ import {
 } from '../../cluster/rules/consistency-rules.ts';
 import { encryptionRule, passwordInUseRule, passwordRule } from '../../cluster/rules/password-rules.ts';
 import { activePeerListRule, peerListRule } from '../../cluster/rules/peer-list-rules.ts';
-import { describeProblems, failedResults, type Rule } from '../../cluster/rules/rule.ts';
+import { describeProblems, failedResults, hostsInState, type Rule } from '../../cluster/rules/rule.ts';
 import { isIpv4 } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { upgradeProgress } from '../../host/release.ts';
 import { adoptionObstacle } from '../../host/startup/peer-list-obstacles.ts';
 import type { ConnectionFault } from '../../weave/peer-report.ts';
 import {
+  type Advice,
   type FindingContext,
+  type Fix,
   findingAbout,
-  inConfigOrder,
   linkErrorText,
   peersAtFault,
   type RawFinding,
   ruleFailsOn,
+  ruleHosts,
+  SUGGEST_SYNC,
   suggestChange,
 } from '../finding.ts';
 import { differInPassword } from '../network/broken-links.ts';
@@ -54,10 +57,7 @@ type Alarm = {
   readonly severity: Severity | ((context: FindingContext) => Severity);
   /** The error with which weave refuses links because of this difference. If a link has it, the finding is critical. */
   readonly refused?: ConnectionFault;
-  readonly suggestedChange?:
-    | typeof syncConfig.kind
-    | typeof restartPeer.kind
-    | typeof restartAllTogether.kind;
+  readonly suggestedChange?: Fix['kind'];
 };
 
 /** Returns the severity of an old list in a running peer. It matters only if the next start doesn't fix it. */
@@ -104,41 +104,36 @@ const alarms = [
 ] as const satisfies readonly Alarm[];
 
 /** The peers at fault for links whose ends run with different passwords. */
-const lockedOut = (context: FindingContext): readonly HostAddress[] =>
-  inConfigOrder(
-    context,
-    context.missingLinks.flatMap(({ ends, atFault }) => (differInPassword(context, ...ends) ? atFault : [])),
-  );
+const lockedOut = (context: FindingContext): readonly HostAddress[] => {
+  const links = context.missingLinks.filter(({ ends }) => differInPassword(context, ...ends));
+  return peersAtFault(context, links);
+};
 
 /** Whether all files have the same password, and several peers run with another. A restart of one would not help then. */
-const needsRestartTogether = ({ results }: FindingContext): boolean =>
-  failedResults(results.get(passwordRule.id) ?? []).length === 0 &&
-  failedResults(results.get(passwordInUseRule.id) ?? []).length > 1;
+const needsRestartTogether = (context: FindingContext): boolean =>
+  ruleHosts(context, passwordRule, 'problem').length === 0 &&
+  ruleHosts(context, passwordInUseRule, 'problem').length > 1;
 
 /**
  * Returns special advice for peers whose list of peers differs, or null if the rule's usual advice applies. A wrong PEERS in
  * the file must be corrected before a restart helps, and by hand if a sync could not get the lock.
  */
-const adviseOnLists = (
-  context: FindingContext,
-  rule: Rule,
-  peers: readonly HostAddress[],
-): Pick<RawFinding, 'remedy' | 'suggestedChange'> | null => {
-  const wrongFiles = peers.filter((id) => ruleFailsOn(context, peerListRule, [id]));
+const adviseOnLists = (context: FindingContext, rule: Rule, ids: readonly HostAddress[]): Advice | null => {
+  const wrongFiles = ids.filter((id) => ruleFailsOn(context, peerListRule, [id]));
   if (wrongFiles.length === 0) return null;
   const byHand = adviseEditByHand(context, wrongFiles);
   if (rule === peerListRule) return byHand ? { remedy: byHand, suggestedChange: undefined } : null;
   return {
     remedy: msg`${byHand ?? 'Sync the config first.'} ${rule.action}`,
-    suggestedChange: byHand ? undefined : suggestChange(syncConfig.kind, null),
+    suggestedChange: byHand ? undefined : SUGGEST_SYNC,
   };
 };
 
 const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof alarms)[number], 'id'>) => {
   const { rule, id, severity, refused, suggestedChange } = alarm;
   const results = context.results.get(rule.id) ?? [];
-  const differing = failedResults(results).map(({ host }) => host);
-  const usual = results.flatMap(({ host, state }) => (state === 'ok' ? host : []));
+  const differing = hostsInState(results, 'problem');
+  const usual = hostsInState(results, 'ok');
   // A sync goes by the majority, so it doesn't help where that has not joined the cluster yet.
   const newcomers =
     rule === startAtBootRule || rule === passwordInUseRule ? [] : findNewcomers(context.reports);
@@ -147,31 +142,28 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
   if (isOutvoted && rule === activePeerListRule) return [];
   // `reportUneditableLists` covers these: a sync has no list to copy.
   const isAboutLists = differing.length > 0 && (rule === peerListRule || rule === activePeerListRule);
-  if (
-    isAboutLists &&
-    (lacksFullList(context) ||
-      (context.peers.every(({ facts }) => !facts || adoptionObstacle(facts)) && rule === peerListRule))
-  )
-    return [];
+  const canSync = () => context.peers.some(({ facts }) => facts && !adoptionObstacle(facts));
+  if (isAboutLists && (lacksFullList(context) || (rule === peerListRule && !canSync()))) return [];
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
   const [example] = refusals;
   const shutOut = refused === 'password' ? lockedOut(context) : [];
   const peers = [differing, shutOut].find(({ length }) => length > 0) ?? peersAtFault(context, refusals);
   const isCut = example !== undefined || shutOut.length > 0;
   const level = isCut ? 'critical' : typeof severity === 'string' ? severity : severity(context);
-  const isByPassword = isCut && refused === 'password' && differing.length === 0;
-  const because = [
+  const isLockedOut = isCut && refused === 'password';
+  const isByPassword = isLockedOut && differing.length === 0;
+  const because = joinMessages([
     ...describeProblems(rule, results),
     ...(example ? [msg`${linkErrorText(example)}.`] : []),
     ...(isByPassword && !example ? ['Weave runs there with another password than on the other peers.'] : []),
-  ];
+  ]);
   const upgrade = rule === versionRule && !example ? upgradeProgress(context.peers) : null;
   if (upgrade !== null)
     return findingAbout(peers, {
       id,
       severity: 'info',
       title: `Upgrade: ${upgrade}`,
-      because: joinMessages(because),
+      because,
       remedy: msg`Go on with ${consoleCommand('upgrade')}, or roll back with ${consoleCommand('upgrade', '--back')}.`,
     });
   const isTogether = id === 'password-mismatch' && needsRestartTogether(context);
@@ -185,7 +177,7 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
     subject: [rule.id, ...peers],
     setting: rule.headline === undefined ? rule.subject : undefined,
     title: msg`${rule.headline ?? `${rule.subject} differs`} on ${listHosts(peers)}${reason && !other ? msg`: ${reason}` : ''}`,
-    because: joinMessages(because),
+    because,
     remedy: isOutvoted
       ? msg`Correct it on ${listHosts(peers)} to match ${listHosts(usual)}, then restart weave there.`
       : isTogether
@@ -197,23 +189,19 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
       : suggestedChange && !isOutvoted && (rule !== activePeerListRule || level === 'info')
         ? suggestChange(suggestedChange, suggestedChange === restartPeer.kind ? differing[0] : null)
         : undefined,
-    ...(refused === 'password' &&
-      isCut &&
-      !isOutvoted &&
-      !isTogether &&
-      adviseOnLockedOutPeers(context, peers)),
+    ...(isLockedOut && !isOutvoted && !isTogether && adviseOnLockedOutPeers(context, peers)),
     ...(isAboutLists && !isOutvoted && adviseOnLists(context, rule, peers)),
   });
 };
 
 /**
  * Reports the settings that should be the same on all peers but differ, such as PEERS, the version or the password. Of
- * several findings about the password, only the worst is kept.
+ * several findings about the password, only the first in `alarms` is kept.
  */
 export const reportDrift = memoize((context: FindingContext) => {
   const found = alarms.flatMap((alarm) => reportFailedRule(context, alarm));
-  const [worst] = found.filter(({ id }) => id === 'password-mismatch');
-  return found.filter((one) => one.id !== 'password-mismatch' || one === worst);
+  const [first] = found.filter(({ id }) => id === 'password-mismatch');
+  return found.filter((one) => one.id !== 'password-mismatch' || one === first);
 });
 
 /** Returns a hint for a config that a colleague's move has left behind: it has one lost host, and lacks one peer. */

@@ -2,8 +2,6 @@ import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, msg } from '../../base/text/message.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
-import { restartPeer } from '../../change/procedures/restart.ts';
-import { syncConfig } from '../../change/procedures/sync.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
@@ -18,7 +16,6 @@ import {
 } from '../../host/startup/peer-list-obstacles.ts';
 import { groupObstacles } from '../../host/startup/start-obstacles.ts';
 import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
-import { unitName } from '../../remote/unit.ts';
 import {
   adviceWithCommands,
   type FindingContext,
@@ -26,7 +23,10 @@ import {
   findMember,
   type Member,
   membersWhere,
+  SUGGEST_SYNC,
   suggestChange,
+  suggestRestart,
+  unitOn,
 } from '../finding.ts';
 
 // Findings about the way in which the peers start weave.
@@ -51,11 +51,8 @@ export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
  */
 export const lacksFullList = memoize((context: FindingContext): boolean => {
   const { peers, directory, changing, isFresh } = context;
-  const cluster = createRuleContext(
-    peers.map(({ host }) => host),
-    createEntryResolver(allHosts(context)),
-    changing,
-  );
+  const members = peers.map(({ host }) => host);
+  const cluster = createRuleContext(members, createEntryResolver(allHosts(context)), changing);
   return !isFresh && peers.some(({ facts }) => facts?.setup) && hasNoFullList(cluster, directory.ids);
 });
 
@@ -68,7 +65,8 @@ export const reportUneditableLists = (context: FindingContext) => {
     movable.length + unclear.length === 0 &&
     peers.every(({ facts }) => !facts?.setup?.platform) &&
     lacksFullList(context);
-  const [first] = isOpen ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }] : movable;
+  const reasons = isOpen ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }] : movable;
+  const toAdopt = reasons.flatMap(({ hosts }) => hosts);
   return [
     ...unclear.flatMap(({ hosts, because, remedy }) =>
       findingAbout(hosts, {
@@ -79,15 +77,13 @@ export const reportUneditableLists = (context: FindingContext) => {
         remedy,
       }),
     ),
-    ...findingAbout(isOpen ? peers : movable.flatMap(({ hosts }) => hosts), {
+    ...findingAbout(toAdopt, {
       id: 'not-uniform',
       subject: [],
       severity: 'info',
       title: 'Adopt this cluster before you add or remove a peer',
-      because: isOpen
-        ? NO_FULL_LIST.because
-        : joinMessages(movable.slice(0, 3).map(({ because }) => because)),
-      remedy: first?.remedy ?? '',
+      because: joinMessages(reasons.slice(0, 3).map(({ because }) => because)),
+      remedy: reasons[0]?.remedy ?? '',
       suggestedChange: suggestChange(adoptCluster.kind, null),
     }),
   ];
@@ -109,18 +105,13 @@ export const reportLaunchOutsideUnit = (context: FindingContext) => {
     return isOff && isRunning(peer) && !isExpected && !(restartsByDocker(peer) && allowsRestarts(peer));
   });
   const restarting = membersWhere(context, (peer) => hasUnit(peer) && (peer.unit?.restart || 'no') !== 'no');
-  const docker = membersWhere(context, (peer) => hasUnit(peer) && restartsByDocker(peer));
+  const docker = context.peers.filter((peer) => hasUnit(peer) && restartsByDocker(peer));
   // `adopt` adds the option where it edits the unit.
-  const byUnit = membersWhere(
-    context,
-    (peer) =>
-      docker.includes(peer.id) && allowsRestarts(peer) && !(peer.facts && adoptionObstacle(peer.facts)),
+  const byUnit = docker.filter(
+    (peer) => allowsRestarts(peer) && !(peer.facts && adoptionObstacle(peer.facts)),
   );
-  const byLaunch = membersWhere(
-    context,
-    (peer) => docker.includes(peer.id) && !allowsRestarts(peer) && !byHand.includes(peer.id),
-  );
-  const facts = findMember(context, byUnit[0])?.facts;
+  const byLaunch = docker.filter((peer) => !allowsRestarts(peer) && !byHand.includes(peer.id));
+  const facts = byUnit[0]?.facts;
   const launch = facts && analyzeStartup(facts).launch?.directive;
   const restarts = { id: 'restart-policy', severity: 'info' } as const;
   const isOff = findMember(context, byHand[0])?.unit?.enabled !== 'enabled';
@@ -133,12 +124,9 @@ export const reportLaunchOutsideUnit = (context: FindingContext) => {
       because: `Its unit is not active, so ${isOff ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
       remedy: adviceWithCommands(
         'At a good moment, stop it and start it by its unit, on one host at a time:',
-        [
-          'weave stop',
-          `systemctl start ${unitName(findMember(context, byHand[0])?.host.peer.unit ?? 'weave.service')}`,
-        ],
+        ['weave stop', `systemctl start ${unitOn(context, byHand[0])}`],
       ),
-      suggestedChange: suggestChange(restartPeer.kind, context.peers.some(hasUnit) ? byHand[0] : undefined),
+      suggestedChange: suggestRestart(context.peers.some(hasUnit) ? byHand[0] : undefined),
     }),
     // If all units are the same, this is on purpose.
     ...findingAbout(restarting.length < context.peers.filter(hasUnit).length ? restarting : [], {
@@ -147,7 +135,7 @@ export const reportLaunchOutsideUnit = (context: FindingContext) => {
       title: msg`Automatic restarts of weave on ${listHosts(restarting)}`,
       because: 'The unit has Restart=, unlike the others.',
       remedy: 'Set Restart=no in the unit.',
-      suggestedChange: suggestChange(syncConfig.kind, null),
+      suggestedChange: SUGGEST_SYNC,
     }),
     ...findingAbout(byUnit, {
       ...restarts,
@@ -163,7 +151,7 @@ export const reportLaunchOutsideUnit = (context: FindingContext) => {
       title: msg`Docker restarts weave on ${listHosts(byLaunch)}`,
       because: 'Its container was launched without --no-restart.',
       remedy: 'At a good moment restart weave by its unit.',
-      suggestedChange: suggestChange(restartPeer.kind, byLaunch[0]),
+      suggestedChange: suggestRestart(byLaunch[0]?.id),
     }),
   ];
 };

@@ -1,19 +1,11 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
-import { syncConfig } from '../../change/procedures/sync.ts';
 import { findNewcomers } from '../../cluster/members/newcomers.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
-import { failedResults } from '../../cluster/rules/rule.ts';
+import { hostsInState } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { adoptionObstacle } from '../../host/startup/peer-list-obstacles.ts';
-import { unitName } from '../../remote/unit.ts';
-import {
-  adviceWithCommands,
-  type FindingContext,
-  findMember,
-  type RawFinding,
-  suggestChange,
-} from '../finding.ts';
+import { type Advice, adviceWithCommands, type FindingContext, SUGGEST_SYNC, unitOn } from '../finding.ts';
 
 /**
  * Returns what to do about peers that another password has cut off: sync their files if these differ, or else restart them.
@@ -23,17 +15,17 @@ import {
 export const adviseOnLockedOutPeers = (
   context: FindingContext,
   peers: readonly HostAddress[],
-): Pick<RawFinding, 'remedy' | 'suggestedChange'> | null => {
+): Advice | null => {
   const files = context.results.get(passwordRule.id) ?? [];
   const isKnown = files.length > 0 && files.every(({ state }) => state !== 'unknown');
   const isMinority = peers.length * 2 < context.peers.length;
   // A sync goes by the majority, which may be hosts that have not joined yet.
   const hasNewcomers = findNewcomers(context.reports).some((id) => !peers.includes(id));
   if (!isKnown || !isMinority || hasNewcomers) return null;
-  const odd = failedResults(files).map(({ host }) => host);
-  const unit = unitName(findMember(context, peers[0])?.host.peer.unit ?? 'weave.service');
+  const differing = hostsInState(files, 'problem');
+  const unit = unitOn(context, peers[0]);
   // A restart is refused while the cluster is partitioned, and a stopped peer is no partition.
-  if (odd.length === 0)
+  if (differing.length === 0)
     return {
       remedy: adviceWithCommands(
         msg`All files have the same password. Stop weave on ${listHosts(peers)}, then start it from this console. Run there:`,
@@ -41,15 +33,15 @@ export const adviseOnLockedOutPeers = (
       ),
       suggestedChange: undefined,
     };
-  const others = context.peers.filter(({ id, facts }) => facts && !odd.includes(id));
+  const others = context.peers.filter(({ id, facts }) => facts && !differing.includes(id));
   if (others.some(({ facts }) => facts && adoptionObstacle(facts) === null))
     return {
       remedy: msg`Sync the config, so that all files have the same password. Then restart weave on ${listHosts(peers)}.`,
-      suggestedChange: suggestChange(syncConfig.kind, null),
+      suggestedChange: SUGGEST_SYNC,
     };
   return {
     remedy: adviceWithCommands(
-      msg`The console cannot repair this. Edit the unit or the environment file on ${listHosts(odd)} by hand, so that it has the password of the other peers. Then run there:`,
+      msg`The console cannot repair this. Edit the unit or the environment file on ${listHosts(differing)} by hand, so that it has the password of the other peers. Then run there:`,
       ['systemctl daemon-reload', `systemctl stop ${unit}`, `systemctl start ${unit}`],
     ),
     suggestedChange: undefined,

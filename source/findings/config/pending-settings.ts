@@ -1,6 +1,6 @@
+import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
-import { restartPeer } from '../../change/procedures/restart.ts';
 import {
   describeRangeChange,
   findRangeChange,
@@ -10,23 +10,16 @@ import {
 import { passwordInUseRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type PendingSetting, pendingSettings, pendingVersion } from '../../host/startup/pending-settings.ts';
-import { type FindingContext, findingAbout, type Member, ruleFailsOn, suggestChange } from '../finding.ts';
+import { type FindingContext, findingAbout, type Member, ruleFailsOn, suggestRestart } from '../finding.ts';
 
 // Findings about files that say something else than what weave runs with.
 
 /** Groups the peers for which `find` returns the same, so that one edit on many hosts gives one finding. */
-const groupPeers = <T>(
-  peers: readonly Member[],
-  find: (peer: Member) => T | null,
-): readonly { readonly found: T; readonly ids: readonly HostAddress[] }[] => {
-  const all = peers.flatMap((peer) => {
-    const found = find(peer);
-    return found === null ? [] : { found, id: peer.id };
+const groupPeers = <T>(peers: readonly Member[], find: (peer: Member) => T | null) =>
+  groupsBy(peers, (peer) => JSON.stringify(find(peer))).flatMap((same) => {
+    const found = find(same[0]);
+    return found === null ? [] : { found, ids: same.map(({ id }) => id) };
   });
-  return [...Map.groupBy(all, ({ found }) => JSON.stringify(found)).values()].flatMap((same) =>
-    same.slice(0, 1).map(({ found }) => ({ found, ids: same.map(({ id }) => id) })),
-  );
-};
 
 /** Reports peers whose files have another IP range than the one in use. It offers no change: a start does the harm. */
 export const reportPendingRange = ({ peers }: FindingContext) => {
@@ -89,6 +82,6 @@ export const reportPendingSettings = (context: FindingContext) =>
       title: msg`Settings are not in use yet on ${listHosts(ids)}`,
       because: `${values.join(' ')} The edit takes effect at the next start.`,
       remedy: caution ?? 'Restart weave there to apply the files, or undo the edit.',
-      suggestedChange: caution ? undefined : suggestChange(restartPeer.kind, ids[0]),
+      suggestedChange: caution ? undefined : suggestRestart(ids[0]),
     });
   });

@@ -1,6 +1,5 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
-import { syncConfig } from '../../change/procedures/sync.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { hasByteOrderMark, leftoverNames } from '../../host/host-facts.ts';
@@ -24,7 +23,7 @@ import {
   membersWhere,
   ruleFailsOn,
   type Spare,
-  suggestChange,
+  SUGGEST_SYNC,
 } from '../finding.ts';
 
 type AnyHost = Member | Spare;
@@ -36,11 +35,18 @@ const ifFatal = (obstacle: Obstacle | null): Obstacle | null =>
 /** The most obstacles that one finding explains. */
 const MAX_EXPLAINED = 3;
 
+/** The title of each finding about obstacles, given the hosts that have them. */
+const TITLES = {
+  'docker-mismatch': (who: Message) => msg`Weave won't start again on ${who}`,
+  'file-misread': (who: Message) => msg`systemd misreads the config file on ${who}`,
+  'range-overlap': (who: Message) => msg`A route on ${who} overlaps the IP range`,
+  leftover: (who: Message) => msg`${who} has old weave data`,
+};
+
 /** Reports the hosts that have an obstacle: in a warning for the members, and in a note for the spares. */
-const reportObstacles = <Id extends string>(
+const reportObstacles = (
   { peers, spares }: FindingContext,
-  id: Id,
-  title: (hosts: Message) => Message,
+  id: keyof typeof TITLES,
   obstacleOn: (host: AnyHost) => Obstacle | null,
 ) =>
   [peers, spares].flatMap((hosts) => {
@@ -50,7 +56,7 @@ const reportObstacles = <Id extends string>(
     return findingAbout(found, {
       id,
       severity: hosts === peers ? 'warning' : 'info',
-      title: title(listHosts(found)),
+      title: TITLES[id](listHosts(found)),
       because: joinMessages(explained.map(({ because }) => because)),
       remedy: joinMessages(uniqueMessages(explained.map(({ remedy }) => remedy || 'Install Docker there.'))),
     });
@@ -93,9 +99,7 @@ const reportUnresolvableNames = (context: FindingContext) => {
     title: msg`A name in PEERS doesn't resolve on ${listHosts(peers)}`,
     because: msg`${refusals[0] ? `Weave says: ${excerpt(refusals[0].info)}. ` : ''}${first?.because ?? 'Weave dies at its next start there.'}`,
     remedy: 'Use addresses in PEERS, or fix name resolution there.',
-    suggestedChange: ruleFailsOn(context, peerListRule, peers)
-      ? suggestChange(syncConfig.kind, null)
-      : undefined,
+    suggestedChange: ruleFailsOn(context, peerListRule, peers) ? SUGGEST_SYNC : undefined,
   });
 };
 
@@ -104,34 +108,15 @@ export const reportStartObstacles = (context: FindingContext) => {
   const range = context.space.range ?? lastKnownRange(context);
   const marked = membersWhere(context, ({ facts }) => facts !== null && hasByteOrderMark(facts.file));
   return [
-    ...reportObstacles(
-      context,
-      'docker-mismatch',
-      (who) => msg`Weave won't start again on ${who}`,
-      ({ facts }) => facts && ifFatal(dockerObstacle(facts)),
-    ),
-    ...reportObstacles(
-      context,
-      'file-misread',
-      (who) => msg`systemd misreads the config file on ${who}`,
-      ({ facts }) => facts && fileObstacle(facts),
-    ).map((found) =>
-      marked.includes(found.peers[0] ?? '')
-        ? { ...found, suggestedChange: suggestChange(syncConfig.kind, null) }
-        : found,
+    ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
+    ...reportObstacles(context, 'file-misread', ({ facts }) => facts && fileObstacle(facts)).map((found) =>
+      marked.includes(found.peers[0] ?? '') ? { ...found, suggestedChange: SUGGEST_SYNC } : found,
     ),
     ...reportUnresolvableNames(context),
-    ...reportObstacles(
-      context,
-      'range-overlap',
-      (who) => msg`A route on ${who} overlaps the IP range`,
-      (host) => routeOverlapObstacle(host, range),
-    ),
-    ...reportObstacles(context, 'leftover', (who) => msg`${who} has old weave data`, leftoverObstacle).map(
-      (found) => ({
-        ...found,
-        remedy: adviceWithCommands(found.remedy, ['weave reset --force']),
-      }),
-    ),
+    ...reportObstacles(context, 'range-overlap', (host) => routeOverlapObstacle(host, range)),
+    ...reportObstacles(context, 'leftover', leftoverObstacle).map((found) => ({
+      ...found,
+      remedy: adviceWithCommands(found.remedy, ['weave reset --force']),
+    })),
   ];
 };

@@ -50,25 +50,17 @@ export function statusDocument(
 }
 
 /** Returns a finding as the JSON output has it. */
-export const findingDocument = (
-  view: ClusterView,
-  {
-    suggestedChange: _,
-
-    key: _key,
-    setting: _setting,
-    symptom: _symptom,
-    aliases: _aliases,
-    isEffect: _isEffect,
-    fix,
-    ...finding
-  }: Finding,
-): StatusDocument['findings'][number] => {
+export const findingDocument = (view: ClusterView, finding: Finding): StatusDocument['findings'][number] => {
+  const { id, severity, title, because, blocked, fix } = finding;
   const change = fix && { kind: fix.kind, target: fix.target, ...(fix.args && { args: [...fix.args] }) };
   return {
-    ...finding,
-    remedy: renderForView(view, finding.remedy),
+    id,
+    severity,
     peers: [...finding.peers],
+    title,
+    because,
+    remedy: renderForView(view, finding.remedy),
+    ...(blocked !== undefined && { blocked }),
     ...(change && { fix: change, mend: change }),
   };
 };

@@ -1,12 +1,13 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { allHostRefs, hostRef, msg } from '../../base/text/message.ts';
-import { leastLinkedPeer } from '../../cluster/missing-links.ts';
+import { leastLinkedPeer } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { cloneAdvice } from '../../host/startup/startup-settings.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import {
   adviceWithCommands,
   type FindingContext,
+  findingAbout,
   findMember,
   inConfigOrder,
   type RawFinding,
@@ -66,14 +67,12 @@ export const reportNameCollisions = (context: FindingContext): readonly RawFindi
   });
 
 /** Reports hosts of the config that lead to the same machine. That is a mistake in the config, not on the hosts. */
-export const reportDuplicateHosts = ({
-  duplicates,
-}: FindingContext): readonly RawFinding<'name-collision'>[] =>
-  duplicates.map((peers) => ({
-    id: 'name-collision',
-    severity: 'warning',
-    peers,
-    title: msg`${allHostRefs(peers, ' and ')} are the same machine`,
-    because: 'Their SSH connections lead to the same machine.',
-    remedy: 'Correct their host and port in the config here. Reset nothing.',
-  }));
+export const reportDuplicateHosts = ({ duplicates }: FindingContext) =>
+  duplicates.flatMap((peers) =>
+    findingAbout(peers, {
+      id: 'name-collision',
+      title: msg`${allHostRefs(peers, ' and ')} are the same machine`,
+      because: 'Their SSH connections lead to the same machine.',
+      remedy: 'Correct their host and port in the config here. Reset nothing.',
+    }),
+  );

@@ -46,16 +46,13 @@ export const reportStalePeers = (context: FindingContext) => {
 
 /** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
 const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Spare | undefined) =>
-  findingAbout(
-    host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume ? [address] : [],
-    {
-      id: 'removed-came-back',
-      title: msg`${nickname || hostRef(address)} can start again with stale data`,
-      because: 'It was removed, but still has its old data, and weave starts at boot there.',
-      remedy: msg`Reset ${hostRef(address)} before weave starts there.`,
-      suggestedChange: suggestChange(resetPeer.kind, address),
-    },
-  );
+  findingAbout(host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume ? [host] : [], {
+    id: 'removed-came-back',
+    title: msg`${nickname || hostRef(address)} can start again with stale data`,
+    because: 'It was removed, but still has its old data, and weave starts at boot there.',
+    remedy: msg`Reset ${hostRef(address)} before weave starts there.`,
+    suggestedChange: suggestChange(resetPeer.kind, address),
+  });
 
 const reportReturnedPeer = (
   back: ReturnedPeer,
@@ -93,16 +90,13 @@ const reportReturnedPeer = (
 /** Reports that a host that is being added made a cluster of its own instead of joining. */
 export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
   changing.flatMap((host) =>
-    findingAbout(
-      spares.filter(({ id }) => id === host),
-      {
-        id: 'not-in-peers',
-        severity: 'critical',
-        title: msg`${hostRef(host)} made a cluster of its own`,
-        because: STARTED_APART,
-        remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: weave reset --force.`,
-      },
-    ),
+    findingAbout(spares.some(({ id }) => id === host) ? [host] : [], {
+      id: 'not-in-peers',
+      severity: 'critical',
+      title: msg`${hostRef(host)} made a cluster of its own`,
+      because: STARTED_APART,
+      remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: weave reset --force.`,
+    }),
   );
 
 /** Reports hosts of the config on which weave runs although no PEERS names them. */
@@ -189,21 +183,19 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-
  * Reports hosts of the config that are in another cluster. No fix is offered: a reset or a sync would destroy a healthy
  * peer.
  */
-export const reportOtherClusters = (context: FindingContext): readonly RawFinding<'other-cluster'>[] => {
+export const reportOtherClusters = (context: FindingContext) => {
   const clusters = groupsBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
-  return clusters.map((hosts) => {
+  return clusters.flatMap((hosts) => {
     const ids = hosts.map(([id]) => id);
     const hostOf = createEntryResolver(allHosts(context));
     const listing = membersWhere(context, ({ facts }) =>
       (launchPeers(facts) ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
     );
-    return {
+    return findingAbout(ids, {
       id: 'other-cluster',
-      severity: 'warning',
-      peers: ids,
       title: msg`${hostRef(ids[0])} is in another cluster, with ${listHosts(hosts[0][1])}`,
       because: 'Its PEERS names no peer of this cluster. This console changes nothing there.',
       remedy: msg`Take ${ids.length === 1 ? 'it' : listHosts(ids)} out of this config${listing.length === 0 ? '' : msg`, and out of PEERS on ${listHosts(listing)}`}.`,
-    };
+    });
   });
 };

@@ -3,7 +3,6 @@ import { clean } from '../../base/text/clean.ts';
 import { endSentence, hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { createCluster } from '../../change/procedures/create.ts';
-import { restartPeer } from '../../change/procedures/restart.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { linkedHosts } from '../../cluster/members/members.ts';
@@ -22,6 +21,7 @@ import {
   type RawFinding,
   type Spare,
   suggestChange,
+  suggestRestart,
 } from '../finding.ts';
 
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
@@ -73,7 +73,7 @@ export const reportHungPeers = (context: FindingContext) => {
     title: msg`Weave on ${listHosts(peers)} doesn't respond`,
     because: msg`SSH works, but weave doesn't: ${pollErrorText(context, peers[0])}`,
     remedy: 'Check load and memory there, then restart weave.',
-    suggestedChange: suggestChange(restartPeer.kind, peers[0]),
+    suggestedChange: suggestRestart(peers[0]),
   });
 };
 
@@ -102,8 +102,8 @@ export const reportStoppedPeers = (context: FindingContext) => {
     peer.host.reading !== null &&
     peer.unit?.active !== 'failed' &&
     !lacksDocker(peer);
-  const halted = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) !== false);
-  const bare = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) === false);
+  const stopped = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) !== false);
+  const notInstalled = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) === false);
   const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
   return [
     ...findingAbout(noDocker, {
@@ -119,24 +119,24 @@ export const reportStoppedPeers = (context: FindingContext) => {
       title: msg`Weave failed on ${listHosts(failed)}`,
       because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
       remedy: "Read the unit's log there and fix the cause, then start it.",
-      suggestedChange: suggestChange(restartPeer.kind, failed[0]),
+      suggestedChange: suggestRestart(failed[0]),
     }),
-    ...findingAbout(halted, {
+    ...findingAbout(stopped, {
       id: 'tcp-refused',
-      subject: ['stopped', ...halted],
-      title: msg`Weave is stopped on ${listHosts(halted)}`,
+      subject: ['stopped', ...stopped],
+      title: msg`Weave is stopped on ${listHosts(stopped)}`,
       because: 'SSH works, but weave does not answer.',
       remedy: 'Start it, unless somebody stopped it on purpose.',
-      suggestedChange: suggestChange(restartPeer.kind, halted[0]),
+      suggestedChange: suggestRestart(stopped[0]),
     }),
-    ...findingAbout(bare, {
+    ...findingAbout(notInstalled, {
       id: 'tcp-refused',
-      subject: ['not-installed', ...bare],
-      title: msg`Weave is not installed on ${listHosts(bare)}`,
+      subject: ['not-installed', ...notInstalled],
+      title: msg`Weave is not installed on ${listHosts(notInstalled)}`,
       because: 'There is neither a weave unit nor a container.',
-      remedy: findMember(context, bare[0])?.ipam.owned
-        ? msg`Its old name still owns addresses. If it was reinstalled: ${consoleCommand('remove-dead', hostRef(bare[0]))}, then add it.`
-        : msg`Take it out of the config here, or add it: ${consoleCommand('add', hostRef(bare[0]))}.`,
+      remedy: findMember(context, notInstalled[0])?.ipam.owned
+        ? msg`Its old name still owns addresses. If it was reinstalled: ${consoleCommand('remove-dead', hostRef(notInstalled[0]))}, then add it.`
+        : msg`Take it out of the config here, or add it: ${consoleCommand('add', hostRef(notInstalled[0]))}.`,
     }),
   ];
 };

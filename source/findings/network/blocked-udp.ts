@@ -4,7 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import { findMissingLink, type MissingLink, type PeerPair } from '../../cluster/missing-links.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type FindingContext, findingAbout, inConfigOrder } from '../finding.ts';
+import { type FindingContext, findingAbout, inConfigOrder, peersAtFault } from '../finding.ts';
 import { listLinks } from './broken-links.ts';
 
 /** How long a link must be pending before UDP counts as blocked. A healthy link is pending for a second or two. */
@@ -30,10 +30,12 @@ const blockedPairs = (context: FindingContext): readonly PeerPair[] => {
     ),
   );
   // After a cut network weave says the same, but then the peers don't see each other.
-  const given = context.brokenLinks.flatMap(({ fault, from, to }): PeerPair[] =>
+  const withoutForwarders = context.brokenLinks.flatMap(({ fault, from, to }): PeerPair[] =>
     fault === 'no-forwarders' && members.get(from)?.reported?.sees.has(to) ? [[from, to]] : [],
   );
-  return [...pending, ...given].filter((pair) => !pair.some((id) => context.changing.includes(id)));
+  return [...pending, ...withoutForwarders].filter(
+    (pair) => !pair.some((id) => context.changing.includes(id)),
+  );
 };
 
 /** Whether these links are pending, and none for so long that weave has replaced it in vain. */
@@ -71,23 +73,18 @@ export const reportBlockedUdp = (context: FindingContext) => {
       findMissingLink(missingLinks, from, to) ?? { ends: [from, to], atFault: [to] },
   );
   if (known.length === 0) return [];
-  const causes = inConfigOrder(
-    context,
-    known.flatMap(({ atFault }) => atFault),
-  );
+  const causes = peersAtFault(context, known);
   // Weave replaces a blocked link every 60 s, so some links of the same host are in another state.
   const alike = missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
   const links = [...new Set([...alike, ...known])];
-  const ends = Map.groupBy(
-    links.flatMap((link) => link.ends),
-    (id) => id,
-  );
-  const others = inConfigOrder(context, ends.keys()).filter((id) => !causes.includes(id));
+  const ends = links.flatMap((link) => link.ends);
+  const linksOf = Map.groupBy(ends, (id) => id);
+  const others = inConfigOrder(context, ends).filter((id) => !causes.includes(id));
   const affectsWholeHosts =
-    links.length > 1 && causes.every((id) => (ends.get(id)?.length ?? 0) >= reports.length - 1);
+    links.length > 1 && causes.every((id) => (linksOf.get(id)?.length ?? 0) >= reports.length - 1);
   const between =
     links.length === 1
-      ? allHostRefs(inConfigOrder(context, ends.keys()), ' and ')
+      ? allHostRefs(inConfigOrder(context, ends), ' and ')
       : causes.length === 1
         ? msg`${listHosts(causes)} and ${listHosts(others)}`
         : null;

@@ -17,9 +17,9 @@ import {
   findingAbout,
   findMember,
   inConfigOrder,
-  likelyCause,
   linkErrorText,
   peersAtFault,
+  suspectEnd,
   toMissingLink,
 } from '../finding.ts';
 
@@ -57,17 +57,10 @@ const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => Message>> 
 /** How many links a title names. */
 const MAX_NAMED_LINKS = 3;
 
-const formatPairs = ({ directory }: FindingContext, links: readonly MissingLink[]): readonly Message[] => {
-  const place = new Map(directory.ids.map((id, index) => [id, index]));
-  const placeOf = (id: HostAddress) => place.get(id) ?? 0;
-  return uniqueMessages(
-    links.map(({ ends }) =>
-      allHostRefs(
-        ends.toSorted((a, b) => placeOf(a) - placeOf(b)),
-        ' to ',
-      ),
-    ),
-  );
+const formatPairs = ({ directory: { ids } }: FindingContext, links: readonly MissingLink[]) => {
+  const place = new Map(ids.map((id, index) => [id, index]));
+  const inOrder = (a: HostAddress, b: HostAddress) => (place.get(a) ?? 0) - (place.get(b) ?? 0);
+  return uniqueMessages(links.map(({ ends }) => allHostRefs(ends.toSorted(inOrder), ' to ')));
 };
 
 /** Lists links by their ends, as in `h1 to h3, h2 to h4`. After the third it says only how many more there are. */
@@ -81,14 +74,9 @@ export const listLinks = (context: FindingContext, links: readonly MissingLink[]
  * h3, h2 to h4`.
  */
 export const describeMissingLinks = (context: FindingContext, links: readonly MissingLink[]): Message => {
-  const causes = inConfigOrder(
-    context,
-    links.flatMap(({ atFault }) => atFault),
-  );
-  const others = inConfigOrder(
-    context,
-    links.flatMap(({ ends }) => ends),
-  ).filter((id) => !causes.includes(id));
+  const causes = peersAtFault(context, links);
+  const ends = links.flatMap((link) => link.ends);
+  const others = inConfigOrder(context, ends).filter((id) => !causes.includes(id));
   const { length: count } = formatPairs(context, links);
   if (count === 1 && others.length === 0) return msg`No link between ${allHostRefs(causes, ' and ')}`;
   if (causes.length === 1 || count === causes.length * others.length)
@@ -165,13 +153,12 @@ export const reportTcpFailures = (context: FindingContext) => {
   const { peers, brokenLinks } = context;
   const isExplained = sharesEndWithFault(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
   const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
-  const isStopped = (id: HostAddress): boolean =>
-    peers.some((peer) => peer.id === id && peer.state === 'stopped');
+  const isStopped = (id: HostAddress): boolean => findMember(context, id)?.state === 'stopped';
   const reported = new Set<HostAddress>();
   const idByFault = new Map(Object.entries(FINDING_BY_FAULT));
   return [...new Set(idByFault.values())].flatMap((id) => {
     const links = brokenLinks.filter(
-      (link) => idByFault.get(link.fault) === id && !isNoise(link) && !isStopped(likelyCause(context, link)),
+      (link) => idByFault.get(link.fault) === id && !isNoise(link) && !isStopped(suspectEnd(context, link)),
     );
     const [example] = links;
     if (example === undefined) return [];

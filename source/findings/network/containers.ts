@@ -47,15 +47,12 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
   const nameless = attached.filter(
     ({ dnsNames, removedDnsNames }) => dnsNames?.length === 0 && removedDnsNames.length > 0,
   );
+  const removed = nameless.flatMap(({ removedDnsNames }) => removedDnsNames);
   return findingAbout(nameless.length > 0 ? [id] : [], {
     id: 'container-name-lost',
     severity: 'info',
     title: msg`${listNames(names(nameless))} on ${hostRef(id)} ${nameless.length === 1 ? 'has' : 'have'} no name in weaveDNS`,
-    because: `${namesWithVerb(
-      nameless.flatMap(({ removedDnsNames }) => removedDnsNames),
-      'was',
-      'were',
-    )} removed. The addresses still work.`,
+    because: `${namesWithVerb(removed, 'was', 'were')} removed. The addresses still work.`,
     remedy: adviceWithCommands(
       'If that was not meant, run there:',
       nameless.flatMap(({ name, removedDnsNames }) =>

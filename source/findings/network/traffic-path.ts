@@ -1,7 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { formatCount, listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, joinMessages, msg } from '../../base/text/message.ts';
-import { restartPeer } from '../../change/procedures/restart.ts';
 import type { Diagnosis } from '../../cluster/traffic/diagnosis.ts';
 import { diagnoseBridge, diagnoseFirewall } from '../../cluster/traffic/diagnosis.ts';
 import { cutOffTitle, dnsFailureTitle } from '../../cluster/traffic/failures.ts';
@@ -13,7 +12,7 @@ import {
   trafficPaths,
 } from '../../cluster/traffic/path-faults.ts';
 import { configuredMtu } from '../../host/startup/next-launch.ts';
-import { adviceWithCommands, type FindingContext, findingAbout, suggestChange } from '../finding.ts';
+import { adviceWithCommands, type FindingContext, findingAbout, suggestRestart } from '../finding.ts';
 
 /** Returns one critical finding for each diagnosis, about all hosts that share it. */
 const reportCutOff = <Id extends string>(
@@ -30,25 +29,22 @@ const reportCutOff = <Id extends string>(
       title: cutOffTitle(same),
       because,
       remedy: adviceWithCommands(advice, commands),
-      suggestedChange: suggestChange(restartPeer.kind, needsRestart && same[0].id),
+      suggestedChange: suggestRestart(needsRestart && same[0].id),
     });
   });
 
 const reportDroppedLookups = (paths: readonly TrafficPath[]) =>
   groupsBy(paths, ({ droppedLookups }) => JSON.stringify(droppedLookups)).flatMap((same) => {
     const { link, port } = same[0].droppedLookups ?? {};
+    const accept = (protocol: string) =>
+      `iptables -I INPUT -i ${link} -p ${protocol} --dport ${port} -j ACCEPT`;
     return findingAbout(same, {
       id: 'dns-blocked',
       severity: 'critical',
       symptom: 'no-dns',
       title: dnsFailureTitle(same),
       because: `The iptables chain INPUT drops what they send to weaveDNS over ${link}.`,
-      remedy: adviceWithCommands(
-        'Let it pass there:',
-        ['udp', 'tcp'].map(
-          (protocol) => `iptables -I INPUT -i ${link} -p ${protocol} --dport ${port} -j ACCEPT`,
-        ),
-      ),
+      remedy: adviceWithCommands('Let it pass there:', [accept('udp'), accept('tcp')]),
     });
   });
 
@@ -74,18 +70,16 @@ const NEEDS_NEW_BRIDGE = 'Weave sets the MTU only when it makes the bridge, so a
 
 /** Reports bridges whose MTU differs from that of the other hosts. */
 const reportDifferentMtus = (context: FindingContext) => {
-  const odd = hostsWithFault(context, 'mtu');
+  const differing = hostsWithFault(context, 'mtu');
   const groups = groupByMtu(context);
   const paths = groups.flat();
   const wanted = new Set(paths.map(wantedMtu));
   const [asked = null] = wanted.size === 1 ? wanted : [];
-  return findingAbout(odd, {
+  const mtus = groups.map((same) => msg`${bridgeMtu(same[0])} on ${listHosts(same)}`);
+  return findingAbout(differing, {
     id: 'mtu-differs',
-    title: msg`The bridge on ${listHosts(odd)} has another MTU`,
-    because: msg`The MTU is ${joinMessages(
-      groups.map((same) => msg`${bridgeMtu(same[0])} on ${listHosts(same)}`),
-      ', and ',
-    )}. Large packets between these hosts can get lost.`,
+    title: msg`The bridge on ${listHosts(differing)} has another MTU`,
+    because: msg`The MTU is ${joinMessages(mtus, ', and ')}. Large packets between these hosts can get lost.`,
     remedy: msg`Give all hosts the same MTU: ${consoleCommand('set', `WEAVE_MTU=${asked ?? Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []))}`)}.`,
   });
 };

@@ -1,6 +1,5 @@
 import { groupsBy } from '../../base/majority.ts';
 import { consoleCommand, msg } from '../../base/text/message.ts';
-import { restartPeer } from '../../change/procedures/restart.ts';
 import { findMissingLink } from '../../cluster/missing-links.ts';
 import {
   dnsFailureTitle,
@@ -9,7 +8,7 @@ import {
   groupFailures,
 } from '../../cluster/traffic/failures.ts';
 import { isDnsFailure, type TrafficFailure, type TrafficTest } from '../../cluster/traffic/traffic-test.ts';
-import { type FindingContext, findingAbout, inConfigOrder, suggestChange } from '../finding.ts';
+import { type FindingContext, findingAbout, inConfigOrder, suggestRestart } from '../finding.ts';
 import { describeUdpPorts } from './blocked-udp.ts';
 
 const TEST_AGAIN = msg`Then test again: ${consoleCommand('traffic')}`;
@@ -30,10 +29,7 @@ const lacksLink = (context: FindingContext, { failure, hosts, partners }: Failur
   );
 
 /** Returns the evidence and the advice for failed pairs whose hosts show no fault themselves. */
-const diagnose = (
-  context: FindingContext,
-  group: FailureGroup,
-): readonly [because: string, remedy: string] => {
+const diagnose = (context: FindingContext, group: FailureGroup): [because: string, remedy: string] => {
   const udp = describeUdpPorts(context, group.hosts);
   switch (group.failure) {
     case 'none':
@@ -82,7 +78,7 @@ const reportDnsFailures = ({ hosts }: TrafficTest) =>
           ? 'weaveDNS does not answer a lookup there.'
           : 'weaveDNS denies a name that weave has.',
       remedy: msg`Restart weave there, which also adds its firewall rules again. ${TEST_AGAIN}`,
-      suggestedChange: suggestChange(restartPeer.kind, same[0].id),
+      suggestedChange: suggestRestart(same[0].id),
     }),
   );
 
@@ -90,14 +86,11 @@ const reportDnsFailures = ({ hosts }: TrafficTest) =>
 export const reportTrafficFailures = (context: FindingContext) => {
   const { traffic } = context;
   if (!traffic) return [];
-  const ordered = (ids: readonly string[]) => inConfigOrder(context, ids);
+
   return [
     ...groupFailures(traffic).flatMap((found) => {
-      const group = {
-        ...found,
-        hosts: ordered(found.hosts),
-        partners: found.partners && ordered(found.partners),
-      };
+      const partners = found.partners && inConfigOrder(context, found.partners);
+      const group = { ...found, hosts: inConfigOrder(context, found.hosts), partners };
       if (group.hosts.length === 0 || group.partners?.length === 0) return [];
       const [because, remedy] = diagnose(context, group);
       return findingAbout([...group.hosts, ...(group.partners ?? [])], {

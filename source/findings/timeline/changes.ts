@@ -1,6 +1,7 @@
-import { mostCommon } from '../../base/majority.ts';
+import { type Group, groupsBy, mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { upperFirst } from '../../base/text/formatting.ts';
+import { titleWithoutAddresses } from '../../change/history/logged-text.ts';
 import { recordedOutcome } from '../../change/history/outcome.ts';
 import { type ChangeRecord, type ObservedLock, outcomeTexts } from '../../change/history/record.ts';
 import { describeChangeKind, isChangeKind } from '../../change/procedures/index.ts';
@@ -34,19 +35,12 @@ function localNotes(record: ChangeRecord): readonly LockNote[] {
   const { lock: id, procedure, target, newHosts, reason, at } = opened;
   const about = { id, procedure, target, newHosts, reason, title, startedAt: at };
   const who = `${opened.who}@${opened.host}`;
-  const taken: LockNote = {
-    ...about,
-    did: opened.how === 'new' ? 'taken' : 'taken over',
-    epoch: opened.epoch ?? 1,
-    who,
-    at,
-  };
+  const did = opened.how === 'new' ? 'taken' : 'taken over';
+  const taken: LockNote = { ...about, did, epoch: opened.epoch ?? 1, who, at };
   if (!['finished', 'untouched', 'resting', 'unwatched'].includes(end)) return [taken];
   const last = epoch === taken.epoch ? who : (people.at(-1) ?? who);
-  return [
-    taken,
-    { ...about, did: 'released', epoch, who: last, at: endedAt, outcome: recordedOutcome(record) },
-  ];
+  const outcome = recordedOutcome(record);
+  return [taken, { ...about, did: 'released', epoch, who: last, at: endedAt, outcome }];
 }
 
 /** Returns how far the clock is off by which the lock is dated: that of the first peer, or else the usual one. */
@@ -59,20 +53,17 @@ function lockClockSkew({ peers }: ClusterView): number {
 }
 
 /** Returns the title of a change, with the names of its hosts in place of their addresses. */
-function titleOf(
-  view: ClusterView,
-  notes: readonly LockNote[],
-  { procedure, target, newHosts }: LockNote,
-): string {
+function titleOf(view: ClusterView, notes: Group<LockNote>): string {
+  const [{ procedure, target, newHosts }] = notes;
   const recorded = notes.findLast(({ title }) => title)?.title;
-  if (recorded) return recorded.replace(/ \([\w-]*[.:][\w.:-]+\)/g, '');
+  if (recorded) return titleWithoutAddresses(recorded);
   const nameOf = (id: string) => hostDisplayName(view, id);
   const host = target === null ? null : nameOf(target);
   if (isChangeKind(procedure)) return upperFirst(describeChangeKind(procedure, host, newHosts?.map(nameOf)));
   return procedure === FORCE_UNLOCK ? 'An earlier change' : upperFirst(`${procedure} ${host ?? ''}`.trim());
 }
 
-type Outcome = Pick<Entry, 'severity' | 'text'>;
+type Outcome = Pick<Entry, 'severity' | 'text'> & { readonly isFinished?: true };
 
 /** The outcomes that leave nothing for a person to look at. */
 const HARMLESS: readonly string[] = ['untouched', 'resting', 'unwatched'];
@@ -84,11 +75,8 @@ function outcomeOf(turn: readonly LockNote[], last: LockNote, { lock, runningHer
     return { severity: 'warning', text: 'force-unlocked' };
   const outcome = releases.find((note) => note.outcome)?.outcome ?? '';
   const text = outcomeTexts.get(outcome);
-  if (text)
-    return {
-      severity: outcome === 'finished' ? 'good' : HARMLESS.includes(outcome) ? 'info' : 'warning',
-      text,
-    };
+  if (text && outcome === 'finished') return { severity: 'good', text, isFinished: true };
+  if (text) return { severity: HARMLESS.includes(outcome) ? 'info' : 'warning', text };
   if (releases.length > 0) return { severity: 'info', text: 'ended, result not recorded' };
   if (last.id === runningHere) return { severity: 'info', text: 'running' };
   const record = lock?.record;
@@ -99,14 +87,13 @@ function outcomeOf(turn: readonly LockNote[], last: LockNote, { lock, runningHer
 }
 
 /** Returns the entry of one change, dated by the last thing that is known of it. `notes` are in the order of their epochs. */
-function changeEntry(sources: ChangeSources, notes: readonly LockNote[], skew: number): Entry | [] {
-  const [first, last] = [notes[0], notes.at(-1)];
-  if (first === undefined || last === undefined) return [];
+function changeEntry(sources: ChangeSources, notes: Group<LockNote>, skew: number): Entry | [] {
+  const [first, last] = [notes[0], notes.at(-1) ?? notes[0]];
   const turn = notes.filter(({ epoch }) => epoch === last.epoch);
   const exact = turn.flatMap(({ at }) => (at === undefined ? [] : Date.parse(at)));
   const wall = exact.length > 0 ? Math.max(...exact) : Date.parse(last.startedAt) - skew;
   if (!(wall > 0)) return [];
-  const { severity, text } = outcomeOf(turn, last, sources);
+  const { severity, text, isFinished } = outcomeOf(turn, last, sources);
   const starter = first.procedure === FORCE_UNLOCK ? [] : [`started by ${first.who}`];
   const ticket = notes.find(({ procedure, reason }) => procedure !== FORCE_UNLOCK && reason)?.reason;
   const parts =
@@ -114,14 +101,11 @@ function changeEntry(sources: ChangeSources, notes: readonly LockNote[], skew: n
       ? [`${text} by ${last.who}${last.reason && ` (${last.reason})`}`, ...starter]
       : first.who === last.who
         ? [text, last.who]
-        : text === outcomeTexts.get('finished')
+        : isFinished
           ? [`finished by ${last.who}`, ...starter]
           : [text, `resumed by ${last.who}`, ...starter];
-  return {
-    wall,
-    severity,
-    text: `${titleOf(sources.view, notes, first)}: ${[...parts, ticket].filter(Boolean).join(', ')}`,
-  };
+  const details = [...parts, ticket].filter(Boolean).join(', ');
+  return { wall, severity, text: `${titleOf(sources.view, notes)}: ${details}` };
 }
 
 /** Returns one entry for each change that the audit logs of the peers, the logs on this machine, or the lock know of. */
@@ -132,7 +116,7 @@ export function changeEntries(sources: ChangeSources): readonly Entry[] {
     (a, b) => a.epoch - b.epoch,
   );
   const skew = lockClockSkew(view);
-  return [...Map.groupBy(notes, ({ id }) => id).values()].flatMap((own) => changeEntry(sources, own, skew));
+  return groupsBy(notes, ({ id }) => id).flatMap((own) => changeEntry(sources, own, skew));
 }
 
 /** Completes the record of a change that another console has ended, by the audit log of the peers. Its own log can't tell. */

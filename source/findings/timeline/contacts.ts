@@ -1,3 +1,4 @@
+import { groupsBy } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
@@ -49,34 +50,26 @@ export const findLosses = memoize(
 );
 
 type Moment = Pick<Loss, 'witness' | 'peer'> & { readonly wall: number };
-type Sides = {
-  readonly wall: number;
-  readonly witnesses: string;
-  readonly peers: string;
-  readonly size: number;
-};
+const setKey = (ids: readonly string[]): string => [...new Set(ids)].sort().join(' ');
 
 /** Groups what several peers noticed at about the same time. The two sides of a partition make one group. */
-const groupBySides = (view: ClusterView, moments: readonly Moment[]): readonly Sides[] =>
+const groupBySides = (moments: readonly Moment[]) =>
   splitIntoRuns(
     moments.toSorted((a, b) => a.wall - b.wall),
     (one, _, [first]) => one.wall - (first?.wall ?? 0) <= NOTICE_TIME,
   ).flatMap((run) => {
-    const byPeer = [...Map.groupBy(run, ({ peer }) => peer).values()];
+    const byPeer = groupsBy(run, ({ peer }) => peer);
     const witnessesOf = (some: readonly Moment[]) => some.map(({ witness }) => witness);
-    const groups = [...Map.groupBy(byPeer, (some) => namePeers(view, witnessesOf(some)))]
-      .map(([witnesses, same]): Sides => {
-        const all = same.flat();
-        const peers = namePeers(
-          view,
-          all.map(({ peer }) => peer),
-        );
-        return { wall: all[0]?.wall ?? 0, witnesses, peers, size: same.length };
-      })
-      .sort((a, b) => a.size - b.size);
+    const groups = groupsBy(byPeer, (some) => setKey(witnessesOf(some)))
+      .sort((a, b) => a.length - b.length)
+      .map((same) => ({
+        wall: same[0][0].wall,
+        witnesses: witnessesOf(same[0]),
+        peers: same.map(([{ peer }]) => peer),
+      }));
+    const keys = groups.map(({ peers, witnesses }) => `${setKey(peers)}|${setKey(witnesses)}`);
     return groups.filter(
-      (one, at) =>
-        !groups.slice(0, at).some((other) => other.peers === one.witnesses && other.witnesses === one.peers),
+      ({ peers, witnesses }, at) => !keys.slice(0, at).includes(`${setKey(witnesses)}|${setKey(peers)}`),
     );
   });
 
@@ -84,20 +77,11 @@ const groupBySides = (view: ClusterView, moments: readonly Moment[]): readonly S
 export function contactEntries(view: ClusterView, losses: readonly Loss[]): readonly Entry[] {
   const lost = losses.map((loss) => ({ ...loss, wall: loss.from }));
   const found = losses.flatMap((loss) => (loss.to === null ? [] : { ...loss, wall: loss.to }));
-  return [
-    ...groupBySides(view, lost).map(
-      ({ wall, witnesses, peers }): Entry => ({
-        wall,
-        severity: 'critical',
-        text: `${peers}: unreachable from ${witnesses}`,
-      }),
-    ),
-    ...groupBySides(view, found).map(
-      ({ wall, witnesses, peers }): Entry => ({
-        wall,
-        severity: 'good',
-        text: `${peers}: reachable again from ${witnesses}`,
-      }),
-    ),
-  ];
+  const entries = (moments: readonly Moment[], severity: Entry['severity'], what: string) =>
+    groupBySides(moments).map(({ wall, witnesses, peers }) => ({
+      wall,
+      severity,
+      text: `${namePeers(view, peers)}: ${what} from ${namePeers(view, witnesses)}`,
+    }));
+  return [...entries(lost, 'critical', 'unreachable'), ...entries(found, 'good', 'reachable again')];
 }

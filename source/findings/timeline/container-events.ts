@@ -2,7 +2,6 @@ import { listNames } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import type { Container, HostContainers } from '../../host/containers.ts';
-import type { HostAddress } from '../../host/inventory.ts';
 import { collectFindings } from '../index.ts';
 import type { FindingId } from '../table.ts';
 
@@ -54,10 +53,7 @@ const compareContainers = (
  * Returns a text for the running containers of each peer that have lost an address or their last DNS name between two
  * views. Only hosts with a new reading are compared, and only while their weave runs.
  */
-export const containerLosses = (
-  previous: ClusterView,
-  next: ClusterView,
-): readonly { readonly id: HostAddress; readonly text: string }[] => {
+export const containerLosses = (previous: ClusterView, next: ClusterView) => {
   const earlier = new Map(previous.peers.map(({ id, host }) => [id, host.lastReading?.facts.containers]));
   return trafficPaths(next).flatMap(({ id, facts: { containers } }) => {
     const before = earlier.get(id);

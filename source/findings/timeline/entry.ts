@@ -1,11 +1,13 @@
+import type { Group } from '../../base/majority.ts';
 import { formatNameRange, listNames } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { EventLine, HostAddress } from '../../host/inventory.ts';
+import type { ViewChange } from './view-change.ts';
 
 /** An event for the timeline. With `peer` and `what`, it can share a line with the same event of other peers. */
-export type Entry = EventLine & { readonly peer?: HostAddress | null; readonly what?: string };
+export type Entry = EventLine & Pick<Partial<ViewChange>, 'peer' | 'what'> & { readonly isRestart?: true };
 
 /** Names peers in the order of the cluster, in few words even if they are many: `h1-h5`, or `h1 h3 and 9 more`. */
 export function namePeers(view: ClusterView, ids: readonly HostAddress[]): string {
@@ -20,7 +22,7 @@ export function namePeers(view: ClusterView, ids: readonly HostAddress[]): strin
 export function splitIntoRuns<T>(
   items: readonly T[],
   continues: (item: T, previous: T, run: readonly T[]) => boolean,
-): readonly (readonly [T, ...T[]])[] {
+): readonly Group<T>[] {
   const runs: [T, ...T[]][] = [];
   for (const item of items) {
     const run = runs.at(-1);
@@ -30,11 +32,8 @@ export function splitIntoRuns<T>(
   return runs;
 }
 
-/** What is said of a peer whose weave was stopped and started at once. */
-export const RESTARTED = 'weave restarted';
-
 /** The longest time between two events that share a line. Peers are restarted in turn, often with a question for each. */
-const maxGap = ({ what }: Entry): Millis => (what === RESTARTED ? 300_000 : 60_000);
+const maxGap = ({ isRestart }: Entry): Millis => (isRestart ? 300_000 : 60_000);
 
 /** Sorts entries newest first, and puts the same event of several peers into one line if nothing happened in between. */
 export const toLines = (view: ClusterView, entries: readonly Entry[]): readonly EventLine[] =>

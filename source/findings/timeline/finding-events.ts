@@ -3,7 +3,7 @@ import { messageKey } from '../../base/text/message.ts';
 import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { fixCommand } from '../finding.ts';
+import { type Fix, fixCommand } from '../finding.ts';
 import {
   collectFindings,
   type Finding,
@@ -95,28 +95,24 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   if (finding.peers.some((id) => id === change?.target)) return false;
   // Once the config has a moved host's new address, another finding reports the same move and suggests the same command.
   const { suggestedChange: fix } = finding;
-  if (
-    fix?.args &&
-    findings.some(
-      ({ suggestedChange: other }) => other && messageKey(fixCommand(other)) === messageKey(fixCommand(fix)),
-    )
-  )
+  const commandKey = (one?: Fix) => one && messageKey(fixCommand(one));
+  if (fix?.args && findings.some((other) => commandKey(other.suggestedChange) === commandKey(fix)))
     return false;
   const kind = kindOf(finding);
   const same = findings.filter((other) => kindOf(other) === kind);
   if (finding.peers.length === 0) return same.length === 0;
+  const sharesPeer = (other: Finding) => other.peers.some((id) => finding.peers.includes(id));
   // Whatever else is wrong there now, it is not solved.
-  const isReplaced = findings.some(
-    (other) =>
-      (SEVERITY_RANK[other.severity] <= SEVERITY_RANK[finding.severity] || other.id === 'link-missing') &&
-      other.peers.some((id) => finding.peers.includes(id)),
-  );
+  const isReplaced = findings
+    .filter(sharesPeer)
+    .some(
+      ({ id, severity }) =>
+        SEVERITY_RANK[severity] <= SEVERITY_RANK[finding.severity] || id === 'link-missing',
+    );
   const isHidden = peers.some(
     ({ id, state }) => state === traitsOf(finding).maskedWhile && finding.peers.includes(id),
   );
-  return (
-    !isReplaced && !isHidden && !same.some((other) => other.peers.some((id) => finding.peers.includes(id)))
-  );
+  return !isReplaced && !isHidden && !same.some(sharesPeer);
 }
 
 /** Whether a peer or host gives less information than before. A finding that vanishes then may not be solved. */

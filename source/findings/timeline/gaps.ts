@@ -7,65 +7,41 @@ import { namePeers } from './entry.ts';
 /** A clock that is off by more than this is worth a word. */
 const WRONG_CLOCK = 60_000;
 
-/** A sentence about some hosts, as the words before and after their names. */
-type Gap = readonly [before: string, after: string];
+/** A sentence about some hosts, given their names. */
+type Gap = (who: string) => string;
 
 function hostGaps(host: HostState): readonly Gap[] {
   const { history, lastReading } = host;
   if (currentReading(host)?.kind === 'none')
-    return [
-      history?.unit
-        ? ['', " can't be read now, so the latest boots and starts of weave there may be missing."]
-        : ['', " can't be read, so boots and starts of weave there are missing."],
-    ];
-  if (history === undefined) return [['Still reading ', '.']];
-  if (history.problem) return [['The history of ', ` could not be read: ${history.problem}.`]];
+    return history?.unit
+      ? [(who) => `${who} can't be read now, so the latest boots and starts of weave there may be missing.`]
+      : [(who) => `${who} can't be read, so boots and starts of weave there are missing.`];
+  if (history === undefined) return [(who) => `Still reading ${who}.`];
+  if (history.problem) return [(who) => `The history of ${who} could not be read: ${history.problem}.`];
   const skew = Math.abs(lastReading?.skew ?? 0);
   const noJournal = history.unit?.noJournal;
-  return [
-    ...(noJournal
-      ? [
-          [
-            'The journal of ',
-            ` is not known: ${noJournal}. Only the last boot, start and stop are shown.`,
-          ] as const,
-        ]
-      : []),
-    ...(skew > WRONG_CLOCK
-      ? [
-          [
-            'The clock of ',
-            ` is off by ${formatDuration(skew)}. Times from there are corrected by that.`,
-          ] as const,
-        ]
-      : []),
-  ];
+  const journal: Gap = (who) =>
+    `The journal of ${who} is not known: ${noJournal}. Only the last boot, start and stop are shown.`;
+  const clock: Gap = (who) =>
+    `The clock of ${who} is off by ${formatDuration(skew)}. Times from there are corrected by that.`;
+  return [...(noJournal ? [journal] : []), ...(skew > WRONG_CLOCK ? [clock] : [])];
 }
 
-/** Returns the gaps in the list of changes. There are none while a majority can be read: each change holds one. */
-function auditGaps({ peers }: ClusterView): readonly (readonly [string, Gap])[] {
-  const read = peers.filter(({ host }) => host.history?.changes?.known).length;
-  if (read > peers.length / 2) return [];
-  return peers.flatMap(({ id, host: { history } }) =>
-    history?.changes?.known === false
-      ? [
-          [
-            id,
-            [
-              'Changes by others may be missing. The audit log of ',
-              ` is not known: ${history.changes.because}.`,
-            ],
-          ] as const,
-        ]
-      : [],
-  );
-}
+const auditGaps = ({ history: { changes } = {} }: HostState): readonly Gap[] =>
+  changes?.known === false
+    ? [(who) => `Changes by others may be missing. The audit log of ${who} is not known: ${changes.because}.`]
+    : [];
 
 /** Returns sentences that say what the timeline lacks, and why. Hosts with the same gap share a sentence. */
 export function timelineGaps(view: ClusterView): readonly string[] {
-  const gaps = view.peers.flatMap(({ id, host }) => hostGaps(host).map((gap) => [id, gap] as const));
-  return groupsBy([...gaps, ...auditGaps(view)], ([, gap]) => JSON.stringify(gap)).map((same) => {
-    const ids = same.map(([id]) => id);
-    return same[0][1].join(namePeers(view, ids));
+  const { peers } = view;
+  // No change is missing while a majority can be read: each change holds one.
+  const hasAllChanges = peers.filter(({ host }) => host.history?.changes?.known).length > peers.length / 2;
+  const gaps = (hasAllChanges ? [hostGaps] : [hostGaps, auditGaps]).flatMap((gapsOf) =>
+    peers.flatMap(({ id, host }) => gapsOf(host).map((gap) => ({ id, gap }))),
+  );
+  return groupsBy(gaps, ({ gap }) => gap('')).map((same) => {
+    const ids = same.map(({ id }) => id);
+    return same[0].gap(namePeers(view, ids));
   });
 }

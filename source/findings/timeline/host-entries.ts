@@ -4,7 +4,7 @@ import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostHistory } from '../../host/history.ts';
 import type { UnitEvent } from '../../host/unit-events.ts';
-import { type Entry, RESTARTED, splitIntoRuns } from './entry.ts';
+import { type Entry, splitIntoRuns } from './entry.ts';
 import { isTouchedBy } from './view-change.ts';
 
 /** A stop and a start within this time are one restart. */
@@ -30,8 +30,7 @@ export type Outage = { readonly from: number; readonly to: number | null };
 
 /** Returns the times in which weave didn't run on a host. After a crash, only the time since the boot is known. */
 export function findOutages(history: HostHistory | undefined): readonly Outage[] {
-  const runs = splitIntoRuns(hostEvents(history), (_, previous) => previous.kind !== 'started');
-  return runs.map((run) => {
+  return splitIntoRuns(hostEvents(history), (_, previous) => previous.kind !== 'started').map((run) => {
     const last = run.at(-1);
     return { from: run[0].wall, to: last?.kind === 'started' ? last.wall : null };
   });
@@ -72,7 +71,7 @@ export function hostEntries(view: ClusterView, { id, host: { history } }: PeerVi
           ? entry('booted after a crash or power cut', 'warning')
           : entry('booted');
       case 'started':
-        if (isRestart(previous, event)) return entry(RESTARTED);
+        if (isRestart(previous, event)) return { ...entry('weave restarted'), isRestart: true };
         return entry('weave started', previous && isFailure(previous) ? 'good' : 'info');
       case 'stopped':
         return isRestart(event, next) ? [] : entry('weave stopped', next || isChanging ? 'info' : 'warning');

@@ -52,13 +52,13 @@ const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly E
     const { key, title, severity, peers } = finding;
     const wall = firstSeen.get(key);
     if (wall === undefined || severity === 'info' || provenOnset(view, finding, wall) !== null) return [];
-    const isTold = seen.some(
+    const hasEvent = seen.some(
       (event) =>
         event.findingKey === key ||
         (event.wall >= wall - NOTICE_TIME &&
           (event.peers ?? [event.peer]).some((id) => id !== null && peers.includes(id))),
     );
-    return isTold ? [] : { wall, severity, text: `${title} (start not known)` };
+    return hasEvent ? [] : { wall, severity, text: `${title} (start not known)` };
   });
 
 /**
@@ -72,7 +72,7 @@ export function buildTimeline(sources: TimelineSources): readonly EventLine[] {
     ({ peer, from }) => !outages.get(peer)?.some((outage) => isPartOf(outage, 'stopped', from)),
   );
   const lossesOf = Map.groupBy(losses, ({ peer }) => peer);
-  const isToldByHosts = ({ kind, groups }: Absence, wall: number): boolean =>
+  const isLoggedByHosts = ({ kind, groups }: Absence, wall: number): boolean =>
     groups.every((group) =>
       group.some(
         (id) =>
@@ -80,15 +80,15 @@ export function buildTimeline(sources: TimelineSources): readonly EventLine[] {
           lossesOf.get(id)?.some((loss) => isNoticeOf(loss, kind, wall)),
       ),
     );
-  const untold = seen.filter(
-    (event) => !event.absence || !(isToldByHosts(event.absence, event.wall) || leadsToDown(event, seen)),
+  const unlogged = seen.filter(
+    (event) => !event.absence || !(isLoggedByHosts(event.absence, event.wall) || leadsToDown(event, seen)),
   );
   const entries = [
     ...view.peers.flatMap((peer) => hostEntries(view, peer)),
     ...contactEntries(view, losses),
     ...changeEntries(sources).map((entry) => ({ ...entry, wall: Math.min(entry.wall, now) })),
-    ...undatedFindings({ ...sources, seen: untold }),
-    ...untold.toReversed(),
+    ...undatedFindings({ ...sources, seen: unlogged }),
+    ...unlogged.toReversed(),
   ];
   return toLines(view, entries).slice(0, MAX_LINES);
 }

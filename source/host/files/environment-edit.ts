@@ -91,17 +91,9 @@ export const withListChange = (text: string, change: ListChange, variable = 'PEE
   if (isSameList(parsePeers(list), applyListChange(parsePeers(list), change))) return text;
   const all = parseLaunchArguments(list);
   const added = (change.add ?? []).filter((entry) => !parsePeers(list).includes(entry));
-  return withArguments(
-    text,
-    all
-      .toSpliced(
-        all.findLastIndex(({ option }) => option === null) + 1 || all.length,
-        0,
-        ...added.map(asPeer),
-      )
-      .filter(({ option, value }) => option !== null || !change.remove?.includes(value)),
-    variable,
-  );
+  const end = all.findLastIndex(({ option }) => option === null) + 1 || all.length;
+  const stays = ({ option, value }: LaunchArgument) => option !== null || !change.remove?.includes(value);
+  return withArguments(text, all.toSpliced(end, 0, ...added.map(asPeer)).filter(stays), variable);
 };
 
 /** Returns the text of an environment file with its peers replaced and its launch options kept; null if that isn't safe. */
@@ -153,10 +145,8 @@ const deriveMissingSettings = (
 /** Replaces the host-specific launch options in the variable `holder` of `text` by those of the file `own`. */
 const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRules): string | null => {
   const isOwn = (one: LaunchArgument) => one.option !== null && rules.isOwn(asSetting(one));
-  const [all, has] = [
-    parseLaunchArguments(listValue(text, holder)),
-    parseLaunchOptions(listValue(own, holder)).filter(isOwn),
-  ];
+  const all = parseLaunchArguments(listValue(text, holder));
+  const has = parseLaunchOptions(listValue(own, holder)).filter(isOwn);
   const more = deriveMissingSettings(all.filter(isOwn).map(asSetting), has.map(asSetting), rules);
   const kept = [
     ...has,

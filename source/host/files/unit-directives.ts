@@ -107,9 +107,9 @@ export const findWeaveCalls = (directives: readonly Directive[], verb: string): 
       const at = all.findIndex(
         ({ text }, index) => /^[^=]*weave[^/=]*$/i.test(text) && all[index + 1]?.text === verb,
       );
-      const [script, said] = [all[at], all[at + 1]];
-      return script && said
-        ? { directive, before: all.slice(0, at), script, verb: said, words: all.slice(at + 2) }
+      const [script, subcommand] = [all[at], all[at + 1]];
+      return script && subcommand
+        ? { directive, before: all.slice(0, at), script, verb: subcommand, words: all.slice(at + 2) }
         : [];
     }),
   );

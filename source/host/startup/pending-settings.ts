@@ -4,6 +4,7 @@ import { parseLaunchOptions } from '../../weave/launch-arguments.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
 import { type GivenOption, literalValue, type NextLaunch, nextLaunch } from './next-launch.ts';
+import { nextVersion } from './start-obstacles.ts';
 import { launchOption, launchVariable } from './startup.ts';
 
 /** A setting that is different in the files of a host and in its running weave, so that the next start changes it. */
@@ -74,14 +75,10 @@ const pendingOptions = (facts: HostFacts, next: NextLaunch, words: string): read
     // An MTU in the files counts only when the bridge is made, so it is compared with the bridge.
     if (key === 'mtu' && isGiven) return [];
     const flag = key === 'H' ? '-H' : `--${key}`;
+    const name =
+      !variable || launchOption(facts, key) !== null ? flag : isGiven ? variable : `${variable} (${flag})`;
     const shown = (value: typeof now) => (value === undefined ? UNSET : value || SET);
-    return {
-      key,
-      name:
-        !variable || launchOption(facts, key) !== null ? flag : isGiven ? variable : `${variable} (${flag})`,
-      running: shown(now),
-      next: shown(then),
-    };
+    return { key, name, running: shown(now), next: shown(then) };
   });
 };
 
@@ -106,14 +103,9 @@ export const pendingSettings = memoize((facts: HostFacts): readonly PendingSetti
 /** Returns WEAVE_VERSION as a pending setting, if it names another release than the one that runs. */
 export const pendingVersion = (facts: HostFacts, running: string): readonly PendingSetting[] => {
   const key = 'WEAVE_VERSION';
-  const next = launchVariable(facts, key) ?? (facts.scriptVersion.known ? facts.scriptVersion.value : '');
+  const next = nextVersion(facts) ?? '';
   const areReleases = [running, next].every((version) => /^\d+\.\d+\.\d+$/.test(version));
-  if (
-    next === running ||
-    !areReleases ||
-    !facts.setup?.containerArguments ||
-    !nextLaunch(facts)?.hasAllVariables
-  )
-    return [];
+  const isKnown = areReleases && facts.setup?.containerArguments && nextLaunch(facts)?.hasAllVariables;
+  if (next === running || !isKnown) return [];
   return [{ key, name: launchVariable(facts, key) ? key : 'The version of weave', running, next }];
 };

@@ -121,11 +121,8 @@ export const readSetup = (
   const filesOfKind = (wanted: string) => all.flatMap(({ kind, file }) => (kind === wanted ? file : []));
   const text = (name: string) => clean(fields.first(name) ?? '', 300);
   const texts = (name: string) => fields.all(name).map((line) => clean(line, 300));
-  const [files, root, configured] = [
-    filesOfKind('environment'),
-    text('root-folder'),
-    text('configured-file'),
-  ];
+  const files = filesOfKind('environment');
+  const [root, configured] = [text('root-folder'), text('configured-file')];
   const wanted = [configured, expected, root + expected];
   const file =
     files.find(({ name }) => wanted.includes(name)) ?? files[0] ?? readFile(new ProbeFields([]), expected);
@@ -195,11 +192,6 @@ export const selectListFile = (facts: HostFacts): HostFacts => {
     runningPasswordDigest: before.runningPasswordDigest,
     obstacle: chosen.content && whyListNotEditable(chosen.content.reveal(), variable),
   };
-  return {
-    ...facts,
-    file,
-    ...(setup && {
-      setup: { ...setup, otherFiles: environmentFiles(facts).filter((one) => one !== chosen) },
-    }),
-  };
+  const otherFiles = environmentFiles(facts).filter((one) => one !== chosen);
+  return { ...facts, file, ...(setup && { setup: { ...setup, otherFiles } }) };
 };

@@ -17,12 +17,7 @@ export type Assignments = ReadonlyMap<string, string | null>;
 const assignmentsOf = (text: string, name: string) =>
   parseEnvironmentFile(text).entries.filter((one) => one.name === name);
 
-const assign = (
-  facts: HostFacts,
-  file: FileState,
-  text: string,
-  [name, value]: readonly [string, string | null],
-) => {
+const assign = (facts: HostFacts, file: FileState, text: string, name: string, value: string | null) => {
   if (value === null) return withoutVariable(text, name);
   const own = assignmentsOf(text, name).at(-1);
   if (own) return own.value === value ? text : withVariable(text, name, value);
@@ -36,7 +31,8 @@ const assign = (
 export const assignVariables =
   (values: Assignments): SettingsEdit =>
   (facts, file) =>
-    file.content && [...values].reduce((text, one) => assign(facts, file, text, one), file.content.reveal());
+    file.content &&
+    [...values].reduce((text, one) => assign(facts, file, text, ...one), file.content.reveal());
 
 /** Returns the variable that a host's unit passes to `--password`, if it does. */
 export const passwordOptionVariable = (facts: HostFacts): string | undefined =>

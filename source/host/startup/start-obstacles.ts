@@ -5,6 +5,7 @@ import { changeRef, consoleCommand, type Message, messageKey, msg } from '../../
 import { rangesOverlap } from '../address.ts';
 import { describeHiddenNames } from '../files/redaction.ts';
 import type { Docker, FileFlaw, HostFacts } from '../host-facts.ts';
+import { isContainerRunning } from '../host-facts.ts';
 import type { HostAddress } from '../inventory.ts';
 import {
   compareNumerically,
@@ -315,8 +316,7 @@ export const imageObstacle = (facts: HostFacts): Obstacle | null => {
   const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((image) => !images.includes(image));
   if (missing.length === 0) return null;
   // A stopped weave loses nothing by trying.
-  const runs = facts.container.known && facts.container.value.status === 'running';
-  return (runs ? fatalObstacle : possibleObstacle)(
+  return (isContainerRunning(facts) ? fatalObstacle : possibleObstacle)(
     (on) => msg`Docker on ${on} has no image ${missing.join(' or ')}. Weave stays down if the pull fails.`,
     remedy,
   );

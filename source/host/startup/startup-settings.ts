@@ -52,37 +52,28 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
       valueSpan: findValueSpan(words, value, text),
       span: [words[0]?.start ?? 0, words.at(-1)?.end ?? 0],
     });
-    const [[launch], [expose]] = [
-      findWeaveCalls([directive], 'launch'),
-      findWeaveCalls([directive], 'expose'),
-    ];
-    if (launch)
+    const [launch] = findWeaveCalls([directive], 'launch');
+    if (launch) {
+      const rest = text.slice(launch.words.at(-1)?.end ?? launch.verb.end);
       return [
         part(`${key} launch`, text.slice(0, launch.verb.end), [launch.verb]),
         ...parseArguments(launch.words).flatMap(({ option, value, words }) => {
           if (option !== null) return part(`--${option}`, value, words);
           return referencedVariable(value) ? part(`$${referencedVariable(value)}`, '', words) : [];
         }),
-        ...(text.slice(launch.words.at(-1)?.end ?? launch.verb.end).trim().length > 1
-          ? [part('after launch', text.slice(launch.words.at(-1)?.end ?? launch.verb.end), [])]
-          : []),
+        ...(rest.trim().length > 1 ? [part('after launch', rest, [])] : []),
       ];
+    }
     if (key === 'Environment')
       return splitUnitWords(text).map((word) =>
         part(word.text.replace(/=.*/s, ''), word.text.replace(/^[^=]*=/, ''), [word]),
       );
+    const [expose] = findWeaveCalls([directive], 'expose');
     const kind = expose?.words.some((word) => /^(?:ip:)?\d+\.\d/.test(word.text)) ? EXPOSE : key;
     const count = (counts.get(kind) ?? 0) + 1;
     counts.set(kind, count);
-    return [
-      {
-        name: count > 1 ? `${kind} (${count})` : kind,
-        value: text,
-        directive,
-        valueSpan: [0, text.length],
-        span: null,
-      },
-    ];
+    const name = count > 1 ? `${kind} (${count})` : kind;
+    return [{ name, value: text, directive, valueSpan: [0, text.length], span: null }];
   });
 };
 

@@ -144,12 +144,8 @@ const expandArguments = (launch: WeaveCall, variables: Startup['variables']) => 
   const words = parseArguments(launch.words).flatMap(
     ({ option, value, words: written }): readonly ExpandedWord[] => {
       const holder = option === null ? referencedVariable(value) : undefined;
-      if (holder === undefined)
-        return written.map(({ text }) => ({
-          text: filled(text),
-          holder,
-          valueFrom: referencedVariable(value),
-        }));
+      const valueFrom = referencedVariable(value);
+      if (holder === undefined) return written.map(({ text }) => ({ text: filled(text), holder, valueFrom }));
       holders.push(holder);
       return splitArguments(filled(value)).map(({ text }) => ({ text, holder, valueFrom: undefined }));
     },
@@ -172,11 +168,8 @@ const whyUnclear = (
   const unclear = (place: FileLocation, why: string) => ({ kind: 'unclear', place, why }) as const;
   const [launch, second] = findWeaveCalls(directives, 'launch');
   const sets = directives.find(({ key }) => key === 'ScriptSets');
-  if (!launch)
-    return unclear(
-      directives.find(({ key }) => key === 'ExecStart') ?? { path, line: 1 },
-      "doesn't run weave launch",
-    );
+  const main = directives.find(({ key }) => key === 'ExecStart') ?? { path, line: 1 };
+  if (!launch) return unclear(main, "doesn't run weave launch");
   if (second) return unclear(second.directive, 'runs weave launch a second time');
   if (sets) return unclear(sets, 'may set the arguments of weave launch in a script');
   const hasOwnList =
@@ -254,10 +247,8 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
   const launch = findWeaveCalls(directives, 'launch')[0] ?? null;
   const variables = collectVariables({ directives, files, launch }, hidden);
   const { holders, all } = launch ? expandArguments(launch, variables) : { holders: [], all: [] };
-  const [options, named] = [
-    all.filter((one) => one.option !== null),
-    all.filter((one) => one.option === null),
-  ];
+  const options = all.filter((one) => one.option !== null);
+  const named = all.filter((one) => one.option === null);
   const known = {
     directives,
     files,

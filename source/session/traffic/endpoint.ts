@@ -3,6 +3,7 @@ import { formatTimeout } from '../../base/text/formatting.ts';
 import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { DnsResult, TestedPair } from '../../cluster/traffic/traffic-test.ts';
+import { NOT_TESTED } from '../../cluster/traffic/traffic-test.ts';
 import type { ChangingShell } from '../../ports.ts';
 import type { Command, Outcome } from '../../remote/command.ts';
 import { explainShellError, wantsPassword } from '../../remote/shell-errors.ts';
@@ -65,8 +66,7 @@ export const openEndpoint = (
   const onLine = (line: EndpointLine | null): void => {
     if (line?.kind === 'up') start.resolve(line);
     else if (line?.kind === 'taken') start.resolve({ kind: 'taken' });
-    else if (line?.kind === 'no-bridge')
-      start.resolve({ kind: 'failed', because: 'it has no bridge "weave"' });
+    else if (line?.kind === 'no-bridge') start.resolve({ kind: 'failed', because: NOT_TESTED.noBridge });
     else if (line?.kind === 'missing')
       start.resolve({ kind: 'failed', because: `weave's image lacks the program ${line.tool}` });
     else if (line?.kind === 'dns') dns = line.result;

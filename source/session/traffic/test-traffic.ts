@@ -6,6 +6,7 @@ import { choosePairs, type PairChoice } from '../../cluster/traffic/sample.ts';
 import {
   isDnsFailure,
   isFailure,
+  NOT_TESTED,
   pathFaults,
   type TestedHost,
   type TrafficTest,
@@ -32,10 +33,10 @@ type Cluster = {
 const whyNotTestable = (id: HostAddress, view: ClusterView): string | null => {
   const host = allHosts(view).find(({ peer }) => peer.address === id);
   if (host && currentReport(host) !== null) return null;
-  if (host?.poll?.kind !== 'silent') return 'weave does not answer there';
+  if (host?.poll?.kind !== 'silent') return NOT_TESTED.silent;
   const { layer, kind, text } = host.poll.why;
   if (layer === 'ssh') return text;
-  return kind === 'refused' ? 'weave is stopped there' : 'weave does not answer there';
+  return kind === 'refused' ? NOT_TESTED.stopped : NOT_TESTED.silent;
 };
 
 const DROPS_TEST = `its firewall drops the addresses of the test (${TEST_RANGE}), but not those of containers`;

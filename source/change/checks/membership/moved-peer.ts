@@ -2,10 +2,15 @@ import { listHosts, listNames } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { findUnreachableOwners, type HostReport } from '../../../cluster/ipam/owners.ts';
 import { selfConnectionAddresses } from '../../../cluster/members/entry-resolver.ts';
-import { isLive } from '../../../cluster/members/moves.ts';
 import { hostPart } from '../../../host/address.ts';
 import type { AddressChange, HostAddress } from '../../../host/inventory.ts';
-import { areLinked, type PeerName, type PeerRef, type PeerReport } from '../../../weave/peer-report.ts';
+import {
+  areLinked,
+  isLive,
+  type PeerName,
+  type PeerRef,
+  type PeerReport,
+} from '../../../weave/peer-report.ts';
 import {
   type Check,
   type CheckContext,

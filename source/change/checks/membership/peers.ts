@@ -1,8 +1,8 @@
 import { majorityOf } from '../../../base/majority.ts';
 import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
+import { leastLinkedPeer } from '../../../cluster/cluster-view.ts';
 import type { HostReport } from '../../../cluster/ipam/owners.ts';
-import { leastLinkedPeer } from '../../../cluster/missing-links.ts';
 import { rangeRule, versionRule } from '../../../cluster/rules/consistency-rules.ts';
 import { encryptionRule } from '../../../cluster/rules/password-rules.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
