@@ -5,8 +5,10 @@ import { dirname, join, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { decodeFile } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
+import { errorMessage } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import {
+  ConfigUnchanged,
   configPath,
   decodeConfig,
   loadConfig,
@@ -64,7 +66,8 @@ export const configCommand = ({ program, start }: CommandLine): void => {
     .description('open the config file in your editor, and save it only if it is valid')
     .action((file: FileOption) =>
       start(({ config }) => {
-        requireTerminal({ color: true }, 'config edit', 'To add a cluster: weave-console config add');
+        const instead = `To add a cluster: ${formatCommandLine(['config', 'add'], { config })}`;
+        requireTerminal({ color: true }, 'config edit', instead);
         return printAndSucceed(editConfig(config, process.env.VISUAL || process.env.EDITOR || 'vi'));
       }, file),
     );
@@ -153,9 +156,8 @@ export const editConfig = (file: string | undefined, editor: string): string => 
       if (!replaceConfig(path, text, before && decodeFile(before)))
         throw new UsageProblem(`${path} was changed by somebody else.`);
     } catch (problem) {
-      const { message } = problem as Error;
-      const unchanged = message.includes('Nothing was changed') ? '' : 'Nothing was changed. ';
-      throw new UsageProblem(`${unchanged}${message}\nYour text is in ${copy}.`);
+      const unchanged = problem instanceof ConfigUnchanged ? '' : 'Nothing was changed. ';
+      throw new UsageProblem(`${unchanged}${errorMessage(problem)}\nYour text is in ${copy}.`);
     }
   }
   rmSync(dirname(copy), { recursive: true, force: true });

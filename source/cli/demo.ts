@@ -90,13 +90,13 @@ const runDemo = async (options: Options): Promise<number> => {
         await loadCluster({ config: child.config, cluster, color: options.color, isDemo: true }),
       );
     if (!options.clusters)
-      return await openConsole(await load(), terminal, { faults: child.faults, resume: null });
+      return await openConsole(await load(), terminal, { faults: child.faults, clusterOptions: null });
     const [{ openOverview }, { watchCluster }] = await Promise.all([
       import('./console/open-overview.ts'),
       import('./cluster/watch-cluster.ts'),
     ]);
     return await openOverview(requireClusters(child), terminal, async ({ name }) =>
-      watchCluster(await load(name), { faults: faultsOfCluster(child.faults, name), resume: null }),
+      watchCluster(await load(name), { faults: faultsOfCluster(child.faults, name), clusterOptions: null }),
     );
   } finally {
     await child.stop();

@@ -2,7 +2,7 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { formatLabeledValue, progressFacts } from '../change/describe/record.ts';
 import { handoverFromLock } from '../change/history/handover.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { hostDisplayName as hostNameOf } from '../cluster/describe/peer-status.ts';
+import { hostDisplayName } from '../cluster/describe/peer-status.ts';
 import { lockMembers } from '../cluster/members/members.ts';
 import { reasonMayBeAlive } from '../host/connection-problem.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
@@ -10,13 +10,7 @@ import { wasRead } from '../host/peer-state.ts';
 import type { PeerLock } from '../lock/answers.ts';
 import { type LockEvidence, minorityRecordWarning } from '../lock/consent.ts';
 import { excludedPeers } from '../lock/record.ts';
-import {
-  buildLockView,
-  groupMessagesByText,
-  type HostNameLookup,
-  type LockView,
-  lockLine,
-} from '../session/change/lock-view.ts';
+import { buildLockView, groupMessagesByText, type LockView, lockLine } from '../session/change/lock-view.ts';
 import { waitUntil } from '../session/emitter.ts';
 import { readLockStatus } from '../session/lock/lock-client.ts';
 import { notInConfig, readPeerLock } from '../session/lock/lock-effects.ts';
@@ -97,9 +91,10 @@ const describeEvidence = ({ lease, record, recordAge }: LockEvidence): string =>
 /** Formats the output of `lock`: who has the lock, what each peer shows, and what to do next. */
 export const lockPage = (
   view: LockView,
-  nameOf: HostNameLookup,
+  cluster: Pick<ClusterView, 'peers' | 'outside'>,
   options: CommonOptions,
 ): readonly string[] => {
+  const nameOf = (id: HostAddress) => hostDisplayName(cluster, id);
   if (view.kind === 'free') return [lockLine(view, { host: nameOf })];
   const isUnfinished = view.kind === 'left-behind';
   const record = 'record' in view ? view.record : null;
@@ -146,7 +141,7 @@ const showLock = async (given: LockOptions): Promise<number> => {
   const { inventory } = await loadCluster(options);
   return withPoll(inventory, async (view, read) => {
     const lock = refuseNewerLock(await readLock(inventory, view, read));
-    print(...lockPage(lock, (id) => hostNameOf(view, id), options));
+    print(...lockPage(lock, view, options));
     return lock.kind === 'free' ? exitCode.done : exitCode.locked;
   });
 };
@@ -167,8 +162,8 @@ const unlock = async (given: UnlockOptions): Promise<number> => {
       return exitCode.done;
     }
     print(answer.why);
-    const nameOf: HostNameLookup = (peer) => hostNameOf(session.snapshot().view, peer);
-    if (answer.lock !== null) print(...lockPage(answer.lock, nameOf, options));
+
+    if (answer.lock !== null) print(...lockPage(answer.lock, session.snapshot().view, options));
     if (answer.shortage?.whyNot === null)
       print(`If the missing peers are dead: open ${formatCommandLine([], options)}, then press l, x and o.`);
     return answer.lock?.kind === 'free' ? exitCode.done : exitCode.locked;

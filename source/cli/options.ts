@@ -1,5 +1,7 @@
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
+import { consoleCommand } from '../base/text/message.ts';
+import { render } from '../base/text/render.ts';
 import { jumpSchema } from '../disk/config-schema.ts';
 import type { Overrides } from '../disk/inventory.ts';
 import { quote } from '../remote/quote.ts';
@@ -117,29 +119,19 @@ export const addClusterArgument = (command: Command): Command =>
 export const allowClusterWord = (command: Command): Command =>
   command.allowExcessArguments().usage(command.usage().replace('[options]', '[options] [CLUSTER]'));
 
-/** Formats `weave-console WORDS` for printing, with the options that lead to the same cluster. */
-export const formatCommandLine = (
-  words: readonly string[],
-  { config, cluster, peers, user, port, jump, identity = [] }: Omit<CommonOptions, 'color'>,
-): string => {
+/** Formats the options that lead to the same cluster, such as `--cluster prod`. */
+export const formatClusterOptions = (given: Omit<CommonOptions, 'color'>): string => {
+  const { config, cluster, peers, user, port, jump, identity = [] } = given;
   const options = Object.entries({ config, cluster, peers: peers?.join(','), user, port, jump });
-  return [
-    'weave-console',
-    ...words,
-    ...options.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)])),
-    ...identity.flatMap((file) => ['--identity', file]),
-  ]
-    .map(quote)
+  return [...options, ...identity.map((file) => ['identity', file])]
+    .flatMap(([name, value]) => (value === undefined ? [] : `--${name} ${quote(String(value))}`))
     .join(' ');
 };
 
-/** Formats only the options that lead to the same cluster, such as `--cluster prod`. */
-export const formatClusterOptions = (options: Omit<CommonOptions, 'color'>): string =>
-  formatCommandLine([], options).replace(/^\S+ ?/, '');
+/** Formats `weave-console WORDS` for printing, with the options that lead to the same cluster. */
+export const formatCommandLine = (words: readonly string[], options: Omit<CommonOptions, 'color'>): string =>
+  render(consoleCommand(...words.map(quote)), { clusterOptions: formatClusterOptions(options) });
 
-/**
- * Formats the command that resumes a change. Its config path is absolute, since a colleague may run it in another
- * folder.
- */
-export const resumeCommand = ({ config, ...options }: CommonOptions): string =>
-  formatCommandLine(['resume'], { ...options, config: config && resolve(config) });
+/** Formats the options for resuming a change. The config path is absolute, since a colleague may be in another folder. */
+export const resumeOptions = ({ config, ...options }: CommonOptions): string =>
+  formatClusterOptions({ ...options, config: config && resolve(config) });

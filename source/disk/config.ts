@@ -58,8 +58,11 @@ const nextStep = 'Fix the file and try again.';
 /** The size limit of a config file, in bytes. A cluster of 1,000 hosts with all settings has less than 1 MB. */
 export const CONFIG_BYTES = 4_000_000;
 
+/** A problem whose message says that the config was not changed. */
+export class ConfigUnchanged extends UsageProblem {}
+
 const unusable = (path: string, error: unknown): UsageProblem =>
-  new UsageProblem(
+  new ConfigUnchanged(
     `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed. Fix that, or name another file with --config.`,
   );
 
@@ -93,7 +96,7 @@ const parseJson = (raw: string, path: string): unknown => {
   const json: unknown = JSON.parse(text);
   const { schema } = Object(json) as { readonly schema?: unknown };
   if (typeof schema === 'number' && schema > 1)
-    throw new UsageProblem(
+    throw new ConfigUnchanged(
       `${path}: schema is ${schema}: a newer weave-console wrote this file, and this one reads 1.\nNothing was changed. Update weave-console.`,
     );
   return json;

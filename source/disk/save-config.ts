@@ -14,8 +14,10 @@ import { dirname, resolve } from 'node:path';
 import { decodeFile } from '../base/text/bytes.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type AddressChange, afterAddressChange, withNewAddress } from '../host/inventory.ts';
+import { quote } from '../remote/quote.ts';
 import {
   CONFIG_BYTES,
+  ConfigUnchanged,
   checkEntry,
   checkUnitFiles,
   configPath,
@@ -121,7 +123,7 @@ export const replaceConfig = (
     });
   } catch (error) {
     if (error instanceof UsageProblem) throw error;
-    throw new UsageProblem(
+    throw new ConfigUnchanged(
       `${path} can't be written: ${describeFileError(error)}. Nothing was changed in it. Fix that and try again.`,
     );
   }
@@ -212,7 +214,7 @@ export const addCluster = (
     if (anyName) for (let next = 2; Object.hasOwn(taken, free); next++) free = `${name}-${next}`;
     if (Object.hasOwn(taken, free))
       throw new UsageProblem(
-        `${path}: there is a cluster ${JSON.stringify(name)} already. Nothing was changed. weave-console config edit changes it.`,
+        `${path}: there is a cluster ${JSON.stringify(name)} already. Nothing was changed. weave-console config edit${file === undefined ? '' : ` --config ${quote(file)}`} changes it.`,
       );
     const next = parseConfig(JSON.stringify({ schema: 1, clusters: { ...taken, [free]: cluster } }), path);
     checkUnitFiles(next, path);

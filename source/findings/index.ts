@@ -141,8 +141,8 @@ export const trackFindingTimes = (
 /** The longest title that the header shows. A longer one is replaced by the number of findings. */
 const MAX_HEADLINE = 40;
 
-/** Returns the headline for the health of the cluster: its worst problem, or `healthy`. */
-export const describeHealth = (view: ClusterView): StatusText => {
+/** Returns the headline for the health of the cluster: its worst problem, or `healthy`. `isCount`: it only counts the findings. */
+export const describeHealth = (view: ClusterView): StatusText & { readonly isCount?: boolean } => {
   if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
   const open = collectFindings(view).filter(({ severity }) => severity !== 'info');
@@ -171,5 +171,6 @@ export const describeHealth = (view: ClusterView): StatusText => {
     tone: mostSevere.severity,
     text: mostSevere.title.length <= MAX_HEADLINE ? mostSevere.title : count,
     short: mostSevere.title.length <= 18 ? mostSevere.title : count,
+    ...(mostSevere.title.length > MAX_HEADLINE && { isCount: true }),
   };
 };

@@ -165,7 +165,12 @@ export type Inventory = {
   readonly naming?: string;
   /** Set if these are not the real hosts. */
   readonly copy?:
-    | { readonly kind: 'snapshot'; readonly takenAt: string; readonly events: readonly EventLine[] }
+    | {
+        readonly kind: 'snapshot';
+        readonly takenAt: string;
+        readonly takenOn: string;
+        readonly events: readonly EventLine[];
+      }
     | { readonly kind: 'rehearsal' };
   readonly hosts: readonly HostConfig[];
 };

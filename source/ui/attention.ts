@@ -13,7 +13,7 @@ export const neededAttention = ({ panel, change, state, model: { view } }: Scree
   // A person who has paused the change is at the terminal already.
   if (panel === null || (change?.run.ended?.how === 'paused' && !change.run.pausing)) return null;
   if (panel.kind === 'busy') return 'wait';
-  const what = panel.kind === 'decision' ? 'decide' : panel.title.replace(/:.*/, '');
+  const what = panel.kind === 'decision' ? 'decide' : panel.shortTitle;
   const [first] = panel.lines;
   return `${what}: ${first?.text.slice(first.label?.length)}`;
 };

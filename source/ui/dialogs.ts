@@ -5,6 +5,8 @@ import type { Question, Reply } from '../ssh/login/questions.ts';
 export type Dialog = {
   /** The paragraphs above the input: first the question, then what to know before answering it. */
   readonly about: readonly string[];
+  /** A line of the screen below that the question repeats. It is hidden while the dialog is open. */
+  readonly quotes?: string;
   /** The label of the input field; with `yes`, what `y` does. */
   readonly prompt: string;
   /** Identifies the dialogs that the screen below them draws in a special way. */

@@ -105,14 +105,10 @@ export function header(context: ScreenContext): Line {
     texts: [`${sign} ${health.text}`, `${sign} ${health.short ?? health.text}`],
   };
   const short = quorum.short ?? quorum.text;
+  const isOptional = quorum.tone === 'good' || isSnapshot;
   const quorumPart: Part = {
     tone: quorum.tone,
-    texts: [
-      quorum.text,
-      short,
-      short.replace(/(?:, \d+)? needed$/, ''),
-      ...(quorum.tone === 'good' || isSnapshot ? [''] : []),
-    ],
+    texts: [quorum.text, short, quorum.shortest ?? short, ...(isOptional ? [''] : [])],
   };
   // During a change the health is left out, because it would report the change's own effects.
   const isSame = quorum.text.toLowerCase() === health.text.toLowerCase();
@@ -142,7 +138,8 @@ export function header(context: ScreenContext): Line {
   // The name of a finding says more than the long form of the quorum.
   if (parts[0] === healthPart) shorten(1, [1, 2]);
   shorten(0, [1, 2, 3]);
-  if (isSnapshot && lineWidth(left()) > room) age = { ...age, text: age.text.replace(/ .*/, '') };
+  if (inventory.copy?.kind === 'snapshot' && lineWidth(left()) > room)
+    age = span(inventory.copy.takenOn, 'strong');
   // Traffic gets the room that is left. For a test, the quorum gets shorter, and goes only if it is fine.
   const { last, isRunning } = context.model.traffic;
   const traffic = trafficPart(context);

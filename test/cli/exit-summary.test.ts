@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest';
 import { buildExitSummary, trackLastChange } from '../../source/cli/console/exit-summary.ts';
+import { outputText } from '../../source/cli/console/terminal.ts';
 import type { Outcome } from '../../source/remote/command.ts';
 import { type PlayedChange, playChange, playMaintenance, procedureFor } from '../support/played-change.ts';
 import { host } from '../support/world.ts';
 
 const list = `list:${host('h1')}`;
 const adding = () => playChange(procedureFor('add-peer', host('h6')));
-const textOf = (change: PlayedChange, isLocking = false, resume: string | null = 'weave-console resume') => {
-  const { lines, code } = buildExitSummary({ model: change.snapshot(), isLocking }, resume);
-  return { code, text: lines.join('\n') };
+const textOf = (change: PlayedChange, isLocking = false, options: string | null = '') => {
+  const { lines, code } = buildExitSummary({ model: change.snapshot(), isLocking }, options);
+  return { code, text: lines.map(outputText).join('\n') };
 };
 const ended = (outcome: Outcome): PlayedChange => {
   const change = adding().until(list, 'running');
@@ -66,7 +67,7 @@ it('asks for no resume of a paused change that a colleague has finished', async 
   await service.begin({ kind: 'add-peer', target: host('h6'), reason: '' });
   played.change().until(list, 'ready').send({ kind: 'pause' });
   await service.lock();
-  expect(buildExitSummary(left(), 'weave-console resume')).toEqual({
+  expect(buildExitSummary(left(), '')).toEqual({
     lines: [
       'Add h6 (10.77.0.16): paused, then finished or unlocked.',
       'The log: weave-console history show fae146',
@@ -81,4 +82,12 @@ it('repeats what is left to do after a finished change', () => {
     afterwards: `Watch ${host('h6')}.`,
   }).until('end', 'done');
   expect(textOf(change).text).toMatch(/: done\.\nRemember: Watch h6\.\n/);
+});
+
+it('names the cluster in its commands, whatever the options contain', () => {
+  const options = "--config '/srv/my resume/weave.json'";
+  const { text } = textOf(adding().until(list, 'ready'), false, options);
+  expect(text).toContain(`  weave-console resume ${options}`);
+  const { lines } = buildExitSummary({ model: null, isLocking: true }, options);
+  expect(lines).toEqual([expect.stringContaining(`weave-console lock ${options}`)]);
 });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { outputText } from '../../source/cli/console/terminal.ts';
 import { rehearsalSummary } from '../../source/cli/snapshot/rehearse.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
@@ -30,7 +31,9 @@ it.each<[string, string, string | null, Record<string, string[]>]>([
     return entry.kind === 'arrived' ? { ...entry, notes } : entry;
   });
   expect(
-    rehearsalSummary([own, own], 'a.json', { cluster: 'prod' }).filter((line) => line.includes('--since')),
+    rehearsalSummary([own, own], 'a.json', { cluster: 'prod' })
+      .map(outputText)
+      .filter((line) => line.includes('--since')),
   ).toEqual([`  weave-console plan ${words} --since a.json --cluster prod`]);
 });
 

@@ -28,7 +28,7 @@ it.each([
     ['  h5 refuses SSH.', '    Accepted because it', '    is off.'],
   ],
   ['see /a/long/path/of/a/file now', 12, ['see', '  /a/long/path/of/a/file', '  now']],
-  ['  weave-console plan add h6', 12, ['  weave-console plan add h6']],
+  [{ text: 'weave-console plan add h6', isCommand: true }, 12, ['  weave-console plan add h6']],
   ['no terminal', 0, ['no terminal']],
 ])('folds %j at %i columns', (line, columns, lines) => {
   expect(wrapForTerminal([line], columns)).toEqual(lines);

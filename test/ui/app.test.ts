@@ -177,7 +177,12 @@ describe('keys', () => {
     }));
 
   it.each(['D', 'd', 'R', 'a', 'U'])('that change something say why not in a snapshot: %s', (key) => {
-    const copy = { kind: 'snapshot', takenAt: '2026-11-23 03:02 UTC', events: [] } as const;
+    const copy = {
+      kind: 'snapshot',
+      takenAt: '2026-11-23 03:02 UTC',
+      takenOn: '2026-11-23',
+      events: [],
+    } as const;
     return withScreen(
       { model: { ...healthy, inventory: { ...healthy.inventory, copy } } },
       async (screen) => {

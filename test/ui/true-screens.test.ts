@@ -4,7 +4,6 @@ import { changePage } from '../../source/change/describe/record.ts';
 import { buildChangeRecord } from '../../source/change/history/record.ts';
 import { lockPage } from '../../source/cli/lock.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { displayName } from '../../source/cluster/describe/peer-status.ts';
 import { parsePeerLock } from '../../source/lock/answers.ts';
 import { buildLockView } from '../../source/session/change/lock-view.ts';
 import { readLockStatus } from '../../source/session/lock/lock-client.ts';
@@ -32,7 +31,7 @@ it('says once that sudo refuses on all peers', async () => {
   });
   const view = buildLockView(await readLockStatus(peers, peers, () => answer), { who: '', session: null });
   const model = models.healthy();
-  const printed = lockPage(view, (id) => displayName(model.view, id), { color: false }).join('\n');
+  const printed = lockPage(view, model.view, { color: false }).join('\n');
   for (const text of [printed, textOf({ model, at: { screen: 'lock' }, lock: { view } })])
     expect(text.match(/^.*sudo.*password/gm)).toEqual([expect.stringContaining('h1 h2 h3 h4 h5: ')]);
 });
@@ -90,7 +89,9 @@ it.each(['auth', 'timeout'] as const)('advises no removal if all peers fail by %
     const sharedText = kind === 'auth' ? 'login as ops refused.' : undefined;
     return parsePeerLock({ kind: 'unsent', why: { kind, layer: 'ssh', text, sharedText } });
   });
-  expect(lockPage(buildLockView(status, { who: '', session: null }), (id) => id, { color: false })).toEqual([
+  expect(
+    lockPage(buildLockView(status, { who: '', session: null }), { peers: [], outside: [] }, { color: false }),
+  ).toEqual([
     'lock not known',
     expect.stringContaining(peers.join(' ')),
     'Too few peers can be locked, so no change can start. Fix that first.',
@@ -137,7 +138,12 @@ it.each(['lab', 'demo-dead-peer', 'production-europe-west-1'])(
   'fits the header of a snapshot of %s in 80 columns',
   (cluster) => {
     const dead = models.dead();
-    const copy = { kind: 'snapshot', takenAt: '2026-12-25 01:26 UTC', events: [] } as const;
+    const copy = {
+      kind: 'snapshot',
+      takenAt: '2026-12-25 01:26 UTC',
+      takenOn: '2026-12-25',
+      events: [],
+    } as const;
     const model = { ...dead, view: { ...dead.view, cluster }, inventory: { ...dead.inventory, copy } };
     const top = (lock: Shown['lock']) => plain(frame({ model, readOnly: true, lock }, 80, 24)[0] ?? '');
     expect(top({})).toMatch(/^ SNAPSHOT [^…]* 2026-12-25 01:26 UTC$/);

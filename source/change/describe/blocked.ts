@@ -69,7 +69,7 @@ export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: Blocke
     : msg`${isPlan ? titleOfChange(run) : step.title}: not possible now`;
   return panel(
     'bad',
-    isPlan ? 'blocked: nothing was changed' : 'blocked',
+    isPlan ? ['blocked', 'nothing was changed'] : 'blocked',
     [
       line(headline, { tone: 'critical', label: '✖ ' }),
       '',

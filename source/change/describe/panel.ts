@@ -88,6 +88,8 @@ export type PanelAction<Text = Message> = {
 export type Panel<Text = string> = {
   readonly kind: 'plan' | 'decision' | 'busy' | 'warning' | 'unknown' | 'bad' | 'good';
   readonly title: Text;
+  /** The title without its detail, such as `failed`. */
+  readonly shortTitle: string;
   readonly lines: readonly PanelLine<Text>[];
   readonly actions: readonly PanelAction<Text>[];
   /** Text for the line under the panel. */
@@ -102,13 +104,14 @@ export type DraftPanel = Panel<Message>;
 /** Builds a panel. Messages among `lines` become plain lines. */
 export const panel = (
   kind: Panel['kind'],
-  title: Message,
+  title: string | readonly [short: string, detail: string],
   lines: readonly (Message | DraftLine)[],
   actions: readonly PanelAction[],
   below: readonly DraftLine[] = [],
 ): DraftPanel => ({
   kind,
-  title,
+  title: typeof title === 'string' ? title : title.join(': '),
+  shortTitle: typeof title === 'string' ? title : title[0],
   lines: lines.map((one) => (typeof one === 'string' || 'parts' in one ? line(one) : one)),
   actions,
   below,

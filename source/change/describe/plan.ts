@@ -84,7 +84,7 @@ export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
   ];
   return panel(
     'plan',
-    'plan: nothing has changed yet',
+    ['plan', 'nothing has changed yet'],
     [
       line(`${fullTitle(run)}?`, { keep: true }),
       ...aboutLines(run).map((text) => line(text)),

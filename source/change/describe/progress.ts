@@ -170,7 +170,7 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
   const what = step.on === null ? 'the result' : hostName(run, step.on);
   return panel(
     'unknown',
-    'result unknown: it may have run',
+    ['result unknown', 'it may have run'],
     [
       line(msg`${step.title}: ${phase.why}`, { label: '? ' }),
       '',
@@ -202,7 +202,7 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Dra
   const nothing = earlier ? 'this command changed nothing' : 'nothing was changed';
   return panel(
     'bad',
-    `failed: ${phase.changed === 'no' ? nothing : 'something may have changed'}${onHost(run, step)}`,
+    ['failed', `${phase.changed === 'no' ? nothing : 'something may have changed'}${onHost(run, step)}`],
     [
       line(step.title, { tone: 'critical', label: '✖ ' }),
       '',

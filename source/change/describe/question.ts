@@ -85,7 +85,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
   const weight = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
-    isTyped || isIrreversible ? `your decision: ${weight}` : 'your decision',
+    isTyped || isIrreversible ? ['your decision', weight] : 'your decision',
     [msg`${title}?`, '', ...failureLines(run, group), ...effectLines(run, group), indentedLine(step.why)],
     [
       step.action.kind === 'human'

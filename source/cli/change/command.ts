@@ -17,7 +17,7 @@ import {
   type CommonOptions,
   formatCommandLine,
   parseList,
-  resumeCommand,
+  resumeOptions,
 } from '../options.ts';
 import {
   addDeclaredOptions,
@@ -95,7 +95,7 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   const { inventory } = cluster;
   const open = async (opening: Opening) => {
     const { openConsole } = await import('../console/open-console.tsx');
-    return openConsole(cluster, terminal, { opening, resume: resumeCommand(options) });
+    return openConsole(cluster, terminal, { opening, clusterOptions: resumeOptions(options) });
   };
   // Without a host, `prime` only shows what a prime waits for.
   if (kind === primePeer.kind && (hosts.length === 0 || inventory.readOnly))
@@ -126,6 +126,6 @@ const runResumeCommand = async (options: CommonOptions): Promise<number> => {
   const { openConsole } = await import('../console/open-console.tsx');
   return openConsole(cluster, terminal, {
     opening: { screen: 'lock' },
-    resume: resumeCommand(options),
+    clusterOptions: resumeOptions(options),
   });
 };

@@ -1,7 +1,7 @@
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { primePeer } from '../../change/procedures/prime.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
-import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import type { StatusText } from '../../cluster/describe/peer-status.ts';
 import { describeElection } from '../../cluster/describe/prime-progress.ts';
 import {
   type Election,
@@ -42,17 +42,16 @@ type Options = CommonOptions & { readonly reason: string; readonly absent?: read
  */
 const createElectionPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
   let last = new Set<string>();
-  const withoutNextTry = (line: string) => line.replace(/, next try \S+$/, '');
+
   return () => {
     const { view } = session.snapshot();
     const election = readElection(view, peer);
-    const lines =
-      election === null
-        ? [`${peer} is not a peer of this cluster`]
-        : describeElection(view, election).map(({ text }) => text);
+    const lines: readonly Omit<StatusText, 'tone'>[] = election
+      ? describeElection(view, election)
+      : [{ text: `${peer} is not a peer of this cluster` }];
     const time = new Date(systemClock.wall()).toISOString();
-    for (const line of lines) if (!last.has(withoutNextTry(line))) print(`${time} ${line}`);
-    last = new Set(lines.map(withoutNextTry));
+    for (const { text, short = text } of lines) if (!last.has(short)) print(`${time} ${text}`);
+    last = new Set(lines.map(({ text, short = text }) => short));
     return election;
   };
 };
@@ -62,13 +61,8 @@ const watchPrime = async (session: Session, peer: HostAddress, stop: Promise<num
   const printNews = createElectionPrinter(session, peer);
   const code = await waitUntil(session, () => primeExitCode(printNews()), stop);
   const { view } = session.snapshot();
-  if (code === exitCode.unfinished && mayStillBePriming(view, peer))
-    print(
-      renderForView(
-        view,
-        msg`weave prime keeps waiting on ${hostRef(peer)}. To watch it: ${consoleCommand('prime')}`,
-      ),
-    );
+  const advice = msg`weave prime keeps waiting on ${hostRef(peer)}. To watch it: ${consoleCommand('prime')}`;
+  if (code === exitCode.unfinished && mayStillBePriming(view, peer)) print(renderForView(view, advice));
   return code;
 };
 
@@ -85,8 +79,7 @@ const runPrime = async (
   const absent = (options.absent ?? []).map((word) => resolveHost(word, inventory, view).address);
   const begun = await service.begin({ kind: primePeer.kind, target, reason });
   if (!begun.ok) {
-    const page =
-      begun.lock && lockPage(refuseNewerLock(begun.lock), (id) => hostDisplayName(view, id), options);
+    const page = begun.lock && lockPage(refuseNewerLock(begun.lock), view, options);
     print(`${begun.why} Nothing was changed.`, ...(page ?? []));
     return page === null ? exitCode.failed : exitCode.locked;
   }

@@ -95,6 +95,10 @@ export const runUnattended = async (
   await waitUntil(change, isSettled);
   change.send({ kind: 'pause' });
   await change.ended;
-  print(...buildExitSummary({ model: change.snapshot(), isLocking: false }, null).lines, ...lines);
+  const model = change.snapshot();
+  print(
+    ...buildExitSummary({ model, isLocking: false }, model.run.context?.view.naming ?? '').lines,
+    ...lines,
+  );
   return code;
 };

@@ -39,7 +39,7 @@ export const requireClusters = ({ config }: Pick<CommonOptions, 'config'>): Conf
     );
   if (loaded.entries.length === 0)
     throw new UsageProblem(
-      `${loaded.path}: there is no cluster in it yet. To add one: weave-console config add`,
+      `${loaded.path}: there is no cluster in it yet. To add one: ${formatCommandLine(['config', 'add'], { config })}`,
     );
   return loaded;
 };
@@ -183,14 +183,11 @@ export const clusterForChange = async (
 };
 
 /** Throws UsageProblem if the config or `--read-only` forbids changes. */
-export const refuseReadOnly = (
-  { inventory }: Cluster,
-  { readOnly }: Pick<CommonOptions, 'readOnly'>,
-): void => {
+export const refuseReadOnly = ({ inventory }: Cluster, { readOnly, config }: CommonOptions): void => {
   if (!inventory.readOnly) return;
   const advice = readOnly
     ? 'leave out --read-only'
-    : 'remove "readOnly" from this cluster in the config. To find that file: weave-console config path';
+    : `remove "readOnly" from this cluster in the config. To find that file: ${formatCommandLine(['config', 'path'], { config })}`;
   throw new UsageProblem(
     `${inventory.cluster} is read-only here. Nothing was changed. To allow changes, ${advice}.`,
   );

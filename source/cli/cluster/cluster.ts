@@ -16,7 +16,7 @@ import {
 } from '../../host/inventory.ts';
 import { createSshConfig } from '../../ssh/ssh-config.ts';
 import type { SshHostSettings } from '../../ssh/ssh-settings.ts';
-import type { CommonOptions } from '../options.ts';
+import { type CommonOptions, formatCommandLine } from '../options.ts';
 
 /** The cluster that a command works on: its inventory of hosts, and functions to discover, add and save hosts. */
 export type Cluster = InventoryReading & {
@@ -169,7 +169,7 @@ export const clusterFromPeers = async (
       const files = identity?.map((path) => (path.startsWith('~') ? path : resolve(path)));
       const all = { ...config, ...settings, ...(files && { identity: files }), intervalMs };
       saved = addCluster(name, all, file, true);
-      return `Saved as ${saved.name}${over.readOnly ? ', read-only' : ''}: weave-console --cluster ${saved.name} opens it.`;
+      return `Saved as ${saved.name}${over.readOnly ? ', read-only' : ''}: ${formatCommandLine([], { cluster: saved.name, config: file })} opens it.`;
     },
     ...(peers.length === 1 && {
       discover: async (host: HostState) => {

@@ -1,9 +1,12 @@
+import { consoleCommand } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import { buildChangeRecord } from '../../change/history/record.ts';
 import { journalFolder, lastJournal } from '../../disk/journal.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import type { Faults } from '../../ports.ts';
 import { followLock } from '../../session/change/lock-view.ts';
+import type { Session } from '../../session/model.ts';
 import type { OverviewSource } from '../../session/overview/overview.ts';
 import { createHistoryReader } from '../../session/polling/history.ts';
 import { pollHostOnce } from '../../session/polling/poll-once.ts';
@@ -27,8 +30,8 @@ export type WatchOptions = {
   readonly faults?: Faults;
   /** The access to the hosts. The default is SSH. */
   readonly connections?: Connections;
-  /** The command that resumes an unfinished change; null if the cluster ends with the console. */
-  readonly resume: string | null;
+  /** The options of the commands that are printed for an unfinished change; null if the cluster ends with the console. */
+  readonly clusterOptions: string | null;
 };
 
 /** A cluster that is being polled. Its connections and passwords last until `session.stop`, however often it is opened. */
@@ -83,13 +86,13 @@ const copyToClipboard = (text: string): string => {
 /** Connects to a cluster and starts to poll it. The caller must stop its session. */
 export const watchCluster = async (
   cluster: Cluster,
-  { faults, resume, connections: given }: WatchOptions,
+  { faults, clusterOptions, connections: given }: WatchOptions,
 ): Promise<WatchedCluster> => {
   const { inventory, discover, save } = cluster;
   const questions = createQuestions();
   const connections = given ?? (await connect(inventory, questions));
   // The traffic of a demo or a rehearsal says nothing about a real cluster, and a snapshot has its own test.
-  const isReal = resume !== null;
+  const isReal = clusterOptions !== null;
   // The overview shows no timeline, and a snapshot has its own.
   let needsHistory = false;
   const parts = {
@@ -100,21 +103,15 @@ export const watchCluster = async (
       isWanted: () => needsHistory,
     },
   };
-  const session = openSession(
-    discover === undefined
-      ? parts
-      : {
-          ...parts,
-          pollerOf: withDiscovery(parts.pollerOf, discover, (found) => session.setInventory(found)),
-        },
-  );
+  const pollerOf = discover
+    ? withDiscovery(parts.pollerOf, discover, (found) => session.setInventory(found))
+    : parts.pollerOf;
+  const session: Session = openSession({ ...parts, pollerOf });
   for (const coming of cluster.late)
     void coming.then((peer) => {
       const now = session.snapshot().inventory;
-      session.setInventory({
-        ...now,
-        hosts: now.hosts.map((one) => (one.address === peer.address ? peer : one)),
-      });
+      const hosts = now.hosts.map((one) => (one.address === peer.address ? peer : one));
+      session.setInventory({ ...now, hosts });
     });
   const keepTraffic = isReal ? createTrafficKeeper(session) : () => {};
   const tester = inventory.readOnly
@@ -126,15 +123,15 @@ export const watchCluster = async (
       questions.allowSudo();
       return tester(request);
     });
+  const resume = isReal ? render(consoleCommand('resume'), { clusterOptions }) : 'u on the dashboard';
   const work = inventory.readOnly
     ? null
-    : trackLastChange(
-        createChangeService(connections, session, cluster, resume ?? 'u on the dashboard', keepTraffic),
-      );
+    : trackLastChange(createChangeService(connections, session, cluster, resume, keepTraffic));
   const watchLock = async () => {
     const now = session.snapshot();
     return followLock(session, await readLock(now.inventory, now.view, connections.read));
   };
+  const readLastRecord = () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
   const readCurrentLock = work?.service.lock ?? watchLock;
   return {
     session,
@@ -148,9 +145,8 @@ export const watchCluster = async (
         service: work?.service ?? null,
         readLock: readCurrentLock,
         // The logs of a demo are about earlier demos.
-        lastRecord:
-          resume === null ? null : buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
-        readLastRecord: () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
+        lastRecord: isReal ? readLastRecord() : null,
+        readLastRecord,
         bell: terminal.bell && inventory.bell !== false,
         findTarget: (kind, word) => resolveTargetInConsole(kind, word, session.snapshot()),
         options: terminal,
@@ -167,6 +163,6 @@ export const watchCluster = async (
       };
     },
     exitSummary: () =>
-      work === null ? { lines: [], code: exitCode.done } : buildExitSummary(work.left(), resume),
+      work === null ? { lines: [], code: exitCode.done } : buildExitSummary(work.left(), clusterOptions),
   };
 };

@@ -3,7 +3,7 @@ import type { ConfigEntries, ConfigEntry } from '../../disk/config.ts';
 import { canResolveHost, chooseCluster, clusterFromEntry } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { typedOptions, withNamedTarget } from '../cluster/cluster-argument.ts';
-import { type CommonOptions, formatCommandLine, resumeCommand } from '../options.ts';
+import { type CommonOptions, formatCommandLine, resumeOptions } from '../options.ts';
 import { requireTerminal, type Terminal } from './terminal.ts';
 
 const noSshOptions = { user: undefined, port: undefined, jump: undefined, identity: undefined };
@@ -23,7 +23,7 @@ export const openCluster = async (options: CommonOptions): Promise<number> => {
   if (choice.config && choice.config.entries.length > 1)
     return openSeveral(choice.config, terminal, options, choice.cluster);
   const { openConsole } = await import('./open-console.tsx');
-  return openConsole(choice.cluster, terminal, { resume: resumeCommand(options) });
+  return openConsole(choice.cluster, terminal, { clusterOptions: resumeOptions(options) });
 };
 
 /** Opens the overview of a config with several clusters; or the console of `named`, from which a key leads there. */
@@ -41,11 +41,13 @@ const openSeveral = async (
   const shared = named ? { ...options, ...noSshOptions } : options;
   const watch = async (entry: ConfigEntry) => {
     const own = { ...shared, cluster: entry.name };
-    return watchCluster(await clusterFromEntry(config.path, entry, own), { resume: resumeCommand(own) });
+    return watchCluster(await clusterFromEntry(config.path, entry, own), {
+      clusterOptions: resumeOptions(own),
+    });
   };
   const first = named && {
     name: named.inventory.cluster,
-    cluster: await watchCluster(named, { resume: resumeCommand(options) }),
+    cluster: await watchCluster(named, { clusterOptions: resumeOptions(options) }),
   };
   return openOverview(config, terminal, watch, first);
 };

@@ -1,6 +1,6 @@
 import { endSentence } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
-import { formatLine } from '../../base/text/render.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import { managedFilesAdvice } from '../../change/describe/record.ts';
 import { fullTitle, renderForRun } from '../../change/describe/titles.ts';
 import type { Run } from '../../change/engine/run.ts';
@@ -12,6 +12,7 @@ import type { Step } from '../../change/steps/step.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ActiveChange, ChangeService, ChangeState } from '../../session/change/model.ts';
 import { exitCode } from '../exit-code.ts';
+import type { OutputLine } from './terminal.ts';
 
 /** The state of the last change and of the lock when a console exits. */
 type ExitState = {
@@ -27,9 +28,7 @@ type ExitState = {
  * Wraps a change service to track its last change and the lock. Returns the wrapped `service`, and `left`, which
  * returns the current state of both for `buildExitSummary`.
  */
-export const trackLastChange = (
-  service: ChangeService,
-): { readonly service: ChangeService; readonly left: () => ExitState } => {
+export const trackLastChange = (service: ChangeService) => {
   let last: ActiveChange | null = null;
   let lock: ObservedLock | undefined;
   let pending = 0;
@@ -65,8 +64,8 @@ export const trackLastChange = (
         if (answer.ok) last = null;
         return answer;
       },
-    },
-    left: () => {
+    } satisfies ChangeService,
+    left: (): ExitState => {
       const model = last?.snapshot() ?? null;
       const isRunning = model !== null && model.run.ended === null;
       return { model, lock, isLocking: pending > (isRunning ? 1 : 0) };
@@ -95,14 +94,15 @@ const describeInterruptedStep = (
 };
 
 /**
- * Returns the lines to print when the console exits, and its exit code. `resume`: the command that resumes the change;
- * null on a demo cluster.
+ * Returns the lines to print when the console exits, and its exit code. `clusterOptions`: for the commands among
+ * them; null on a demo cluster.
  */
 export const buildExitSummary = (
   { model, isLocking, lock = null }: ExitState,
-  resume: string | null,
-): { readonly lines: readonly string[]; readonly code: number } => {
-  const checkLock = `To see whether the lock is free: ${resume?.replace(' resume', ' lock') ?? 'weave-console lock'}`;
+  clusterOptions: string | null,
+): { readonly lines: readonly OutputLine[]; readonly code: number } => {
+  const command = (name: string) => render(consoleCommand(name), { clusterOptions: clusterOptions ?? '' });
+  const checkLock = `To see whether the lock is free: ${command('lock')}`;
   const asking = isLocking ? [`The peers were still being asked. ${checkLock}`] : [];
   if (model === null) return { lines: asking, code: isLocking ? exitCode.unfinished : exitCode.done };
   const { run, steps } = model;
@@ -113,7 +113,7 @@ export const buildExitSummary = (
     return {
       lines: [
         `${fullTitle(run)}: ${logged?.problems ? logged.result : 'done'}.`,
-        ...(logged?.problems?.lines.map(formatLine) ?? []),
+        ...(logged?.problems?.lines ?? []),
         ...remember,
         seeLog,
         ...asking,
@@ -133,7 +133,7 @@ export const buildExitSummary = (
   const place = formatStepPosition(stagePosition(stages, run.at));
   const stillRuns = (run.context && step?.wait.progress?.(run.context).stillRuns) ?? null;
 
-  const lines = [`${fullTitle(run)}: not finished.`];
+  const lines: OutputLine[] = [`${fullTitle(run)}: not finished.`];
   const add = (line: Message) => lines.push(renderForRun(run, line));
   if (done.length > 0) add(`  done: ${done.join(', ')}`);
   const stage = currentStage(run);
@@ -146,7 +146,11 @@ export const buildExitSummary = (
   if (isLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');
   else if (run.ended?.how === 'paused' && needsNoResume(run))
     add(isLocking ? checkLock : 'The lock is free.');
-  else if (resume === null) add('The demo is over, so there is nothing to resume.');
-  else lines.push('Nobody can start another change before this one is resumed:', `  ${resume}`);
+  else if (clusterOptions === null) add('The demo is over, so there is nothing to resume.');
+  else
+    lines.push('Nobody can start another change before this one is resumed:', {
+      text: command('resume'),
+      isCommand: true,
+    });
   return { lines, code: isLost || state?.isUnknown ? exitCode.resultUnknown : exitCode.unfinished };
 };

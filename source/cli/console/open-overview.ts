@@ -4,7 +4,7 @@ import { createOverview, type Overview } from '../../session/overview/overview.t
 import type { WatchedCluster } from '../cluster/watch-cluster.ts';
 import { exitCode } from '../exit-code.ts';
 import { runUntilQuit } from './open-console.tsx';
-import { print, type Terminal, wrapForTerminal } from './terminal.ts';
+import { outputText, print, type Terminal, wrapForTerminal } from './terminal.ts';
 
 /** The exit codes of a console, worst first: a result is unknown, a change is unfinished, or it left problems. */
 const worstExitCodes = [exitCode.resultUnknown, exitCode.unfinished, exitCode.degraded];
@@ -12,11 +12,8 @@ const worstExitCodes = [exitCode.resultUnknown, exitCode.unfinished, exitCode.de
 /** Prints how the last change of each cluster ended, under its name, and returns the worst exit code. */
 const reportChanges = (clusters: ReadonlyMap<string, WatchedCluster>): number => {
   const codes = [...clusters].map(([name, cluster]) => {
-    const {
-      lines: [first, ...rest],
-      code,
-    } = cluster.exitSummary();
-    if (first !== undefined) print(...wrapForTerminal([`${name}: ${first}`, ...rest]));
+    const { lines, code } = cluster.exitSummary();
+    print(...wrapForTerminal(lines.map((line, at) => (at === 0 ? `${name}: ${outputText(line)}` : line))));
     return code;
   });
   return worstExitCodes.find((code) => codes.includes(code)) ?? exitCode.done;

@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { formatLine, type TextLine } from '../../base/text/render.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { exitCode } from '../exit-code.ts';
 import type { CommonOptions } from '../options.ts';
@@ -43,21 +44,22 @@ export const requireTerminal = (options: Display, what: string, instead: string)
   return terminal;
 };
 
+/** A line of output. One that is marked as a command is indented. */
+export type OutputLine = string | TextLine;
+
+/** Returns the text that is printed for a line. */
+export const outputText = (line: OutputLine): string => (typeof line === 'string' ? line : formatLine(line));
+
 /** Writes lines to stdout. */
-export const print = (...lines: readonly string[]): void => {
-  for (const line of lines) process.stdout.write(`${line}\n`);
+export const print = (...lines: readonly OutputLine[]): void => {
+  for (const line of lines) process.stdout.write(`${outputText(line)}\n`);
 };
 
-/**
- * Wraps lines between words to fit `columns`; without a known width, returns them unchanged. A line that begins with
- * `weave-console` is never wrapped, so that the command can be copied.
- */
-export const wrapForTerminal = (
-  lines: readonly string[],
-  columns = process.stdout.columns,
-): readonly string[] =>
-  lines.flatMap((line) => {
-    if (!columns || line.length <= columns || /^ *weave-console /.test(line)) return line;
+/** Wraps lines between words to fit `columns`, if that is known. A command is never wrapped, so that it can be copied. */
+export const wrapForTerminal = (lines: readonly OutputLine[], columns = process.stdout.columns) =>
+  lines.flatMap((given) => {
+    const line = outputText(given);
+    if (!columns || line.length <= columns || (typeof given !== 'string' && given.isCommand)) return line;
     const indent = line.search(/\S|$/);
     const parts =
       line.match(new RegExp(`\\S.{0,${Math.max(0, columns - indent - 3)}}(?= |$)|\\S+`, 'g')) ?? [];

@@ -201,5 +201,5 @@ const runOpen = async ({ file, ...options }: CommonOptions & { readonly file: st
     movedHost: refuseChange,
     moveHost: refuseChange,
   };
-  return openConsole(cluster, terminal, { connections, resume: null });
+  return openConsole(cluster, terminal, { connections, clusterOptions: null });
 };

@@ -16,7 +16,14 @@ import { typedWords } from '../change/arguments.ts';
 import { changeKindsByCommand } from '../change/plan.ts';
 import { typedOptions, withNamedTarget } from '../cluster/cluster-argument.ts';
 import { withPoll } from '../cluster/connect.ts';
-import { askYesNo, print, requireTerminal, stopSignals, wrapForTerminal } from '../console/terminal.ts';
+import {
+  askYesNo,
+  type OutputLine,
+  print,
+  requireTerminal,
+  stopSignals,
+  wrapForTerminal,
+} from '../console/terminal.ts';
 import { exitCode } from '../exit-code.ts';
 import { readLock } from '../lock.ts';
 import {
@@ -94,16 +101,18 @@ export const rehearsalSummary = (
   logs: readonly (readonly JournalEntry[])[],
   file: string,
   cluster: Omit<CommonOptions, 'color'>,
-): readonly string[] => {
+): readonly OutputLine[] => {
   const plans = logs
     .map(loggedCommandWords)
     .filter((words) => words.length > 0)
-    .map((words) => `  ${formatCommandLine(['plan', ...words, '--since', file], cluster)}`);
+    .map((words) => formatCommandLine(['plan', ...words, '--since', file], cluster));
   return [
     'The rehearsal is over. No real host was changed.',
     ...logs.flatMap(rehearsalLines),
     'To see what differs on the real cluster by now:',
-    ...(plans.length > 0 ? new Set(plans) : [`  add --since ${quote(file)} to any weave-console plan`]),
+    ...(plans.length > 0
+      ? [...new Set(plans)].map((text) => ({ text, isCommand: true }))
+      : [`  add --since ${quote(file)} to any weave-console plan`]),
   ];
 };
 
@@ -152,7 +161,7 @@ const runRehearseCommand = async ({
     for (const signal of stopSignals) process.off(signal, giveUp);
     return await openConsole(cluster, terminal, {
       faults: demo.faults,
-      resume: null,
+      clusterOptions: null,
       onLeave: () => {
         const folder = journalFolder();
         const logs = listJournals(folder).map((run) => loadJournal(folder, run)?.entries ?? []);

@@ -36,7 +36,12 @@ export const replaySnapshot = (snapshot: Snapshot): Connections => {
     parts: {
       inventory: {
         ...buildInventory(snapshot.cluster, { hosts, readOnly: true, color: 'cyan' }),
-        copy: { kind: 'snapshot', takenAt: formatSnapshotTime(snapshot), events: snapshot.events },
+        copy: {
+          kind: 'snapshot',
+          takenAt: formatSnapshotTime(snapshot),
+          takenOn: snapshot.at.slice(0, 10),
+          events: snapshot.events,
+        },
       },
       clock: { ...systemClock, now: () => 0, wall: () => Date.parse(snapshot.at) },
       pollerOf: ({ address }) => {

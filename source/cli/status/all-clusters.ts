@@ -71,23 +71,18 @@ const problemReport = (all: readonly Checked[]): readonly string[] =>
 const overviewPage = (all: readonly Checked[], options: CommonOptions): readonly string[] => {
   const problems = problemReport(all);
   const worst = all.find((one) => isKnownVerdict(verdictOf(one)) && one.summary.headline.tone !== 'good');
+  const rows = all.map(({ summary: { name, ready, lock, headline } }) => [
+    clean(name, 100),
+    ready ?? '?',
+    lock?.text ?? '?',
+    headline.text,
+  ]);
+  const details =
+    worst && formatCommandLine(['status', '--once'], { ...options, cluster: worst.summary.name });
   return [
-    ...formatTable([
-      ['CLUSTER', 'READY', 'LOCK', 'STATE'],
-      ...all.map(({ summary: { name, ready, lock, headline } }) => [
-        clean(name, 100),
-        ready,
-        lock.text,
-        headline.text,
-      ]),
-    ]),
+    ...formatTable([['CLUSTER', 'READY', 'LOCK', 'STATE'], ...rows]),
     ...(problems.length > 0 ? ['', ...problems] : []),
-    ...(worst
-      ? [
-          '',
-          `For the details: ${formatCommandLine(['status', '--once'], { ...options, cluster: worst.summary.name })}`,
-        ]
-      : []),
+    ...(details ? ['', `For the details: ${details}`] : []),
   ];
 };
 

@@ -57,8 +57,9 @@ const peerList: ValueOf = ({ facts }, view) => {
   if (!entries) return null;
   if (entries.length === 0) return 'not set';
   if (entries.length <= MAX_ENTRIES) return entries.join(' ');
-  const names = formatNameRange(entries.map((entry) => hostDisplayName(view, entry)));
-  return `${plural(entries.length, 'entry', 'entries')}${names.includes(' ') ? '' : `: ${names}`}`;
+  const names = entries.map((entry) => hostDisplayName(view, entry));
+  const range = formatNameRange(names);
+  return `${plural(entries.length, 'entry', 'entries')}${range === names.join(' ') ? '' : `: ${range}`}`;
 };
 
 /** Lists the variables of the environment files and the launch options, without PEERS and the password. */

@@ -112,8 +112,11 @@ const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null 
     : null;
 };
 
+/** The line about the quorum. Its `shortest` form doesn't say how many peers are needed. */
+type QuorumText = StatusText & { readonly shortest?: string };
+
 /** Returns the line that says whether the cluster has a quorum, or how far prime has come. */
-export const describeQuorum = (view: ClusterView): StatusText => {
+export const describeQuorum = (view: ClusterView): QuorumText => {
   const { ipam, mesh } = view.quorum;
   const up = view.reports.length;
   if (isFresh(view.peers.map(({ host }) => host)))
@@ -123,17 +126,22 @@ export const describeQuorum = (view: ClusterView): StatusText => {
       tone: 'warning',
       text: `prime is waiting: ${ipam.known} of ${ipam.quorum} needed peers up`,
       short: `prime waits: ${ipam.known} of ${ipam.quorum} needed`,
+      shortest: `prime waits: ${ipam.known} of ${ipam.quorum}`,
     };
   if (ipam.phase === 'idle' || ipam.phase === 'priming')
     return { tone: 'plain', text: `not primed: ${up} of ${mesh.configured} peers up` };
   const { majorityState, connected, configured, majority } = mesh;
   if (majorityState === 'unknown')
     return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };
-  const linked = (tone: StyledText['tone'], before: string, after = `, ${majority} needed`): StatusText => ({
-    tone,
-    text: `${before}${connected} of ${configured} peers linked${after}`,
-    short: `${before}${connected} of ${configured}${after}`,
-  });
+  const linked = (tone: StyledText['tone'], before: string, cause?: string): QuorumText => {
+    const [count, after] = [`${before}${connected} of ${configured}`, cause ?? `, ${majority} needed`];
+    return {
+      tone,
+      text: `${count} peers linked${after}`,
+      short: count + after,
+      shortest: count + (cause ?? ''),
+    };
+  };
   if (majorityState === 'held') return linked(connected < configured ? 'warning' : 'good', 'quorum ok: ');
   const stopped = stoppedByChange(view);
   return stopped === null
@@ -170,10 +178,10 @@ export type PeerRow = {
 /** Returns the texts of a peer's row in the table of peers. */
 export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
   const { id, ipam } = peer;
-  const name = displayName(view, id);
+  const name = ownName(peer) ?? id;
   return {
     state: describePeer(peer, view),
-    name: name === id ? '-' : name.replace(` (${id})`, ''),
+    name: name === id ? '-' : name,
     address: id,
     links: describeLinks(peer),
     share: ipam.share === null ? (ipam.phase === 'unknown' ? '?' : '-') : formatPercent(ipam.share),

@@ -7,12 +7,12 @@ import { configuredConsensus, type Election, findWrongQuorum, isPrimeWaiting } f
 import { detectPartition, type LinkFault } from '../link-states.ts';
 import { findWeavePort, udpPorts } from '../weave-port.ts';
 import { renderForView } from './names.ts';
-import { displayName, type StyledText } from './peer-status.ts';
+import { displayName, type StatusText, type StyledText } from './peer-status.ts';
 
 const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
 
-/** Returns the lines that say what `weave prime` waits for: a summary, then a line for each missing peer or other problem. */
-export const describeElection = (view: ClusterView, election: Election): readonly StyledText[] => {
+/** Returns the lines that say what `weave prime` waits for: a summary, then a line for each missing peer or other problem. A `short` form has no time in it. */
+export const describeElection = (view: ClusterView, election: Election): readonly StatusText[] => {
   const { peer, allocated, missing, pending, stopped, split } = election;
   if (split) return [styled('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
   const udp = pending.map((id) =>
@@ -27,7 +27,10 @@ export const describeElection = (view: ClusterView, election: Election): readonl
     summary(view, election),
     ...quorumProblems(view, election),
     ...describePartition(view, peer),
-    ...missing.map((id) => styled('warning', whyMissing(view, election, id))),
+    ...missing.map((id) => ({
+      ...styled('warning', whyMissing(view, election, id, errorWithNextTry)),
+      short: whyMissing(view, election, id, errorText),
+    })),
     ...udp,
   ];
 };
@@ -87,18 +90,10 @@ const quorumProblems = (view: ClusterView, election: Election): readonly StyledT
   const name = displayName(view, peer);
   const facts = view.peers.find(({ id }) => id === peer)?.host.lastReading?.facts;
   const wrong = findWrongQuorum(report, peer, view.quorum.mesh.configured, configuredConsensus(facts));
+  const countedTwice = `${name} reports ${known} of ${quorum}, but counts restarted peers twice: ${up} are up`;
   return [
-    ...(wrong === null
-      ? []
-      : [styled(wrong.isSmall ? 'critical' : 'warning', renderForView(view, wrong.text))]),
-    ...((known ?? 0) > up
-      ? [
-          styled(
-            'info',
-            `${name} reports ${known} of ${quorum}, but counts restarted peers twice: ${up} are up`,
-          ),
-        ]
-      : []),
+    ...(wrong ? [styled(wrong.isSmall ? 'critical' : 'warning', renderForView(view, wrong.text))] : []),
+    ...((known ?? 0) > up ? [styled('info', countedTwice)] : []),
   ];
 };
 
@@ -116,7 +111,12 @@ const describePartition = (
 };
 
 /** Says why a peer doesn't count towards the quorum of the peer on which prime waits. */
-const whyMissing = (view: ClusterView, { peer: elector, faults }: Election, id: HostAddress): string => {
+const whyMissing = (
+  view: ClusterView,
+  { peer: elector, faults }: Election,
+  id: HostAddress,
+  formatFault: typeof errorText,
+): string => {
   const name = displayName(view, id);
   const from = displayName(view, elector);
   const peer = view.peers.find((one) => one.id === id);
@@ -137,7 +137,7 @@ const whyMissing = (view: ClusterView, { peer: elector, faults }: Election, id: 
   const twin = view.peers.find((one) => one.id !== id && one.name !== null && one.name === peer?.name);
   if (twin !== undefined || fault?.fault === 'name-collision')
     return `${name} has the same peer name as ${twin ? displayName(view, twin.id) : 'another peer'}: one is a clone, and only one can join`;
-  if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${errorText(fault)}`;
+  if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${formatFault(fault)}`;
   const lists = (source: typeof poll, target: HostAddress) =>
     source?.kind === 'report' && source.report.targets.map(weaveEndpoint).includes(weaveEndpoint(target));
   const own = view.peers.find((one) => one.id === elector)?.host.poll;
@@ -146,9 +146,10 @@ const whyMissing = (view: ClusterView, { peer: elector, faults }: Election, id: 
     : `${name} runs, but is not in PEERS of ${from}`;
 };
 
+const errorText = ({ info }: LinkFault): string => info.replace(/^dial tcp.*?: (?:connect: )?/, '');
+
 /** Formats the error of a link as `connection refused, next try 03:19`. The time is by the clock of the reporting host. */
-const errorText = ({ info, retry }: LinkFault): string => {
-  const error = info.replace(/^dial tcp.*?: (?:connect: )?/, '');
-  const time = /\b\d\d:\d\d\b/.exec(retry ?? '')?.[0];
-  return time === undefined ? error : `${error}, next try ${time}`;
+const errorWithNextTry = (fault: LinkFault): string => {
+  const time = /\b\d\d:\d\d\b/.exec(fault.retry ?? '')?.[0];
+  return `${errorText(fault)}${time === undefined ? '' : `, next try ${time}`}`;
 };

@@ -4,7 +4,7 @@ import { type Message, msg } from '../../base/text/message.ts';
 import { width } from '../../base/text/width.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { StatusText, StyledText } from '../describe/peer-status.ts';
+import type { StyledText } from '../describe/peer-status.ts';
 import { uncheckedPeers } from './path-faults.ts';
 import type { TrafficVerdict } from './traffic-test.ts';
 import {
@@ -31,16 +31,11 @@ export const describeTraffic = (verdict: TrafficVerdict): StyledText => ({
 export const testAge = (test: TrafficTest, wall: number): number => wall - test.wall - test.tookMs;
 
 /** Returns when traffic was last proved, or what the last test found instead. `wall` is the time now. */
-export const describeLastTest = (test: TrafficTest | null, wall: number): StatusText => {
-  if (test === null) return { tone: 'plain', text: 'traffic not tested' };
-  const verdict = trafficVerdict(test);
-  const word = { ok: 'proved', failed: 'failed', unknown: 'not proved' }[verdict];
-  const ago = formatTimeAgo(testAge(test, wall));
-  return {
-    tone: verdict === 'ok' ? 'plain' : 'warning',
-    text: `traffic ${word} ${ago}`,
-    short: `traffic ${word}`,
-  };
+export const describeLastTest = (test: TrafficTest | null, wall: number) => {
+  const words = { ok: 'proved', failed: 'failed', unknown: 'not proved' };
+  const result = test ? `${words[trafficVerdict(test)]} ${formatTimeAgo(testAge(test, wall))}` : 'not tested';
+  const tone = test === null || trafficVerdict(test) === 'ok' ? 'plain' : 'warning';
+  return { tone, result, text: `traffic ${result}` } as const;
 };
 
 /** Formats a round trip time in ms, with a decimal only below 10: `0.4`, `12`. */

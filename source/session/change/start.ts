@@ -1,4 +1,5 @@
 import { errorMessage } from '../../base/text/formatting.ts';
+import { consoleCommand } from '../../base/text/message.ts';
 import { openPlan } from '../../change/engine/open-run.ts';
 import type { RunUpdate } from '../../change/engine/run-steps.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
@@ -6,6 +7,7 @@ import type { Procedure } from '../../change/procedure.ts';
 import { runningChange } from '../../change/procedures/index.ts';
 import { commandOf } from '../../change/steps/step.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
 import type { OpenedEntry } from '../../journal/entry.ts';
 import { excludedPeers, type LockRecord } from '../../lock/record.ts';
 import type { Journal } from '../../ports.ts';
@@ -120,7 +122,7 @@ export const startLockedChange = async (
       read: parts.read,
       testTraffic: createTrafficTester(session, parts, parts.onTrafficTested),
       entries: [...journal.earlier, opened],
-      resume: parts.resume ?? 'weave-console resume',
+      resume: parts.resume ?? renderForView(view, consoleCommand('resume')),
       append: journal.append,
       onFinished: () => {
         session.setChange({ ...running, isPeer: changesMembership ? running.effect === 'adds' : undefined });

@@ -1,5 +1,4 @@
 import { clean } from '../../base/text/clean.ts';
-import { plural } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
 import {
@@ -13,13 +12,7 @@ import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-
 import { collectFindings, describeHealth } from '../../findings/index.ts';
 import { isKnownVerdict, judgeCluster, type Verdict, verdicts } from '../../findings/verdict.ts';
 import { loginWaitsFor } from '../../host/host-state.ts';
-import {
-  formatLockOwner,
-  hasKnownOwner,
-  type LockView,
-  lockDocument,
-  lockLine,
-} from '../change/lock-view.ts';
+import { hasKnownOwner, type LockView, lockDocument, lockLine } from '../change/lock-view.ts';
 
 /** A text with its tone. `unknown` is neither fine nor failed. */
 export type SummaryText = { readonly tone: StyledText['tone'] | 'unknown'; readonly text: string };
@@ -32,9 +25,9 @@ export type ClusterSummary = {
   readonly verdict: Verdict | null;
   /** The worst problem, or `healthy`. */
   readonly headline: SummaryText;
-  /** How many peers are ready: `4 of 5`. */
-  readonly ready: string;
-  readonly lock: SummaryText;
+  /** How many peers are ready: `4 of 5`. It is null if that is not known, and so is `lock`. */
+  readonly ready: string | null;
+  readonly lock: SummaryText | null;
   /** Its findings with their causes, its lock and its quorum; or why nothing is known. */
   readonly details: readonly SummaryText[];
   /** Its peers, those that aren't ready first; none if no peer answers. */
@@ -54,28 +47,32 @@ const plain = (text: string): SummaryText => ({ tone: 'plain', text });
 
 const openToAnswer = plain('A host asks for a password, or its host key is new. Open the cluster to answer.');
 
-const nothingKnown = { ready: '?', lock: plain('?'), peers: [] };
+/** Returns the summary of a cluster of whose peers and lock nothing is known. */
+const summarizeUnknown = (
+  name: string,
+  verdict: Verdict | null,
+  text: string,
+  details: readonly string[],
+): ClusterSummary => ({
+  name,
+  verdict,
+  headline: { tone: verdict === null ? 'plain' : 'unknown', text },
+  ready: null,
+  lock: null,
+  peers: [],
+  details: details.map((line) => plain(clean(line, 500))),
+});
 
 /** Returns the summary of a cluster whose first answers are awaited. */
-export const summarizePending = (name: string): ClusterSummary => ({
-  name,
-  verdict: null,
-  headline: plain('checking'),
-  ...nothingKnown,
-  details: [],
-});
+export const summarizePending = (name: string): ClusterSummary =>
+  summarizeUnknown(name, null, 'checking', []);
 
 /** Returns the summary of a cluster that can't be used, because its entry or its ssh_config is wrong. */
-export const summarizeProblem = (name: string, problem: string): ClusterSummary => ({
-  name,
-  verdict: 'bad-config',
-  headline: { tone: 'unknown', text: 'not checked: its config is wrong' },
-  ...nothingKnown,
-  details: problem.split('\n').map((line) => plain(clean(line, 500))),
-});
+export const summarizeProblem = (name: string, problem: string): ClusterSummary =>
+  summarizeUnknown(name, 'bad-config', 'not checked: its config is wrong', problem.split('\n'));
 
-const describeLock = (lock: LockView | null): SummaryText => {
-  const by = hasKnownOwner(lock) ? ` by ${formatLockOwner(lock).replace(' in another console', '')}` : '';
+const describeLock = (lock: LockView | null): SummaryText | null => {
+  const by = hasKnownOwner(lock) ? ` by ${lock.whose === 'other' ? lock.record.who : 'you'}` : '';
   switch (lock?.kind) {
     case 'free':
       return plain('free');
@@ -86,32 +83,17 @@ const describeLock = (lock: LockView | null): SummaryText => {
     case 'broken':
       return { tone: 'critical', text: 'UNREADABLE' };
     default:
-      return nothingKnown.lock;
+      return null;
   }
 };
 
 /** Summarizes a cluster of which no peer answers. The error of its first peer stands for all. */
 const summarizeSilent = ({ cluster: name, peers }: ClusterView, verdict: Verdict): ClusterSummary => {
-  const isAsking = peers.some(({ host }) => loginWaitsFor(host.poll) === 'person');
-  const [why] = peers.flatMap(({ host: { poll } }) => (poll?.kind === 'silent' ? poll.why : []));
-  if (isAsking)
-    return {
-      name,
-      verdict: 'no-login',
-      headline: { tone: 'unknown', text: 'not checked: the login needs you' },
-      ...nothingKnown,
-      details: [openToAnswer],
-    };
-  return {
-    name,
-    verdict,
-    headline: {
-      tone: 'unknown',
-      text: verdict === 'no-login' ? 'not checked: the login failed' : 'no peer answers',
-    },
-    ...nothingKnown,
-    details: why ? [plain(clean(why.text, 500))] : [],
-  };
+  if (peers.some(({ host }) => loginWaitsFor(host.poll) === 'person'))
+    return summarizeUnknown(name, 'no-login', 'not checked: the login needs you', [openToAnswer.text]);
+  const errors = peers.flatMap(({ host: { poll } }) => (poll?.kind === 'silent' ? poll.why.text : []));
+  const headline = verdict === 'no-login' ? 'not checked: the login failed' : 'no peer answers';
+  return summarizeUnknown(name, verdict, headline, errors.slice(0, 1));
 };
 
 const describeWorst = ({ view, lock, lastTraffic }: ClusterFacts, verdict: Verdict): SummaryText => {
@@ -119,8 +101,8 @@ const describeWorst = ({ view, lock, lastTraffic }: ClusterFacts, verdict: Verdi
   const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
   if (worst !== undefined) {
     // The header of a console counts the findings if a title is too long for it. Here the title is wanted.
-    const isCounted = health.text === plural(others.length + 1, 'finding');
-    const text = `${isCounted ? worst.title : health.text}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
+
+    const text = `${health.isCount ? worst.title : health.text}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
     if (verdict !== 'no-quorum' || quorum.tone === 'plain') return { tone: health.tone, text };
     return {
       tone: quorum.tone === 'critical' ? 'critical' : health.tone,
@@ -142,7 +124,7 @@ export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
   const verdict = judgeCluster(view, lock === null ? 'unknown' : lockDocument(lock).state);
   if (!isKnownVerdict(verdict)) return summarizeSilent(view, verdict);
   const shownLock = describeLock(lock);
-  const lockText = lock && lockLine(lock, viewNames(view));
+  const lockTone = shownLock?.tone ?? 'plain';
   const peers = view.peers
     .toSorted((a, b) => Number(a.state === 'ready') - Number(b.state === 'ready'))
     .map((peer) => describeRow(view, peer));
@@ -150,10 +132,7 @@ export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
   return {
     name: view.cluster,
     verdict,
-    headline: {
-      ...worst,
-      tone: shownLock.tone === 'critical' ? 'critical' : shownSeverity(view, worst.tone),
-    },
+    headline: { ...worst, tone: lockTone === 'critical' ? lockTone : shownSeverity(view, worst.tone) },
     ready: `${view.peers.filter(({ state }) => state === 'ready').length} of ${view.peers.length}`,
     lock: shownLock,
     peers,
@@ -163,7 +142,9 @@ export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
         { tone: shownSeverity(view, severity, ids), text: title },
         plain(because),
       ]),
-      ...(lockText === null || lock?.kind === 'free' ? [] : [{ tone: shownLock.tone, text: lockText }]),
+      ...(lock === null || lock.kind === 'free'
+        ? []
+        : [{ tone: lockTone, text: lockLine(lock, viewNames(view)) }]),
       describeQuorum(view),
     ],
   };

@@ -21,7 +21,7 @@ export function ThemeProvider({ color, ascii, children }: PaintOptions & { reado
   const theme = useMemo((): Theme => {
     const paint = createPainter({ color, ascii });
     const withoutBars = (parts: Line) =>
-      parts.map(({ text }) => ({ text: text.replaceAll('■', ''), tone: 'plain' as const }));
+      parts.map(({ text, isBar }) => ({ text: isBar ? ' ' : text, tone: 'plain' as const }));
     return { color, ascii, paint: hasScreenReader ? (parts) => paint(withoutBars(parts)).trim() : paint };
   }, [color, ascii, hasScreenReader]);
   return <ThemeContext value={theme}>{children}</ThemeContext>;

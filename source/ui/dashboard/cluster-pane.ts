@@ -86,11 +86,11 @@ const heatMap = memoize((view: ClusterView, columns: number): readonly Line[] =>
 export function clusterPane(context: ScreenContext, width: number): PaneContent {
   const { view, traffic } = context.model;
   const room = textWidth(width);
-  const { text, tone } = describeLastTest(traffic.last, context.wall);
+  const { result, tone } = describeLastTest(traffic.last, context.wall);
   const hint = traffic.last === null && whyNoTrafficTest(context) === null ? '; t tests it' : '';
   const fields: readonly Field[] = [
     ...clusterFields(view),
-    ['traffic', `${text.replace(/^traffic /, '')}${hint}`, tone],
+    ['traffic', `${result}${hint}`, tone],
     ...lastChangeField(context),
     ...collectFindings(view)
       .flatMap(({ severity, title }): readonly Field[] =>

@@ -68,7 +68,11 @@ const peerColumns: readonly (Column<Row> & { readonly rank: number })[] = [
   { rank: 6, title: 'UP', cell: ({ uptime }) => dimIfEmpty(uptime), align: 'right' },
   { rank: 3, title: 'CONTAINERS', cell: ({ containers }) => dimIfEmpty(containers), align: 'right' },
   { rank: 5, title: 'IP SHARE', cell: ({ share }) => dimIfEmpty(share), align: 'right' },
-  { rank: 9, cell: ({ bar }) => span(shareBar(bar, barWidth), 'info'), width: barWidth },
+  {
+    rank: 9,
+    cell: ({ bar }) => ({ text: shareBar(bar, barWidth), tone: 'info', isBar: true }),
+    width: barWidth,
+  },
   {
     rank: 7,
     title: 'CONFIG',
@@ -113,11 +117,11 @@ const selectedTones: Partial<Readonly<Record<Tone, Tone>>> = {
 
 /** Draws a row as one bar across the table. */
 const highlighted = (row: Line, room: number): Line => [
-  ...row.flatMap(({ text, tone }) => {
+  ...row.flatMap(({ text, tone, isBar }) => {
     const [, before = '', words = '', after = ''] = /^( *)(.*?)( *)$/.exec(text) ?? [];
     return [
       span(before, 'selected'),
-      span(words, selectedTones[tone] ?? 'selected'),
+      { text: words, tone: selectedTones[tone] ?? 'selected', isBar },
       span(after, 'selected'),
     ];
   }),

@@ -98,7 +98,8 @@ const override = (now: StepKeyContext) => {
   if (first === undefined) return;
   const { check, because } = first;
   const cluster = model.run.context?.view.cluster ?? '';
-  const question = `Override this check? ${renderForRun(model.run, because)}`;
+  const quotes = renderForRun(model.run, because);
+  const question = `Override this check? ${quotes}`;
   const isStillOpen = (newest: ChangeState) =>
     currentUnresolvedChecks(newest.run).some(
       (one) => one.check === check && messageKey(one.because) === messageKey(because),
@@ -106,10 +107,11 @@ const override = (now: StepKeyContext) => {
   const askName = (reason: string) =>
     ui.ask({
       about: [question],
+      quotes,
       ...confirmWordField(cluster, 'override it'),
       onAnswer: (typed) => sendIfStillCurrent(now, { kind: 'overridden', check, reason, typed }, isStillOpen),
     });
-  ui.ask({ about: [question, 'The log keeps your reason.'], ...reasonField, onAnswer: askName });
+  ui.ask({ about: [question, 'The log keeps your reason.'], quotes, ...reasonField, onAnswer: askName });
 };
 
 const skip = (now: StepKeyContext) => {

@@ -56,8 +56,8 @@ const countStates = (rows: readonly OverviewRow[]): readonly SummaryText[] => {
   return counts.flatMap(([number, tone, words]) => (number > 0 ? { tone, text: `${number} ${words}` } : []));
 };
 
-const lockText = ({ lock, isReadOnly }: OverviewRow): string =>
-  isReadOnly ? `${lock.text}, read-only` : lock.text;
+const lockText = ({ lock, isReadOnly }: OverviewRow, unknown = '?'): string =>
+  `${lock?.text ?? unknown}${isReadOnly ? ', read-only' : ''}`;
 
 const padding = [0, 2] as const;
 
@@ -72,8 +72,8 @@ const clusterColumns = (rows: readonly OverviewRow[], width: number): readonly C
       minWidth: 7,
       maxWidth,
     },
-    { title: 'READY', cell: ({ ready }) => ready, minWidth: 6, padding: [2, 2] },
-    { title: 'LOCK', cell: (row) => span(lockText(row), row.lock.tone), minWidth: 4, maxWidth, padding },
+    { title: 'READY', cell: ({ ready }) => ready ?? '?', minWidth: 6, padding: [2, 2] },
+    { title: 'LOCK', cell: (row) => span(lockText(row), row.lock?.tone), minWidth: 4, maxWidth, padding },
   ];
   const used = before.reduce(
     (sum, column) =>
@@ -201,7 +201,6 @@ export const overviewContent = (
 
 /** Returns the overview as sentences for a screen reader: every cluster, then the details of the selected one, and the keys. */
 export const spokenOverview = (rows: readonly OverviewRow[], selected: number): readonly string[] => {
-  const said = (text: string) => text.replace(/^\?/, 'not known');
   const row = rows[selected];
   return [
     `${plural(rows.length, 'cluster')}: ${countStates(rows)
@@ -209,7 +208,7 @@ export const spokenOverview = (rows: readonly OverviewRow[], selected: number): 
       .join(', ')}.`,
     ...rows.map(
       (one) =>
-        `${printableName(one)}: ${one.headline.text}. Peers ready: ${said(one.ready)}. Lock: ${said(lockText(one))}.`,
+        `${printableName(one)}: ${one.headline.text}. Peers ready: ${one.ready ?? 'not known'}. Lock: ${lockText(one, 'not known')}.`,
     ),
     ...(row ? [`Selected: ${printableName(row)}.`, ...row.details.map(({ text }) => text)] : []),
     `Keys: ${keysFor(row)

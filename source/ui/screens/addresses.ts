@@ -30,7 +30,11 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
     [
       name,
       {
-        cell: ({ share, known }) => span(shareBar(share, barWidth), known ? 'good' : 'critical'),
+        cell: ({ share, known }) => ({
+          text: shareBar(share, barWidth),
+          tone: known ? 'good' : 'critical',
+          isBar: true,
+        }),
         width: barWidth,
       },
       { cell: ({ share }) => formatPercent(share), minWidth: 4, align: 'right', padding: [2, 0] },

@@ -165,9 +165,9 @@ function changeKeyHints(
 
 /** Returns the pane of a change. The question of an open dialog takes the place of a line that it quotes. */
 function changePane(context: ScreenContext, panel: Panel, field: readonly Line[] | null): PaneContent {
-  const asked = currentDialog(context)?.about[0] ?? '';
+  const quoted = currentDialog(context)?.quotes;
   const lines = panel.lines
-    .filter(({ text, indent }) => !indent || text === '' || !asked.endsWith(`? ${text}`))
+    .filter(({ text, indent }) => !indent || text === '' || text !== quoted)
     .filter(({ text }, index, all) => text !== '' || all[index - 1]?.text !== '');
   return panelPane({ ...panel, lines }, context.columns, field);
 }

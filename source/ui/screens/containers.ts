@@ -16,12 +16,9 @@ import { type PaneContent, textWidth, thinPane } from '../pane-content.ts';
 import { type Line, line, lineWidth, paragraph, span, wrapWithLabel } from '../text/spans.ts';
 import { type Column, drawTable, layOutTable } from '../text/table.ts';
 
-type Row = ReturnType<typeof describeContainerRow> & { readonly isCutOff: boolean; readonly host?: string };
+const toRow = (container: ListedContainer) => ({ ...describeContainerRow(container), container });
 
-const toRow = (container: ListedContainer): Row => ({
-  ...describeContainerRow(container),
-  isCutOff: container.isCutOff,
-});
+type Row = ReturnType<typeof toRow> & { readonly host?: string };
 
 /** Returns the columns of a table of containers, without the DNS names. `indent` is the space before the first. */
 const containerColumns = (indent: number, maxName: number): readonly Column<Row>[] => [
@@ -29,7 +26,7 @@ const containerColumns = (indent: number, maxName: number): readonly Column<Row>
   { title: 'ADDRESS', cell: ({ addresses }) => addresses, minWidth: 7, maxWidth: 37, padding: [0, 2] },
   {
     title: 'ATTACHED',
-    cell: ({ attached, isCutOff }) => span(attached, isCutOff ? 'critical' : 'plain'),
+    cell: ({ attached, container }) => span(attached, container.isCutOff ? 'critical' : 'plain'),
     minWidth: 8,
     padding: [0, 2],
   },
@@ -51,7 +48,7 @@ const containerTable = memoize((containers: HostContainers, columns: number): re
         ? [drawRow(row)]
         : [
             drawRow({ ...row, dnsNames: '' }),
-            ...wrapWithLabel('     ', row.dnsNames.replaceAll(',', ' '), columns),
+            ...wrapWithLabel('     ', row.container.dnsNames?.join(' ') || row.dnsNames, columns),
           ],
     ),
   ];
@@ -78,13 +75,9 @@ export function containerSection(host: HostState, columns: number): readonly Lin
 /** Draws the containers of a host in one line each, with as many columns as a pane has room for. */
 export const containerRows = memoize((containers: HostContainers, columns: number): readonly Line[] => {
   const rows = listContainers(containers).map(toRow);
-  const [name, address, attached] = containerColumns(0, Math.max(12, columns >> 1));
-  const wanted = [
-    name,
-    address,
-    rows.some(({ isCutOff }) => isCutOff) || columns > 70 ? attached : undefined,
-  ];
-  return drawTable([...wanted.filter((column) => column !== undefined), dnsColumn], rows);
+  const showsAttached = columns > 70 || rows.some(({ container }) => container.isCutOff);
+  const wanted = containerColumns(0, Math.max(12, columns >> 1)).slice(0, showsAttached ? 3 : 2);
+  return drawTable([...wanted, dnsColumn], rows);
 });
 
 /** Returns the pane with the result of a search, of at most `room` lines of text. Only the matches that fit are laid out. */

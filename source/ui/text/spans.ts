@@ -10,6 +10,8 @@ export type Span = {
   readonly tone: Tone;
   /** Marks the last span of a line as one that stands at the right edge. */
   readonly isRight?: true;
+  /** Marks a bar, which a screen reader doesn't get. */
+  readonly isBar?: true;
 };
 
 /** One line of the screen, before it is painted. */

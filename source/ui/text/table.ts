@@ -55,8 +55,9 @@ export function layOutTable<Row>(columns: readonly Column<Row>[], rows: readonly
     header: line(hasOpenEnd ? titles : fitText(titles, offset), 'dim'),
     drawRow: (row, isSelected = false) =>
       sized.map(({ column, size, before, after }) => {
-        const { text, tone } = toSpan(column.cell(row, isSelected));
-        return span(before + (size === null ? text : fitText(text, size, column.align)) + after, tone);
+        const cell = toSpan(column.cell(row, isSelected));
+        const text = size === null ? cell.text : fitText(cell.text, size, column.align);
+        return { ...cell, text: before + text + after };
       }),
   };
 }
