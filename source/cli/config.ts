@@ -89,7 +89,7 @@ export const configCommand = ({ program, start }: CommandLine): void => {
     .description('take a cluster out of the config file; connects to no host')
     .argument('<CLUSTER>', 'its name')
     .action((name: string, file: FileOption) =>
-      start((input) => printAndSucceed(...removeFromConfig(input)), { ...file, name }),
+      start((input) => printAndSucceed(...removeFromConfig(name, input)), { ...file, name }),
     );
 };
 
@@ -110,10 +110,7 @@ export const addToConfig = ({ name, hosts, settings, config }: NewCluster): read
 };
 
 /** Removes a cluster from the config file, and returns the lines to print. They have its entry, so that nothing is lost. */
-export const removeFromConfig = ({
-  name,
-  config,
-}: FileOption & { readonly name: string }): readonly string[] => {
+const removeFromConfig = (name: string, { config }: FileOption): readonly string[] => {
   const { path, entry } = removeCluster(name, config);
   return [
     clean(`Removed ${name} from ${path}. No host was changed, and its history stays.`),

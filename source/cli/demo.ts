@@ -17,7 +17,13 @@ import { loadCluster, requireClusters } from './cluster/choose-cluster.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { print, requireTerminal, untilStopped } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
-import { addDisplayOptions, type CommandLine, type CommonOptions, numberParser } from './options.ts';
+import {
+  addDisplayOptions,
+  type CommandLine,
+  type CommonOptions,
+  numberParser,
+  speedOption,
+} from './options.ts';
 
 type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
   readonly scenario?: ScenarioName;
@@ -44,12 +50,7 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     )
     .option('--peers <N>', 'how many peers', numberParser('N', 1, 500, true))
     .option('--containers <N>', 'how many containers on each peer', numberParser('N', 0, 500, true))
-    .option(
-      '--speed <FACTOR>',
-      'run this many times faster than real weave',
-      numberParser('FACTOR', 0.1, 100, false),
-      1,
-    )
+    .addOption(speedOption())
     .option(
       '--seed <N>',
       'a number that makes the random names and addresses repeatable',
@@ -91,13 +92,12 @@ const runDemo = async (options: Options): Promise<number> => {
       );
     if (!options.clusters)
       return await openConsole(await load(), terminal, { faults: child.faults, clusterOptions: null });
-    const [{ openOverview }, { watchCluster }] = await Promise.all([
-      import('./console/open-overview.ts'),
-      import('./cluster/watch-cluster.ts'),
-    ]);
-    return await openOverview(requireClusters(child), terminal, async ({ name }) =>
-      watchCluster(await load(name), { faults: faultsOfCluster(child.faults, name), clusterOptions: null }),
-    );
+    const { openOverview } = await import('./console/open-overview.ts');
+    return await openOverview(requireClusters(child), terminal, async ({ name }) => ({
+      cluster: await load(name),
+      faults: faultsOfCluster(child.faults, name),
+      clusterOptions: null,
+    }));
   } finally {
     await child.stop();
   }
@@ -105,13 +105,10 @@ const runDemo = async (options: Options): Promise<number> => {
 
 /** Lets a simulated host that is off look unreachable. All it can really do is refuse SSH, which would show that it is on. */
 const withHostsThatGoOff = (cluster: Cluster): Cluster => {
+  const unreachable = { name: 'Error', code: 'EHOSTUNREACH', message: '' };
   const hosts = cluster.inventory.hosts.map((host) => ({
     ...host,
-    refusedAs: problemFromError(
-      { name: 'Error', code: 'EHOSTUNREACH', message: '' },
-      host.address,
-      'connect',
-    ),
+    refusedAs: problemFromError(unreachable, host.address, 'connect'),
   }));
   return { ...cluster, inventory: { ...cluster.inventory, hosts } };
 };
@@ -162,12 +159,9 @@ const startChild = ({ scenario, containers }: Options): Promise<Child> =>
     });
     const ended = new Promise<void>((done) => child.once('exit', () => done()));
     child.once('close', (code) => {
-      const said = errors.replace('weave-console: ', '').trim();
-      reject(
-        code === exitCode.usage
-          ? new UsageProblem(said)
-          : new Error(`The demo cluster did not start. ${said}`),
-      );
+      const reason = errors.replace('weave-console: ', '').trim();
+      if (code === exitCode.usage) reject(new UsageProblem(reason));
+      else reject(new Error(`The demo cluster did not start. ${reason}`));
     });
     if (child.stdout === null) throw new Error('no pipe from the demo');
     createInterface({ input: child.stdout }).once('line', (line) => {

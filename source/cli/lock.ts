@@ -104,11 +104,11 @@ export const lockPage = (
   if (record !== null) {
     const { id, startedAt, version } = record;
     const without = excludedPeers(record);
-    const lone = isUnfinished && minorityRecordWarning(record, view.evidence);
+    const minorityWarning = isUnfinished && minorityRecordWarning(record, view.evidence);
     lines.push(`  lock ${id}, since ${startedAt || 'just now'}, weave-console ${version}`);
     if (without.length > 0)
       lines.push(`  without a majority: ${without.map(nameOf).join(', ')} did not answer`);
-    if (lone) lines.push(`  ${lone}`);
+    if (minorityWarning) lines.push(`  ${minorityWarning}`);
   }
   const problems = view.evidence.flatMap(({ peer, problem }) =>
     problem === null ? [] : [[nameOf(peer), problem] as const],
@@ -162,7 +162,6 @@ const unlock = async (given: UnlockOptions): Promise<number> => {
       return exitCode.done;
     }
     print(answer.why);
-
     if (answer.lock !== null) print(...lockPage(answer.lock, session.snapshot().view, options));
     if (answer.shortage?.whyNot === null)
       print(`If the missing peers are dead: open ${formatCommandLine([], options)}, then press l, x and o.`);

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { consoleCommand } from '../base/text/message.ts';
 import { render } from '../base/text/render.ts';
 import { jumpSchema } from '../disk/config-schema.ts';
@@ -76,6 +76,12 @@ export const addDisplayOptions = (command: Command): Command =>
       'how often to check each peer (default 2)',
       (text) => numberParser('SECONDS', 0.2, 3600, false)(text) * 1000,
     );
+
+/** Creates the option for how fast a simulated cluster runs. */
+export const speedOption = (): Option =>
+  new Option('--speed <FACTOR>', 'run this many times faster than real weave')
+    .argParser(numberParser('FACTOR', 0.1, 100, false))
+    .default(1);
 
 /** Adds the options for the SSH user, port, jump host and key to a command. */
 export const addSshOptions = (command: Command): Command =>

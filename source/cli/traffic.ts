@@ -1,7 +1,6 @@
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { renderForView } from '../cluster/describe/names.ts';
-import { hostDisplayName } from '../cluster/describe/peer-status.ts';
+import { renderForView, viewNames } from '../cluster/describe/names.ts';
 import {
   describeTraffic,
   describeUntested,
@@ -9,8 +8,7 @@ import {
   trafficTable,
 } from '../cluster/traffic/describe.ts';
 import { MAX_HOSTS_FOR_ALL_PAIRS } from '../cluster/traffic/sample.ts';
-import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
-import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
+import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { saveLastTraffic } from '../disk/last-traffic.ts';
 import { trafficDocument, trafficFindings } from '../findings/json/traffic-document.ts';
 import type { LockView } from '../session/change/lock-view.ts';
@@ -22,8 +20,7 @@ import { openCluster } from './console/default-command.ts';
 import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
-import type { CommandLine, CommonOptions } from './options.ts';
-import { addClusterArgument, addCommonOptions } from './options.ts';
+import { addClusterArgument, addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
 import { findingLines } from './status/page.ts';
 import { formatTable } from './text-table.ts';
 
@@ -46,11 +43,7 @@ export const trafficCommand = ({ program, start }: CommandLine): void => {
 };
 
 const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): readonly string[] => {
-  const { rows, legend } = trafficTable(
-    test,
-    (id) => hostDisplayName(view, id),
-    process.stdout.columns || 120,
-  );
+  const { rows, legend } = trafficTable(test, viewNames(view).host, process.stdout.columns || 120);
   return [
     `${view.cluster}: ${describeTraffic(trafficVerdict(test)).text}`,
     summarizeTraffic(test),

@@ -20,8 +20,6 @@ import {
 import { describeFileError, readBytes, unlessMissing } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
-type LoadedConfig = { readonly path: string; readonly config: ConfigFile; readonly stored: StoredConfig };
-
 const describeIssues = (issues: readonly z.core.$ZodIssue[]): string[] =>
   issues.map((issue) => {
     const where = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0] ?? ''] : issue.path;
@@ -206,7 +204,7 @@ const loadFile = <T extends Record<string, unknown>>(file: string | undefined, p
  * Loads and validates the whole config file `file`, by default the user's own. Returns null only if no `file` is given
  * and the user has no config yet. Throws UsageProblem if `file` is missing, or if the config is unreadable or invalid.
  */
-export const loadConfig = (file?: string): LoadedConfig | null => {
+export const loadConfig = (file?: string) => {
   const loaded = loadFile(file, parseStored);
   if (loaded === null) return null;
   checkUnitFiles(loaded.stored, loaded.path);

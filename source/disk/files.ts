@@ -17,6 +17,7 @@ import {
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
+import { decodeFile, decodeLossless, detectUtf16 } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { errorMessage } from '../base/text/formatting.ts';
 
@@ -99,6 +100,10 @@ export const readBytes = (path: string, limit: number, { pipes = false } = {}): 
   return bytes;
 };
 
+/** Decodes a file as UTF-16 if it is that, and otherwise so that no byte is lost. */
+export const decodeExactly = (bytes: Uint8Array): string =>
+  detectUtf16(bytes) === null ? decodeLossless(bytes) : decodeFile(bytes);
+
 /**
  * Returns the result of `read`, or null if its file doesn't exist. Unlike with `existsSync`, an unreadable folder is an
  * error.
@@ -109,6 +114,15 @@ export const unlessMissing = <T>(read: () => T): T | null => {
   } catch (error) {
     if (systemErrorCode(error) === 'ENOENT') return null;
     throw error;
+  }
+};
+
+/** Returns the result of `work`, or undefined if it throws. */
+export const attempt = <T>(work: () => T): T | undefined => {
+  try {
+    return work();
+  } catch {
+    return undefined;
   }
 };
 

@@ -16,7 +16,7 @@ import { tryParseJson } from '../base/text/json.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { formatJournalLine, type JournalEntry, type ParsedJournal, parseJournal } from '../journal/entry.ts';
 import { timeInUniqueId } from '../ssh/local-identity.ts';
-import { describeFileError, readBytes, unlessMissing, withOpenFile } from './files.ts';
+import { attempt, describeFileError, readBytes, unlessMissing, withOpenFile } from './files.ts';
 
 /** Returns the folder of this user's logs, which has one file per change. */
 export const journalFolder = (env: Readonly<Record<string, string | undefined>> = process.env): string => {
@@ -77,16 +77,9 @@ export type JournalHeading = {
 
 /** Reads the first line of a file, or its beginning if it is longer than `buffer`. Empty if it can't be read. */
 const firstLine = (path: string, buffer: Buffer): string => {
-  try {
-    const head = buffer.subarray(
-      0,
-      withOpenFile(path, (file) => readSync(file, buffer)),
-    );
-    const end = head.indexOf('\n');
-    return head.toString('utf8', 0, end < 0 ? head.length : end);
-  } catch {
-    return '';
-  }
+  const head = buffer.subarray(0, attempt(() => withOpenFile(path, (file) => readSync(file, buffer))) ?? 0);
+  const end = head.indexOf('\n');
+  return head.toString('utf8', 0, end < 0 ? head.length : end);
 };
 
 const listIds = (folder: string): readonly string[] => {
@@ -111,9 +104,8 @@ export const readHeadings = (folder: string): readonly JournalHeading[] => {
   const buffer = Buffer.allocUnsafe(32_768);
   return listIds(folder)
     .map((run) => {
-      const { at, cluster, demo } = Object(
-        tryParseJson(firstLine(journalPath(folder, run), buffer)),
-      ) as Record<string, unknown>;
+      const first = tryParseJson(firstLine(journalPath(folder, run), buffer));
+      const { at, cluster, demo }: Record<string, unknown> = Object(first);
       const began = typeof at === 'string' ? at : timeInUniqueId(run);
       return { run, began, cluster: typeof cluster === 'string' ? cluster : null, isDemo: demo === true };
     })
@@ -142,14 +134,10 @@ export const loadJournal = (folder: string, run: string): ParsedJournal | null =
 
 /** Returns the entries of the newest log of a cluster. Empty if there is none, or if the logs can't be read. */
 export const lastJournal = (folder: string, cluster: string): readonly JournalEntry[] => {
-  try {
-    for (const heading of readHeadings(folder).toReversed()) {
-      if (heading.cluster !== null && heading.cluster !== cluster) continue;
-      const entries = loadJournal(folder, heading.run)?.entries ?? [];
-      if (entries.some((entry) => entry.kind === 'opened' && entry.cluster === cluster)) return entries;
-    }
-  } catch {
-    // Watching a cluster needs no logs.
+  for (const heading of attempt(() => readHeadings(folder))?.toReversed() ?? []) {
+    if (heading.cluster !== null && heading.cluster !== cluster) continue;
+    const entries = loadJournal(folder, heading.run)?.entries ?? [];
+    if (entries.some((entry) => entry.kind === 'opened' && entry.cluster === cluster)) return entries;
   }
   return [];
 };

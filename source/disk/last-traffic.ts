@@ -5,7 +5,7 @@ import * as z from 'zod';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { Inventory } from '../host/inventory.ts';
 import { storedTraffic } from '../snapshot/format.ts';
-import { readBytes, writeAtomically } from './files.ts';
+import { attempt, readBytes, writeAtomically } from './files.ts';
 import { journalFolder } from './journal.ts';
 
 /** The size limit of a file, which fits all pairs of 500 peers. */
@@ -34,15 +34,6 @@ const sshRoutes = ({ hosts }: Cluster): readonly string[] =>
 /** Whether more than half of `routes` are among `others`. A cluster stays the same while a few hosts come and go. */
 const areMostAmong = (routes: readonly string[], others: readonly string[]): boolean =>
   routes.filter((route) => others.includes(route)).length * 2 > routes.length;
-
-/** Returns the result of `work`, or undefined if it throws. The last test is a convenience, which must never stop a command. */
-const attempt = <T>(work: () => T): T | undefined => {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
-};
 
 /** Reads the valid files of all clusters with this name. */
 const readFiles = (folder: string, { cluster }: Cluster) =>

@@ -1,10 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { decodeFile, decodeLossless, detectUtf16 } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { PasswordSource } from '../change/params.ts';
-import { describeFileError, expandHome, readBytes, systemErrorCode } from './files.ts';
+import { decodeExactly, describeFileError, expandHome, readBytes, systemErrorCode } from './files.ts';
 
 const MOST_BYTES = 4_096;
 
@@ -12,8 +11,7 @@ const MOST_BYTES = 4_096;
 const readFile = (path: string): Secret => {
   try {
     const bytes = readBytes(expandHome(path), MOST_BYTES, { pipes: true });
-    const text = detectUtf16(bytes) === null ? decodeLossless(bytes) : decodeFile(bytes);
-    return new Secret(text.replace(/^\ufeff|[\r\n]+$/g, ''));
+    return new Secret(decodeExactly(bytes).replace(/^\ufeff|[\r\n]+$/g, ''));
   } catch (error) {
     // A path that is not there may be the password itself, given by mistake.
     throw new UsageProblem(

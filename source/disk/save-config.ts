@@ -139,13 +139,12 @@ const changeClusters = (path: string, change: (clusters: Clusters) => Clusters):
   while (true) {
     const bytes = readConfigFile(path);
     const text = bytes && decodeConfig(bytes, path);
+    const stored = text === null ? {} : parseUncheckedConfig(text, path).clusters;
     const before = Object.fromEntries(
-      Object.entries(text === null ? {} : parseUncheckedConfig(text, path).clusters).map(
-        ([name, written]) => {
-          const entry = checkEntry(name, written, path);
-          return [name, entry.problem === undefined ? entry.config : written];
-        },
-      ),
+      Object.entries(stored).map(([name, written]) => {
+        const entry = checkEntry(name, written, path);
+        return [name, entry.problem === undefined ? entry.config : written];
+      }),
     );
     const clusters = change(before);
     if (JSON.stringify(clusters) === JSON.stringify(before)) return;
@@ -181,10 +180,7 @@ export const moveHost = (path: string, name: string, change: AddressChange): voi
  * Removes a cluster from `file`, or from the user's own config file, also if its entry is wrong. Returns the path and the
  * removed entry. Throws UsageProblem if there is no such cluster, or the file can't be written.
  */
-export const removeCluster = (
-  name: string,
-  file?: string,
-): { readonly path: string; readonly entry: unknown } => {
+export const removeCluster = (name: string, file?: string) => {
   const path = file === undefined ? configPath() : resolve(file);
   let entry: unknown;
   changeClusters(path, (clusters) => {
@@ -201,12 +197,7 @@ export const removeCluster = (
  * the name used. If the name is taken, `anyName` appends a number. Throws UsageProblem for a taken name without
  * `anyName`, an invalid cluster, or a file that can't be written.
  */
-export const addCluster = (
-  name: string,
-  cluster: ClusterConfig,
-  file?: string,
-  anyName = false,
-): { readonly path: string; readonly name: string } => {
+export const addCluster = (name: string, cluster: ClusterConfig, file?: string, anyName = false) => {
   const path = file === undefined ? configPath() : resolve(file);
   let free = name;
   changeClusters(path, (taken) => {

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { decodeFile, decodeLossless, detectUtf16, encodeLossless } from '../base/text/bytes.ts';
+import { encodeLossless } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { parseRelease, type Release } from '../host/release.ts';
-import { describeFileError, systemErrorCode } from './files.ts';
+import { decodeExactly, describeFileError, systemErrorCode } from './files.ts';
 
 /** The size limit of a weave script, in bytes. */
 export const SCRIPT_BYTES = 1_000_000;
@@ -23,11 +23,8 @@ export const parseScriptRelease = (text: string, name: string): Release => {
   if (!text.startsWith('#!')) throw noScript(name, "line 1 doesn't begin with #!");
   if (version === undefined) throw noScript(name, 'it has no line SCRIPT_VERSION=');
   if (owner === undefined || !text.includes('weaveexec')) throw noScript(name, 'it names no images of weave');
-  const release = parseRelease([
-    version,
-    createHash('sha256').update(encodeLossless(text)).digest('hex'),
-    owner,
-  ]);
+  const checksum = createHash('sha256').update(encodeLossless(text)).digest('hex');
+  const release = parseRelease([version, checksum, owner]);
   if (release === null) throw noScript(name, `"${clean(version, 40)}" of ${clean(owner, 40)} is no release`);
   return release;
 };
@@ -52,13 +49,6 @@ const readSmallFile = (path: string): Uint8Array | null => {
 export const readWeaveScript = (path: string): { release: Release; path: string; text: Secret } => {
   const bytes = readSmallFile(path);
   if (bytes === null) throw noScript(path, 'it is no plain file of at most 1 MB');
-  const text = (detectUtf16(bytes) === null ? decodeLossless(bytes) : decodeFile(bytes)).replace(
-    /^\ufeff|\r(?=\n)/g,
-    '',
-  );
-  return {
-    release: parseScriptRelease(text, path),
-    path: clean(path, 200),
-    text: new Secret(text),
-  };
+  const text = decodeExactly(bytes).replace(/^\ufeff|\r(?=\n)/g, '');
+  return { release: parseScriptRelease(text, path), path: clean(path, 200), text: new Secret(text) };
 };

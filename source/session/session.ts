@@ -1,7 +1,6 @@
 import type { Clock, Millis } from '../base/time.ts';
 import { buildView } from '../cluster/build-view.ts';
-import type { RunningChange } from '../cluster/cluster-view.ts';
-import { allHosts, changedHosts } from '../cluster/cluster-view.ts';
+import { allHosts, changedHosts, type RunningChange } from '../cluster/cluster-view.ts';
 import { trackPrimeWaits } from '../cluster/ipam/election.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { trackFindingTimes } from '../findings/index.ts';

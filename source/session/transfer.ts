@@ -15,7 +15,8 @@ import {
 const HEADER = new RegExp(`${BYTES_FOLLOW} (\\d{1,15})\n`);
 const LONGEST_BANNER = 65_536;
 
-const lastLine = (text: string): string =>
+/** Returns the last line of a command's output, cleaned and without what may be a secret. */
+export const lastLine = (text: string): string =>
   redactUnknownWords(clean(text.trim().split('\n').at(-1) ?? '', 200));
 
 /**

@@ -20,7 +20,7 @@ import { type Frame, useFrame } from './hooks/use-frame.ts';
 import { useKeys } from './hooks/use-keys.ts';
 import { useLatest } from './hooks/use-latest.ts';
 import { useLoginQuestions } from './hooks/use-login-questions.ts';
-import { pendingConfirmationId, pendingQuestionKey } from './keys/change.ts';
+import { pendingQuestionKey } from './keys/change.ts';
 import type { Ui } from './keys/key-binding.ts';
 import { openChangePlan } from './keys/open-plan.ts';
 import { textWidth } from './pane-content.ts';
@@ -30,7 +30,6 @@ import { filterItems, menuItems, refreshLabels } from './screens/menu.ts';
 import type { ShownFrame } from './shown-frame.ts';
 import {
   fieldText,
-  goBack,
   goHome,
   initialStateAt,
   type Opening,
@@ -95,47 +94,33 @@ export function App(props: AppProps) {
   const height = Math.max(1, rows - 1);
   const [canSave, setCanSave] = useState(props.save !== null);
 
-  const buildContext = useMemo(
-    () =>
-      memoize(
-        (
-          model: Model,
-          { planned, lock, earlier }: ChangeUiState,
-          change: ScreenContext['change'],
-          ui: UiState,
-        ): ScreenContext => {
-          const isTyped = ui.at.screen === 'dialog' && ui.at.dialog.purpose === 'ticket';
-          const about = {
+  const buildContext = useMemo(() => {
+    const can = {
+      change: service !== null,
+      testTraffic: testTraffic !== null,
+      faults: faults !== null,
+      save: canSave,
+      clusters: hasClusters,
+    };
+    return memoize(
+      (model: Model, changes: ChangeUiState, change: ScreenContext['change'], state: UiState) => {
+        const { planned, lock, earlier } = changes;
+        const isTyped = state.at.screen === 'dialog' && state.at.dialog.purpose === 'ticket';
+        const panel =
+          change &&
+          describeChange(change.run, change.steps, change.now, {
             ticket: isTyped ? null : (planned?.reason ?? ''),
-            log: change?.log,
+            log: change.log,
             lock: lock.view,
             keepsLog: !model.inventory.copy,
             starting: planned === null ? null : lock.busy,
-            likelyCause: () => (change ? describeLikelyCause(model.view, change.run.procedure) : []),
+            likelyCause: () => describeLikelyCause(model.view, change.run.procedure),
             fits: fitsOnScreen(columns, height),
-          };
-          return {
-            model,
-            wall: wall(),
-            columns,
-            height,
-            can: {
-              change: service !== null,
-              testTraffic: testTraffic !== null,
-              faults: faults !== null,
-              save: canSave,
-              clusters: hasClusters,
-            },
-            change,
-            panel: change && describeChange(change.run, change.steps, change.now, about),
-            lock,
-            earlier,
-            state: ui,
-          };
-        },
-      ),
-    [columns, height, service, faults, canSave, hasClusters, testTraffic, wall],
-  );
+          });
+        return { model, wall: wall(), columns, height, can, change, panel, lock, earlier, state };
+      },
+    );
+  }, [columns, height, service, faults, canSave, hasClusters, testTraffic, wall]);
   /** Returns the context that would be drawn now. Keys act on this, not on the last rendered frame. */
   const currentContext = () =>
     buildContext(session.snapshot(), maintenance.current(), changeSnapshot(maintenance.current()), current());
@@ -208,18 +193,7 @@ export function App(props: AppProps) {
   shownFrame.drawn(frame);
   useEffect(() => props.onNeed(frame.need), [props.onNeed, frame.need]);
 
-  const change = changeSnapshot(maintenance.state);
-  const awaitsConfirmation = change !== null && pendingConfirmationId(change) !== null;
-  const isLockBusy = maintenance.state.lock.busy !== null;
-  useLoginQuestions(
-    questions,
-    at,
-    { awaitsConfirmation, isLockBusy },
-    {
-      ...ui,
-      close: () => update(goBack),
-    },
-  );
+  useLoginQuestions(ui, at, questions);
   useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {
@@ -240,8 +214,8 @@ export function App(props: AppProps) {
         if (maintenance.current().change === null) set(goHome(current(), drawing()));
       });
   }, []);
-  useFollowChange(ui, at, change);
-  const { singleKey, refuseSeveral } = useKeys(ui, currentContext);
+  useFollowChange(ui, at, changeSnapshot(maintenance.state));
+  const { singleKey, refuseSeveral } = useKeys(ui);
 
   const { body } = frame.content;
   const menu = body.kind === 'menu' && (

@@ -89,7 +89,7 @@ function dialogScreen(context: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
     return commandScreen(insidePage(context), below, question);
   const isLogin = at.dialog.login !== undefined;
   const pane = mainPane(columns, isLogin ? 'log in' : 'your decision', 'plain', question);
-  const [room, keys] = [bodyHeight(context), keyHints(context, 'dialog')];
+  const [room, keys] = [bodyHeight(context), keyHints(context)];
   // A login question interrupts the person, so the peers stay visible below it.
   if (isLogin && question.length + frameHeight + roomForPeers < room)
     return createDrawing(dashboardScreen(context, pane).body, keys);

@@ -1,4 +1,6 @@
 import type { Millis } from '../base/time.ts';
+import { changeMarkdown } from '../change/describe/record.ts';
+import type { ChangeRecord } from '../change/history/record.ts';
 import type { ChangeState } from '../session/change/model.ts';
 import type { Body, KeyHint } from './body.ts';
 import type { ScreenContext } from './screen-context.ts';
@@ -19,6 +21,12 @@ export type Drawing = Viewport & {
 /** Joins lines into the plain text that `c` copies. */
 export const clipboardText = (lines: readonly Line[]): string =>
   lines.map((parts) => plainText(parts).trimEnd()).join('\n');
+
+/** Returns what `c` copies of a change: its record, as Markdown. */
+export const recordSubject = (record: ChangeRecord) => ({
+  name: 'the change',
+  text: () => changeMarkdown(record).join('\n'),
+});
 
 /** The time for which a message above the key bar stays on the screen, per line of its text. */
 const timePerNoticeLine: Millis = 5_000;
@@ -53,11 +61,7 @@ export const bodyHeight = (context: ScreenContext): number =>
   Math.max(0, context.height - 2 - noticeLines(context).length);
 
 /** Creates a drawing. Unless `more` says so, it has no cursor, doesn't scroll and has nothing to copy. */
-export const createDrawing = (
-  body: Body,
-  keys: readonly KeyHint[],
-  more: Partial<Drawing> = {},
-): Drawing => ({
+export const createDrawing = (body: Body, keys: Drawing['keys'], more?: Partial<Drawing>): Drawing => ({
   body,
   keys,
   cut: false,

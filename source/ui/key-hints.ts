@@ -1,7 +1,7 @@
 import { width } from '../base/text/width.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { KeyHint } from './body.ts';
-import { bindingLabel, keyBindings } from './keys/index.ts';
+import { bindingLabel, keyBindings, worksOn } from './keys/index.ts';
 import { type KeyName, keyLabel } from './keys/key-names.ts';
 import type { ScreenContext } from './screen-context.ts';
 import { type Line, span } from './text/spans.ts';
@@ -10,12 +10,9 @@ import type { ScreenName } from './ui-state.ts';
 const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
 const essentialOnDashboard: readonly KeyName[] = ['q', 't', '/', 'C'];
 
-/** Returns the keys that work now on a screen and have a label. `target` is the peer that the keys act on. */
-export function keyHints(
-  context: ScreenContext,
-  on: ScreenName,
-  target: HostAddress | null = null,
-): readonly KeyHint[] {
+/** Returns the keys that work now and have a label. `target` is the peer that the keys act on. */
+export function keyHints(context: ScreenContext, target: HostAddress | null = null): readonly KeyHint[] {
+  const on = context.state.at.screen;
   const lacksLinks = context.model.view.missingLinks.length > 0;
   const isEssential = (key: KeyName) =>
     essentialKeys.includes(key) ||
@@ -47,9 +44,7 @@ export function fittingHints(hints: readonly KeyHint[], columns: number): readon
 /** Draws one line for each key that has an `offer` and works now, for the pane of a screen. */
 export const offeredKeys = (context: ScreenContext, on: ScreenName): readonly Line[] =>
   keyBindings.flatMap((command) =>
-    command.offer !== undefined &&
-    command.on.includes(on) &&
-    typeof bindingLabel(command, { context, on, target: null }) === 'string'
+    command.offer !== undefined && worksOn(command, { context, on, target: null })
       ? [[span(command.keys.map(keyLabel).join(' '), 'key'), span(`  ${command.offer}`)]]
       : [],
   );

@@ -1,6 +1,5 @@
 import type { Panel } from '../change/describe/panel.ts';
-import type { ChangeRecord } from '../change/history/record.ts';
-import { reconcileWithLock, withRecord } from '../change/history/record.ts';
+import { type ChangeRecord, reconcileWithLock, withRecord } from '../change/history/record.ts';
 import { withPeersOutcome } from '../findings/timeline/changes.ts';
 import type { ChangeState } from '../session/change/model.ts';
 import type { Model } from '../session/model.ts';

@@ -8,18 +8,8 @@ export type MenuName = 'actions' | 'faults' | 'add' | 'sync';
 
 /** A screen of the console, with its own state such as the scroll position. */
 export type Screen = { readonly scroll?: number } & (
-  | {
-      readonly screen:
-        | 'dashboard'
-        | 'addresses'
-        | 'findings'
-        | 'config'
-        | 'events'
-        | 'help'
-        | 'lock'
-        | 'record';
-    }
-  | { readonly screen: 'traffic' }
+  | { readonly screen: 'dashboard' | 'help' | 'lock' | 'record' }
+  | { readonly screen: 'addresses' | 'findings' | 'config' | 'events' | 'traffic' }
   /** `filter`: what was typed to narrow the items down. */
   | { readonly screen: MenuName; readonly filter?: string }
   /** The dashboard while its filter is typed; Esc brings `former` back. */
@@ -93,7 +83,7 @@ export type Viewport = {
 };
 
 /** A pure function from one UI state to the next. Side effects of a key belong into its binding. */
-export type Update = (state: UiState, reach: Viewport) => UiState;
+export type Update = (state: UiState, viewport: Viewport) => UiState;
 
 /** A scroll position that means the last page, whatever that is. */
 export const lastPage = Number.MAX_SAFE_INTEGER;
@@ -114,21 +104,19 @@ export function windowTop(top: number, cursor: number, page: number, total: numb
 
 /** Moves the cursor of the dashboard, or scrolls. */
 const move =
-  (to: (position: number, reach: Viewport) => number): Update =>
-  (state, reach) => {
+  (to: (position: number, viewport: Viewport) => number): Update =>
+  (state, viewport) => {
     const { at } = state;
     if (at.screen === 'dashboard') {
-      const position = to(cursorIndex(state.cursor ?? reach.cursor, reach.ids), reach);
-      const index = clamp(position, 0, Math.max(0, reach.ids.length - 1));
-      const top = windowTop(state.top, index, reach.page, reach.ids.length);
-      return { ...state, cursor: reach.ids[index] ?? null, top };
+      const position = to(cursorIndex(state.cursor ?? viewport.cursor, viewport.ids), viewport);
+      const index = clamp(position, 0, Math.max(0, viewport.ids.length - 1));
+      const top = windowTop(state.top, index, viewport.page, viewport.ids.length);
+      return { ...state, cursor: viewport.ids[index] ?? null, top };
     }
-    const scroll = to(clamp(at.scroll ?? 0, 0, reach.maxScroll), reach);
+    const scroll = to(clamp(at.scroll ?? 0, 0, viewport.maxScroll), viewport);
     // The end stays the end while lines are added, as when a log is read.
-    return {
-      ...state,
-      at: { ...at, scroll: scroll === lastPage ? lastPage : clamp(scroll, 0, reach.maxScroll) },
-    };
+    const limited = scroll === lastPage ? lastPage : clamp(scroll, 0, viewport.maxScroll);
+    return { ...state, at: { ...at, scroll: limited } };
   };
 
 /** Moves the cursor of the dashboard, or scrolls, by this many lines. */
@@ -171,23 +159,26 @@ const resetCursor = { cursor: null };
 export const goHome: Update = (state) => ({ ...state, at: initialUiState.at, back: [] });
 
 /** Goes to the dashboard, with the cursor on the peer that has the worst problem now. */
-export const goHomeAfterChange: Update = (state, reach) => ({ ...goHome(state, reach), ...resetCursor });
+export const goHomeAfterChange: Update = (state, viewport) => ({
+  ...goHome(state, viewport),
+  ...resetCursor,
+});
 
 /**
  * Opens the screen of the current change or plan, with the dashboard as the only way back. Does nothing while help that was
  * opened from the change screen is shown.
  */
-export const showChange: Update = (state, reach) =>
+export const showChange: Update = (state, viewport) =>
   state.at.screen === 'help' && state.back.at(-1)?.screen === 'change'
     ? state
-    : showScreen({ screen: 'change' })(goHome(state, reach), reach);
+    : showScreen({ screen: 'change' })(goHome(state, viewport), viewport);
 
 /** Opens a dialog on top of the screen. It replaces another dialog, or the menu of hosts to add. */
 export const showDialog =
   (dialog: Dialog): Update =>
-  (state, reach) => {
-    const below = ['dialog', 'add'].includes(state.at.screen) ? goBack(state, reach) : state;
-    return showScreen({ screen: 'dialog', dialog, text: '' })(below, reach);
+  (state, viewport) => {
+    const below = ['dialog', 'add'].includes(state.at.screen) ? goBack(state, viewport) : state;
+    return showScreen({ screen: 'dialog', dialog, text: '' })(below, viewport);
   };
 
 /** Changes the state of the open dialog, if there is one. */
@@ -203,15 +194,19 @@ export const fieldLength = { filter: 80, dialog: 400 } as const;
 export const fieldText = ({ at, filter }: UiState): string =>
   at.screen === 'dialog' ? at.text : at.screen === 'filter' ? filter : ('filter' in at && at.filter) || '';
 
+/** Whether a text has all words of a typed filter, in any case. */
+export const hasAllWords = (text: string, filter: string): boolean =>
+  filter.split(' ').every((word) => text.toLowerCase().includes(word.toLowerCase()));
+
 /** Changes the text in the open field. */
 export const editField =
   (change: (text: string) => string): Update =>
-  (state, reach) => {
+  (state, viewport) => {
     const { at } = state;
     const text = change(fieldText(state)).slice(0, fieldLength[at.screen === 'dialog' ? 'dialog' : 'filter']);
     if (at.screen === 'filter') return { ...state, filter: text, top: 0 };
     if (at.screen === 'actions' || at.screen === 'faults') return { ...state, at: { ...at, filter: text } };
-    return updateDialog(() => ({ text, wrong: undefined }))(state, reach);
+    return updateDialog(() => ({ text, wrong: undefined }))(state, viewport);
   };
 
 /** The screen on which the console opens. With `request`, it opens on the plan of that change. */

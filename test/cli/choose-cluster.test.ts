@@ -69,13 +69,11 @@ it.each([
 });
 
 it('says that a cluster was saved as read-only', async () => {
-  const { save } = await loadCluster({
-    peers: ['b', 'c'],
-    config: write('look.json', {}),
-    readOnly: true,
-    color,
-  });
-  expect(save?.()).toBe('Saved as unnamed, read-only: weave-console --cluster unnamed opens it.');
+  const config = write('look.json', {});
+  const { save } = await loadCluster({ peers: ['b', 'c'], config, readOnly: true, color });
+  expect(save?.()).toBe(
+    `Saved as unnamed, read-only: weave-console --config ${config} --cluster unnamed opens it.`,
+  );
 });
 
 it('saves the cluster of --peers under a free name', async () => {
@@ -87,7 +85,7 @@ it('saves the cluster of --peers under a free name', async () => {
     interval: 500,
     color,
   });
-  expect(save?.()).toBe('Saved as unnamed-2: weave-console --cluster unnamed-2 opens it.');
+  expect(save?.()).toBe(`Saved as unnamed-2: weave-console --config ${config} --cluster unnamed-2 opens it.`);
   addHost('d');
   expect(JSON.parse(readFileSync(config, 'utf8')).clusters['unnamed-2']).toEqual({
     user: 'ops',

@@ -58,7 +58,7 @@ export const openConsole = ({ who, world, random, routes, configured, tapOf, onE
     lockClient: (ports) => createLockClient(ports, clock, newName),
     read: ssh,
     change: ssh,
-    stranger: async (address) => inventoryPeer({ address }),
+    hostAt: async (address) => inventoryPeer({ address }),
     resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read: ssh }),
     openJournal: () => ({ earlier: [], append: onEntry, close: () => {} }),
     who,

@@ -103,7 +103,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     who: parts.who,
     host: 'desk',
     version: '0.0.0',
-    stranger: async (address) => requireHost(inventory.hosts, address),
+    hostAt: async (address) => requireHost(inventory.hosts, address),
     onAdded: () => {},
     onMoved: (change) => moveHost(config, inventory.cluster, change),
   });

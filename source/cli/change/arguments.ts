@@ -1,11 +1,16 @@
 import { type Command, Option } from 'commander';
 import { listNames } from '../../base/text/formatting.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
-import type { ArgumentSpec, Arguments } from '../../change/params.ts';
-import { assignWords, formatArguments, optionSpecs, positionalSpecs } from '../../change/params.ts';
+import {
+  type ArgumentSpec,
+  type Arguments,
+  assignWords,
+  formatArguments,
+  optionSpecs,
+  positionalSpecs,
+} from '../../change/params.ts';
 import { takesNewHosts } from '../../change/procedure.ts';
-import type { ChangeKind } from '../../change/procedures/index.ts';
-import { changeKinds, procedures } from '../../change/procedures/index.ts';
+import { type ChangeKind, changeKinds, procedures } from '../../change/procedures/index.ts';
 import { passwordSource } from '../../disk/password.ts';
 import type { Inventory } from '../../host/inventory.ts';
 import { splitClusterWord } from '../cluster/cluster-argument.ts';

@@ -116,11 +116,8 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
 
 /** Runs `resume`: opens the console at the lock screen, which offers to resume the unfinished change. */
 const runResumeCommand = async (options: CommonOptions): Promise<number> => {
-  const terminal = requireTerminal(
-    options,
-    'resume',
-    `To print the unfinished change: ${formatCommandLine(['lock'], options)}`,
-  );
+  const instead = `To print the unfinished change: ${formatCommandLine(['lock'], options)}`;
+  const terminal = requireTerminal(options, 'resume', instead);
   const cluster = await loadCluster(options);
   refuseReadOnly(cluster, options);
   const { openConsole } = await import('../console/open-console.tsx');

@@ -186,13 +186,8 @@ export const preparePlan = async (
 ): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
   const hosts = resolveHosts(kind, words, inventory, view);
   const params = given ?? (await resolveParams(kind, args, { inventory, view, read }));
-  const procedure = planChange(
-    chooseKind(kind, hosts, view),
-    hosts.target,
-    { inventory, view },
-    params,
-    hosts.newHosts,
-  );
+  const chosen = chooseKind(kind, hosts, view);
+  const procedure = planChange(chosen, hosts.target, { inventory, view }, params, hosts.newHosts);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
   const readOne = createHostReader(procedure, read, clock);
   const readings = new Map(

@@ -42,7 +42,6 @@ type Options = CommonOptions & { readonly reason: string; readonly absent?: read
  */
 const createElectionPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
   let last = new Set<string>();
-
   return () => {
     const { view } = session.snapshot();
     const election = readElection(view, peer);
@@ -89,12 +88,12 @@ const runPrime = async (
     const { sent, ended } = change.snapshot().run;
     if (sent.size > 0 || ended?.how === 'finished') printNews();
   });
-  const naming = (ids: readonly HostAddress[]) =>
+  const formatCommand = (ids: readonly HostAddress[]) =>
     formatCommandLine(
       ['prime', target, '--absent', ids.join(','), ...(reason ? ['--reason', reason] : [])],
       options,
     );
-  return runUnattended(change, { absent, naming }, stop);
+  return runUnattended(change, { absent, formatCommand }, stop);
 };
 
 /**

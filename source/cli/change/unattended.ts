@@ -13,7 +13,7 @@ type UnattendedOptions = {
   /** Peers that the command line names as away. No other warning is accepted. */
   readonly absent: readonly HostAddress[];
   /** Formats the command line that names these peers as away. */
-  readonly naming: (absent: readonly HostAddress[]) => string;
+  readonly formatCommand: (absent: readonly HostAddress[]) => string;
 };
 
 type Exit = { readonly code: number; readonly lines?: readonly string[] };
@@ -28,7 +28,7 @@ const absentPeer = ({ check, level }: CheckRecord): HostAddress | undefined =>
 /** Decides what to do next: send an event, exit, or wait (null). Nothing is overridden, skipped, typed or repeated. */
 const nextMove = (
   { run, now }: ChangeState,
-  { absent, naming }: UnattendedOptions,
+  { absent, formatCommand }: UnattendedOptions,
 ): HumanEvent | Exit | null => {
   const phase = run.phases[run.at];
   if (run.ended !== null)
@@ -49,7 +49,7 @@ const nextMove = (
       if (checks.length === 0 || now - phase.since < (isAbsence ? graceTimes.absent : graceTimes.blocked))
         return null;
       const advice = isAbsence
-        ? ['If you know that they are away, name them:', `  ${naming([...absent, ...away])}`]
+        ? ['If you know that they are away, name them:', `  ${formatCommand([...absent, ...away])}`]
         : ['This needs your decision. Run the same command in a terminal.'];
       return {
         code: exitCode.failed,

@@ -18,6 +18,9 @@ type Choice =
   | { readonly kind: 'one'; readonly cluster: Cluster; readonly config?: ConfigEntries }
   | { readonly kind: 'several'; readonly config: ConfigEntries };
 
+const listClusterNames = (entries: readonly ConfigEntry[]) =>
+  clean(entries.map(({ name }) => name).join(', '));
+
 /** Returns the options of the command line that override settings of the config. */
 const configOverrides = (options: CommonOptions): Overrides => {
   const { user, port, jump, identity, interval, readOnly } = options;
@@ -75,13 +78,8 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
   if (entry !== undefined)
     return { kind: 'one', cluster: await clusterFromEntry(path, entry, options), config };
   const origin = options.isClusterFromEnvironment ? ' The name comes from WEAVE_CONSOLE_CLUSTER.' : '';
-  throw new UsageProblem(
-    noSuchCluster(
-      path,
-      name ?? '',
-      entries.map((one) => one.name),
-    ) + origin,
-  );
+  const names = entries.map((one) => one.name);
+  throw new UsageProblem(noSuchCluster(path, name ?? '', names) + origin);
 };
 
 /** Whether the name of the first host resolves. Behind a jump host or proxy it is assumed to, since only that one can tell. */
@@ -106,11 +104,7 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
   const named = withNamedTarget(target, options);
   if (named.peers === undefined || (named.peers.every(isAddress) && (await canResolveHost(named))))
     return named;
-  const names = clean(
-    configuredEntries(options)
-      .map(({ name }) => name)
-      .join(', '),
-  );
+  const names = listClusterNames(configuredEntries(options));
   throw new UsageProblem(
     `${word} is neither a cluster of the config nor a host that can be found.${names && ` The config has: ${names}.`}`,
   );
@@ -124,7 +118,7 @@ export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several')
     throw new UsageProblem(
-      `Which cluster? Add --cluster NAME: ${clean(choice.config.entries.map(({ name }) => name).join(', '))}. ` +
+      `Which cluster? Add --cluster NAME: ${listClusterNames(choice.config.entries)}. ` +
         `To see the state of all: ${formatCommandLine(['status', '--all'], options)}`,
     );
   if (choice.cluster.late.length > 0) printWaitNotice('Still reading ssh_config.');
@@ -183,7 +177,10 @@ export const clusterForChange = async (
 };
 
 /** Throws UsageProblem if the config or `--read-only` forbids changes. */
-export const refuseReadOnly = ({ inventory }: Cluster, { readOnly, config }: CommonOptions): void => {
+export const refuseReadOnly = (
+  { inventory }: Cluster,
+  { readOnly, config }: Pick<CommonOptions, 'readOnly' | 'config'>,
+): void => {
   if (!inventory.readOnly) return;
   const advice = readOnly
     ? 'leave out --read-only'

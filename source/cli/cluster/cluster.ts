@@ -49,28 +49,25 @@ const entryLikeFirstHost = ({ hosts }: ClusterConfig, address: string): HostEntr
   address,
 });
 
-const hostAt = async (config: ClusterConfig, over: Overrides, address: string): Promise<HostConfig> => {
-  if (!isAddress(address))
-    throw new UsageProblem(
-      `${JSON.stringify(address)} is not an address. Use a host name or an IP address, without port and user.`,
-    );
-  const { hosts } = await wholeInventory(
-    '',
-    { ...config, hosts: [entryLikeFirstHost(config, address)] },
-    over,
-  );
-  return hosts[0] as HostConfig;
-};
-
-const movedHost = async (
-  config: ClusterConfig,
+/** Returns the functions that find out how to reach a host that the config lacks. `current` returns the config as it is now. */
+const hostFinders = (
+  current: () => ClusterConfig,
   over: Overrides,
-  change: AddressChange,
-): Promise<HostConfig> => {
-  const old =
-    config.hosts.find(({ address }) => address === change.from) ?? entryLikeFirstHost(config, change.from);
-  const { hosts } = await wholeInventory('', { ...config, hosts: [withNewAddress(old, change)] }, over);
-  return hosts[0] as HostConfig;
+): Pick<Cluster, 'hostAt' | 'movedHost'> => {
+  const resolveEntry = async (entry: HostEntry) =>
+    (await wholeInventory('', { ...current(), hosts: [entry] }, over)).hosts[0] as HostConfig;
+  return {
+    hostAt: async (address) => {
+      if (isAddress(address)) return resolveEntry(entryLikeFirstHost(current(), address));
+      throw new UsageProblem(
+        `${JSON.stringify(address)} is not an address. Use a host name or an IP address, without port and user.`,
+      );
+    },
+    movedHost: (change) => {
+      const old = current().hosts.find(({ address }) => address === change.from);
+      return resolveEntry(withNewAddress(old ?? entryLikeFirstHost(current(), change.from), change));
+    },
+  };
 };
 
 /** Builds the `Cluster` for an entry of the config file at `path`. */
@@ -81,8 +78,7 @@ export const configuredCluster = async (
   over: Overrides,
 ): Promise<Cluster> => ({
   ...(await readInventory(name, config, over, sshConfig)),
-  hostAt: (address) => hostAt(config, over, address),
-  movedHost: (change) => movedHost(config, over, change),
+  ...hostFinders(() => config, over),
   moveHost: (change) => moveHost(path, name, change),
   addHost: (address) => addHost(path, name, entryLikeFirstHost(config, address)),
 });
@@ -148,21 +144,19 @@ export const clusterFromPeers = async (
   let saved: { readonly path: string; readonly name: string } | null = null;
   return {
     ...(await readInventory(name, config, over, sshConfig)),
-    hostAt: (address) => hostAt(config, over, address),
+    ...hostFinders(() => config, over),
     addHost: (address) => {
       const host = entryLikeFirstHost(config, address);
       if (saved !== null) addHost(saved.path, saved.name, host);
       else if (config.hosts.every((one) => one.address !== address))
         config = { ...config, hosts: [...config.hosts, host] };
     },
-    movedHost: (change) => movedHost(config, over, change),
     moveHost: (change) => {
       if (saved !== null) moveHost(saved.path, saved.name, change);
-      else
-        config = {
-          ...config,
-          hosts: afterAddressChange(config.hosts, change, (old) => withNewAddress(old, change)),
-        };
+      else {
+        const hosts = afterAddressChange(config.hosts, change, (old) => withNewAddress(old, change));
+        config = { ...config, hosts };
+      }
     },
     save: () => {
       const { interval: intervalMs, identity, naming: _, ...settings } = over;

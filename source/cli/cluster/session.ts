@@ -63,7 +63,7 @@ export const createChangeService = (
     read,
     change,
     resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read }),
-    stranger: hostAt,
+    hostAt,
     openJournal: (run) => openLog(session.snapshot().inventory, run),
     ...localIdentity(),
     version: packageJson.version,

@@ -1,5 +1,5 @@
 import { Argument } from 'commander';
-import { expandHome } from '../../disk/files.ts';
+import { attempt, expandHome } from '../../disk/files.ts';
 import { journalFolder, readHeadings } from '../../disk/journal.ts';
 import { configuredEntries } from '../cluster/cluster-argument.ts';
 import { printAndSucceed } from '../console/terminal.ts';
@@ -34,30 +34,16 @@ export const completionCommand = ({ program, start }: CommandLine): void => {
     .action((shell: keyof typeof completionScripts) =>
       start(() => printAndSucceed(completionScripts[shell]), { shell }),
     );
+  const offer = (words: readonly string[]) =>
+    printAndSucceed(...complete(program, words, localNames, process.env.WEAVE_CONSOLE_CLUSTER || undefined));
   program
     .command('complete', { hidden: true })
     .argument('[WORDS...]')
-    .action((words: string[]) =>
-      start(
-        () =>
-          printAndSucceed(
-            ...complete(program, words, localNames, process.env.WEAVE_CONSOLE_CLUSTER || undefined),
-          ),
-        { words },
-      ),
-    );
+    .action((words: string[]) => start(() => offer(words), { words }));
 };
 
-/** Returns the result of `read`, or nothing if it throws: Tab must never print an error. */
-const orNothing = <T>(read: () => readonly T[]): readonly T[] => {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
-};
-
+/** Tab must never print an error, so what can't be read has no names. */
 const localNames: LocalNames = {
-  clusters: (config) => orNothing(() => configuredEntries({ config: config && expandHome(config) })),
-  logs: () => orNothing(() => readHeadings(journalFolder())),
+  clusters: (config) => attempt(() => configuredEntries({ config: config && expandHome(config) })) ?? [],
+  logs: () => attempt(() => readHeadings(journalFolder())) ?? [],
 };

@@ -1,9 +1,9 @@
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { ConfigEntries, ConfigEntry } from '../../disk/config.ts';
 import { canResolveHost, chooseCluster, clusterFromEntry } from '../cluster/choose-cluster.ts';
-import type { Cluster } from '../cluster/cluster.ts';
 import { typedOptions, withNamedTarget } from '../cluster/cluster-argument.ts';
 import { type CommonOptions, formatCommandLine, resumeOptions } from '../options.ts';
+import type { Loaded } from './open-overview.ts';
 import { requireTerminal, type Terminal } from './terminal.ts';
 
 const noSshOptions = { user: undefined, port: undefined, jump: undefined, identity: undefined };
@@ -13,57 +13,42 @@ const noSshOptions = { user: undefined, port: undefined, jump: undefined, identi
  * none is named. Returns the exit code.
  */
 export const openCluster = async (options: CommonOptions): Promise<number> => {
-  const terminal = requireTerminal(
-    options,
-    'The console',
-    `To print the state: ${formatCommandLine(['status'], options)}`,
-  );
+  const instead = `To print the state: ${formatCommandLine(['status'], options)}`;
+  const terminal = requireTerminal(options, 'The console', instead);
   const choice = await chooseCluster(options);
+  const clusterOptions = resumeOptions(options);
   if (choice.kind === 'several') return openSeveral(choice.config, terminal, options);
-  if (choice.config && choice.config.entries.length > 1)
-    return openSeveral(choice.config, terminal, options, choice.cluster);
+  const { cluster, config } = choice;
+  // How the named cluster is reached says nothing about the others.
+  if (config && config.entries.length > 1)
+    return openSeveral(config, terminal, { ...options, ...noSshOptions }, { cluster, clusterOptions });
   const { openConsole } = await import('./open-console.tsx');
-  return openConsole(choice.cluster, terminal, { clusterOptions: resumeOptions(options) });
+  return openConsole(cluster, terminal, { clusterOptions });
 };
 
-/** Opens the overview of a config with several clusters; or the console of `named`, from which a key leads there. */
+/** Opens the overview of a config with several clusters; or the console of `first`, from which a key leads there. */
 const openSeveral = async (
   config: ConfigEntries,
   terminal: Terminal,
   options: CommonOptions,
-  named?: Cluster,
-): Promise<number> => {
-  const [{ openOverview }, { watchCluster }] = await Promise.all([
-    import('./open-overview.ts'),
-    import('../cluster/watch-cluster.ts'),
-  ]);
-  // How the named cluster is reached says nothing about the others.
-  const shared = named ? { ...options, ...noSshOptions } : options;
-  const watch = async (entry: ConfigEntry) => {
-    const own = { ...shared, cluster: entry.name };
-    return watchCluster(await clusterFromEntry(config.path, entry, own), {
-      clusterOptions: resumeOptions(own),
-    });
+  first?: Loaded,
+) => {
+  const { openOverview } = await import('./open-overview.ts');
+  const load = async (entry: ConfigEntry) => {
+    const own = { ...options, cluster: entry.name };
+    return { cluster: await clusterFromEntry(config.path, entry, own), clusterOptions: resumeOptions(own) };
   };
-  const first = named && {
-    name: named.inventory.cluster,
-    cluster: await watchCluster(named, { clusterOptions: resumeOptions(options) }),
-  };
-  return openOverview(config, terminal, watch, first);
+  return openOverview(config, terminal, load, first);
 };
 
 /** A word that is no command, and the commands that are like it. */
-type UnknownWord = { readonly word: string; readonly similar: string };
+type UnknownWord = CommonOptions & { readonly word: string; readonly similar: string };
 
 /**
  * Runs `weave-console WORD`: opens a cluster of the config (`prod`), or the cluster of a host named as for ssh
  * (`ops@web1`).
  */
-export const openNamed = async ({
-  word,
-  similar,
-  ...options
-}: CommonOptions & UnknownWord): Promise<number> => {
+export const openNamed = async ({ word, similar, ...options }: UnknownWord): Promise<number> => {
   const named = withNamedTarget(word, options);
   if (named.peers === undefined) return openCluster(named);
   if (similar !== '' || !(await canResolveHost(named)))

@@ -1,7 +1,8 @@
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { ConfigEntries, ConfigEntry } from '../../disk/config.ts';
 import { createOverview, type Overview } from '../../session/overview/overview.ts';
-import type { WatchedCluster } from '../cluster/watch-cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { type WatchedCluster, type WatchOptions, watchCluster } from '../cluster/watch-cluster.ts';
 import { exitCode } from '../exit-code.ts';
 import { runUntilQuit } from './open-console.tsx';
 import { outputText, print, type Terminal, wrapForTerminal } from './terminal.ts';
@@ -19,22 +20,26 @@ const reportChanges = (clusters: ReadonlyMap<string, WatchedCluster>): number =>
   return worstExitCodes.find((code) => codes.includes(code)) ?? exitCode.done;
 };
 
+/** A cluster that is ready to be watched. */
+export type Loaded = WatchOptions & { readonly cluster: Cluster };
+
 /**
  * Shows the overview of all clusters of a config, and the console of each that a person opens, until that person quits.
- * Returns the exit code. `watch` connects to a cluster, or throws UsageProblem. With `first`, it begins in the console of
+ * Returns the exit code. `load` prepares a cluster, or throws UsageProblem. With `first`, it begins in the console of
  * that cluster, and contacts no other before the overview is asked for.
  */
 export const openOverview = async (
   { entries }: ConfigEntries,
   terminal: Terminal,
-  watch: (entry: ConfigEntry) => Promise<WatchedCluster>,
-  first?: { readonly name: string; readonly cluster: WatchedCluster },
+  load: (entry: ConfigEntry) => Promise<Loaded>,
+  first?: Loaded,
 ): Promise<number> => {
-  const watched = new Map(first ? [[first.name, first.cluster]] : []);
+  const watch = (loaded: Loaded) => watchCluster(loaded.cluster, loaded);
+  const watched = new Map(first ? [[first.cluster.inventory.cluster, await watch(first)]] : []);
   let isOver = false;
   const start = async (entry: ConfigEntry): Promise<WatchedCluster | string> => {
     try {
-      const cluster = watched.get(entry.name) ?? (await watch(entry));
+      const cluster = watched.get(entry.name) ?? (await watch(await load(entry)));
       watched.set(entry.name, cluster);
       if (isOver) await cluster.session.stop();
       return cluster;
@@ -54,7 +59,7 @@ export const openOverview = async (
         ...props,
         options: terminal,
         overview,
-        first: first?.name ?? null,
+        first: first?.cluster.inventory.cluster ?? null,
         consoleOf: (name) => watched.get(name)?.consoleProps(terminal, shell) ?? null,
       });
     },

@@ -21,38 +21,28 @@ export const needsLogin = (view: ClusterView): boolean =>
 export const resolveHost = (word: string, inventory: Inventory, view: ClusterView): HostConfig => {
   const { hosts } = inventory;
   const quoted = JSON.stringify(word);
-  const found = hostsNamed(word, inventory.hosts, view);
-  const [only] = found;
+  const found = hostsNamed(word, hosts, view);
+  const [only, other] = found;
+  const list = (some: readonly HostConfig[]) => hostAddresses(some).join(', ');
+  if (other) throw new UsageProblem(`${quoted} is more than one host: ${list(found)}. Use the address.`);
+  if (only) return only;
   const nameless = view.peers.filter(({ nickname }) => nickname === null).map(({ id }) => id);
-  if (only === undefined && ownersNamed(word, view).length > 0 && nameless.length > 0)
+  if (ownersNamed(word, view).length > 0 && nameless.length > 0)
     throw new UsageProblem(
       `${quoted} is unreachable. It may be any of ${nameless.join(', ')}. Use the address.`,
     );
-  if (only === undefined && needsLogin(view))
+  if (needsLogin(view))
     throw new UsageProblem(
-      `No host that could be read has the name ${quoted}. Use its address: ${hostAddresses(hosts).join(', ')}.`,
+      `No host that could be read has the name ${quoted}. Use its address: ${list(hosts)}.`,
     );
-  if (only === undefined)
-    throw new UsageProblem(
-      `${inventory.cluster} has no host ${quoted}. It has: ${hostAddresses(hosts).join(', ')}.`,
-    );
-  if (found.length > 1)
-    throw new UsageProblem(
-      `${quoted} is more than one host: ${hostAddresses(found).join(', ')}. Use the address.`,
-    );
-  return only;
+  throw new UsageProblem(`${inventory.cluster} has no host ${quoted}. It has: ${list(hosts)}.`);
 };
 
 /**
  * Returns the address of the host that `word` names as the target of a change. For `remove-dead` it may also return an
  * old peer name, given as such or by a nickname that no host has. Throws UsageProblem.
  */
-export const resolveTarget = (
-  kind: ChangeKind,
-  word: string,
-  inventory: Inventory,
-  view: ClusterView,
-): string => {
+export const resolveTarget = (kind: ChangeKind, word: string, inventory: Inventory, view: ClusterView) => {
   const old = findOldNames(view).filter(
     ({ name, nickname, isSure }) =>
       targetsOldName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
@@ -96,14 +86,11 @@ export const findTarget = async (kind: ChangeKind, word: string, inventory: Inve
  * Resolves the target of a change like `findTarget`, but returns `word` unresolved if the login to any host failed at
  * authentication or at the host key. The console then asks the login questions and calls `resolveTargetInConsole`.
  */
-export const findTargetForConsole: typeof findTarget = async (kind, word, inventory) =>
-  isConfiguredAddress(word, inventory)
-    ? word
-    : withPoll(
-        inventory,
-        (view) => (needsLogin(view) ? word : resolveTarget(kind, word, inventory, view)),
-        word,
-      );
+export const findTargetForConsole: typeof findTarget = async (kind, word, inventory) => {
+  const resolve = (view: ClusterView) =>
+    needsLogin(view) ? word : resolveTarget(kind, word, inventory, view);
+  return isConfiguredAddress(word, inventory) ? word : withPoll(inventory, resolve, word);
+};
 
 /**
  * Resolves the target and the new hosts of a change like `findTargetForConsole`. Throws UsageProblem also if the change is
@@ -120,12 +107,8 @@ export const findHostsForConsole = async (
   const resolveAll = (view: ClusterView): NamedHosts => {
     if (needsLogin(view)) return { target: first, newHosts: more };
     const hosts = resolveHosts(kind, words, inventory, view);
-    const why = impossibleReason(
-      chooseKind(kind, hosts, view),
-      hosts.target,
-      { inventory, view },
-      hosts.newHosts,
-    );
+    const chosen = chooseKind(kind, hosts, view);
+    const why = impossibleReason(chosen, hosts.target, { inventory, view }, hosts.newHosts);
     if (why !== null) throw new UsageProblem(why);
     return hosts;
   };

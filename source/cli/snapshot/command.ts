@@ -107,14 +107,12 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
     session?.stop ?? connections.parts.close,
   );
   const { clock } = connections.parts;
-  const view = buildView(
-    inventory.cluster,
-    recorded.map(({ state }) => state),
-    { now: clock.now() },
-  );
+  const states = recorded.map(({ state }) => state);
+  const view = buildView(inventory.cluster, states, { now: clock.now() });
   const wall = clock.wall();
   const answers = new Map(recorded.map(({ stored }) => [stored.address, restoreLockOutcome(stored)]));
   const lock = await readLock(inventory, view, (id) => ({ read: async () => answers.get(id) as Outcome }));
+  const records = change ? [change] : [];
   const traffic = loadLastTraffic(inventory);
   return removeSecrets({
     format: SNAPSHOT_FORMAT,
@@ -122,16 +120,7 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
     version: packageJson.version,
     at: new Date(wall).toISOString(),
     cluster: inventory.cluster,
-    events: [
-      ...buildTimeline({
-        view,
-        wall,
-        seen,
-        firstSeen: new Map(),
-        records: change ? [change] : [],
-        lock,
-      }),
-    ],
+    events: [...buildTimeline({ view, wall, seen, firstSeen: new Map(), records, lock })],
     ...(traffic && traffic.pairs.length <= MOST_SNAPSHOT_PAIRS && { traffic }),
     hosts: recorded.map(({ stored }) => stored),
   });
@@ -143,12 +132,8 @@ const countAnswers = ({ hosts }: Snapshot, { peers, outside }: ClusterView): str
   const count = (ids: readonly string[], noun: string) =>
     `${answered.filter(({ address }) => ids.includes(address)).length} of ${plural(ids.length, noun)}`;
   const spares = outside.map(({ peer }) => peer.address);
-  return (
-    count(
-      peers.map(({ id }) => id),
-      'peer',
-    ) + (spares.length > 0 ? ` and ${count(spares, 'spare')}` : '')
-  );
+  const members = peers.map(({ id }) => id);
+  return count(members, 'peer') + (spares.length > 0 ? ` and ${count(spares, 'spare')}` : '');
 };
 
 /** Returns the lines that tell a person what a snapshot contains, before it is written. */
@@ -185,11 +170,8 @@ const runSnapshot = async (options: Options & { readonly host: string | undefine
 
 const runOpen = async ({ file, ...options }: CommonOptions & { readonly file: string }): Promise<number> => {
   const connections = replaySnapshot(loadSnapshot(file));
-  const terminal = requireTerminal(
-    options,
-    'open',
-    `To print the state: weave-console status --snapshot ${quote(file)}`,
-  );
+  const instead = `To print the state: weave-console status --snapshot ${quote(file)}`;
+  const terminal = requireTerminal(options, 'open', instead);
   const { inventory } = connections.parts;
   const { openConsole } = await import('../console/open-console.tsx');
   const cluster = {

@@ -31,15 +31,15 @@ import {
   type CommandLine,
   type CommonOptions,
   formatCommandLine,
-  numberParser,
   parseList,
+  speedOption,
 } from '../options.ts';
 import { takeSnapshot } from './command.ts';
 import { compareUntilSettled, describeDifferences } from './differences.ts';
 import type { RehearsalOptions } from './rehearsal-cluster.ts';
 import { replaySnapshot } from './replay.ts';
 
-type Options = CommonOptions & RehearsalOptions;
+type Options = CommonOptions & RehearsalOptions & { readonly from?: string };
 
 /** Adds the `rehearse` command, which opens the console on a simulated copy of a cluster. */
 export const rehearseCommand = ({ program, start }: CommandLine): void => {
@@ -47,12 +47,7 @@ export const rehearseCommand = ({ program, start }: CommandLine): void => {
     .description('try changes on a simulated copy of your cluster')
     .argument('[FROM]', 'a snapshot file, any peer, or a cluster of the config file')
     .option('--spare <LIST>', 'give the copy these extra hosts; comma-separated', parseList)
-    .option(
-      '--speed <FACTOR>',
-      'run this many times faster than real weave',
-      numberParser('FACTOR', 0.1, 100, false),
-      1,
-    )
+    .addOption(speedOption())
     .action((from: string | undefined, options: Options) => start(runRehearseCommand, { ...options, from }));
 };
 
@@ -117,16 +112,10 @@ export const rehearsalSummary = (
 };
 
 /** Runs `rehearse`: builds the copy from a snapshot, says how it differs from the original, and opens the console on it. */
-const runRehearseCommand = async ({
-  from,
-  ...options
-}: Options & { readonly from: string | undefined }): Promise<number> => {
+const runRehearseCommand = async ({ from, ...options }: Options): Promise<number> => {
   const given = from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
-  const terminal = requireTerminal(
-    options,
-    'rehearse',
-    `To print what a change would do: ${formatCommandLine(['plan', 'CHANGE'], options)}`,
-  );
+  const instead = `To print what a change would do: ${formatCommandLine(['plan', 'CHANGE'], options)}`;
+  const terminal = requireTerminal(options, 'rehearse', instead);
   const named = given ? typedOptions(options) : withNamedTarget(from, options);
   const snapshot = given?.snapshot ?? (await takeSnapshot(named));
   refuseUnusableSnapshot(snapshot, options.spare ?? [], from);
@@ -145,13 +134,9 @@ const runRehearseCommand = async ({
   for (const signal of stopSignals) process.on(signal, giveUp);
   const { demo, cluster } = await startRehearsal(real, options);
   try {
-    const differences = [
-      ...(await compareUntilSettled(
-        () => withPoll(cluster.inventory, (copy) => describeDifferences(real, copy)),
-        (delay) => setTimeout(delay),
-      )),
-      ...(isLocked(lock) ? ['  its lock is free'] : []),
-    ];
+    const compare = () => withPoll(cluster.inventory, (copy) => describeDifferences(real, copy));
+    const settled = await compareUntilSettled(compare, setTimeout);
+    const differences = isLocked(lock) ? [...settled, '  its lock is free'] : settled;
     if (differences.length > 0) {
       print('The copy differs from the real cluster:', ...wrapForTerminal(differences));
       if (!(await askYesNo('Rehearse anyway?'))) return exitCode.unfinished;

@@ -48,12 +48,12 @@ const checkAllClusters = async (options: CommonOptions): Promise<readonly Checke
   const checks = entries.map((entry) =>
     checkCluster(path, entry, options).finally(() => open.delete(entry.name)),
   );
-  const tell = ({ summary: { name, headline } }: Checked) => {
+  const printResult = ({ summary: { name, headline } }: Checked) => {
     if (open.size > 0) printWaitNotice(`  ${clean(name, 100)}: ${headline.text}`);
   };
   const cancel = systemClock.after(noticeTime, () => {
     printWaitNotice(`Still checking ${clean([...open].join(', '))}.`);
-    for (const check of checks) check.then(tell, () => {});
+    for (const check of checks) check.then(printResult, () => {});
   });
   return (await Promise.all(checks).finally(cancel)).sort((a, b) => worstFirst(a.summary, b.summary));
 };

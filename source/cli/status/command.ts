@@ -138,10 +138,7 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
     const status = { view: { ...view, change: runningAdd(lock) }, lock, lastTraffic, clock: systemClock };
     if (asJson) print(JSON.stringify(toDocument(status)));
     else if (printedAt === null) print(...statusPage(status));
-    else {
-      const fresh = events.filter(({ at }) => at > lastEvent);
-      print(...fresh.reverse().map(eventText));
-    }
+    else print(...events.flatMap((event) => (event.at > lastEvent ? eventText(event) : [])).reverse());
     printedAt = now;
     lastEvent = events[0]?.at ?? lastEvent;
   };

@@ -10,10 +10,8 @@ import { renderForView, viewNames } from '../../cluster/describe/names.ts';
 import { describeQuorum, describeRow } from '../../cluster/describe/peer-status.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest, describeUnchecked } from '../../cluster/traffic/describe.ts';
-import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
-import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
-import type { Fix } from '../../findings/finding.ts';
-import { fixCommand } from '../../findings/finding.ts';
+import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { type Fix, fixCommand } from '../../findings/finding.ts';
 import { describeHealth, type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import { adviceGivenLock, isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
 import { formatTable } from '../text-table.ts';
@@ -26,13 +24,12 @@ const fixLabels: Partial<Record<Fix['kind'], string>> = {
   [healSplit.kind]: "fix, which can't be undone",
 };
 
+const lockCommands = { see: consoleCommand('lock'), resume: consoleCommand('resume') };
+
 /** Returns the lines of a finding as `status` prints it, after an empty one. */
 export const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
   const { severity, title, because, fix, blocked } = finding;
-  const remedy = adviceGivenLock(lock, finding, {
-    see: consoleCommand('lock'),
-    resume: consoleCommand('resume'),
-  });
+  const remedy = adviceGivenLock(lock, finding, lockCommands);
   return [
     '',
     `${severity === 'info' ? 'note' : severity}: ${title}`,

@@ -1,8 +1,7 @@
 import type { Clock } from '../../base/time.ts';
 import { addPeer } from '../../change/procedures/add.ts';
 import { runningChange } from '../../change/procedures/index.ts';
-import type { ClusterView, RunningChange } from '../../cluster/cluster-view.ts';
-import { addedHosts } from '../../cluster/cluster-view.ts';
+import { addedHosts, type ClusterView, type RunningChange } from '../../cluster/cluster-view.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
 import { statusDocument } from '../../findings/json/status-document.ts';

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { type Names, render } from '../../base/text/render.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
@@ -36,11 +37,16 @@ type NotFreeLock =
 /** Whether the lock keeps new changes out: it is held, was left by an unfinished change, or is unreadable. */
 export const isLocked = (lock: LockView): boolean => ['held', 'left-behind', 'broken'].includes(lock.kind);
 
+/** Returns the state of a lock whose reading failed with this error. */
+export const unreadLock = (error: unknown): LockView => ({
+  kind: 'unknown',
+  why: errorMessage(error),
+  evidence: [],
+});
+
 /** Formats messages about hosts as lines such as `h1 h2: MESSAGE`. Hosts with the same message share a line. */
-export const groupMessagesByText = (
-  said: readonly (readonly [host: string, what: string])[],
-): readonly string[] =>
-  [...Map.groupBy(said, ([, what]) => what)].map(
+export const groupMessagesByText = (messages: readonly (readonly [host: string, text: string])[]) =>
+  [...Map.groupBy(messages, ([, what]) => what)].map(
     ([what, same]) => `${same.map(([host]) => host).join(' ')}: ${what}`,
   );
 
@@ -117,7 +123,7 @@ export const lockDocument = (view: LockView): StatusDocument['lock'] => {
 };
 
 /** A function that returns the display name of a host. */
-export type HostNameLookup = (id: HostAddress) => string;
+type HostNameLookup = (id: HostAddress) => string;
 
 /** Describes the change in a lock record: `add h6: step 3 of 5 (CHG-77)`. */
 export const describeLockedChange = (

@@ -119,7 +119,7 @@ export type ChangeServiceParts = {
   /** Returns the shell that may change a host. */
   readonly change: (id: HostAddress) => ChangingShell;
   /** Finds out how to reach a host that isn't in the config. Rejects if that is no address. */
-  readonly stranger: (address: string) => Promise<HostConfig>;
+  readonly hostAt: (address: string) => Promise<HostConfig>;
   /** Finds out how to reach a host of the config at its new address. By default all its other settings stay. */
   readonly movedHost?: (change: AddressChange) => Promise<HostConfig>;
   readonly resolveParams: ChangeService['resolveParams'];

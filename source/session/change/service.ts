@@ -111,7 +111,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
   const temporaryHosts = new Set<HostAddress>();
   const prepare = async (target: HostAddress | null): Promise<void> => {
     if (target !== null && !isPeerName(target) && findHostConfig(target) === null) {
-      const host = await parts.stranger(target);
+      const host = await parts.hostAt(target);
       const { inventory } = session.snapshot();
       session.setInventory({ ...inventory, hosts: [...inventory.hosts, host] });
       temporaryHosts.add(target);
@@ -158,20 +158,16 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       if (record === null || takeover === null || record.id !== shown.id || record.epoch !== shown.epoch)
         return refuse(lockChangedMessage, view);
       const { id, procedure: kind, target, newHosts = [], reason } = record;
+      const cannotResume = (why: string) => refuse(`${why} Force unlock, then start the change again.`, view);
       const minorityWarning = minorityRecordWarning(record, status.evidence);
-      if (minorityWarning !== null)
-        return refuse(
-          `${minorityWarning} So it can't be resumed. Force unlock, then start the change again.`,
-          view,
-        );
+      if (minorityWarning !== null) return cannotResume(`${minorityWarning} So it can't be resumed.`);
       if (
         !isChangeKind(kind) ||
         (target === null) !== (procedures[kind].scope === 'cluster') ||
         !takesNewHosts(procedures[kind], newHosts.length)
       )
-        return refuse(
-          `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start the change again.`,
-          view,
+        return cannotResume(
+          `${record.who} began this with another version, and this one can't resume it. Nothing was changed now.`,
         );
       const substituteFrom = procedures[kind].params?.substituteFrom;
       const params = {
@@ -179,9 +175,8 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
         substitute: substituteFrom && (await parts.resolveParams(kind, substituteFrom))?.secret,
       };
       if (procedures[kind].params && procedures[kind].params.restore(params) === undefined)
-        return refuse(
-          `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed. Force unlock, then start the change again.`,
-          view,
+        return cannotResume(
+          `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed.`,
         );
       await addresses.follow(addressChangeOf(kind, params));
       // Before weave runs, only the lock record says which hosts the new cluster has.
@@ -198,25 +193,19 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
           view,
         );
       if (added.length > 0)
-        return refuse(
-          `${added.join(' ')} became a peer after ${record.who} started this, and was not checked. Force unlock, then start the change again.`,
-          view,
+        return cannotResume(
+          `${added.join(' ')} became a peer after ${record.who} started this, and was not checked.`,
         );
-      const request = {
-        ...buildLockRequest(kind, hosts, record),
-        takeover: { consent: takeover, step: record.step },
-      };
+      const request = buildLockRequest(kind, hosts, record);
       const forbidden = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
       // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for one
       // host only: majorities of two lists that differ by one host always overlap.
       const isRemoval = procedures[kind].effect === 'removes' && newHosts.length === 0;
       const leaving = record.peers.filter((peer) => isRemoval && peer === target);
+      const peers = [...request.peers, ...record.peers];
+      const voters = mergeVoters(request.members ?? request.peers, leaving);
       const taken = await take(
-        {
-          ...request,
-          peers: [...request.peers, ...record.peers],
-          members: mergeVoters(request.members ?? request.peers, leaving),
-        },
+        { ...request, peers, members: voters, takeover: { consent: takeover, step: record.step } },
         { forbidden, consent },
       );
       if (!taken.ok) return taken;

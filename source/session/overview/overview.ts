@@ -1,9 +1,8 @@
-import { errorMessage } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { loginWaitsFor } from '../../host/host-state.ts';
 import { sudoModeFor } from '../../remote/command.ts';
-import type { LockView } from '../change/lock-view.ts';
+import { type LockView, unreadLock } from '../change/lock-view.ts';
 import { createEmitter } from '../emitter.ts';
 import { createFirstReadCheck } from '../first-read.ts';
 import type { Model, Session } from '../model.ts';
@@ -69,7 +68,7 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
     if (!isLockDue && lockAge(model) < maxLockAge(model.view)) return;
     [isReadingLock, isLockDue] = [true, false];
     void readLock()
-      .catch((error: unknown): LockView => ({ kind: 'unknown', why: errorMessage(error), evidence: [] }))
+      .catch(unreadLock)
       .then((view) => {
         isReadingLock = false;
         lock = { view, at: session.snapshot().now };
@@ -84,13 +83,8 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
     row: (): OverviewRow => {
       const model = session.snapshot();
       // Nobody reads the lock while a console is open. What is that old must not pass for the present.
-      const known = lockAge(model) < 3 * maxLockAge(model.view) ? lock?.view : null;
-      const facts = {
-        view: model.view,
-        lock: known ?? null,
-        lastTraffic: model.traffic.last,
-        isAsking: isAsking(),
-      };
+      const known = (lockAge(model) < 3 * maxLockAge(model.view) && lock?.view) || null;
+      const facts = { view: model.view, lock: known, lastTraffic: model.traffic.last, isAsking: isAsking() };
       const summary = isRead(model) ? summarizeCluster(facts) : summarizePending(name);
       return {
         ...summary,

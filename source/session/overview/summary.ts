@@ -101,7 +101,6 @@ const describeWorst = ({ view, lock, lastTraffic }: ClusterFacts, verdict: Verdi
   const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
   if (worst !== undefined) {
     // The header of a console counts the findings if a title is too long for it. Here the title is wanted.
-
     const text = `${health.isCount ? worst.title : health.text}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
     if (verdict !== 'no-quorum' || quorum.tone === 'plain') return { tone: health.tone, text };
     return {

@@ -1,8 +1,7 @@
 import { MAX_REPORT_BYTES } from '../../base/limits.ts';
 import { clean } from '../../base/text/clean.ts';
 import type { Millis } from '../../base/time.ts';
-import type { ConnectionProblem } from '../../host/connection-problem.ts';
-import { weaveProblem } from '../../host/connection-problem.ts';
+import { type ConnectionProblem, weaveProblem } from '../../host/connection-problem.ts';
 import type { ReportTransport } from '../../host/host-state.ts';
 import { formatHostPort, type HostConfig } from '../../host/inventory.ts';
 import { describeOutputLine } from '../../host/reasons.ts';
@@ -49,11 +48,7 @@ export const askStatusPort = async (
   path = full ? FULL_PATH : projectionPath,
 ): Promise<ReportAnswer> => {
   const via = 'status-port';
-  const got = await tunnel.get(statusAddress, {
-    path,
-    ...(full ? { headers: ACCEPT_JSON } : {}),
-    timeout,
-  });
+  const got = await tunnel.get(statusAddress, { path, ...(full && { headers: ACCEPT_JSON }), timeout });
   if (got.kind === 'answered') return httpAnswer(via, got.status, got.body, formatHostPort(statusAddress));
   const { why } = got;
   if (got.kind === 'closed-port') return { kind: got.prohibited ? 'barred' : 'refused', via, why };

@@ -137,13 +137,8 @@ export const createHostPoller = (
       return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
     },
     read: async () => {
-      const reading = await readHost(
-        link.shell,
-        peer,
-        readHostCommand({ ...peer, unit: detected.unit }, salt()),
-        clock,
-        { raw, parse },
-      );
+      const command = readHostCommand({ ...peer, unit: detected.unit }, salt());
+      const reading = await readHost(link.shell, peer, command, clock, { raw, parse });
       if (reading.kind === 'facts') detected = withDetectedSetup(peer, reading.facts);
       return reading;
     },

@@ -37,9 +37,11 @@ export const pollOnce = async (
     const wait = (): void => {
       cancel = clock.after(spareCheckInterval, () => {
         const found = wanted.map(createEntryResolver([...states.values()]));
-        const isUntold = wanted.some((word, at) => found[at] === null && !isIp(word));
+        const hasUnknownName = wanted.some((word, at) => found[at] === null && !isIp(word));
         const linked = hostsForChange('linked', { hosts }, view()).map(({ address }) => address);
-        const needed = [...states].filter(([id]) => isUntold || found.includes(id) || linked.includes(id));
+        const needed = [...states].filter(
+          ([id]) => hasUnknownName || found.includes(id) || linked.includes(id),
+        );
         if (needed.every(([, { reading }]) => reading !== null)) resolve();
         else wait();
       });

@@ -134,33 +134,16 @@ const watchHost = (
   };
 };
 
-/** The methods that control when hosts are polled and read. Those without a comment are documented on `Session`. */
-interface Polling {
-  /** Polls at once. Default: all members, and the spares of `pollForChange`. */
-  pollNow(ids?: readonly HostAddress[]): void;
-  /** Reads these hosts at once; all without an argument. */
-  readNow(ids?: readonly HostAddress[]): void;
-  pollFast(): () => void;
-  postponeReadings(): () => void;
-  pollForChange(ids: readonly HostAddress[]): () => void;
-  /** Replaces the list of hosts. */
-  setHosts(hosts: readonly HostConfig[]): void;
-  stop(): void;
-}
-
-/** Starts to poll and read all hosts, each at its own pace, and passes every answer to `emit`. */
+/** Starts to poll and read all hosts, each at its own pace, and passes every answer to `emit`. `Session` documents most methods. */
 export const startPolling = (
   hosts: readonly HostConfig[],
   pollerOf: (peer: HostConfig) => HostPoller,
   { interval, readInterval, isSpare }: Pace & { readonly isSpare: (id: HostAddress) => boolean },
   clock: Clock,
   emit: (event: HostEvent) => void,
-): Polling => {
+) => {
   const unpolled = new Set(hosts.map(({ address }) => address));
-  let startReadings = () => {};
-  const canRead = new Promise<void>((resolve) => {
-    startReadings = resolve;
-  });
+  const { promise: canRead, resolve: startReadings } = Promise.withResolvers<void>();
   let cancelWait = clock.after(readingsWait, startReadings);
   const onEvent = (event: HostEvent): void => {
     emit(event);
@@ -187,6 +170,7 @@ export const startPolling = (
   };
 
   const watched = new Map<HostAddress, ReturnType<typeof watchHost>>();
+  /** Polls at once. Default: all members, and the spares of `pollForChange`. */
   const pollNow = (ids: readonly HostAddress[] = [...watched.keys()].filter((id) => !isSlow(id))): void => {
     for (const id of ids) watched.get(id)?.poll();
   };
@@ -201,10 +185,8 @@ export const startPolling = (
     const added = wanted.filter(({ address }) => !watched.has(address));
     for (const peer of added) {
       const id = peer.address;
-      watched.set(
-        id,
-        watchHost(peer, pollerOf(peer), () => paceOf(id), { polls, readings }, clock, onEvent),
-      );
+      const pace = () => paceOf(id);
+      watched.set(id, watchHost(peer, pollerOf(peer), pace, { polls, readings }, clock, onEvent));
     }
     // The first polls bypass the queue, so that each sshd can prepare its login while the screens load.
     for (const { address } of added) watched.get(address)?.start();
@@ -214,7 +196,7 @@ export const startPolling = (
   return {
     setHosts,
     pollNow,
-    readNow: (ids = [...watched.keys()]) => {
+    readNow: (ids: readonly HostAddress[] = [...watched.keys()]) => {
       for (const id of ids) watched.get(id)?.read();
     },
     pollFast: () => {
@@ -234,7 +216,7 @@ export const startPolling = (
       postponements.add(promise);
       return end;
     },
-    pollForChange: (ids) => {
+    pollForChange: (ids: readonly HostAddress[]) => {
       changes.add(ids);
       pollNow(ids);
       return () => void changes.delete(ids);

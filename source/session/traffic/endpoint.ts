@@ -1,6 +1,4 @@
-import { clean } from '../../base/text/clean.ts';
 import { formatTimeout } from '../../base/text/formatting.ts';
-import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { DnsResult, TestedPair } from '../../cluster/traffic/traffic-test.ts';
 import { NOT_TESTED } from '../../cluster/traffic/traffic-test.ts';
@@ -8,6 +6,7 @@ import type { ChangingShell } from '../../ports.ts';
 import type { Command, Outcome } from '../../remote/command.ts';
 import { explainShellError, wantsPassword } from '../../remote/shell-errors.ts';
 import { type EndpointLine, parseEndpointLine } from '../../remote/traffic.ts';
+import { lastLine } from '../transfer.ts';
 
 /** How the start of an endpoint went. `taken`: another test uses its addresses. `because` is a clause for people. */
 export type EndpointStart =
@@ -42,11 +41,9 @@ const describeEarlyEnd = (outcome: Outcome): EndpointStart => {
   if ('why' in outcome) return { kind: 'failed', because: outcome.why.text };
   if (wantsPassword(outcome.stderr))
     return { kind: 'failed', because: 'it needs root, and sudo wants a password', wantsPassword: true };
-  const said = redactUnknownWords(clean(outcome.stderr.trim().split('\n').at(-1) ?? '', 200));
-  return {
-    kind: 'failed',
-    because: explainShellError(outcome.stderr) ?? `its end of the test did not start${said && ` (${said})`}`,
-  };
+  const output = lastLine(outcome.stderr);
+  const unexplained = `its end of the test did not start${output && ` (${output})`}`;
+  return { kind: 'failed', because: explainShellError(outcome.stderr) ?? unexplained };
 };
 
 /** Starts an endpoint by `command`. If it isn't up within `startTimeout`, it counts as failed. */
@@ -102,15 +99,9 @@ export const openEndpoint = (
     return within(limit, Promise.race([tested, channel.ended.then(() => false)]), false);
   };
 
-  const tooLate = {
-    kind: 'failed',
-    because: `its end of the test did not start within ${formatTimeout(startTimeout)}`,
-  } as const;
-  const started = within(
-    startTimeout,
-    Promise.race([start.promise, channel.ended.then(describeEarlyEnd)]),
-    tooLate,
-  );
+  const because = `its end of the test did not start within ${formatTimeout(startTimeout)}`;
+  const upOrEnded = Promise.race([start.promise, channel.ended.then(describeEarlyEnd)]);
+  const started = within(startTimeout, upOrEnded, { kind: 'failed', because });
   return {
     started,
     results,

@@ -1,10 +1,10 @@
 import type { Clock, Millis } from '../../base/time.ts';
-import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import {
   isDnsFailure,
   isFailure,
   type TestedHost,
   type TestedPair,
+  type TrafficTest,
 } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
@@ -60,12 +60,8 @@ const startEndpoints = async (hosts: readonly HostConfig[], ports: TrafficPorts)
       hosts.map(async (host, index): Promise<End> => {
         const command = trafficEndpointCommand(host, subnet, index);
         const endpoint = openEndpoint(change(host.address), command, clock, startTimeout(hosts.length));
-        return {
-          id: host.address,
-          address: testAddress(subnet, index),
-          endpoint,
-          start: await endpoint.started,
-        };
+        const start = await endpoint.started;
+        return { id: host.address, address: testAddress(subnet, index), endpoint, start };
       }),
     );
     const refused =
@@ -122,21 +118,15 @@ export const exchangePackets = async (
     pairs.some(([from, to]) => isFailure(resultOf(from, to).result)) ||
     [...alive.values()].some(({ endpoint }) => isDnsFailure(endpoint.dns()));
 
-  await round(
-    () => true,
-    () => true,
-  );
+  const [always, never] = [() => true, () => false];
+  await round(always, always);
   // A busy moment can cost a few packets. Total silence has had three tries already.
   if (hasFailure())
     await round(
       (result) => isFailure(result) && result !== 'none',
       ({ endpoint }) => isDnsFailure(endpoint.dns()),
     );
-  if (hasFailure())
-    await round(
-      () => false,
-      () => false,
-    );
+  if (hasFailure()) await round(never, never);
   await Promise.all(ends.map(({ endpoint }) => endpoint.close()));
 
   const describeEnd = (end: End): Exchange['hosts'][number] =>

@@ -8,14 +8,10 @@ const Painted = memo(function Painted({ text }: { readonly text: string }) {
   return <Text wrap="truncate">{text}</Text>;
 });
 
+type TextLineProps = { readonly line: Line; readonly width: number };
+
 /** One line of at most `width` columns. If its last span belongs at the right edge, the rest is cut to leave it room. */
-export const TextLine = memo(function TextLine({
-  line,
-  width,
-}: {
-  readonly line: Line;
-  readonly width: number;
-}) {
+export const TextLine = memo(function TextLine({ line, width }: TextLineProps) {
   const { paint } = useTheme();
   const hasScreenReader = useIsScreenReaderEnabled();
   const right = line.at(-1)?.isRight ? cutLine(line.slice(-1), width >> 1) : null;

@@ -24,15 +24,10 @@ function describeWeave({ reports }: ClusterView): string {
   const all = reports.map(({ report }) => report);
   const [isEncrypted, ...others] = new Set(all.flatMap(({ encryption }) => encryption ?? []));
   const encryption = others.length > 0 ? 'encrypted in part' : isEncrypted ? 'encrypted' : 'not encrypted';
-  return (
-    [
-      listNames(distinct(all.map(({ version }) => version))),
-      distinct(all.map(describeDatapath)).join(' and '),
-      isEncrypted === undefined ? '' : encryption,
-    ]
-      .filter((text) => text !== '')
-      .join(', ') || 'no peer answers'
-  );
+  const versions = listNames(distinct(all.map(({ version }) => version)));
+  const datapaths = distinct(all.map(describeDatapath)).join(' and ');
+  const parts = [versions, datapaths, isEncrypted === undefined ? '' : encryption];
+  return parts.filter((text) => text !== '').join(', ') || 'no peer answers';
 }
 
 function describeContainers({ peers }: ClusterView): string {
@@ -62,12 +57,8 @@ function lastChangeField(context: ScreenContext): readonly Field[] {
     .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
     .at(-1);
   if (last === undefined) return [];
-  return [
-    [
-      'last change',
-      `${last.title}: ${last.result}, ${formatIsoMinute(last.endedAt)} UTC, ${last.people.at(-1)}`,
-    ],
-  ];
+  const when = `${formatIsoMinute(last.endedAt)} UTC`;
+  return [['last change', `${last.title}: ${last.result}, ${when}, ${last.people.at(-1)}`]];
 }
 
 /** Draws one sign for each peer, in the order of the config, so that a cluster of hundreds is seen at once. */
@@ -88,15 +79,12 @@ export function clusterPane(context: ScreenContext, width: number): PaneContent 
   const room = textWidth(width);
   const { result, tone } = describeLastTest(traffic.last, context.wall);
   const hint = traffic.last === null && whyNoTrafficTest(context) === null ? '; t tests it' : '';
+  const notes = collectFindings(view).filter(({ severity }) => severity === 'info');
   const fields: readonly Field[] = [
     ...clusterFields(view),
     ['traffic', `${result}${hint}`, tone],
     ...lastChangeField(context),
-    ...collectFindings(view)
-      .flatMap(({ severity, title }): readonly Field[] =>
-        severity === 'info' ? [['note', `${title} (f)`, 'info']] : [],
-      )
-      .slice(0, 2),
+    ...notes.slice(0, 2).map(({ title }): Field => ['note', `${title} (f)`, 'info']),
   ];
   const map = view.peers.length > smallClusterSize ? heatMap(view, room) : [];
   return thinPane('cluster', width, separated(fieldLines(fields, room), map));

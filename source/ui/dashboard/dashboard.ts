@@ -34,6 +34,7 @@ type Space = {
   readonly list: PeerList;
   readonly width: number;
   readonly height: number;
+  readonly hasSide: boolean;
 };
 
 const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...panes.map(paneHeight));
@@ -46,12 +47,10 @@ function lockBanner(context: ScreenContext): Line | null {
 }
 
 /** Returns how many panes of links and traffic stand beside the first pane. */
-const networkPaneCount = ({ context: { columns, model }, width }: Space): number =>
-  columns < wideColumns || width < usableWidth(columns) || model.view.peers.length < 2
-    ? 0
-    : columns < veryWideColumns
-      ? 1
-      : 2;
+const networkPaneCount = ({ context: { columns, model }, width }: Space): number => {
+  if (columns < wideColumns || width < usableWidth(columns) || model.view.peers.length < 2) return 0;
+  return columns < veryWideColumns ? 1 : 2;
+};
 
 /** Returns the row above the peers: `first` and, where the terminal is wide, links and traffic in at most `room` lines of text. */
 function topRow(space: Space, first: PaneContent, room: number): readonly PaneContent[] {
@@ -63,11 +62,7 @@ function topRow(space: Space, first: PaneContent, room: number): readonly PaneCo
 }
 
 /** Returns the row below the peers in `height` lines: what a search found, or the selected peer and the timeline. */
-function bottomRow(
-  { context, list, width }: Space,
-  height: number,
-  hasSide: boolean,
-): readonly PaneContent[] {
+function bottomRow({ context, list, width, hasSide }: Space, height: number): readonly PaneContent[] {
   const room = height - frameHeight;
   const peer = list.peers[list.cursor];
   if (room < 1) return [];
@@ -109,7 +104,7 @@ function reservedBelow({ context, list }: Space, left: number): number {
  * takes the place of the problem.
  */
 export function dashboardScreen(context: ScreenContext, question: PaneContent | null = null): Drawing {
-  const { model, columns, state } = context;
+  const { model, columns } = context;
   const list = listPeers(context);
   const selected = list.peers[list.cursor];
   const target = selected?.id ?? null;
@@ -117,44 +112,40 @@ export function dashboardScreen(context: ScreenContext, question: PaneContent | 
   const height = bodyHeight(context) - (banner === null ? 0 : 1);
   const hasSide =
     columns >= veryWideColumns && model.view.peers.length > smallClusterSize && height > minTableHeight;
-  const space: Space = { context, list, height, width: usableWidth(columns) - (hasSide ? sideWidth : 0) };
+  const width = usableWidth(columns) - (hasSide ? sideWidth : 0);
+  const space: Space = { context, list, height, width, hasSide };
 
-  const needed = fullTableHeight(context, list, space.width);
+  const needed = fullTableHeight(context, list, width);
   const topRoom = height - Math.min(needed, minTableHeight) - frameHeight;
-  const firstWidth = space.width - networkPaneCount(space) * networkWidth;
+  const firstWidth = width - networkPaneCount(space) * networkWidth;
   // What a person looks for goes before the finding, which the header still names.
   const hasRoom = topRoom >= 2 && (list.search === null || height >= roomForProblemAndSearch);
   const problem = question === null && hasRoom ? findProblem(context, firstWidth, topRoom, target) : null;
   const urgent = question ?? problem?.pane ?? null;
-  const calm = () => {
+  const summaryRow = () => {
     const row = topRow(space, clusterPane(context, firstWidth), topRoom);
     return hasSide || list.search !== null || rowHeight(row) + needed + minPaneHeight > height ? [] : row;
   };
-  const top = urgent === null ? calm() : topRow(space, urgent, question?.lines.length ?? topRoom);
+  const top = urgent === null ? summaryRow() : topRow(space, urgent, question?.lines.length ?? topRoom);
 
   const left = height - rowHeight(top);
   const tableHeight = Math.min(needed, left - Math.max(0, reservedBelow(space, left)));
-  const peers = peerTable(context, list, space.width, tableHeight);
+  const peers = peerTable(context, list, width, tableHeight);
   const body: DashboardBody = {
     kind: 'dashboard',
     banner,
     top,
     peers,
-    bottom: bottomRow(space, left - tableHeight, hasSide),
+    bottom: bottomRow(space, left - tableHeight),
     side: hasSide ? sideColumn(space) : [],
   };
-  const keys =
-    state.at.screen === 'filter'
-      ? keyHints(context, 'filter')
-      : keyHints(context, 'dashboard', target).filter(({ key }) => key !== problem?.key);
+  const keys = keyHints(context, target).filter(({ key }) => key !== problem?.key);
   const row = peers.rows.find(({ id }) => id === target)?.line ?? [];
+  const text = () => clipboardText([row]).slice(2);
   return createDrawing(body, keys, {
     page: Math.max(1, peers.rows.length),
     ids: list.peers.map(({ id }) => id),
     cursor: target,
-    subject:
-      target === null
-        ? null
-        : { name: displayName(model.view, target), text: () => clipboardText([row]).slice(2) },
+    subject: target === null ? null : { name: displayName(model.view, target), text },
   });
 }

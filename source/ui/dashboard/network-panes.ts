@@ -9,6 +9,7 @@ import { firstLines, type PaneContent, textWidth, thinPane } from '../pane-conte
 import type { ScreenContext } from '../screen-context.ts';
 import {
   brokenLinkLines,
+  legend,
   linkLegend,
   linkSign,
   matrixWidth,
@@ -27,36 +28,27 @@ function linkList(view: ClusterView, columns: number): readonly Line[] {
   const broken = brokenLinkLines(view, columns);
   if (broken.length > 0) return broken;
   const count = view.peers.length;
+  const pairs = formatCount((count * (count - 1)) / 2);
   return view.quorum.mesh.answering === count
-    ? wrapWithLabel(
-        span('✔ ', 'good'),
-        `All ${formatCount((count * (count - 1)) / 2)} pairs are linked.`,
-        columns,
-      )
+    ? wrapWithLabel(span('✔ ', 'good'), `All ${pairs} pairs are linked.`, columns)
     : wrapWithLabel(span('? ', 'unknown'), 'Not all peers have answered.', columns);
 }
+
+/** Creates a pane with a matrix, and its legend in the frame. */
+const matrixPane = (title: string, width: number, matrix: readonly Line[], signs: Line): PaneContent => ({
+  ...thinPane(title, width, matrix),
+  footer: [span(' '), ...signs, span(' ')],
+});
 
 /** Returns the pane with the links between the routers, in at most `room` lines of text. */
 export function linksPane({ model }: ScreenContext, width: number, room: number): PaneContent {
   const columns = textWidth(width);
   if (!hasRoomForMatrix(model, width, room))
     return thinPane('links', width, firstLines(linkList(model.view, columns), room, 'm'));
-  return {
-    ...thinPane('links', width, peerMatrix(model, columns, signOfLink)),
-    footer: legendOf(linkLegend),
-  };
+  return matrixPane('links', width, peerMatrix(model, columns, signOfLink), linkLegend);
 }
 
-const legendOf = (legend: Line): Line => [span(' '), ...legend, span(' ')];
-
-const trafficLegend: Line = [
-  linkSign.established,
-  span(' works  ', 'dim'),
-  linkSign.none,
-  span(' fails  ', 'dim'),
-  linkSign.unknown,
-  span(' unknown', 'dim'),
-];
+const trafficLegend = legend([linkSign.established, 'works'], [linkSign.none, 'fails']);
 
 /** Returns a function that gives the symbol for what a test found between two peers. */
 const trafficSigns = memoize(({ pairs }: TrafficTest) => {
@@ -76,19 +68,13 @@ export function trafficPane({ model, wall, can }: ScreenContext, width: number, 
   if (last === null) {
     const text = `Not tested yet. Linked routers don't prove that containers can talk.`;
     const key: Line = [span('t', 'key'), span('  test traffic')];
-    return thinPane(
-      'traffic',
-      width,
-      [...paragraph(text, columns, 'dim'), ...(can.testTraffic ? [line(''), key] : [])].slice(0, room),
-    );
+    const lines = [...paragraph(text, columns, 'dim'), ...(can.testTraffic ? [line(''), key] : [])];
+    return thinPane('traffic', width, lines.slice(0, room));
   }
   const { text } = describeLastTest(last, wall);
   if (!hasRoomForMatrix(model, width, room))
     return thinPane(text, width, paragraph(summaryOf(last), columns).slice(0, room));
-  return {
-    ...thinPane(text, width, peerMatrix(model, columns, trafficSigns(last))),
-    footer: legendOf(trafficLegend),
-  };
+  return matrixPane(text, width, peerMatrix(model, columns, trafficSigns(last)), trafficLegend);
 }
 
 /** Returns the pane of traffic if the last test found a fault that the links don't show; otherwise that of the links. */

@@ -128,21 +128,15 @@ const highlighted = (row: Line, room: number): Line => [
   span(' '.repeat(Math.max(0, room - lineWidth(row))), 'selected'),
 ];
 
-/** A table of peers whose columns are settled. */
-type PeerTableLayout = {
-  readonly header: Line;
-  readonly drawRow: (peer: PeerView, isSelected: boolean) => Line;
-};
-
 /** Lays out the table of peers in `room` columns. `wall` is the time to which uptimes are counted. */
-export const layOutPeers = memoize((view: ClusterView, wall: number, room: number): PeerTableLayout => {
+export const layOutPeers = memoize((view: ClusterView, wall: number, room: number) => {
   const rows = allRows(view, wall);
   const all = [...rows.values()];
   const { header, drawRow } = layOutTable([cursorColumn, ...fittingColumns(all, room)], all);
   const plainRow = memoize((row: Row) => drawRow(row));
   return {
     header,
-    drawRow: (peer, isSelected) => {
+    drawRow: (peer: PeerView, isSelected: boolean): Line => {
       const row = rows.get(peer);
       if (row === undefined) return [];
       return isSelected ? highlighted(drawRow(row, true), room) : plainRow(row);

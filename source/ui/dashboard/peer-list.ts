@@ -5,7 +5,7 @@ import { describePeer } from '../../cluster/describe/peer-status.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { cursorIndex } from '../ui-state.ts';
+import { cursorIndex, hasAllWords } from '../ui-state.ts';
 
 /** The most peers that keep their order, and whose links are shown as a matrix. */
 export const smallClusterSize = 12;
@@ -25,22 +25,16 @@ export const troubleFirst = memoize((view: ClusterView): readonly PeerView[] => 
   const named = new Set(
     collectFindings(view).flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)),
   );
-  const ranks = new Map(
-    view.peers.map((peer) => [
-      peer,
-      Math.min(troubleRank[describePeer(peer, view).tone], named.has(peer.id) ? 2 : 3),
-    ]),
+  const rank = memoize((peer: PeerView) =>
+    Math.min(troubleRank[describePeer(peer, view).tone], named.has(peer.id) ? 2 : 3),
   );
-  return view.peers.toSorted((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));
+  return view.peers.toSorted((a, b) => rank(a) - rank(b));
 });
 
 /** Whether the address, name, state or drift of a peer has all words of the filter. */
 function matchesFilter(view: ClusterView, peer: PeerView, filter: string): boolean {
   const text = [peer.id, peer.nickname, peer.name, describePeer(peer, view).text, ...peer.drift].join(' ');
-  return filter
-    .toLowerCase()
-    .split(' ')
-    .every((word) => text.toLowerCase().includes(word));
+  return hasAllWords(text, filter);
 }
 
 /** Returns the peer on which the cursor is until a key is pressed: that with the worst problem and, of several, the fewest links. */
@@ -50,15 +44,14 @@ function defaultCursor(
 ): HostAddress | null {
   const linkCounts = new Map(view.peers.map(({ id, links }) => [id, links.established]));
   const byLinks = (a: string, b: string) => (linkCounts.get(a) ?? 0) - (linkCounts.get(b) ?? 0);
-  return (
-    [
-      ...collectFindings(view).flatMap((finding) => finding.peers.toSorted(byLinks)),
-      ...view.peers.flatMap(({ id, state }) =>
-        ['silent', 'hung', 'stopped', 'garbled'].includes(state) ? id : [],
-      ),
-      change?.run.procedure.target ?? '',
-    ].find((id) => ids.includes(id)) ?? null
-  );
+  const candidates = [
+    ...collectFindings(view).flatMap((finding) => finding.peers.toSorted(byLinks)),
+    ...view.peers.flatMap(({ id, state }) =>
+      ['silent', 'hung', 'stopped', 'garbled'].includes(state) ? id : [],
+    ),
+    change?.run.procedure.target ?? '',
+  ];
+  return candidates.find((id) => ids.includes(id)) ?? null;
 }
 
 /** Returns the peers that match the filter, or else the hosts of the containers that do. */

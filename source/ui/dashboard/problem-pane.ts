@@ -8,12 +8,13 @@ import { findingLines } from '../screens/findings.ts';
 import { severityGlyph } from '../text/glyphs.ts';
 import { line, span } from '../text/spans.ts';
 
-/** The worst finding in its pane, and the key that the pane offers for it. */
+/** The finding to work on first in its pane, and the key that the pane offers for it. */
 export type Problem = { readonly pane: PaneContent; readonly key: string | null };
 
 /**
- * Returns the worst finding in at most `room` lines of text, with the titles of the next ones if there is room. Returns
- * null if there are no findings, or only those of severity `info`. `target` is the peer that keys act on.
+ * Returns the finding to work on first in at most `room` lines of text, with the titles of the next ones if there is
+ * room. Returns null if there are no findings, or only those of severity `info`.
+ * `target` is the peer that keys act on.
  */
 export function findProblem(
   context: ScreenContext,
@@ -22,10 +23,10 @@ export function findProblem(
   target: HostAddress | null,
 ): Problem | null {
   const { view } = context.model;
-  const [worst, ...others] = findingsInWorkOrder(view).filter(({ severity }) => severity !== 'info');
-  const [gravest] = collectFindings(view);
-  if (worst === undefined || gravest === undefined) return null;
-  const draw = (isSpaced: boolean) => findingLines(context, worst, textWidth(width), target, isSpaced);
+  const [first, ...others] = findingsInWorkOrder(view).filter(({ severity }) => severity !== 'info');
+  const [mostSevere] = collectFindings(view);
+  if (first === undefined || mostSevere === undefined) return null;
+  const draw = (isSpaced: boolean) => findingLines(context, first, textWidth(width), target, isSpaced);
   const spaced = draw(true);
   const whole = spaced.length <= room ? spaced : draw(false);
   const next = others
@@ -34,12 +35,12 @@ export function findProblem(
       const shown = shownSeverity(view, severity, peers);
       return [span(`${severityGlyph[shown]} `, shown), span(title)];
     });
-  const fix = findFixKey(context, worst);
+  const fix = findFixKey(context, first);
   return {
     pane: {
       title: others.length === 0 ? '1 finding' : `1 of ${others.length + 1} findings (f)`,
       frame: 'heavy',
-      tone: shownSeverity(view, gravest.severity, gravest.peers),
+      tone: shownSeverity(view, mostSevere.severity, mostSevere.peers),
       width,
       lines: [...firstLines(whole, room, 'f'), ...(next.length > 0 ? [line('Also:', 'dim'), ...next] : [])],
     },

@@ -7,7 +7,7 @@ import { chooseKind, procedures } from '../../change/procedures/index.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { sudoModeFor } from '../../remote/command.ts';
-import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
+import { hasKnownOwner, type LockView, unreadLock } from '../../session/change/lock-view.ts';
 import {
   type ActiveChange,
   type ChangeRequest,
@@ -183,9 +183,7 @@ export function useChange(
       checkLock: async () => {
         const before = current().lock;
         if (before.busy !== null) return;
-        const view = await readLock().catch(
-          (error: unknown): LockView => ({ kind: 'unknown', why: errorMessage(error), evidence: [] }),
-        );
+        const view = await readLock().catch(unreadLock);
         // Whatever happened to the lock meanwhile is newer.
         if (current().lock !== before) return;
         updateLock({ view });
@@ -195,10 +193,8 @@ export function useChange(
         const { earlier, change, planned } = current();
         const shown = change?.snapshot().run;
         if (shown?.id === newest.opened.run || (shown?.ended === null && planned === null)) return;
-        set({
-          ...current(),
-          earlier: [...earlier.filter(({ opened }) => opened.run !== newest.opened.run), newest],
-        });
+        const others = earlier.filter(({ opened }) => opened.run !== newest.opened.run);
+        set({ ...current(), earlier: [...others, newest] });
       },
     };
   }, [service, session, questions, readLock, readLastRecord, current, set]);

@@ -11,7 +11,6 @@ import {
   SingleKey,
 } from '../keys/key-names.ts';
 import { askAddressToAdd } from '../keys/open-plan.ts';
-import type { ScreenContext } from '../screen-context.ts';
 import { editField, fieldLength, fieldText, updateDialog } from '../ui-state.ts';
 
 const onlyYes = 'Only y and Esc answer this.';
@@ -21,24 +20,21 @@ const onlyYes = 'Only y and Esc answer this.';
  * Returns the `SingleKey` and the refusal callback for the `Menu` component, which
  * handles its cursor keys and Enter itself.
  */
-export function useKeys(ui: Ui, currentContext: () => ScreenContext) {
+export function useKeys(ui: Ui) {
   const { state: current, drawing, update, shownFrame } = ui;
   const { waitUntilRenderFlush } = useApp();
   const singleKey = useMemo(() => new SingleKey(), []);
   const refuseSeveral = () => ui.say('Several keys came at once: none was taken.');
+  const where = () => ({ context: ui.context(), on: current().at.screen, target: drawing().cursor });
   const run = (command: KeyBinding): void => {
-    const label = bindingLabel(command, {
-      context: currentContext(),
-      on: current().at.screen,
-      target: drawing().cursor,
-    });
+    const label = bindingLabel(command, where());
     if (typeof label === 'object' && label !== null) ui.say(label.no);
     else command.run(ui);
   };
   /** Shows a notice for input that was ignored: a key that has no function here, or several keys that arrived together. */
   const explainIgnored = ([name = '', ...more]: readonly KeyName[]) => {
     if (more.length > 0) return refuseSeveral();
-    const isAway = current().at.screen !== 'change' && currentContext().change?.run.ended === null;
+    const isAway = current().at.screen !== 'change' && ui.context().change?.run.ended === null;
     const instead = isAway ? 'w goes back to the change' : '? shows all keys';
     ui.say(`${keyLabel(name)} does nothing here. ${instead}.`);
   };
@@ -83,11 +79,7 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext) {
     if (isText && ((isTyping && !wantsYes) || isUnmarkedText || isFiltering)) {
       type(input, false);
     } else {
-      const found = findBindings(names, {
-        context: currentContext(),
-        on: now.screen,
-        target: drawing().cursor,
-      });
+      const found = findBindings(names, where());
       for (const command of found) {
         if (command.decides) singleKey.whenAlone(() => run(command), refuseSeveral);
         else run(command);

@@ -77,15 +77,11 @@ const confirm = (now: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
   const { ui, model, step } = now;
   const confirmationId = pendingConfirmationId(model);
   if (confirmationId === null) return;
+  const event = { kind: 'confirmed', confirmationId } as const;
   if (step.confirmWord === undefined)
-    return sendIfStillCurrent(now, {
-      kind: 'confirmed',
-      confirmationId,
-      ...(scope !== 'step' && { [scope]: true }),
-    });
+    return sendIfStillCurrent(now, scope === 'step' ? event : { ...event, [scope]: true });
   const isStillAsked = (newest: ChangeState) => pendingConfirmationId(newest) === confirmationId;
-  const onAnswer = (typed: string) =>
-    sendIfStillCurrent(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
+  const onAnswer = (typed: string) => sendIfStillCurrent(now, { ...event, typed }, isStillAsked);
   ui.ask({ about: [], ...confirmWordField(step.confirmWord, 'confirm'), onAnswer });
 };
 
@@ -140,6 +136,10 @@ const cancelPlan = ({ state, maintenance, update }: Ui) => {
   update(goHome);
 };
 
+/** Returns the label that the change's panel gives to an action; null if it doesn't offer that action. */
+const panelLabel = (action: ChangeAction, { context }: KeyContext): Label =>
+  context.panel?.actions.find((one) => one.action === action)?.label ?? null;
+
 /** Builds a key binding that works while the change's panel offers `action`. */
 const panelActionKey = (
   action: ChangeAction,
@@ -151,18 +151,19 @@ const panelActionKey = (
   on: ['change'],
   help,
   action,
-  label: ({ context }) => context.panel?.actions.find((one) => one.action === action)?.label ?? null,
+  label: (where) => panelLabel(action, where),
   run,
   decides: true,
 });
 
-/** Wraps a handler so that it gets the current change and step. It doesn't run if there are none. */
-const withCurrentStep = (run: (now: StepKeyContext) => void) => (ui: Ui) => {
-  const { change } = ui.maintenance.current();
-  const model = change?.snapshot();
-  const step = model?.steps[model.run.at];
-  if (change !== null && model !== undefined && step !== undefined) run({ ui, change, model, step });
-};
+/** Builds a `panelActionKey` whose handler gets the current change and step. It doesn't run if there are none. */
+const stepKey = (action: ChangeAction, key: KeyName, help: string, run: (now: StepKeyContext) => void) =>
+  panelActionKey(action, key, help, (ui) => {
+    const { change } = ui.maintenance.current();
+    const model = change?.snapshot();
+    const step = model?.steps[model.run.at];
+    if (change !== null && model !== undefined && step !== undefined) run({ ui, change, model, step });
+  });
 
 /** Whether the change screen shows a change that has ended: then nothing more is checked or run. */
 export const isShownChangeOver = ({ on, context }: KeyContext): boolean =>
@@ -192,10 +193,6 @@ const showLog = ({ ui, step: { on } }: StepKeyContext) => {
   ui.update(showScreen({ screen: 'peer', id: on, scroll: lastPage }));
 };
 
-const checkAgain = ({ change }: StepKeyContext) => change.send({ kind: 'retry' });
-
-const pause = ({ change }: StepKeyContext) => change.send({ kind: 'pause' });
-
 /** Opens the plan to start the stopped peer that the current step waits for. */
 const startMissing = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
   const stopped = run.context && step.wait.progress?.(run.context).help?.start;
@@ -206,11 +203,8 @@ const startMissing = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
 const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
   const { planned } = ui.maintenance.current();
   const { choice } = run.procedure;
-  if (planned && choice)
-    void openChangePlan(ui, planned.kind, planned.target, planned.reason, {
-      ...planned.args,
-      ...choice.args,
-    });
+  if (!planned || !choice) return;
+  void openChangePlan(ui, planned.kind, planned.target, planned.reason, { ...planned.args, ...choice.args });
 };
 
 /** Switches a change to its rollback. An upgrade has none: it ends, and the plan to roll back the current peer opens. */
@@ -221,23 +215,14 @@ const rollBack = ({ ui, change, step: { on }, model: { reason, run } }: StepKeyC
   void change.ended.then(() => openChangePlan(ui, rollBackUpgrade.kind, null, reason, { peer: on }));
 };
 
-const offeredRollBackKey = panelActionKey(
-  'back',
-  'b',
-  'roll back a setting, a password, or the upgrade of a peer',
-  withCurrentStep(rollBack),
-);
-
 /** The key that rolls a change back. The first question already mentions it, so before any change it says why it does nothing. */
 const rollBackKey: KeyBinding = {
-  ...offeredRollBackKey,
+  ...stepKey('back', 'b', 'roll back a setting, a password, or the upgrade of a peer', rollBack),
   label: (where) => {
     const run = where.context.change?.run;
     const isTooEarly =
       run?.procedure.rollback && run.lock.kind === 'held' && !run.ended && hasChangedNothing(run);
-    return isTooEarly
-      ? { no: 'Nothing has changed yet. p ends the change.' }
-      : (offeredRollBackKey.label?.(where) ?? null);
+    return isTooEarly ? { no: 'Nothing has changed yet. p ends the change.' } : panelLabel('back', where);
   },
 };
 
@@ -246,33 +231,30 @@ const enterTicket = ({ ask, maintenance }: Ui) =>
 
 /** The key bindings of the change screen. */
 export const changeKeys: readonly KeyBinding[] = [
-  panelActionKey('yes', 'y', 'do what the box asks', withCurrentStep(ifRead(confirmOrStart))),
-  panelActionKey(
+  stepKey('yes', 'y', 'do what the box asks', ifRead(confirmOrStart)),
+  stepKey(
     'first',
     '1',
     'only the first host, then ask again',
-    withCurrentStep(ifRead((now) => confirm(now, 'step'))),
+    ifRead((now) => confirm(now, 'step')),
   ),
-  panelActionKey(
+  stepKey(
     'rest',
     'A',
     'this peer and the rest without asking',
-    withCurrentStep(ifRead((now) => confirm(now, 'rest'))),
+    ifRead((now) => confirm(now, 'rest')),
   ),
-  panelActionKey('choice', 'm', 'modify the plan, as the box offers', withCurrentStep(modifyPlan)),
-  panelActionKey('accept', 'a', 'accept the warnings in the box', withCurrentStep(ifRead(accept))),
-  panelActionKey('override', 'o', 'override the failed check', withCurrentStep(override)),
-  panelActionKey('log', 'o', 'after a failed start: the log', withCurrentStep(showLog)),
-  panelActionKey('start', 'R', 'start a peer that prime waits for', withCurrentStep(startMissing)),
+  stepKey('choice', 'm', 'modify the plan, as the box offers', modifyPlan),
+  stepKey('accept', 'a', 'accept the warnings in the box', ifRead(accept)),
+  stepKey('override', 'o', 'override the failed check', override),
+  stepKey('log', 'o', 'after a failed start: the log', showLog),
+  stepKey('start', 'R', 'start a peer that prime waits for', startMissing),
   rollBackKey,
-  panelActionKey('check', 'r', 'check again', withCurrentStep(checkAgain)),
+  stepKey('check', 'r', 'check again', ({ change }) => change.send({ kind: 'retry' })),
   panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),
-  panelActionKey('skip', 's', 'skip an optional step', withCurrentStep(skip)),
-  panelActionKey(
-    'pause',
-    'p',
-    'pause and hand over; if nothing is half done, end the change',
-    withCurrentStep(pause),
+  stepKey('skip', 's', 'skip an optional step', skip),
+  stepKey('pause', 'p', 'pause and hand over; if nothing is half done, end the change', ({ change }) =>
+    change.send({ kind: 'pause' }),
   ),
   {
     keys: ['v'],
@@ -295,7 +277,4 @@ export const changeKeys: readonly KeyBinding[] = [
 
 /** Returns the label of the key that triggers an action of the change's panel. */
 export const keyLabelForAction = (wanted: ChangeAction): string =>
-  changeKeys
-    .find(({ action }) => action === wanted)
-    ?.keys.map(keyLabel)
-    .join() ?? '';
+  keyLabel(changeKeys.find(({ action }) => action === wanted)?.keys[0] ?? '');

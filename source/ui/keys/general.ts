@@ -11,7 +11,6 @@ import {
   initialUiState,
   moveBy,
   pageBy,
-  type ScreenName,
   scrollColumnsBy,
   toEnd,
   toTop,
@@ -22,7 +21,6 @@ import { isShownChangeOver } from './change.ts';
 import {
   browseScreens,
   filteredMenus,
-  fixedLabel,
   goTo,
   inputScreens,
   type KeyBinding,
@@ -31,13 +29,12 @@ import {
   type Ui,
   watchScreens,
 } from './key-binding.ts';
-import type { KeyName } from './key-names.ts';
 
 /** Keeps the typed filter, or answers the open dialog if it is the one that was on the terminal when the key came. */
 const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   const { at } = state();
   if (at.screen === 'filter')
-    return update((before, reach) => goBack({ ...before, at: initialUiState.at }, reach));
+    return update((before, viewport) => goBack({ ...before, at: initialUiState.at }, viewport));
   if (at.screen !== 'dialog') return;
   const { dialog } = at;
   if (shownFrame.shown.ask !== dialog) return;
@@ -79,19 +76,15 @@ const askToQuit = (ui: Ui) => {
   const stopped = needsNoResume(run)
     ? []
     : stoppedPeers(view).flatMap((id) => (id === leaving ? [] : displayName(view, id)));
+  const whileRunning = running && [
+    `Leave while a command runs on ${hostName(run, running)}?`,
+    'It goes on there. Whoever resumes checks first what came of it.',
+  ];
+  const outage = `Weave is stopped on ${listNames(stopped)}. Containers there have no network until it starts again.`;
   ui.ask({
     about: [
-      ...(running === null
-        ? ['Leave with a change in progress?']
-        : [
-            `Leave while a command runs on ${hostName(run, running)}?`,
-            'It goes on there. Whoever resumes checks first what came of it.',
-          ]),
-      ...(stopped.length === 0
-        ? []
-        : [
-            `Weave is stopped on ${listNames(stopped)}. Containers there have no network until it starts again.`,
-          ]),
+      ...(whileRunning || ['Leave with a change in progress?']),
+      ...(stopped.length > 0 ? [outage] : []),
       needsNoResume(run)
         ? 'Nothing is half done: the lock is released.'
         : 'Anyone can resume it. Until then nobody can start another change.',
@@ -142,34 +135,23 @@ export const typingKeys: readonly KeyBinding[] = [
   },
 ];
 
-const moveKey = (
-  keys: readonly KeyName[],
-  on: readonly ScreenName[],
-  help: string,
-  update: Update,
-): KeyBinding => ({
-  keys,
-  on,
-  help,
-  moves: true,
-  run: runUpdate(update),
-});
+const moveKey = (keys: KeyBinding['keys'], on: KeyBinding['on'], help: string, update: Update) =>
+  ({ keys, on, help, moves: true, run: runUpdate(update) }) as const;
+
+const allScreens = [...browseScreens, ...inputScreens, ...menuScreens];
 
 /** The key bindings that most screens share: back, help, quit, suspend, redraw and scrolling. */
 export const generalKeys: readonly KeyBinding[] = [
   {
     keys: ['esc'],
-    on: [...browseScreens, ...inputScreens, ...menuScreens],
+    on: allScreens,
     help: 'back',
     label: (where) => {
       const { on, context } = where;
       if (inputScreens.includes(on)) return 'cancel';
       if (on === 'dashboard' && context.state.filter !== '') return 'clear filter';
-      return on === 'dashboard' || isShownChangeOver(where)
-        ? ''
-        : context.state.back.length > 1
-          ? 'back'
-          : 'dashboard';
+      if (on === 'dashboard' || isShownChangeOver(where)) return '';
+      return context.state.back.length > 1 ? 'back' : 'dashboard';
     },
     run: ({ state, update, say, showClusters }) => {
       const { at, filter } = state();
@@ -203,7 +185,7 @@ export const generalKeys: readonly KeyBinding[] = [
     keys: ['?'],
     on: browseScreens.filter((on) => on !== 'help'),
     help: 'help',
-    label: fixedLabel('help'),
+    label: 'help',
     run: goTo({ screen: 'help' }),
   },
   { keys: ['?'], on: ['help'], help: 'back', run: runUpdate(goBack) },
@@ -215,19 +197,9 @@ export const generalKeys: readonly KeyBinding[] = [
       where.on === 'dashboard' || (where.on === 'change' && !isShownChangeOver(where)) ? 'quit' : '',
     run: askToQuit,
   },
-  { keys: ['ctrl-c'], on: [...browseScreens, ...inputScreens, ...menuScreens], help: 'quit', run: askToQuit },
-  {
-    keys: ['ctrl-z'],
-    on: [...browseScreens, ...inputScreens, ...menuScreens],
-    help: 'suspend; fg goes on',
-    run: ({ suspend }) => suspend(),
-  },
-  {
-    keys: ['ctrl-l'],
-    on: [...browseScreens, ...inputScreens, ...menuScreens],
-    help: 'redraw the screen',
-    run: ({ redraw }) => redraw(),
-  },
+  { keys: ['ctrl-c'], on: allScreens, help: 'quit', run: askToQuit },
+  { keys: ['ctrl-z'], on: allScreens, help: 'suspend; fg goes on', run: ({ suspend }) => suspend() },
+  { keys: ['ctrl-l'], on: allScreens, help: 'redraw the screen', run: ({ redraw }) => redraw() },
   moveKey(['down', 'j'], browseScreens, 'down', moveBy(1)),
   moveKey(['up', 'k'], browseScreens, 'up', moveBy(-1)),
   moveKey(['page-down', ' '], browseScreens, 'one page down', pageBy(1)),

@@ -30,8 +30,12 @@ export const keyBindings: readonly KeyBinding[] = [
 ];
 
 /** Returns the current label of a binding, which also says whether its key works. See `Label`. */
-export const bindingLabel = (command: KeyBinding, where: KeyContext): Label =>
-  command.label === undefined ? '' : command.label(where);
+export const bindingLabel = ({ label = '' }: KeyBinding, where: KeyContext): Label =>
+  typeof label === 'string' ? label : label(where);
+
+/** Whether the key of a binding belongs to this screen and is not refused now. */
+export const worksOn = (binding: KeyBinding, where: KeyContext): boolean =>
+  binding.on.includes(where.on) && typeof bindingLabel(binding, where) === 'string';
 
 /**
  * Returns the key bindings to run for the keys of one input event. For several keys it returns none, unless all of them
@@ -52,16 +56,11 @@ export function findBindings(keys: readonly KeyName[], where: KeyContext): reado
 /** Returns the bindings that the list of actions offers now. Those for one peer are about the peer under the cursor. */
 export const actionMenuBindings = (context: ScreenContext): readonly KeyBinding[] => {
   const target = context.state.cursor ?? context.model.view.peers[0]?.id ?? null;
-  return (
-    [...dashboardKeys, ...startKeys, ...pageKeys]
-      .filter(
-        (command) =>
-          command.on.includes('dashboard') &&
-          typeof bindingLabel(command, { context, on: 'dashboard', target }) === 'string',
-      )
-      // Restarting all peers has no key, and is the last.
-      .toSorted((a, b) => b.keys.length - a.keys.length)
+  const offered = [...dashboardKeys, ...startKeys, ...pageKeys].filter((binding) =>
+    worksOn(binding, { context, on: 'dashboard', target }),
   );
+  // Restarting all peers has no key, and is the last.
+  return offered.toSorted((a, b) => b.keys.length - a.keys.length);
 };
 
 /**
@@ -85,11 +84,8 @@ export function findFixKey(
   if (fix.kind === primePeer.kind)
     return { key: keyLabel(key), does: 'see whether prime can finish, then run it', target: null };
   // A reset finds its host by itself, and an old name has none.
-  return {
-    key: keyLabel(key),
-    does: `${label}${only}`,
-    target: fix.kind === resetPeer.kind || targetsOldName(fix.kind, fix.target) ? null : fix.target,
-  };
+  const needsNoSelection = fix.kind === resetPeer.kind || targetsOldName(fix.kind, fix.target);
+  return { key: keyLabel(key), does: `${label}${only}`, target: needsNoSelection ? null : fix.target };
 }
 
 /** Returns the key that replaces a dead peer, if the fix of this finding is to remove it. Otherwise returns null. */

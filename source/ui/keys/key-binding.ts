@@ -64,8 +64,8 @@ export type KeyBinding = {
   readonly on: readonly ScreenName[];
   /** One line for the help screen and the list of actions. */
   readonly help: string;
-  /** Returns its current label. Without this function the key always works, and is not on the bar. */
-  readonly label?: (where: KeyContext) => Label;
+  /** Its label, or a function that returns the current one. Without a label the key always works, and is not on the bar. */
+  readonly label?: string | ((where: KeyContext) => Label);
   /** The text beside the key in the box of its screen, while it works. */
   readonly offer?: string;
   readonly run: (ui: Ui) => void;
@@ -109,5 +109,3 @@ export const filteredMenus: readonly ScreenName[] = ['actions', 'faults'];
 export const runUpdate = (update: Update) => (ui: Ui) => ui.update(update);
 /** Returns the `run` of a binding that opens a screen. */
 export const goTo = (to: Screen) => runUpdate(showScreen(to));
-/** Returns the `label` of a binding whose label never changes. */
-export const fixedLabel = (label: string) => (): Label => label;

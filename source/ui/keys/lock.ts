@@ -3,7 +3,7 @@ import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts'
 import { confirmWordField, reasonField } from '../dialogs.ts';
 import type { LockOperation } from '../hooks/use-change.ts';
 import { goHome, showChange, showScreen } from '../ui-state.ts';
-import { fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
+import { goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
 import { whyReadOnly } from './refusals.ts';
 
 /**
@@ -35,7 +35,7 @@ export const isLockedOut = (view: LockView | null): boolean =>
  */
 export const closePlanForLock = ({ maintenance, update, say }: Ui) => {
   maintenance.cancelPlan();
-  update((state, reach) => showScreen({ screen: 'lock' })(goHome(state, reach), reach));
+  update((state, viewport) => showScreen({ screen: 'lock' })(goHome(state, viewport), viewport));
   say('The cluster is locked, so your plan was closed. Nothing was changed.');
 };
 
@@ -137,7 +137,7 @@ export const lockKeys: readonly KeyBinding[] = [
     keys: ['r'],
     on: ['lock'],
     help: 'check the lock again',
-    label: fixedLabel('check now'),
+    label: 'check now',
     run: ({ maintenance, say }) => {
       void maintenance.checkLock();
       say('Checking now.');

@@ -29,22 +29,12 @@ export const openChangePlan = async (
 ): Promise<void> => {
   const { maintenance, say, update } = ui;
   const question = procedures[kind].params?.openQuestion?.(args ?? {});
-  if (question)
-    return askArguments(
-      ui,
-      procedures[kind],
-      question,
-      (answers) => void openChangePlan(ui, kind, target, reason, answers),
-    );
+  const reopen = (answers: Arguments) => void openChangePlan(ui, kind, target, reason, answers);
+  if (question) return askArguments(ui, procedures[kind], question, reopen);
   say('Checking the hosts.');
   const host = procedures[kind].scope === 'cluster' ? null : target;
-  const why = await maintenance.plan({
-    kind,
-    target: host,
-    ...(newHosts.length > 0 && { newHosts }),
-    reason,
-    args,
-  });
+  const hosts = { target: host, ...(newHosts.length > 0 && { newHosts }) };
+  const why = await maintenance.plan({ kind, ...hosts, reason, args });
   if (why === null) update(showChange);
   else say(why);
 };

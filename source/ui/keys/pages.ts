@@ -1,12 +1,12 @@
-import { changeMarkdown } from '../../change/describe/record.ts';
 import { buildChangeRecord, reconcileWithLock } from '../../change/history/record.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
 import type { ChangeState } from '../../session/change/model.ts';
+import { recordSubject } from '../drawing.ts';
 import { goHome, showChange, showScreen, toEnd } from '../ui-state.ts';
-import { browseScreens, fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
+import { browseScreens, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
 import { trafficKey } from './traffic.ts';
 
 /** Returns a `run` that acts on the peer that is shown or under the cursor, if there is one. */
@@ -15,20 +15,11 @@ const withPeer = (run: (ui: Ui, id: HostAddress) => void) => (ui: Ui) => {
   if (cursor !== null) run(ui, cursor);
 };
 
-const startFilter = ({ state, update }: Ui) => {
-  update(showScreen({ screen: 'filter', former: state().filter }));
-};
-
 /** Copies the content of the screen to the clipboard. On the change screen that is the change's record, as Markdown. */
 export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
-  const log = state().at.screen === 'change' ? maintenance.current().change?.snapshot().log : undefined;
-  const record = buildChangeRecord(log ?? []);
-  const subject = record
-    ? {
-        name: 'the change',
-        text: () => changeMarkdown(reconcileWithLock(record, maintenance.current().lock.view)).join('\n'),
-      }
-    : drawing().subject;
+  const { change, lock } = maintenance.current();
+  const record = state().at.screen === 'change' && buildChangeRecord(change?.snapshot().log ?? []);
+  const subject = record ? recordSubject(reconcileWithLock(record, lock.view)) : drawing().subject;
   say(subject === null ? 'Nothing to copy here.' : `${subject.name}: ${copy(subject.text())}`);
 };
 
@@ -40,7 +31,7 @@ const showLastChange = ({ maintenance, update }: Ui) => {
   const { change, lock } = maintenance.current();
   if (isOtherConsolesChange(change?.snapshot() ?? null, lock.view)) update(showScreen({ screen: 'lock' }));
   else if (change === null) update(showScreen({ screen: 'record' }));
-  else update((state, reach) => showChange(goHome(state, reach), reach));
+  else update((state, viewport) => showChange(goHome(state, viewport), viewport));
 };
 
 /** The key bindings that change nothing in the cluster by themselves: open a screen, test traffic, poll, copy, filter, open a shell. */
@@ -90,7 +81,7 @@ export const pageKeys: readonly KeyBinding[] = [
     keys: ['A'],
     on: ['dashboard', 'peer', 'findings'],
     help: 'config differences, and sync',
-    label: fixedLabel('config'),
+    label: 'config',
     run: goTo({ screen: 'config' }),
   },
   { keys: ['i'], on: watchScreens, help: 'who owns which addresses', run: goTo({ screen: 'addresses' }) },
@@ -104,12 +95,10 @@ export const pageKeys: readonly KeyBinding[] = [
     keys: ['l'],
     on: [...watchScreens, 'change'],
     help: 'the lock: who is changing the cluster',
-    label: ({ context: { lock } }) =>
-      lock.view === null || lock.view.kind === 'free'
-        ? ''
-        : lock.view.kind === 'left-behind'
-          ? 'unfinished change'
-          : 'lock',
+    label: ({ context: { lock } }) => {
+      if (lock.view === null || lock.view.kind === 'free') return '';
+      return lock.view.kind === 'left-behind' ? 'unfinished change' : 'lock';
+    },
     run: goTo({ screen: 'lock' }),
   },
   {
@@ -133,7 +122,7 @@ export const pageKeys: readonly KeyBinding[] = [
     keys: ['o'],
     on: ['peer'],
     help: 'the last log lines of the peer',
-    label: fixedLabel('log'),
+    label: 'log',
     run: withPeer(({ session, update }, id) => {
       session.readLog(id);
       update(toEnd);
@@ -144,8 +133,8 @@ export const pageKeys: readonly KeyBinding[] = [
     keys: ['/'],
     on: ['dashboard'],
     help: 'find a container, or filter the peers',
-    label: fixedLabel('find'),
-    run: startFilter,
+    label: 'find',
+    run: ({ state, update }) => update(showScreen({ screen: 'filter', former: state().filter })),
   },
   {
     keys: ['!'],
@@ -166,7 +155,7 @@ export const dashboardKeys: readonly KeyBinding[] = [
     label: ({ context, target }) =>
       target === null ? null : `${displayName(context.model.view, target)} details`,
     run: withPeer(({ update }, id) => {
-      update((state, reach) => showScreen({ screen: 'peer', id })({ ...state, cursor: id }, reach));
+      update((state, viewport) => showScreen({ screen: 'peer', id })({ ...state, cursor: id }, viewport));
     }),
   },
   {

@@ -1,7 +1,5 @@
-import type { Update } from '../ui-state.ts';
-import { goBack } from '../ui-state.ts';
-import type { KeyBinding, KeyContext, Label, Ui } from './key-binding.ts';
-import { fixedLabel, runUpdate } from './key-binding.ts';
+import { goBack, type Update } from '../ui-state.ts';
+import { type KeyBinding, runUpdate, type Ui } from './key-binding.ts';
 
 /** Moves forward or back by this many search matches. After the last match comes the first. */
 const moveToMatch =
@@ -23,28 +21,20 @@ const search = ({ ask, update }: Ui) =>
     },
   });
 
-/** Returns a label for a key that works only after a search. */
-const afterSearch =
-  (label: string) =>
-  ({ context: { state } }: KeyContext): Label =>
-    state.at.screen === 'command' && state.at.search ? label : { no: 'Search first: /.' };
+/** Builds the binding of a key that moves by `by` matches. It works only after a search. */
+const matchKey = (key: string, label: string, by: number): KeyBinding => ({
+  keys: [key],
+  on: ['command'],
+  help: `${label} match`,
+  label: ({ context: { state } }) =>
+    state.at.screen === 'command' && state.at.search ? label : { no: 'Search first: /.' },
+  run: runUpdate(moveToMatch(by)),
+});
 
 /** The key bindings of the command screen: search, next and previous match, and back. */
 export const searchKeys: readonly KeyBinding[] = [
-  { keys: ['/'], on: ['command'], help: 'search', label: fixedLabel('search'), run: search },
-  {
-    keys: ['n'],
-    on: ['command'],
-    help: 'next match',
-    label: afterSearch('next'),
-    run: runUpdate(moveToMatch(1)),
-  },
-  {
-    keys: ['N'],
-    on: ['command'],
-    help: 'previous match',
-    label: afterSearch('previous'),
-    run: runUpdate(moveToMatch(-1)),
-  },
+  { keys: ['/'], on: ['command'], help: 'search', label: 'search', run: search },
+  matchKey('n', 'next', 1),
+  matchKey('N', 'previous', -1),
   { keys: ['x'], on: ['command'], help: 'back to the change', run: runUpdate(goBack) },
 ];

@@ -20,7 +20,6 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { argumentsPrompt, askArguments } from './ask-arguments.ts';
 import { goTo, type KeyBinding, type KeyContext, type Ui } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
-
 import { askReplacement, openChangePlan } from './open-plan.ts';
 import {
   aliveRefusal,
@@ -37,19 +36,26 @@ const hasNoClusterYet = ({ context }: KeyContext): boolean => context.model.view
 
 const procedureKeys = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
 
-/** Returns the fields of a key binding that opens the plan of `kind` for the host under the cursor. */
-const planKeyFields = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides' | 'run'> => ({
+/** Returns the fields of a key binding that opens the plan of `kind` for the host under the cursor, or for what `targetOf` prefers. */
+const planKeyFields = (
+  kind: ChangeKind,
+  targetOf = (_: ClusterView, cursor: HostAddress | null) => cursor,
+) => ({
   keys: procedureKeys(kind),
   starts: kind,
-  decides: true,
-  run: (ui) => void openChangePlan(ui, kind, ui.drawing().cursor),
+  decides: true as const,
+  run: (ui: Ui) => void openChangePlan(ui, kind, targetOf(ui.session.snapshot().view, ui.drawing().cursor)),
 });
+
+/** Returns what the findings suggest for this kind of change, the most severe first. */
+const suggestions = (view: ClusterView, kind: ChangeKind) =>
+  collectFindings(view).flatMap(({ suggestedChange }) =>
+    suggestedChange?.kind === kind ? suggestedChange : [],
+  );
 
 /** Returns a host whose stale data must be reset, preferring `target`. It may no longer be a peer. */
 const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
-  const stale = collectFindings(view).flatMap(({ suggestedChange }) =>
-    suggestedChange?.kind === resetPeer.kind ? (suggestedChange.target ?? []) : [],
-  );
+  const stale = suggestions(view, resetPeer.kind).flatMap((change) => change.target ?? []);
   return stale.find((id) => id === target) ?? stale[0] ?? null;
 };
 
@@ -69,9 +75,7 @@ const specialKeys: readonly KeyBinding[] = [
         ? null
         : clusterChangeLabel(`reset ${hostDisplayName(view, stale)}`)(where);
     },
-    ...planKeyFields(resetPeer.kind),
-    run: (ui) =>
-      void openChangePlan(ui, resetPeer.kind, staleHost(ui.session.snapshot().view, ui.drawing().cursor)),
+    ...planKeyFields(resetPeer.kind, staleHost),
   },
   {
     keys: procedureKeys(addPeer.kind),
@@ -102,13 +106,7 @@ const specialKeys: readonly KeyBinding[] = [
         findMoves(where.context.model.view).some(({ host }) => host === where.target);
       return typeof label === 'string' && isAlive ? '' : label;
     },
-    ...planKeyFields(removeDeadPeer.kind),
-    run: (ui) =>
-      void openChangePlan(
-        ui,
-        removeDeadPeer.kind,
-        removableOldName(ui.session.snapshot().view) ?? ui.drawing().cursor,
-      ),
+    ...planKeyFields(removeDeadPeer.kind, (view, cursor) => removableOldName(view) ?? cursor),
   },
   {
     on: ['dashboard', 'peer'],
@@ -116,9 +114,8 @@ const specialKeys: readonly KeyBinding[] = [
     label: (where) => {
       const label = peerChangeLabel('remove', removalRefusals)(where);
       // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
-      return typeof label === 'string' && collectFindings(where.context.model.view).some(isPartition)
-        ? ''
-        : label;
+      const isSplit = collectFindings(where.context.model.view).some(isPartition);
+      return typeof label === 'string' && isSplit ? '' : label;
     },
     ...planKeyFields(removePeer.kind),
   },
@@ -156,9 +153,7 @@ const specialKeys: readonly KeyBinding[] = [
     on: ['dashboard', 'findings', 'traffic'],
     help: 'adopt a cluster whose list of peers is in no file',
     label: (where) =>
-      collectFindings(where.context.model.view).some(
-        ({ suggestedChange }) => suggestedChange?.kind === adoptCluster.kind,
-      )
+      suggestions(where.context.model.view, adoptCluster.kind).length > 0
         ? clusterChangeLabel('adopt')(where)
         : null,
     ...planKeyFields(adoptCluster.kind),
@@ -183,8 +178,7 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
   const askThenStart = (ui: Ui, question: Prompt) => {
     const { cursor } = ui.drawing();
     const { view } = ui.session.snapshot();
-    const words = collectFindings(view).find(({ suggestedChange }) => suggestedChange?.kind === kind)
-      ?.suggestedChange?.args;
+    const words = suggestions(view, kind)[0]?.args;
     if (words) return void openChangePlan(ui, kind, cursor, '', assignWords(spec.params?.args, words).args);
     if (question.isNeeded?.(view) === false) return void openChangePlan(ui, kind, cursor);
     const target = scope === 'cluster' ? null : cursor;
@@ -206,11 +200,6 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
 export const startKeys: readonly KeyBinding[] = [
   ...specialKeys,
   ...changeKinds
-    .filter(
-      (kind) =>
-        kind !== addPeer.kind &&
-        !procedures[kind].isChosen &&
-        !specialKeys.some((key) => key.starts === kind),
-    )
+    .filter((kind) => !procedures[kind].isChosen && !specialKeys.some((key) => key.starts === kind))
     .map(declaredKey),
 ];

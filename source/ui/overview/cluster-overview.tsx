@@ -13,14 +13,10 @@ export function ClusterOverview(controls: OverviewControls) {
   const height = Math.max(1, terminalRows - 1);
   const { rows, selected, showsHelp } = useOverview(controls, pageSize(height));
   const { paint } = useTheme();
-  if (useIsScreenReaderEnabled())
-    return (
-      <Text>
-        {spokenOverview(rows, selected)
-          .map((text) => paint(line(text)))
-          .join('\n')}
-      </Text>
-    );
+  if (useIsScreenReaderEnabled()) {
+    const sentences = spokenOverview(rows, selected).map((text) => paint(line(text)));
+    return <Text>{sentences.join('\n')}</Text>;
+  }
   const { header, table, panes, keys } = overviewContent(rows, selected, columns, height, showsHelp);
   return (
     <Box flexDirection="column" width={columns} height={height}>

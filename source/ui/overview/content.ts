@@ -21,14 +21,6 @@ import { badgeTone } from '../text/palette.ts';
 import { fitText, type Line, line, plainText, type Span, span, wrap, wrapWithLabel } from '../text/spans.ts';
 import { type Column, columnWidth, drawTable, layOutTable } from '../text/table.ts';
 
-/** What the overview shows: its first line, the table of clusters, the panes of the selected one, and the keys. */
-export type OverviewContent = {
-  readonly header: Line;
-  readonly table: PaneContent;
-  readonly panes: readonly PaneContent[];
-  readonly keys: readonly KeyHint[];
-};
-
 /** Returns the name of a cluster as it can be printed. That of a wrong entry may have any characters. */
 const printableName = ({ name }: OverviewRow): string => clean(name, 100);
 
@@ -43,12 +35,9 @@ const countStates = (rows: readonly OverviewRow[]): readonly SummaryText[] => {
   const count = (...tones: readonly SummaryText['tone'][]) =>
     rows.filter(({ headline }) => tones.includes(headline.tone)).length;
   const troubled = count('critical', 'warning');
+  const severity = count('critical') > 0 ? 'critical' : 'warning';
   const counts: readonly (readonly [number, SummaryText['tone'], string])[] = [
-    [
-      troubled,
-      count('critical') > 0 ? 'critical' : 'warning',
-      `${troubled === 1 ? 'needs' : 'need'} attention`,
-    ],
+    [troubled, severity, `${troubled === 1 ? 'needs' : 'need'} attention`],
     [count('unknown'), 'unknown', 'not known'],
     [count('plain', 'info'), 'plain', 'checking'],
     [count('good'), 'good', 'healthy'],
@@ -103,12 +92,10 @@ const tablePane = (
       ? line(fitText(plainText(drawRow(row, true)), textWidth(width)), 'selected')
       : drawRow(row),
   );
+  const position = line(` ${top + 1} to ${top + shown.length} of ${rows.length} `, 'dim');
   return {
     ...thinPane('clusters, worst first', width, [header, ...lines]),
-    footer:
-      shown.length < rows.length
-        ? line(` ${top + 1} to ${top + shown.length} of ${rows.length} `, 'dim')
-        : [],
+    footer: shown.length < rows.length ? position : [],
   };
 };
 
@@ -161,30 +148,22 @@ const helpPanes = (columns: number, room: number): readonly PaneContent[] => {
   return room > frameHeight ? [thinPane('HELP', width, lines.slice(0, room - frameHeight))] : [];
 };
 
-const keysFor = (row: OverviewRow | undefined, columns = 200): readonly KeyHint[] => [
-  ...(row?.canOpen
-    ? [
-        {
-          key: 'Enter',
-          label: `open ${truncate(printableName(row), Math.max(4, columns - 21))}`,
-          isEssential: true,
-        },
-        { key: 'r', label: 'check again', isEssential: false },
-      ]
-    : []),
-  { key: 'Up Down', label: 'select', isEssential: false },
-  { key: '?', label: 'help', isEssential: false },
-  { key: 'q', label: 'quit', isEssential: true },
-];
+const keysFor = (row: OverviewRow | undefined, columns = 200): readonly KeyHint[] => {
+  const hint = (key: string, label: string, isEssential = false): KeyHint => ({ key, label, isEssential });
+  const always = [hint('Up Down', 'select'), hint('?', 'help'), hint('q', 'quit', true)];
+  if (!row?.canOpen) return always;
+  const name = truncate(printableName(row), Math.max(4, columns - 21));
+  return [hint('Enter', `open ${name}`, true), hint('r', 'check again'), ...always];
+};
 
-/** Returns what the overview shows on a screen of this size. */
+/** Returns what the overview shows on a screen of this size: its first line, the clusters, the selected one, and the keys. */
 export const overviewContent = (
   rows: readonly OverviewRow[],
   selected: number,
   columns: number,
   height: number,
   showsHelp = false,
-): OverviewContent => {
+) => {
   const row = rows[selected];
   const table = tablePane(rows, selected, usableWidth(columns), pageSize(height));
   const room = height - table.lines.length - frameHeight - 2;
@@ -202,17 +181,15 @@ export const overviewContent = (
 /** Returns the overview as sentences for a screen reader: every cluster, then the details of the selected one, and the keys. */
 export const spokenOverview = (rows: readonly OverviewRow[], selected: number): readonly string[] => {
   const row = rows[selected];
+  const states = countStates(rows).map(({ text }) => text);
+  const keys = keysFor(row).map(({ key, label }) => `${key} ${label}`);
   return [
-    `${plural(rows.length, 'cluster')}: ${countStates(rows)
-      .map(({ text }) => text)
-      .join(', ')}.`,
+    `${plural(rows.length, 'cluster')}: ${states.join(', ')}.`,
     ...rows.map(
       (one) =>
         `${printableName(one)}: ${one.headline.text}. Peers ready: ${one.ready ?? 'not known'}. Lock: ${lockText(one, 'not known')}.`,
     ),
     ...(row ? [`Selected: ${printableName(row)}.`, ...row.details.map(({ text }) => text)] : []),
-    `Keys: ${keysFor(row)
-      .map(({ key, label }) => `${key} ${label}`)
-      .join(', ')}.`,
+    `Keys: ${keys.join(', ')}.`,
   ];
 };

@@ -56,7 +56,7 @@ export function addressesScreen(context: ScreenContext): Drawing {
     rings.length === 1
       ? [line(` All ${ring.observers.length} peers that answer agree.`, 'good')]
       : wrapWithLabel(' ', `${holders(ring)} say:`, columns - 1, 'critical');
-  return drawPage(context, 'addresses', {
+  return drawPage(context, {
     title: `ADDRESSES ${range ?? ''}${rangeSize === null ? '' : `, ${formatCount(rangeSize)} in all`}`,
     lines:
       rings.length === 0

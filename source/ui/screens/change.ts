@@ -32,7 +32,7 @@ import { currentDialog, type ScreenContext } from '../screen-context.ts';
 import type { Tone } from '../text/palette.ts';
 import { blank, type Line, line, lineWidth, span, wrapCommand, wrapWithLabel } from '../text/spans.ts';
 import { type ScreenOf, windowTop } from '../ui-state.ts';
-import { scrollPane, showQuestion } from './focus.ts';
+import { placeholderBody, scrollPane, showQuestion } from './focus.ts';
 import { panelPane } from './panel-pane.ts';
 
 const phaseSigns: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
@@ -158,7 +158,7 @@ function changeKeyHints(
       ? []
       : keyLabelForAction(action),
   );
-  return keyHints({ ...context, panel: { ...panel, actions } }, 'change').filter(
+  return keyHints({ ...context, panel: { ...panel, actions } }).filter(
     ({ key }) => !inPane.includes(key) || key === 'Esc',
   );
 }
@@ -183,10 +183,7 @@ export function changeScreen(
 ): Drawing {
   const { change: model, panel, columns } = context;
   if (model === null || panel === null)
-    return createDrawing(
-      { kind: 'focus', above: null, pane: null, below: [blank, line('Checking the hosts…')] },
-      keyHints(context, 'change'),
-    );
+    return createDrawing(placeholderBody('Checking the hosts…'), keyHints(context));
   const height = bodyHeight(context);
   const isPlan = model.run.lock.kind === 'none';
   const isWide = columns >= wideColumns && height >= minFramedHeight;
@@ -205,7 +202,7 @@ export function changeScreen(
   };
   if (field !== null) {
     const { body, cut } = showQuestion(pane, field.length, room, below);
-    return createDrawing(withProgress(body), keyHints(context, 'dialog'), { cut, subject });
+    return createDrawing(withProgress(body), keyHints(context), { cut, subject });
   }
 
   const checks = at.open === 'checks' ? checkLines(model, mainPaneWidth(columns)) : [];

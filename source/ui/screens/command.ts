@@ -36,7 +36,7 @@ export function commandScreen(
   }
   const found =
     matches.length === 0 ? 'not found' : `${Math.min(match + 1, matches.length)} of ${matches.length}`;
-  const drawn = drawPage(context, field === null ? 'command' : 'dialog', {
+  const drawn = drawPage(context, {
     title: field?.map(plainText).join(' ') ?? `WHAT WILL HAPPEN${search && `   "${search}": ${found}`}`,
     lines,
     scroll,

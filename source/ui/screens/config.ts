@@ -5,8 +5,9 @@ import { type ConfigRow, configRows } from '../../cluster/describe/config-rows.t
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Drawing } from '../drawing.ts';
+import { separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { blank, fitText, type Line, span, wrapWithLabel } from '../text/spans.ts';
+import { fitText, type Line, span, wrapWithLabel } from '../text/spans.ts';
 import { drawPage } from './page.ts';
 
 /** The width of the names of the settings, with the gap behind them. */
@@ -63,14 +64,14 @@ export function configScreen(context: ScreenContext): Drawing {
   const differing = new Set(faulty.flatMap(({ differences }) => differences.flatMap(({ peers }) => peers)));
   const isWhole = rows.every(({ unknown, mayDiffer }) => mayDiffer || unknown.length === 0);
   const same = isWhole ? 'the same on all peers' : 'no difference found';
-  const blocks = [
+  const lines = separated(
     faulty.flatMap((row) => rowLines(view, row, columns)),
     unknownLines(view, rows, columns),
     rows.filter((row) => !isFaulty(row)).flatMap((row) => rowLines(view, row, columns)),
-  ].filter((block) => block.length > 0);
-  return drawPage(context, 'config', {
+  );
+  return drawPage(context, {
     title: `CONFIG: ${differing.size === 0 ? same : plural(differing.size, 'peer differs', 'peers differ')}`,
-    lines: blocks.flatMap((block) => [blank, ...block]).slice(1),
+    lines,
     name: 'the config',
   });
 }

@@ -1,9 +1,9 @@
 import { memoize } from '../../base/memoize.ts';
 import { plural } from '../../base/text/formatting.ts';
-import { changeMarkdown, changePage } from '../../change/describe/record.ts';
+import { changePage } from '../../change/describe/record.ts';
 import { timelineGaps } from '../../findings/timeline/gaps.ts';
 import type { EventLine } from '../../host/inventory.ts';
-import type { Drawing } from '../drawing.ts';
+import { type Drawing, recordSubject } from '../drawing.ts';
 import { changeRecords, type ScreenContext } from '../screen-context.ts';
 import { severityGlyph } from '../text/glyphs.ts';
 import { blank, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
@@ -57,7 +57,7 @@ export function eventsScreen(context: ScreenContext): Drawing {
     blank,
     ...wrapWithLabel(' ', unrecorded, columns - 1, 'dim'),
   ];
-  return drawPage(context, 'events', {
+  return drawPage(context, {
     title: 'Timeline',
     lines: isSnapshot && events.length === 0 ? [line(' This snapshot has no events.')] : lines,
     name: plural(events.length, 'event'),
@@ -71,9 +71,6 @@ export function recordScreen(context: ScreenContext): Drawing {
     const indent = ' '.repeat(1 + text.length - text.trimStart().length);
     return wrapWithLabel(indent, text, context.columns);
   });
-  const drawn = drawPage(context, 'record', { title: 'LAST CHANGE', lines, name: 'the change' });
-  return {
-    ...drawn,
-    subject: record ? { name: 'the change', text: () => changeMarkdown(record).join('\n') } : null,
-  };
+  const drawn = drawPage(context, { title: 'LAST CHANGE', lines, name: 'the change' });
+  return { ...drawn, subject: record ? recordSubject(record) : null };
 }

@@ -71,39 +71,41 @@ export function findingLines(
   ];
 }
 
+/** Draws each finding for a page. */
+export const findingBlocks = (
+  context: ScreenContext,
+  findings: readonly Finding[],
+  target: HostAddress | null,
+) => findings.map((finding) => findingLines(context, finding, context.columns - 2, target).map(indented));
+
+/** Returns the peer that keys act on while these findings are shown: the first one that a fix is about. */
+export const firstFixTarget = (context: ScreenContext, findings: readonly Finding[]): HostAddress | null =>
+  findings.flatMap((finding) => findFixKey(context, finding)?.target ?? [])[0] ?? null;
+
 /** Draws the sentences that say on which peers the path of traffic is not checked. No finding can come from there. */
 export const uncheckedLines = ({ model: { view } }: ScreenContext, columns: number): readonly Line[] =>
   describeUnchecked(view).flatMap((text) => wrapWithLabel(' ', renderForView(view, text), columns));
 
 /** Formats the title of the screen: `FINDINGS: 2, and 1 note`. */
 const findingsTitle = (findings: readonly Finding[]): string => {
-  const saved = findings.filter(({ severity }) => severity === 'info').length;
-  const problems = findings.length - saved;
-  if (saved === 0) return problems === 0 ? 'FINDINGS' : `FINDINGS: ${problems}`;
-  return `FINDINGS: ${problems}, and ${plural(saved, 'note')}`;
+  const notes = findings.filter(({ severity }) => severity === 'info').length;
+  const problems = findings.length - notes;
+  if (notes === 0) return problems === 0 ? 'FINDINGS' : `FINDINGS: ${problems}`;
+  return `FINDINGS: ${problems}, and ${plural(notes, 'note')}`;
 };
 
 /** Draws the screen that lists all findings. */
 export function findingsScreen(context: ScreenContext): Drawing {
   const findings = findingsInWorkOrder(context.model.view);
-  const target =
-    findings.map((finding) => findFixKey(context, finding)?.target ?? null).find((id) => id !== null) ?? null;
-  const lines = findings.flatMap((finding) => [
-    ...findingLines(context, finding, context.columns - 2, target).map(indented),
-    blank,
-  ]);
-  return drawPage(context, 'findings', {
+  const target = firstFixTarget(context, findings);
+  const lines = findingBlocks(context, findings, target).flatMap((block) => [...block, blank]);
+  const none = context.model.view.peers.some(isBeingChecked)
+    ? 'Still checking the peers.'
+    : 'Nothing is wrong.';
+  return drawPage(context, {
     title: findingsTitle(findings),
     lines: [
-      ...(findings.length === 0
-        ? [
-            line(
-              context.model.view.peers.some(isBeingChecked)
-                ? ' Still checking the peers.'
-                : ' Nothing is wrong.',
-            ),
-          ]
-        : lines),
+      ...(findings.length > 0 ? lines : [line(` ${none}`)]),
       ...uncheckedLines(context, context.columns - 1),
     ],
     name: plural(findings.length, 'finding'),

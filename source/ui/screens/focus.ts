@@ -33,6 +33,9 @@ const focus = (pane: PaneContent | null, below: readonly Line[]): FocusBody => (
   below,
 });
 
+/** Draws a screen that has nothing to show but one sentence. */
+export const placeholderBody = (text: string): FocusBody => focus(null, [blank, line(text)]);
+
 /**
  * Fits a pane and the lines below it into `room` lines. Where there is room, the pane stays and the rest scrolls;
  * otherwise all scrolls together. `unreadHint` stands in the frame until the end of the pane is reached, where it hides no

@@ -68,7 +68,7 @@ export function helpScreen(context: ScreenContext): Drawing {
       .map(({ keys, help }) => [keys.map(keyLabel).join(' '), help] as const);
     return rows.length === 0 ? [] : [line(` ${group}`, 'strong'), ...definitionLines(rows, columns, 'key')];
   };
-  return drawPage(context, 'help', {
+  return drawPage(context, {
     title: `HELP: ${titles[from] ?? `the ${from} screen`}`,
     lines: separated(
       ...groups.map(section),

@@ -9,7 +9,7 @@ import type { Model } from '../../session/model.ts';
 import type { Drawing } from '../drawing.ts';
 import { separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { blank, indented, type Line, line, type Span, span, wrapWithLabel } from '../text/spans.ts';
+import { indented, type Line, line, type Span, span, wrapWithLabel } from '../text/spans.ts';
 import { type Column, drawTable } from '../text/table.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { drawPage } from './page.ts';
@@ -27,17 +27,15 @@ export const linkSign: Readonly<Record<LinkState, Span>> = {
   unknown: span('?', 'unknown'),
 };
 
-/** The line that explains the symbols of `linkSign`. */
-export const linkLegend: Line = [
-  linkSign.established,
-  span(' linked  ', 'dim'),
-  pending,
-  span(' pending  ', 'dim'),
-  broken,
-  span(' none  ', 'dim'),
+/** Draws the line that explains these symbols, and that of an unknown link. */
+export const legend = (...entries: readonly (readonly [sign: Span, meaning: string])[]): Line => [
+  ...entries.flatMap(([sign, meaning]) => [sign, span(` ${meaning}  `, 'dim')]),
   linkSign.unknown,
   span(' unknown', 'dim'),
 ];
+
+/** The line that explains the symbols of `linkSign`. */
+export const linkLegend = legend([linkSign.established, 'linked'], [pending, 'pending'], [broken, 'none']);
 
 const cellWidth = 3;
 
@@ -70,10 +68,10 @@ export function peerMatrix(
 ): readonly Line[] {
   const { view } = model;
   const short = hasShortNames(model);
-  const rows = view.peers.map((peer, index) => ({
+  const rows = view.peers.map((peer, at) => ({
     peer,
     name: displayName(view, peer.id),
-    number: String(index + 1),
+    number: `${at + 1}`,
   }));
   type Row = (typeof rows)[number];
   const label: Column<Row> = {
@@ -130,14 +128,10 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
   const table = peerMatrix(model, columns - 1, signOfLink, left).map(indented);
   const lacking = brokenLinkLines(model.view, columns - 1).map(indented);
   const joining = describeJoining(model.view);
-  const drawn = drawPage(context, 'links', {
+  const drawn = drawPage(context, {
     title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
     lines: [
-      ...separated(lacking, table),
-      blank,
-      [span(' '), ...linkLegend],
-      blank,
-      ...groupLines(context),
+      ...separated(lacking, table, [indented(linkLegend)], groupLines(context)),
       ...(joining === null ? [] : [line(` ${joining}`)]),
     ],
     name: 'the links',

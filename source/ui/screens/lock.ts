@@ -7,6 +7,7 @@ import {
 } from '../../change/describe/record.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
+import { viewNames } from '../../cluster/describe/names.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
@@ -31,12 +32,6 @@ function lastActive(evidence: readonly LockEvidence[]): string {
   return ages.length === 0 ? 'not known' : formatTimeAgo(Math.min(...ages) * 1000);
 }
 
-/** Returns the title of the step that the holder is at, as a list that is empty if the record doesn't say. */
-const currentStepTitle = (record: LockRecord | null): readonly string[] => {
-  const { mayHaveRun = [], notDone = [] } = record?.step?.handover ?? {};
-  return [...mayHaveRun, ...notDone].slice(0, 1);
-};
-
 /** Says whether a command of the unfinished change still runs on a peer. */
 function describeRunningCommand(
   view: ClusterView,
@@ -60,9 +55,7 @@ function describeLock(context: ScreenContext, view: LockView): LockText {
   const facts = (all: readonly LabeledValue[]): readonly Line[] =>
     all.flatMap(([name, value]) => wrapWithLabel(`  ${formatLabeledValue([name, ''])}`, value, room));
   const work = (record: LockRecord | null): readonly Line[] =>
-    record === null
-      ? []
-      : inside(describeLockedChange(record, (id) => hostDisplayName(context.model.view, id)));
+    record ? inside(describeLockedChange(record, viewNames(context.model.view).host)) : [];
   switch (view.kind) {
     case 'free':
       return {
@@ -71,18 +64,18 @@ function describeLock(context: ScreenContext, view: LockView): LockText {
         lines: paragraph('Nobody is changing the cluster.', room, 'strong'),
       };
     case 'held': {
-      const isMine = view.whose === 'this-console';
+      const { mayHaveRun = [], notDone = [] } = view.record?.step?.handover ?? {};
+      const advice =
+        view.whose === 'this-console'
+          ? 'You hold the lock: w shows your change'
+          : "You can look around, but you can't change anything now";
       return {
         title: `locked by ${hasKnownOwner(view) ? formatLockOwnerInFull(view) : 'somebody else'}`,
         tone: 'warning',
         lines: [
-          ...head(
-            isMine
-              ? 'You hold the lock: w shows your change'
-              : "You can look around, but you can't change anything now",
-          ),
+          ...head(advice),
           ...work(view.record),
-          ...currentStepTitle(view.record).flatMap((title) => inside(`now: ${title}`)),
+          ...[...mayHaveRun, ...notDone].slice(0, 1).flatMap((title) => inside(`now: ${title}`)),
           ...inside(`active ${lastActive(view.evidence)}`),
           blank,
           ...paragraph('This screen tells you when the lock is free.', room),
@@ -91,7 +84,7 @@ function describeLock(context: ScreenContext, view: LockView): LockText {
     }
     case 'left-behind': {
       const { record, evidence } = view;
-      const lone = minorityRecordWarning(record, evidence);
+      const minorityWarning = minorityRecordWarning(record, evidence);
       const handover = handoverFromLock(record);
       return {
         title: 'unfinished change',
@@ -99,7 +92,7 @@ function describeLock(context: ScreenContext, view: LockView): LockText {
         lines: [
           ...head(`${record.who} left in the middle of a change`),
           ...work(record),
-          ...(lone === null ? [] : inside(lone)),
+          ...(minorityWarning === null ? [] : inside(minorityWarning)),
           ...inside(`last active ${lastActive(evidence)}`),
           ...inside(describeRunningCommand(context.model.view, record, evidence)),
           blank,
@@ -174,10 +167,8 @@ export function lockScreen(context: ScreenContext, field: readonly Line[] | null
     view === null || view.kind === 'free' ? [] : evidenceLines(context, view.evidence, width),
   );
   const subject = { name: 'the lock', text: () => clipboardText(lines) };
-  if (field !== null) {
-    const { body, cut } = showQuestion(pane, field.length, room, below);
-    return createDrawing({ ...body, aside }, keyHints(context, 'dialog'), { cut, subject });
-  }
-  const { body, page, maxScroll } = scrollPane(pane, below, room, context.state.at.scroll ?? 0, 'more lines');
-  return createDrawing({ ...body, aside }, keyHints(context, 'lock'), { page, maxScroll, subject });
+  const { body, ...viewport } = field
+    ? showQuestion(pane, field.length, room, below)
+    : scrollPane(pane, below, room, context.state.at.scroll ?? 0, 'more lines');
+  return createDrawing({ ...body, aside }, keyHints(context), { ...viewport, subject });
 }

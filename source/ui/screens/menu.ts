@@ -13,10 +13,10 @@ import { actionMenuBindings } from '../keys/index.ts';
 import { filteredMenus, type Ui } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
 import { askAddressToAdd, openChangePlan, openPlanToAdd } from '../keys/open-plan.ts';
-import { frameHeight, minFramedHeight, usableWidth } from '../pane-content.ts';
+import { frameHeight, minFramedHeight, type PaneContent, usableWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { span } from '../text/spans.ts';
-import { goBack, type MenuName, type ScreenName, type ScreenOf } from '../ui-state.ts';
+import { goBack, hasAllWords, type MenuName, type ScreenName, type ScreenOf } from '../ui-state.ts';
 
 /** One entry of a menu, and what choosing it does. */
 export type MenuItem = {
@@ -115,10 +115,8 @@ export const refreshLabels = (items: readonly MenuItem[], now: readonly MenuItem
 
 /** Returns the items whose labels have all words of the filter. The item whose key the filter is comes first. */
 export function filterItems(items: readonly MenuItem[], filter: string): readonly MenuItem[] {
-  const words = filter.toLowerCase().split(' ');
   const byKey = items.filter(({ keys }) => keys?.includes(filter));
-  const matches = ({ label }: MenuItem) => words.every((word) => label.toLowerCase().includes(word));
-  return [...byKey, ...items.filter((item) => !byKey.includes(item) && matches(item))];
+  return [...byKey, ...items.filter((item) => !byKey.includes(item) && hasAllWords(item.label, filter))];
 }
 
 const titles = {
@@ -135,18 +133,16 @@ export function menuScreen(context: ScreenContext, at: ScreenOf<MenuName>): Draw
   const filter = at.filter ?? '';
   const typed =
     filter === '' ? [span(' Type to filter. ', 'dim')] : [span(` Filter: ${filter}`), span('_ ', 'strong')];
+  const pane: PaneContent = {
+    title: titles[at.screen],
+    frame: isFramed ? 'heavy' : 'none',
+    width: Math.min(100, usableWidth(context.columns)),
+    lines: [],
+    footer: filteredMenus.includes(at.screen) ? typed : [],
+  };
+  const keys = [{ key: 'Enter', label: 'choose', isEssential: true }, ...keyHints(context)];
   return createDrawing(
-    {
-      kind: 'menu',
-      pane: {
-        title: titles[at.screen],
-        frame: isFramed ? 'heavy' : 'none',
-        width: Math.min(100, usableWidth(context.columns)),
-        lines: [],
-        footer: filteredMenus.includes(at.screen) ? typed : [],
-      },
-      room: Math.max(1, height - (isFramed ? frameHeight : 0)),
-    },
-    [{ key: 'Enter', label: 'choose', isEssential: true }, ...keyHints(context, at.screen)],
+    { kind: 'menu', pane, room: Math.max(1, height - (isFramed ? frameHeight : 0)) },
+    keys,
   );
 }

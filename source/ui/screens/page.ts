@@ -5,12 +5,11 @@ import { keyHints } from '../key-hints.ts';
 import { framedIfRoom, frameHeight, thinPane, usableWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { type Line, line, withRight } from '../text/spans.ts';
-import type { ScreenName } from '../ui-state.ts';
 
 type PageContent = {
   readonly title: string;
   readonly lines: readonly Line[];
-  /** The scroll position. The default is that of the current screen. */
+  /** The scroll position, for a page below a dialog. The default is that of the current screen. */
   readonly scroll?: number;
   /** The name of the content in the notice after `c` has copied it. */
   readonly name: string;
@@ -30,7 +29,7 @@ export const insidePage = memoize(
 );
 
 /** Draws a screen that is one pane of scrolling lines. `context` comes from `insidePage`. */
-export function drawPage(context: ScreenContext, on: ScreenName, content: PageContent): Drawing {
+export function drawPage(context: ScreenContext, content: PageContent): Drawing {
   const { title, lines, name, target: cursor = null } = content;
   const room = bodyHeight(context);
   const pane = framedIfRoom(thinPane(title, context.columns + frameWidth, lines), room);
@@ -42,7 +41,7 @@ export function drawPage(context: ScreenContext, on: ScreenName, content: PageCo
   const [key, label] = scroll < maxScroll ? ['Space', 'page down'] : ['b', 'page up'];
   return createDrawing(
     { kind: 'page', pane: { ...pane, lines: shown, footer: withRight([], where) } },
-    [...keyHints(context, on, cursor), ...(maxScroll > 0 ? [{ key, label, isEssential: false }] : [])],
+    [...keyHints(context, cursor), ...(maxScroll > 0 ? [{ key, label, isEssential: false }] : [])],
     { page, maxScroll, cursor, subject: { name, text: () => clipboardText([line(title), ...lines]) } },
   );
 }

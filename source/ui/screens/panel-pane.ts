@@ -35,10 +35,10 @@ function shortenPeersDiff(lines: readonly PanelLine[], room: number): readonly P
     if (isPair(before, one)) return [];
     if (!isPair(one, next) || next === undefined) return [one];
     const words = (text: string): readonly string[] => text.replace(/^[-+] *PEERS=|["']/g, '').split(/\s+/);
-    const onlyIn = (own: PanelLine, other: PanelLine, said: string) =>
+    const onlyIn = (own: PanelLine, other: PanelLine, prefix: string) =>
       words(own.text)
         .filter((word) => !words(other.text).includes(word))
-        .map((word) => ({ ...own, text: `${said} ${word}` }));
+        .map((word) => ({ ...own, text: `${prefix} ${word}` }));
     return [...onlyIn(one, next, '- PEERS: remove'), ...onlyIn(next, one, '+ PEERS: add')];
   });
 }
@@ -85,10 +85,6 @@ export function panelPane(panel: Panel, columns: number, field: readonly Line[] 
   const drawn = shortenPeersDiff(panel.lines, room - 2).flatMap((one, index) =>
     panelLines(one, index === 0, room),
   );
-  return mainPane(
-    columns,
-    panel.title,
-    frameTones[panel.kind],
-    separated(drawn, field ?? actionLines(panel, room)),
-  );
+  const lines = separated(drawn, field ?? actionLines(panel, room));
+  return mainPane(columns, panel.title, frameTones[panel.kind], lines);
 }

@@ -16,7 +16,7 @@ import type { Tone } from '../text/palette.ts';
 import { blank, fitText, indented, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { containerSection } from './containers.ts';
-import { findingLines } from './findings.ts';
+import { findingBlocks } from './findings.ts';
 import { linkSign } from './links.ts';
 import { logLines } from './log.ts';
 import { drawPage } from './page.ts';
@@ -34,10 +34,8 @@ const formatFact = <T>(fact: Known<T>, say: (value: T) => string): string =>
   fact.known ? say(fact.value) : `not known: ${fact.because}`;
 
 /** Returns what weave reports of a peer, and why it doesn't. */
-export function weaveFields(
-  { host, ipam, links, version, name, seenBy }: PeerView,
-  model: Model,
-): readonly Field[] {
+export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
+  const { host, ipam, links, version, name, seenBy } = peer;
   const { poll, lastReport } = host;
   const observers = seenBy.map((id) => displayName(model.view, id));
   const isSeenByAll = seenBy.length > 4 && seenBy.length === model.view.peers.length - 1;
@@ -93,41 +91,31 @@ function connectionLines(connection: Connection, columns: number): readonly Line
   const { state, address, peer, info, fault, outbound } = connection;
   if (fault === 'ourself') return [];
   const other = `${outbound ? 'to' : 'from'} ${address}${peer === null ? '' : `  ${peer.nickname}`}`;
+  const { tone } = linkSign[state === 'waiting' ? 'connecting' : state];
   return [
-    [
-      span(`   ${fitText(state, 12)}`, linkSign[state === 'waiting' ? 'connecting' : state].tone),
-      span(other),
-    ],
+    [span(`   ${fitText(state, 12)}`, tone), span(other)],
     ...(state === 'established' || info === '' ? [] : wrapWithLabel('      ', info, columns)),
   ];
 }
 
 /** Draws the screen with all that is known of one peer: state, findings, weave, host, connections, containers and log. */
-export function peerScreen(context: ScreenContext, { id, scroll }: ScreenOf<'peer'>): Drawing {
+export function peerScreen(context: ScreenContext, { id }: ScreenOf<'peer'>): Drawing {
   const { model, columns } = context;
   const { view } = model;
   const peer = view.peers.find((one) => one.id === id);
   if (peer === undefined)
-    return drawPage(context, 'peer', {
-      title: id,
-      lines: [line(' This host is no peer.')],
-      scroll: 0,
-      name: id,
-    });
+    return drawPage(context, { title: id, lines: [line(' This host is no peer.')], name: id });
   const table = (fields: readonly Field[]) => fieldLines(fields, columns - 1).map(indented);
   const section = (title: string, lines: readonly Line[]): readonly Line[] =>
     lines.length === 0 ? [] : [blank, line(` ${title}`, 'strong'), ...lines];
   const state = describePeer(peer, view);
   const findings = collectFindings(view).filter(({ peers }) => peers.includes(id));
   const connections = peer.host.lastReport?.report.connections ?? [];
-  return drawPage(context, 'peer', {
+  return drawPage(context, {
     title: nameWithAddress(view, id),
     lines: [
       ...table([['state', `${severityGlyph[state.tone]} ${state.text}`, state.tone]]),
-      ...findings.flatMap((finding) => [
-        blank,
-        ...findingLines(context, finding, columns - 2, id).map(indented),
-      ]),
+      ...findingBlocks(context, findings, id).flatMap((lines) => [blank, ...lines]),
       ...section('WEAVE', table(weaveFields(peer, model))),
       ...section('HOST', table(hostFields(peer.host))),
       ...section(
@@ -138,7 +126,6 @@ export function peerScreen(context: ScreenContext, { id, scroll }: ScreenOf<'pee
       ...containerSection(peer.host, columns),
       ...section('LOG', logLines(context, id)),
     ],
-    scroll,
     name: displayName(view, id),
     target: id,
   });

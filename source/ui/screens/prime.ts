@@ -12,7 +12,7 @@ import { severityGlyph } from '../text/glyphs.ts';
 import { blank, type Line, line, paragraph, span, withRight, wrap, wrapWithLabel } from '../text/spans.ts';
 import { drawRows } from '../text/table.ts';
 import type { ScreenOf } from '../ui-state.ts';
-import { detailsOf, scrollPane } from './focus.ts';
+import { detailsOf, placeholderBody, scrollPane } from './focus.ts';
 
 /** Draws the peers grouped by their state: `up h1 h2`, `stopped h3 h4`. */
 function stateLines({ model: { view } }: ScreenContext): readonly Line[] {
@@ -33,10 +33,7 @@ export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Draw
   const election = id === null ? null : readElection(view, id);
   const [first, ...rest] = election === null ? [] : describeElection(view, election);
   if (id === null || election === null || first === undefined)
-    return createDrawing(
-      { kind: 'focus', above: null, pane: null, below: [blank, line('No peer answers.')] },
-      keyHints(context, 'prime', id),
-    );
+    return createDrawing(placeholderBody('No peer answers.'), keyHints(context, id));
 
   const name = displayName(view, id);
   const isWaiting = isPrimeWaiting(election);
@@ -64,7 +61,7 @@ export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Draw
   const height = bodyHeight(context);
   const { below, aside } = detailsOf('DETAILS', columns, height, details);
   const { body, page, maxScroll } = scrollPane(pane, below, height, at.scroll ?? 0, 'more lines');
-  return createDrawing({ ...body, aside }, keyHints(context, 'prime', target), {
+  return createDrawing({ ...body, aside }, keyHints(context, target), {
     page,
     maxScroll,
     cursor: target,

@@ -12,17 +12,15 @@ import {
   testAge,
   trafficTable,
 } from '../../cluster/traffic/describe.ts';
-import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
-import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { trafficFindings } from '../../findings/json/traffic-document.ts';
 import type { Drawing } from '../drawing.ts';
-import { findFixKey } from '../keys/index.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { severityGlyph } from '../text/glyphs.ts';
-import { blank, indented, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
+import { blank, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
 import { type Column, drawRows } from '../text/table.ts';
-import { findingLines } from './findings.ts';
+import { findingBlocks, firstFixTarget } from './findings.ts';
 import { drawPage } from './page.ts';
 
 /** Draws the matrix of a test and its legend. `names` has the display name of each of its hosts, one a line. */
@@ -58,26 +56,19 @@ export function trafficScreen(context: ScreenContext): Drawing {
   if (last === null) {
     const none = `Traffic was not tested yet. ${whyNoTrafficTest(context) ?? 't tests it.'}`;
     const first = isRunning ? running : wrapWithLabel(' ', none, columns - 1);
-    return drawPage(context, 'traffic', {
-      ...page,
-      lines: [...first, ...sentences(describeUnchecked(view))],
-    });
+    return drawPage(context, { ...page, lines: [...first, ...sentences(describeUnchecked(view))] });
   }
   const { findings, verdict } = assess(view, last);
-  const target =
-    findings.map((finding) => findFixKey(context, finding)?.target ?? null).find((id) => id !== null) ?? null;
+  const target = firstFixTarget(context, findings);
   const names = last.hosts.map(({ id }) => hostDisplayName(view, id)).join('\n');
   const matrix = [blank, ...matrixLines(last, names, columns)];
   const advice = [
-    ...findings.flatMap((finding) => [
-      blank,
-      ...findingLines(context, finding, columns - 2, target).map(indented),
-    ]),
+    ...findingBlocks(context, findings, target).flatMap((lines) => [blank, ...lines]),
     ...sentences([...describeUntested(last), ...describeUnchecked(view)]),
   ];
   // A long matrix must not push the cure off the screen.
   const isMatrixFirst = matrix.length <= context.height / 2;
-  return drawPage(context, 'traffic', {
+  return drawPage(context, {
     ...page,
     lines: [
       ...running,

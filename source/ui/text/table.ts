@@ -15,12 +15,6 @@ export type Column<Row> = {
   readonly padding?: readonly [before: number, after: number];
 };
 
-/** A table whose column widths are settled. Rows are drawn one by one, so a screen draws only those that it shows. */
-export type Table<Row> = {
-  readonly header: Line;
-  readonly drawRow: (row: Row, isSelected?: boolean) => Line;
-};
-
 const toSpan = (content: string | Span): Span => (typeof content === 'string' ? span(content) : content);
 
 /** Returns the width of a column for these rows, without its padding. */
@@ -32,10 +26,11 @@ export const columnWidth = <Row>(column: Column<Row>, rows: readonly Row[]): num
   );
 
 /**
- * Lays out a table. Pass all rows, not only the visible ones, so that no column moves while the list scrolls. A cell that
- * is too wide is cut with `…`. The last column is neither cut nor filled, unless it has a `width`.
+ * Lays out a table, whose rows are then drawn one by one. Pass all rows, not only the visible ones, so that no column
+ * moves while the list scrolls. A cell that is too wide is cut with `…`. The last column is neither cut nor filled,
+ * unless it has a `width`.
  */
-export function layOutTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): Table<Row> {
+export function layOutTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[]) {
   const hasOpenEnd = columns.at(-1)?.width === undefined;
   const sized = columns.map((column, index) => ({
     column,
@@ -53,7 +48,7 @@ export function layOutTable<Row>(columns: readonly Column<Row>[], rows: readonly
 
   return {
     header: line(hasOpenEnd ? titles : fitText(titles, offset), 'dim'),
-    drawRow: (row, isSelected = false) =>
+    drawRow: (row: Row, isSelected = false): Line =>
       sized.map(({ column, size, before, after }) => {
         const cell = toSpan(column.cell(row, isSelected));
         const text = size === null ? cell.text : fitText(cell.text, size, column.align);
@@ -62,14 +57,11 @@ export function layOutTable<Row>(columns: readonly Column<Row>[], rows: readonly
   };
 }
 
-/** Returns one line for each row of a table, without the header. */
-export const drawRows = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]): readonly Line[] => {
-  const { drawRow } = layOutTable(columns, rows);
-  return rows.map((row) => drawRow(row));
-};
-
 /** Returns the header of a table, then one line for each row. */
 export const drawTable = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]): readonly Line[] => {
   const { header, drawRow } = layOutTable(columns, rows);
   return [header, ...rows.map((row) => drawRow(row))];
 };
+
+/** Returns one line for each row of a table, without the header. */
+export const drawRows: typeof drawTable = (columns, rows) => drawTable(columns, rows).slice(1);

@@ -39,7 +39,7 @@ const open = (lock: () => LockDecision = never, more: Partial<ChangeServiceParts
     host: 'laptop',
     version: '1',
     resolveParams: () => expect.unreachable(),
-    stranger: never,
+    hostAt: never,
     onAdded: never,
     ...more,
   });
@@ -68,7 +68,7 @@ it('adds a host that isn’t in the config, once it is known who is a peer', asy
       setInventory: (inventory) => session.set({ ...early, inventory }),
       filesRead: () => filesRead,
     },
-    stranger: async () => host,
+    hostAt: async () => host,
   });
   let isReady = false;
   const ready = service.prepare(host.address).then(() => {

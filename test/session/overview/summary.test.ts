@@ -50,7 +50,7 @@ it.each(rows.map((row) => [row[1].view.cluster, ...row] as const))(
     expect(summarizeCluster(facts)).toMatchObject({
       verdict,
       headline: { tone, text: expect.stringMatching(text) },
-      lock: { text: expect.stringContaining(lock) },
+      lock: lock === '?' ? null : { text: expect.stringContaining(lock) },
     });
   },
 );

@@ -105,7 +105,7 @@ it('reads locks only while it is shown, and asks for no sudo password of a read-
   eu.readLock.mockClear();
   eu.session.set({ ...eu.session.snapshot(), now: model.now + 60_000 });
   expect([eu.readLock.mock.calls, guarded.readLock.mock.calls]).toEqual([[], []]);
-  expect(screen.overview.snapshot()[0]?.lock.text).toBe('?');
+  expect(screen.overview.snapshot()[0]?.lock).toBeNull();
 });
 
 it.each([
