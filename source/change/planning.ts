@@ -83,10 +83,8 @@ const findImpossibleReason = (
   known: KnownCluster,
   newHosts: readonly HostAddress[] = [],
 ): Message | null => {
-  const {
-    inventory: { cluster },
-    view,
-  } = known;
+  const { view } = known;
+  const { cluster } = known.inventory;
   const { scope, command, effect, worksOnAnyPlatform } = procedures[kind];
   const foreign = view.peers.flatMap(({ id, host }) => {
     const platform = host.lastReading?.facts.setup?.platform;
@@ -134,12 +132,7 @@ export const impossibleReason = (...given: Parameters<typeof findImpossibleReaso
  */
 export const buildProcedureForCluster = (
   { inventory, view }: KnownCluster,
-  {
-    kind,
-    target,
-    newHosts = [],
-    params,
-  }: NamedHosts & { readonly kind: ChangeKind; readonly params?: StoredParams },
+  { kind, target, newHosts = [], params }: NamedHosts & { kind: ChangeKind; params?: StoredParams },
   id: string,
   members: readonly HostConfig[],
 ): Procedure => {
@@ -160,16 +153,10 @@ export const planChange = (
   params?: StoredParams,
   newHosts?: readonly HostAddress[],
 ) => {
-  const { inventory, view } = cluster;
-  return (
-    impossibleReason(kind, target, cluster, newHosts) ??
-    buildProcedureForCluster(
-      cluster,
-      { kind, target, newHosts, params },
-      'plan',
-      hostsForChange(procedures[kind].members, inventory, view),
-    )
-  );
+  const why = impossibleReason(kind, target, cluster, newHosts);
+  if (why !== null) return why;
+  const members = hostsForChange(procedures[kind].members, cluster.inventory, cluster.view);
+  return buildProcedureForCluster(cluster, { kind, target, newHosts, params }, 'plan', members);
 };
 
 /** Returns a check context made only of what polling has read, without saved state. */

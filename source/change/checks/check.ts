@@ -128,10 +128,13 @@ export const check = (id: string, title: Message, run: (context: CheckContext) =
   run: (context) => asResult(run(context) ?? pass(title)),
 });
 
+/** Hosts that a check reads. An address alone stands for the usual facts of that host. */
+type Reads = readonly (HostAddress | HostRead)[];
+
 /** Returns the check with more hosts and facts that must be read before it runs. */
-export const withReads = (reads: readonly HostRead[], one: Check): Check => ({
+export const withReads = (reads: Reads, one: Check): Check => ({
   ...one,
-  reads: [...(one.reads ?? []), ...reads],
+  reads: [...(one.reads ?? []), ...reads.map((read) => (typeof read === 'string' ? { host: read } : read))],
 });
 
 /** Returns a read of each of these hosts, with these extra facts. */
@@ -140,9 +143,9 @@ export const readsOn = (
   ...extraFacts: readonly ExtraFact[]
 ): readonly HostRead[] => hosts.map((host) => (extraFacts.length === 0 ? { host } : { host, extraFacts }));
 
-/** Returns the check with the declaration that it reads the usual facts of these hosts. */
-export const readsHosts = (hosts: readonly HostAddress[], one: Check): Check =>
-  withReads(readsOn(hosts), one);
+/** Creates a check for which these hosts are read first. */
+export const checkOn = (reads: Reads, ...given: Parameters<typeof check>): Check =>
+  withReads(reads, check(...given));
 
 /** Returns the check with the host in its id, for a step that has the same check for several hosts. */
 export const checkOfHost = (host: HostAddress, one: Check): Check => ({ ...one, id: `${one.id}:${host}` });
@@ -155,6 +158,19 @@ export const onlyInPlan = (one: Check): Check => ({ ...one, onlyInPlan: true });
 export const predictable = (one: Check): Check => ({ ...one, predictable: true });
 /** Creates a check that nobody can override. */
 export const mandatoryCheck: typeof check = (...given) => mandatory(check(...given));
+
+/** Creates a check that nobody can override, and for which these hosts are read first. */
+export const mandatoryCheckOn: typeof checkOn = (...given) => mandatory(checkOn(...given));
+
+/** Returns the check, changed so that it passes without running while `isMoot` is true. */
+export const passesIf = (
+  isMoot: (context: CheckContext) => boolean,
+  one: Check,
+  because = one.title,
+): Check => ({
+  ...one,
+  run: (context) => (isMoot(context) ? pass(because) : one.run(context)),
+});
 
 /**
  * Returns a function that creates checks of one kind of fact, such as a host's unit. `read` passes the fact to the
@@ -171,10 +187,7 @@ export const checkFactory =
     title: Message,
     run: (fact: Fact, context: CheckContext) => CheckIssue,
   ): Check =>
-    readsHosts(
-      hostsOf(subject),
-      check(id, title, (context) => read(context, subject, (fact) => run(fact, context))),
-    );
+    checkOn(hostsOf(subject), id, title, (context) => read(context, subject, (fact) => run(fact, context)));
 
 /** Returns the check with its warnings turned into results of the given level. */
 export const warningsAs = (level: 'pass' | 'block', one: Check): Check => ({
@@ -207,7 +220,7 @@ export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null =
 
 /**
  * Combines checks into one that has their worst result, and keeps none of their flags, such as `mandatory`. If `checks`
- * is a function, the caller must declare the hosts to read with `readsHosts`.
+ * is a function, the caller must declare the hosts to read with `withReads`.
  */
 export const combineChecks = (
   id: string,
@@ -233,6 +246,9 @@ export const runChecks = (checks: readonly Check[], context: CheckContext): read
 /** Returns a string that is equal for results that say the same in all their parts. */
 export const resultKey = ({ because, details = [] }: CheckResult, exceptHost?: HostAddress): string =>
   messageKey([because, ...details], exceptHost);
+
+/** Whether a result stops its step: the check has failed, or could not be made. */
+export const isBlocking = ({ level }: CheckResult): boolean => level === 'block' || level === 'unknown';
 
 /** Whether every check passed without a warning, which the result of a step requires. */
 export const allPass = (checks: readonly CheckRecord[]): boolean =>

@@ -12,7 +12,14 @@ import { createHost, type Host, type HostState } from '../../host/host-state.ts'
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
-import { type CheckContext, type CheckIssue, checkFactory, inconclusive, unreadResult } from './check.ts';
+import {
+  type CheckContext,
+  type CheckIssue,
+  checkFactory,
+  inconclusive,
+  mergeIssues,
+  unreadResult,
+} from './check.ts';
 
 /** The age beyond which checks ignore a report. */
 const maxReportAge: Millis = 15_000;
@@ -117,6 +124,24 @@ export const checkHostFacts = (
   const host = lookUpHost(context, id);
   return host.facts === null ? unreadableHostIssue(host) : run(host.facts);
 };
+
+/** Runs `run` on the facts of each of these hosts, and merges the issues. A host that was not read gives an unknown result. */
+export const checkFactsOfEach = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  run: (facts: HostFacts, id: HostAddress) => CheckIssue,
+): CheckIssue => mergeIssues(ids.map((id) => checkHostFacts(context, id, (facts) => run(facts, id))));
+
+/** Returns the facts of those of these hosts that were read. */
+export const factsOfHosts = (context: CheckContext, ids: readonly HostAddress[]): readonly HostFacts[] =>
+  ids.flatMap((id) => lookUpHost(context, id).facts ?? []);
+
+/** Returns those of these hosts that were read, and whose facts pass the test. */
+export const hostsWhere = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  test: (facts: HostFacts, id: HostAddress) => unknown,
+): readonly HostAddress[] => ids.filter((id) => factsOfHosts(context, [id]).some((facts) => test(facts, id)));
 
 /**
  * Creates a check of one host's facts: `hostCheck(host, id, title, (facts) => issue)`. Its result is unknown if the host

@@ -8,11 +8,10 @@ import {
   type Check,
   type CheckContext,
   type CheckIssue,
-  check,
+  checkOn,
   inconclusive,
   mergeIssues,
   onlyInPlan,
-  readsHosts,
   unreadResult,
   warn,
 } from './check.ts';
@@ -34,15 +33,12 @@ export const checkEachHost = (
   title: Message,
   run: (context: CheckContext, host: HostAddress) => CheckIssue,
 ): Check =>
-  readsHosts(
-    hosts,
-    check(id, title, (context) => {
-      const asked = hosts.length === 1 ? hosts : readableHosts(context, hosts);
-      return asked.length === 0
-        ? unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''))
-        : mergeIssues(asked.map((host) => run(context, host)));
-    }),
-  );
+  checkOn(hosts, id, title, (context) => {
+    const asked = hosts.length === 1 ? hosts : readableHosts(context, hosts);
+    return asked.length === 0
+      ? unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''))
+      : mergeIssues(asked.map((host) => run(context, host)));
+  });
 
 /** Returns an issue of the given level if the host can't be read, with `more` appended to its sentence. */
 const unreachableIssue = (context: CheckContext, id: HostAddress, level = block, more = ''): CheckIssue => {
@@ -55,11 +51,8 @@ const unreachableIssue = (context: CheckContext, id: HostAddress, level = block,
 
 /** Checks that every host can be reached and read. */
 export const hostsReachable = (hosts: readonly HostAddress[]): Check =>
-  readsHosts(
-    hosts,
-    check('host-reached', msg`${titleSubject(hosts)} can be reached`, (context) =>
-      mergeIssues(hosts.map((id) => unreachableIssue(context, id))),
-    ),
+  checkOn(hosts, 'host-reached', msg`${titleSubject(hosts)} can be reached`, (context) =>
+    mergeIssues(hosts.map((id) => unreachableIssue(context, id))),
   );
 
 /**
@@ -67,11 +60,8 @@ export const hostsReachable = (hosts: readonly HostAddress[]): Check =>
  * separately. Weave need not run there.
  */
 export const warnIfUnreachable = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check(`reached:${id}`, msg`${hostRef(id)} can be reached`, (context) =>
-      unreachableIssue(context, id, warn, ' Its files stay as they are.'),
-    ),
+  checkOn([id], `reached:${id}`, msg`${hostRef(id)} can be reached`, (context) =>
+    unreachableIssue(context, id, warn, ' Its files stay as they are.'),
   );
 
 /** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */
@@ -121,27 +111,21 @@ export const leftoversIssue = (context: CheckContext, id: HostAddress, advice: s
 
 /** Checks that a reset has left nothing of weave on the host, and that its unit is not active. */
 export const weaveFullyRemoved = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('nothing-left', msg`Nothing of weave is left on ${hostRef(id)}`, (context) =>
-      mergeIssues([
-        leftoversIssue(context, id, ''),
-        checkUnitFacts(context, id, ({ active }) =>
-          active === 'active' ? msg`The unit of ${hostRef(id)} is still active.` : null,
-        ),
-      ]),
-    ),
+  checkOn([id], 'nothing-left', msg`Nothing of weave is left on ${hostRef(id)}`, (context) =>
+    mergeIssues([
+      leftoversIssue(context, id, ''),
+      checkUnitFacts(context, id, ({ active }) =>
+        active === 'active' ? msg`The unit of ${hostRef(id)} is still active.` : null,
+      ),
+    ]),
   );
 
 /** Checks that the clocks of the hosts agree. A difference is a warning, and blocks if weave would refuse links for it. */
 export const clocksInSync = (ids: readonly HostAddress[]): Check =>
-  readsHosts(
-    ids,
-    check('clock', clockRule.title, (context) => {
-      const asked = readableHosts(context, ids);
-      const result = checkRule(clockRule, asked, { level: warn }).run(context);
-      return clockSpread(asked.map((id) => lookUpHost(context, id))) >= CLOCK_LIMIT
-        ? msg`${result.because} Weave refuses a link if the clocks differ by more than 15 min.`
-        : result;
-    }),
-  );
+  checkOn(ids, 'clock', clockRule.title, (context) => {
+    const asked = readableHosts(context, ids);
+    const result = checkRule(clockRule, asked, { level: warn }).run(context);
+    return clockSpread(asked.map((id) => lookUpHost(context, id))) >= CLOCK_LIMIT
+      ? msg`${result.because} Weave refuses a link if the clocks differ by more than 15 min.`
+      : result;
+  });

@@ -3,18 +3,18 @@ import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import type { HostReport } from '../../cluster/ipam/owners.ts';
 import { describeProblems, failedResults, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import type { PeerRef } from '../../weave/peer-report.ts';
 import {
   block,
   type Check,
   type CheckContext,
   type CheckIssue,
-  check,
   checkFactory,
+  checkOn,
   inconclusive,
-  readsHosts,
   unreadResult,
 } from './check.ts';
-import { lookUpHost, presentPeers, readableHosts, toRuleContext } from './host-lookup.ts';
+import { findSilentPeers, lookUpHost, presentPeers, readableHosts, toRuleContext } from './host-lookup.ts';
 
 /**
  * Returns an issue of the given level if weave doesn't answer on the host, with `more` appended to its sentence. The
@@ -39,6 +39,9 @@ export const peerCheck = (level: typeof block) =>
     const { report } = lookUpHost(context, id);
     return report === null ? noAnswerIssue(context, id, level) : run(report);
   });
+
+/** Returns the nickname of a peer, or else its peer name. */
+export const peerLabel = ({ name, nickname }: PeerRef): string => nickname || name;
 
 /** Returns the weave reports of those hosts that answer now. */
 export const answeringPeerReports = (
@@ -72,7 +75,7 @@ export const checkAllReports = (
   others: readonly HostAddress[],
   run: (reports: readonly HostReport[]) => CheckIssue,
 ): CheckIssue => {
-  const silent = presentPeers(context, others).filter((id) => lookUpHost(context, id).report === null);
+  const silent = findSilentPeers(context, presentPeers(context, others));
   return silent.length > 0
     ? inconclusive(msg`${hostsWithVerb(silent, "doesn't", "don't")} answer now.`)
     : checkAvailableReports(context, presentPeers(context, others), run);
@@ -85,25 +88,19 @@ export const checkAllReports = (
 export const checkRule = (
   rule: Rule,
   ids: readonly HostAddress[],
-  {
-    level = block,
-    doubt = inconclusive,
-  }: { readonly level?: typeof block; readonly doubt?: typeof block } = {},
+  { level = block, doubt = inconclusive } = {},
 ): Check =>
-  readsHosts(
-    rule.from === 'host' ? ids : [],
-    check(`same-${rule.id}`, rule.title, (context) => {
-      const answering = answeringPeerReports(context, ids).map(({ id }) => id);
-      const could = rule.from === 'weave' ? answering : [...readableHosts(context, ids), ...answering];
-      const asked = ids.filter((id) => could.includes(id));
-      if (asked.length === 0)
-        return inconclusive(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
-      const results = rule.check(toRuleContext(context), asked);
-      if (failedResults(results).length > 0)
-        return level(msg`${joinMessages(describeProblems(rule, results))} ${rule.action}`);
-      const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-      return open.length === 0 || (rule.from === 'weave' && open.length < results.length)
-        ? null
-        : doubt(msg`${rule.subject} on ${listHosts(open)} is not known.`);
-    }),
-  );
+  checkOn(rule.from === 'host' ? ids : [], `same-${rule.id}`, rule.title, (context) => {
+    const answering = answeringPeerReports(context, ids).map(({ id }) => id);
+    const could = rule.from === 'weave' ? answering : [...readableHosts(context, ids), ...answering];
+    const asked = ids.filter((id) => could.includes(id));
+    if (asked.length === 0)
+      return inconclusive(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
+    const results = rule.check(toRuleContext(context), asked);
+    if (failedResults(results).length > 0)
+      return level(msg`${joinMessages(describeProblems(rule, results))} ${rule.action}`);
+    const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+    return open.length === 0 || (rule.from === 'weave' && open.length < results.length)
+      ? null
+      : doubt(msg`${rule.subject} on ${listHosts(open)} is not known.`);
+  });

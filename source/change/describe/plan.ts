@@ -3,7 +3,7 @@ import { allHostRefs, type Message, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import { width } from '../../base/text/width.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
-import type { CheckContext, CheckRecord } from '../checks/check.ts';
+import { type CheckContext, type CheckRecord, isBlocking } from '../checks/check.ts';
 import { runPreconditions, stepCommand } from '../engine/evaluate-step.ts';
 import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
@@ -70,7 +70,7 @@ export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
   const checks = phase?.phase === 'ready' ? phase.checks : [];
   const passed = checks.filter(({ level }) => level === 'pass').length;
   const accepted = groupWarnings(run, checks).length;
-  const overridden = checks.filter(({ level }) => level === 'block' || level === 'unknown').length;
+  const overridden = checks.filter(isBlocking).length;
   const facts = [
     `${passed} checks passed`,
     ...(accepted === 0 ? [] : [`${plural(accepted, 'warning')} accepted`]),
@@ -135,7 +135,7 @@ const checkSummaryLines = (
   checks: readonly CheckRecord[],
   likelyCause: readonly Message[],
 ): readonly string[] => {
-  const failed = checks.filter(({ level }) => level === 'block' || level === 'unknown');
+  const failed = checks.filter(isBlocking);
   const shown = failed.some(({ isWrongChange }) => isWrongChange) ? blocksToShow(failed) : failed;
   const below = (texts?: readonly Message[]) =>
     renderPanelLines(run, detailLines(texts)).map(({ text }) => `  ${text}`);
@@ -220,4 +220,4 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
 
 /** Whether a failed or unknown check keeps the first step from starting now. */
 export const isPlanBlocked = (procedure: Procedure, context: CheckContext): boolean =>
-  runFirstPreconditions(procedure, context).some(({ level }) => level === 'block' || level === 'unknown');
+  runFirstPreconditions(procedure, context).some(isBlocking);

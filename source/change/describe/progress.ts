@@ -69,7 +69,7 @@ export const runningPanel = (
     return `${mark} ${on === null ? '' : hostName(run, on)}`;
   });
   const done = indexes.filter((index) => index < run.at && !isSkipped(index)).length;
-  const title = group.length > 0 ? msg`${stage?.title ?? ''}: ${done} of ${group.length} done` : step.title;
+  const title = group.length > 0 ? msg`${stage?.title}: ${done} of ${group.length} done` : step.title;
   const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
   const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
@@ -104,6 +104,10 @@ const waitingAdvice = (
   return `${hasFailed ? 'The command failed: x shows its output.' : 'This takes long: check what is missing above.'} It continues if the result comes${then}.`;
 };
 
+/** Returns the action that ends the watching, and starts the stopped peer that the result waits for. */
+const startAction = (id: string): PanelAction =>
+  panelAction('start', msg`stop watching, and start ${hostRef(id)}`, msg`start ${hostRef(id)}`);
+
 /** Builds the panel of a step that waits for its postconditions, after its command or during a manual action. */
 export const verifyingPanel = (
   run: Run,
@@ -115,17 +119,10 @@ export const verifyingPanel = (
   const progress = run.context && step.wait.progress?.(run.context);
   const says = run.context === null || progress ? undefined : stepCommand(step, run.context)?.says;
   const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
+  const stable = held && `true for ${held}, must stay true for ${formatTimeout(step.wait.stableFor)}`;
   const facts = [
     ...checkStatusLines(phase.checks, '◐'),
-    ...(held
-      ? [
-          indentedLine(
-            `true for ${held}, must stay true for ${formatTimeout(step.wait.stableFor)}`,
-            'info',
-            '◐ ',
-          ),
-        ]
-      : []),
+    ...(stable ? [indentedLine(stable, 'info', '◐ ')] : []),
     ...(progress?.waitsFor ?? []).map((text) => indentedLine(text)),
   ];
   const help = progress?.help ?? null;
@@ -150,15 +147,7 @@ export const verifyingPanel = (
       // Nothing was sent for a manual step, so it can still be skipped.
       ...(isManual ? skipAction(run, step) : []),
       ...(commandOf(step)?.weave && canRestore(run) ? rollbackAction(run, step) : []),
-      ...(start === undefined
-        ? []
-        : [
-            panelAction(
-              'start',
-              msg`stop watching, and start ${hostRef(start)}`,
-              msg`start ${hostRef(start)}`,
-            ),
-          ]),
+      ...(start === undefined ? [] : [startAction(start)]),
       { ...leaveAction(run), ...(help === null && { does: '' }) },
     ],
   );

@@ -33,7 +33,8 @@ const questionTitle = (run: Run, step: Step, asked: readonly Step[]): Message =>
 
 /** Returns the answer to that question for the key bar: `start h6`, `update PEERS`. */
 const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message =>
-  (hasGroupTitle(run, asked) ? step.group?.label?.(hostCount(asked)) : step.label) ??
+  (hasGroupTitle(run, asked) ? step.group?.label?.(hostCount(asked)) : undefined) ??
+  step.label ??
   lowerFirst(stepsTitle(run, asked));
 
 /**

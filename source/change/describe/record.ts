@@ -82,12 +82,8 @@ const shownLines = ({ shown }: Confirmed): readonly string[] =>
   ]);
 
 /** Says where the commands of a step were sent, and which checks verified its result. */
-const verificationLines = ({
-  hosts,
-  confirmed,
-  verified,
-  verifiedOnEach,
-}: RecordedStep): readonly string[] => {
+const verificationLines = (step: RecordedStep): readonly string[] => {
+  const { hosts, confirmed, verified, verifiedOnEach } = step;
   const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
   if (verified.length === 0) return sent;
   // A step that only checks also lists what was accepted or overridden.

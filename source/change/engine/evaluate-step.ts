@@ -4,7 +4,7 @@ import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
-import { type CheckContext, type CheckRecord, resultKey, runChecks } from '../checks/check.ts';
+import { type CheckContext, type CheckRecord, isBlocking, resultKey, runChecks } from '../checks/check.ts';
 import {
   commandOf,
   isAlreadyDone,
@@ -49,8 +49,7 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
     context,
   );
   const laterWarnings = step.action.kind === 'check-only' && step.action.laterWarnings;
-  if (laterWarnings && checks.every(({ level }) => level === 'pass' || level === 'warn'))
-    return [...checks, ...laterWarnings(context)];
+  if (laterWarnings && !checks.some(isBlocking)) return [...checks, ...laterWarnings(context)];
   if (step.action.kind !== 'command' || stepCommand(step, context) !== null) return checks;
   const because = msg`What is known of ${allHostRefs(stepHosts(step))} is not enough to build its command.`;
   return [
@@ -199,14 +198,10 @@ export const evaluateStep = (
   const autoSkipReason = step.autoSkipReason?.(run.saved) ?? null;
   if (autoSkipReason !== null) return skipStep(run, step, context, autoSkipReason);
   // If its own command ran before, the result is that of the change.
-  if (isAlreadyDone(step, context))
-    return markStepVerified(
-      run,
-      step,
-      context,
-      !run.sent.has(step.id),
-      runChecks(step.postconditions, context),
-    );
+  if (isAlreadyDone(step, context)) {
+    const proof = runChecks(step.postconditions, context);
+    return markStepVerified(run, step, context, !run.sent.has(step.id), proof);
+  }
   const reason = run.skipping.get(step.id);
   if (reason !== undefined) return skipStep(run, step, context, reason);
   if (unresolvedChecks(run, step, checks).length > 0) return blocked;

@@ -238,7 +238,6 @@ export const reconcileWithLock = (record: ChangeRecord, lock: ObservedLock): Cha
 /** Returns `records` with the record of `log` at the end. It replaces an earlier record of the same change. */
 export const withRecord = (records: readonly ChangeRecord[], log: Log): readonly ChangeRecord[] => {
   const record = buildChangeRecord(log);
-  return record === null
-    ? records
-    : [...records.filter(({ opened }) => opened.run !== record.opened.run), record];
+  if (record === null) return records;
+  return [...records.filter(({ opened }) => opened.run !== record.opened.run), record];
 };

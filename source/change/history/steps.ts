@@ -71,15 +71,20 @@ const buildRecordedStep = (
 ): RecordedStep => {
   const results = entries.flatMap((entry) => {
     const result = entryResult(entry);
-    return result === null || !('step' in entry)
-      ? []
-      : [{ ...result, entry, step: entry.step, at: entry.at }];
+    return result && 'step' in entry ? { ...result, entry, step: entry.step, at: entry.at } : [];
   });
-  const latest = new Map(results.map((result) => [result.step, result]));
-  const texts = new Set([...latest.values()].map(({ text }) => text));
-  if (texts.size > 1) texts.delete(unchanged);
-  const isOpen = entries.some((entry) => entry.kind === 'arrived' && !latest.has(entry.step));
-  const isPartly = isOpen || [...latest.values()].some(({ fine }) => !fine);
+  const latest = [...new Map(results.map((result) => [result.step, result])).values()];
+  const isOpen = entries.some(
+    (entry) => entry.kind === 'arrived' && !latest.some(({ step }) => step === entry.step),
+  );
+  const fine = !isOpen && latest.every((result) => result.fine);
+  const isDone = ({ entry }: { entry: JournalEntry }) => entry.kind === 'verified' && !entry.already;
+  // A host that needed no change is only mentioned if no other has a result.
+  const withWork = latest.filter(({ entry }) => entry.kind !== 'verified' || !entry.already);
+  const texts = (withWork.length > 0 ? withWork : latest).map((one) =>
+    isDone(one) && !fine ? 'partly done' : one.text,
+  );
+  const isFinal = entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID);
   const sent = entries
     .filter((entry) => entry.kind === 'intent' || entry.kind === 'outcome')
     .flatMap((entry, index, all) => {
@@ -97,16 +102,10 @@ const buildRecordedStep = (
   return {
     title,
     result:
-      render(
-        read([...texts].map((text) => (isPartly && text === 'done' ? 'partly done' : text)).join('; ')),
-        { host },
-      ) ||
-      (entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID)
-        ? 'not passed'
-        : 'not started'),
-    fine: !isOpen && [...latest.values()].every(({ fine }) => fine),
-    wasDone: !isOpen && [...latest.values()].some(({ entry }) => entry.kind === 'verified' && !entry.already),
-    wasSkipped: [...latest.values()].some(({ entry }) => entry.kind === 'skipped'),
+      render(read([...new Set(texts)].join('; ')), { host }) || (isFinal ? 'not passed' : 'not started'),
+    fine,
+    wasDone: !isOpen && latest.some(isDone),
+    wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped'),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
     hosts: hosts.map(host),
     confirmed: entries.flatMap((entry) => {

@@ -58,20 +58,18 @@ type AdoptedHost = {
 /** Returns the fields that all steps on an adopted host share. A host that is away is skipped, or may be. */
 const adoptStepFields = (
   name: string,
-  { host: { address: id } }: AdoptedHost,
+  { host }: AdoptedHost,
   title: (who: Message) => Message,
   label: string,
-) => ({
-  ...perPeerFields(name, id, title, () => label),
-  autoSkipReason: (saved: SavedState) =>
-    changeState.read(saved).absentPeers?.includes(id)
-      ? msg`${hostRef(id)} is away: adopt again when it is back`
-      : null,
-  optional: (context: CheckContext) =>
-    lookUpHost(context, id).problem === null
-      ? null
-      : msg`${hostRef(id)} is away: adopt again when it is back`,
-});
+) => {
+  const id = host.address;
+  const away = msg`${hostRef(id)} is away: adopt again when it is back`;
+  return {
+    ...perPeerFields(name, id, title, label),
+    autoSkipReason: (saved: SavedState) => (changeState.read(saved).absentPeers?.includes(id) ? away : null),
+    optional: (context: CheckContext) => (lookUpHost(context, id).problem === null ? null : away),
+  };
+};
 
 /** Returns the step that writes the environment file with the complete peer list. */
 const listFileStep = (adopted: AdoptedHost): Step => {
@@ -103,12 +101,8 @@ const writeUnitStep = (adopted: AdoptedHost): Step => {
   const id = host.address;
   const { diff, ...edit } = unitFileEdit(run, host, { path: host.layout?.listIn }, (context) => {
     const [adoption, own] = [automaticAdoption(adoptionIn(context)), lookUpHost(context, id).facts?.unitFile];
-    return (
-      adoption && {
-        mode: own?.mode,
-        ...(adoption.unit ?? { path: null, text: own?.content?.reveal() ?? '' }),
-      }
-    );
+    const file = adoption?.unit ?? { path: null, text: own?.content?.reveal() ?? '' };
+    return adoption && { mode: own?.mode, ...file };
   });
   return step({
     ...adoptStepFields('unit', adopted, (who) => msg`Write the unit on ${who}`, 'write unit'),
@@ -198,6 +192,7 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
 const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   const ids = hostAddresses(members);
   const hosts = members.map((host): AdoptedHost => ({ run, host, adoptionIn: hostAdoptionPlanner(host) }));
+  const planners = new Map(hosts.map(({ host, adoptionIn }) => [host.address, adoptionIn]));
   const steps = [
     preCheck({
       why: 'All linked peers must be known, and the way in which each starts weave must be understood.',
@@ -214,12 +209,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
         sameRing(ids, { orNone: true }),
         peerNamesUnique(ids),
         { ...setupUnderstood(ids), precedesLookAhead: true },
-        {
-          ...onlyInPlan(
-            hostsAdoptable(new Map(hosts.map(({ host, adoptionIn }) => [host.address, adoptionIn]))),
-          ),
-          precedesLookAhead: true,
-        },
+        { ...onlyInPlan(hostsAdoptable(planners)), precedesLookAhead: true },
       ],
       saveState: (context) =>
         changeState.write({

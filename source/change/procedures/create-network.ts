@@ -3,7 +3,6 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import { rangesOverlap } from '../../host/address.ts';
 import { withLaunchOption, withVariable } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
-import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { BY_SCRIPT } from '../../host/startup/container-launch.ts';
 import { nextPassword } from '../../host/startup/settings-edit.ts';
@@ -14,11 +13,11 @@ import {
   check,
   mandatoryCheck,
   mergeIssues,
-  readsHosts,
+  withReads,
 } from '../checks/check.ts';
 import { hostWithMostSettings } from '../checks/config/copied-files.ts';
 import { linksEncrypted } from '../checks/config/password.ts';
-import { checkHostFacts, lookUpHost, readableHosts } from '../checks/host-lookup.ts';
+import { checkFactsOfEach, hostsWhere, lookUpHost, readableHosts } from '../checks/host-lookup.ts';
 import { reportsCheck } from '../checks/reports.ts';
 import type { NetworkChoice } from './params/create.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password.ts';
@@ -27,34 +26,25 @@ import { warnOfShortPassword, warnOfSubstitute } from './params/password.ts';
 export const networkParts = (ids: readonly HostAddress[], { range, password }: NetworkChoice) => {
   const model = (context: CheckContext) =>
     lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? '').facts;
-  const hostsWhere = (context: CheckContext, test: (facts: HostFacts) => unknown) =>
-    ids.filter((id) => {
-      const { facts } = lookUpHost(context, id);
-      return facts && test(facts);
-    });
+
   const rangeIsFree = (chosen: string): Check =>
     check('range-free', 'No route overlaps the IP range', (context) =>
-      mergeIssues(
-        readableHosts(context, ids).map((id) =>
-          checkHostFacts(context, id, ({ routes }) => {
-            const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, chosen)) : [];
-            return taken.length === 0
-              ? null
-              : msg`The route to ${listNames(taken)} on ${hostRef(id)} overlaps ${chosen}. Choose another --range.`;
-          }),
-        ),
-      ),
+      checkFactsOfEach(context, readableHosts(context, ids), ({ routes }, id) => {
+        const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, chosen)) : [];
+        return taken.length === 0
+          ? null
+          : msg`The route to ${listNames(taken)} on ${hostRef(id)} overlaps ${chosen}. Choose another --range.`;
+      }),
     );
-  const isNotSetAlready = mandatoryCheck(
+  const noConflict = mandatoryCheck(
     'not-set-already',
     'The hosts set no other range or password',
     (context) => {
-      const ranged = hostsWhere(
-        context,
-        (facts) => range && (launchOption(facts, 'ipalloc-range') ?? range) !== range,
-      );
+      const ranged = range
+        ? hostsWhere(context, ids, (facts) => (launchOption(facts, 'ipalloc-range') ?? range) !== range)
+        : [];
       // After a resume, a password in the files is that of this change.
-      const keyed = hostsWhere(context, (facts) => password?.secret && nextPassword(facts));
+      const keyed = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
       return mergeIssues([
         ranged.length === 0
           ? null
@@ -92,7 +82,7 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
       ...usual.map((one) =>
         range && one.id === 'range-free' ? { ...one, run: rangeIsFree(range).run } : one,
       ),
-      ...(range || password ? [readsHosts(ids, isNotSetAlready)] : []),
+      ...(range || password ? [withReads(ids, noConflict)] : []),
       ...(password
         ? [
             warnOfShortPassword(password),
@@ -116,17 +106,17 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
     },
     /** The checks that the started peers run with what was chosen. They come before the prime, which fixes the range. */
     results: [
-      ...(range
-        ? [
-            reportsCheck(ids, 'chosen-range', `The IP range is ${range}`, (reports) => {
-              const others = reports.filter(({ report }) => report.ipam?.range !== range);
-              return others.length === 0
-                ? null
-                : msg`Weave on ${listHosts(others)} runs with another IP range than ${range}.`;
-            }),
-          ]
-        : []),
+      ...(range ? [runsWithRange(ids, range)] : []),
       ...(password ? [linksEncrypted(ids, true)] : []),
     ],
   };
 };
+
+/** Checks that the peers that answer run with this IP range. */
+const runsWithRange = (ids: readonly HostAddress[], range: string): Check =>
+  reportsCheck(ids, 'chosen-range', `The IP range is ${range}`, (reports) => {
+    const others = reports.filter(({ report }) => report.ipam?.range !== range);
+    return others.length === 0
+      ? null
+      : msg`Weave on ${listHosts(others)} runs with another IP range than ${range}.`;
+  });

@@ -125,21 +125,13 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoi
             list: () => list,
             edit: network.edit,
             why: 'Every host gets the same PEERS and settings.',
-            group: {
-              id: 'files',
-              title: (hosts) => `Write PEERS on ${hosts} hosts`,
-              label: () => 'write PEERS',
-            },
+            group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
             ...skipIfUnreachable(host.address, ids, away),
           }),
         ),
         ...members.map((host) =>
           installUnitStep(run, host, {
-            group: {
-              id: 'units',
-              title: (hosts) => `Install the unit on ${hosts} hosts`,
-              label: () => 'install unit',
-            },
+            group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },
             ...skipIfUnreachable(host.address, ids, away),
           }),
         ),

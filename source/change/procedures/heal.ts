@@ -32,6 +32,15 @@ import { joinChecks, startWeaveFields, stopStep } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, perPeerFields, preCheck, requireHost } from '../steps/step.ts';
 import { type HealParams, healParams } from './params/heal.ts';
 
+/** Returns the fields of a step in the group `name`, which does the same to weave on each peer of the side to reset. */
+const sideFields = (name: string, verb: string, { address }: HostConfig) =>
+  perPeerFields(
+    name,
+    address,
+    (who) => msg`${verb} weave on ${who}`,
+    (who) => msg`${verb.toLowerCase()} ${who}`,
+  );
+
 /**
  * Builds the steps of `heal`: complete PEERS, stop the whole side, reset each of its peers, and start one after the other.
  * A peer that comes back empty takes the first address data that it meets, so none starts while old data is left.
@@ -102,12 +111,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
         return stopStep(
           { peer, others: kept },
           {
-            ...perPeerFields(
-              'stop',
-              id,
-              (who) => msg`Stop weave on ${who}`,
-              (who) => msg`stop ${who}`,
-            ),
+            ...sideFields('stop', 'Stop', peer),
             why: 'The whole side stops first, so that none of it can hand the old data back.',
             preconditions: [
               ...keptIsSound,
@@ -125,12 +129,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
       }),
       ...side.map((peer, at) =>
         wipeStep(peer, {
-          ...perPeerFields(
-            'wipe',
-            peer.address,
-            (who) => msg`Reset weave on ${who}`,
-            (who) => msg`reset ${who}`,
-          ),
+          ...sideFields('wipe', 'Reset', peer),
           preconditions: [...keptIsSound, sideStopped(reset.slice(at), split)],
           postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
         }),
@@ -139,12 +138,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
         joinAfterWipeStep(
           { peer, others: [...kept, ...reset.slice(0, at)] },
           {
-            ...perPeerFields(
-              'start',
-              peer.address,
-              (who) => msg`Start weave on ${who}`,
-              (who) => msg`start ${who}`,
-            ),
+            ...sideFields('start', 'Start', peer),
             why: 'It joins the kept side, and gets the address data from there.',
             preconditions: [...keptIsSound, oldDataGone(reset.slice(at), split), ...canJoin(peer)],
             // The final check tests the traffic and lists the containers of the whole side at once.

@@ -66,7 +66,6 @@ const buildChecklist = (
     return hasArrived(context) ? (written ? new Secret(written) : undefined) : password.substitute;
   });
   const verb = password ? 'Write the new password' : 'Remove the password';
-  const label = password ? 'write new password' : 'remove password';
   const restart = restartTogether(members, 'It would keep the old password, and be cut off.');
   const result = [passwordInUse(all), linksEncrypted(all, password !== null)];
   const check = preCheck({
@@ -88,9 +87,9 @@ const buildChecklist = (
         name: 'password',
         undo: undoByRollback,
         title: msg`${verb} on ${hostRef(peer.address)}`,
-        label: label,
+        label: password ? 'write new password' : 'remove password',
         why: 'Nothing restarts yet. Until the next step, a peer that reboots is cut off.',
-        group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers`, label: () => label },
+        group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers` },
         edit: (context) => (wanted(context) === undefined ? null : assignPassword(wanted(context) ?? null)),
         ...(password && {
           editReads: password.secret ? [] : readsOn([first], 'backups'),

@@ -167,7 +167,7 @@ const removeTombstonesStep = (peer: HostConfig, id: HostAddress): Step => {
       'unmark',
       on,
       (who) => msg`Unmark ${hostRef(id)} as removed on ${who}`,
-      () => msg`unmark ${hostRef(id)}`,
+      msg`unmark ${hostRef(id)}`,
     ),
     why: 'Its stale data is gone, so nobody needs a warning any more.',
     optional: msg`a peer with the mark keeps warning of ${hostRef(id)}`,

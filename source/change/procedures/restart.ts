@@ -36,11 +36,8 @@ import { maintenanceChoice, restartParams } from './params/restart.ts';
 
 /** Builds the steps of `restart`: stop weave on the peer, wait for work on its host if that was chosen, and start weave again. */
 const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }>): Checklist => {
-  const {
-    members,
-    target,
-    params: { pauseForReboot },
-  } = plan;
+  const { members, target } = plan;
+  const { pauseForReboot } = plan.params;
   const id = target.address;
   const [all, others] = [hostAddresses(members), hostAddresses(plan.others)];
   const restart = { peer: target, others };

@@ -41,11 +41,8 @@ const ROLLOUTS: Readonly<Record<Rollout, string>> = {
 };
 
 /** Builds the steps of `set`: write the files, do what the settings need, and prove that weave runs with them. */
-const buildChecklist = ({
-  id: run,
-  members: given,
-  params: { values, rollout },
-}: ProcedureInput<SettingsChange>): Checklist => {
+const buildChecklist = ({ id: run, members: given, params }: ProcedureInput<SettingsChange>): Checklist => {
+  const { values, rollout } = params;
   // Whoever resumes may have another order in the config.
   const members = given.toSorted((a, b) => compareNumerically(a.address, b.address));
   const all = hostAddresses(members);
@@ -89,7 +86,7 @@ const buildChecklist = ({
         ...one,
         group,
         optional: undefined,
-        autoSkipReason: (saved: SavedState) => unlessSettled([id])(saved),
+        autoSkipReason: unlessSettled([id]),
         postconditions: [
           ...one.postconditions,
           ...(commandOf(one)?.weave === 'starts' ? [valuesInUse([id], values)] : []),
@@ -105,7 +102,7 @@ const buildChecklist = ({
   };
   const writeAll = members.flatMap((peer) =>
     write(peer, {
-      group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers`, label: () => lowerFirst(what) },
+      group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers` },
     }),
   );
   const restartAll = together.step({

@@ -96,11 +96,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           title: msg`Copy the unit file to ${hostRef(host.address)}`,
           label: 'copy unit file',
           why: 'Nothing restarts.',
-          group: {
-            id: 'units',
-            title: (hosts) => `Copy the unit file to ${hosts} hosts`,
-            label: () => 'copy unit file',
-          },
+          group: { id: 'units', title: (hosts) => `Copy the unit file to ${hosts} hosts` },
           optional: skipNote(host, saved),
         }),
       ),
@@ -129,12 +125,7 @@ const skipNote = ({ address: id }: HostConfig, saved: SavedState): Message =>
 const enableUnitStep = (host: HostConfig, saved: SavedState): Step => {
   const id = host.address;
   return step({
-    ...perPeerFields(
-      'enable',
-      id,
-      (who) => msg`Enable weave at boot on ${who}`,
-      () => 'enable weave',
-    ),
+    ...perPeerFields('enable', id, (who) => msg`Enable weave at boot on ${who}`, 'enable weave'),
     why: 'Otherwise weave stays down after a reboot. Nothing starts now.',
     optional: skipNote(host, saved),
     preconditions: [...canRunAsRoot(id), unitCanBeEnabled(id), unitReadsPeerList(id)],

@@ -14,7 +14,7 @@ import {
   allPass,
   type Check,
   type CheckContext,
-  check,
+  checkOn,
   combineChecks,
   readsOn,
   runChecks,
@@ -78,9 +78,8 @@ const isOnTarget = (context: CheckContext, id: HostAddress, target: TargetReleas
  * and does only the rest.
  */
 const unlessOnTarget = (id: HostAddress, target: TargetRelease, one: Check): Check =>
-  withReads(
-    [...(one.reads ?? []), ...readsOn([id], 'upgrade')],
-    check(one.id, one.title, (context) => (isOnTarget(context, id, target) ? null : one.run(context))),
+  checkOn([...(one.reads ?? []), ...readsOn([id], 'upgrade')], one.id, one.title, (context) =>
+    isOnTarget(context, id, target) ? null : one.run(context),
   );
 
 /**

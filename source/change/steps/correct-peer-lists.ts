@@ -51,12 +51,7 @@ const correctPeerListStep = (
     },
   );
   return step({
-    ...perPeerFields(
-      'list',
-      on,
-      (who) => msg`Correct PEERS on ${who}`,
-      () => 'correct PEERS',
-    ),
+    ...perPeerFields('list', on, (who) => msg`Correct PEERS on ${who}`, 'correct PEERS'),
     why: 'Nothing restarts. Weave reads the file at its next start.',
     preconditions: [...canRunAsRoot(on), peerListEditable(on)],
     action,

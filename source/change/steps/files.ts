@@ -208,10 +208,7 @@ export const copyExtraEnvironmentFileSteps = (
   );
 
 /** Returns the step that renames the environment file of a removed host, so that a manual start can't rejoin the cluster. */
-export const retireEnvironmentFileStep = ({
-  target,
-  id: run,
-}: Pick<TargetedInput, 'target' | 'id'>): Step => {
+export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): Step => {
   const id = target.address;
   const currentFile = (context: CheckContext) =>
     findFile(lookUpHost(context, id).facts, target.environmentFile);

@@ -19,7 +19,7 @@ import { copyHasClusterPassword } from '../checks/config/encryption.ts';
 import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts';
 import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
-import { findSilentPeers, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
+import { factsOfHosts, findSilentPeers, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
 import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts';
 import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { unlessOnlyPeer, warnOfAbsentPeers } from '../checks/membership/peers.ts';
@@ -50,7 +50,12 @@ const peerEntries = (ids: readonly HostAddress[], hosts: readonly HostConfig[]):
       new Map(
         hosts.map((host) => [
           host.address,
-          chooseNewEntry(context.view, host, lookUpHost(context, host.address).facts, factsOf(context, ids)),
+          chooseNewEntry(
+            context.view,
+            host,
+            lookUpHost(context, host.address).facts,
+            factsOfHosts(context, ids),
+          ),
         ]),
       ),
   );
@@ -68,9 +73,6 @@ const peerEntries = (ids: readonly HostAddress[], hosts: readonly HostConfig[]):
     },
   };
 };
-
-const factsOf = (context: CheckContext, ids: readonly HostAddress[]) =>
-  ids.flatMap((one) => lookUpHost(context, one).facts ?? []);
 
 /**
  * Returns PEERS of the members `ids` with the `added` entries and any member that is missing, and without the host
@@ -136,7 +138,11 @@ export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
       (entry) =>
         entry !== savedEntry(saved, host.address) || ids.length === 1 || !peerListOmitsSelf(context, source),
     );
-  const configure = { id: 'configure', title: () => msg`Configure ${listHosts(newIds)}` };
+  const configure = {
+    id: 'configure',
+    title: () => msg`Configure ${listHosts(newIds)}`,
+    label: () => msg`configure ${listHosts(newIds)}`,
+  };
   return {
     /** The new hosts, with the paths that they will have. */
     hosts,
@@ -161,7 +167,7 @@ export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
       const added = new Map(
         newIds.map((id) => [
           id,
-          matchListStyle(context.view, entries.chosen(context, id), factsOf(context, ids)),
+          matchListStyle(context.view, entries.chosen(context, id), factsOfHosts(context, ids)),
         ]),
       );
       return Object.assign(

@@ -7,6 +7,7 @@ import {
   type CheckContext,
   type CheckRecord,
   check,
+  isBlocking,
   mergeIssues,
   onlyInPlan,
   runChecks,
@@ -75,7 +76,7 @@ const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): F
   const isOpen = ({ on }: Step) =>
     !stuck.has(on) && (on === null ? found.length === 0 : lookUpHost(start, on).facts !== null);
   const passes = ({ on }: Step, results: readonly CheckRecord[]): boolean => {
-    const refused = results.filter(({ level }) => level === 'block' || level === 'unknown');
+    const refused = results.filter(isBlocking);
     // The steps of a peer that is away may be skipped, so they stop nothing.
     if (!absent.includes(on ?? '')) found.push(...refused);
     if (refused.length > 0) stuck.add(on);
@@ -138,7 +139,7 @@ export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): 
     check('later-steps', 'The later steps pass their checks on the files as planned', (now) => {
       const found = tryAhead(planned(now)).refusals;
       if (found.length === 0) return null;
-      const reported = runChecks(checks, now).filter(({ level }) => level === 'block' || level === 'unknown');
+      const reported = runChecks(checks, now).filter(isBlocking);
       if (reported.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
       const sayings = ({ because, merged = [because] }: CheckRecord) =>
         merged.map((text) => messageKey(text));

@@ -3,21 +3,14 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import { bridgeMtu } from '../../cluster/traffic/path-faults.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { DEFAULT_MTUS, EXIT_MTU_UNCHANGED, type Mtu, setBridgeMtu } from '../../remote/bridge.ts';
-import {
-  type Check,
-  type CheckContext,
-  check,
-  inconclusive,
-  mergeIssues,
-  readsHosts,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, checkOn, inconclusive, mergeIssues } from '../checks/check.ts';
 import { checkHostFacts, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { parallelAction } from './action.ts';
 import { restartTogetherStep } from './restart-together.ts';
-import { hostAddresses, type Step, step } from './step.ts';
+import { hostAddresses, type Step, type StepFields, step } from './step.ts';
 
 /** Returns the MTU of weave's bridge on a host; null if it has none, or that is not known. */
 export const currentMtu = (context: CheckContext, id: HostAddress): number | null => {
@@ -34,32 +27,30 @@ const withOtherMtu = (context: CheckContext, ids: readonly HostAddress[], mtu: M
 
 /** Checks that every bridge has this MTU. A host without a bridge passes: weave's start makes one with the MTU of the files. */
 export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check =>
-  readsHosts(
+  checkOn(
     ids,
-    check(
-      'mtu',
-      `Every bridge has ${mtu === 'default' ? 'the default MTU' : `the MTU ${mtu}`}`,
-      (context) => {
-        const others = withOtherMtu(context, ids, mtu);
-        return mergeIssues([
-          others.length === 0 ? null : msg`The bridge on ${listHosts(others)} has another MTU.`,
-          ...ids.map((id) =>
-            checkHostFacts(context, id, ({ path }) =>
-              path?.bridge.known
-                ? null
-                : inconclusive(msg`The MTU of the bridge on ${hostRef(id)} is not known.`),
-            ),
+    'mtu',
+    `Every bridge has the ${mtu === 'default' ? 'default MTU' : `MTU ${mtu}`}`,
+    (context) => {
+      const others = withOtherMtu(context, ids, mtu);
+      return mergeIssues([
+        others.length === 0 ? null : msg`The bridge on ${listHosts(others)} has another MTU.`,
+        ...ids.map((id) =>
+          checkHostFacts(context, id, ({ path }) =>
+            path?.bridge.known
+              ? null
+              : inconclusive(msg`The MTU of the bridge on ${hostRef(id)} is not known.`),
           ),
-        ]);
-      },
-    ),
+        ),
+      ]);
+    },
   );
 
 /** Returns the step that gives the bridges and the containers of all `hosts` this MTU at the same time. */
 export const setMtuStep = (
   hosts: readonly HostConfig[],
   mtu: Mtu,
-  given: Pick<Step, 'id' | 'undo'> & Partial<Step>,
+  given: StepFields<'id' | 'undo'>,
 ): Step => {
   const ids = hostAddresses(hosts);
   return step({

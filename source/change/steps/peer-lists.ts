@@ -84,7 +84,7 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
     label: 'update PEERS',
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on,
-    group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers`, label: () => 'update PEERS' },
+    group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
     // A host that dies now must not block the change, and keep the lock, for ever.
     optional: away.includes(on)
       ? awayReason

@@ -9,16 +9,17 @@ import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { lockHeldOn, unitRuns } from '../checks/service/service.ts';
 import { commandAction } from './action.ts';
 import { type Restart, startAndRejoinStep, startWeaveFields } from './restart.ts';
-import { type Step, step, waitUpTo } from './step.ts';
+import { type Step, type StepFields, step, waitUpTo } from './step.ts';
 import { cannotUndo, undoByHand } from './undo.ts';
-
-type Given = Pick<Step, 'preconditions'> & Partial<Step>;
 
 /**
  * Returns the step that deletes weave's data on a host. Its `preconditions` must prove that weave is stopped there: a running
  * one would hand its wrong data to the others.
  */
-export const wipeStep = (host: HostConfig, { preconditions, ...given }: Given): Step => {
+export const wipeStep = (
+  host: HostConfig,
+  { preconditions, ...given }: StepFields<'preconditions'>,
+): Step => {
   const id = host.address;
   return step({
     id: 'wipe',
@@ -36,7 +37,7 @@ export const wipeStep = (host: HostConfig, { preconditions, ...given }: Given): 
 };
 
 /** Returns the step that starts a peer without data, and verifies that it has got the address data of the others. */
-export const joinAfterWipeStep = (restart: Restart, given: Given): Step => {
+export const joinAfterWipeStep = (restart: Restart, given: StepFields<'preconditions'>): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   const all = [...others, id];

@@ -42,7 +42,7 @@ import { savedDockerUpdateNotice, startFailureReason, willStillStart } from '../
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { type Step, step, waitUpTo } from './step.ts';
+import { type Step, type StepFields, step, waitUpTo } from './step.ts';
 import { nothingToUndo, undoByHand } from './undo.ts';
 
 /** The restart of one peer: its host, and the other peers that it must rejoin. */
@@ -126,7 +126,7 @@ export const restartSteps = (
     preconditions,
     pauseForReboot,
     ...given
-  }: Pick<Step, 'preconditions'> & Partial<Step> & { readonly pauseForReboot: boolean },
+  }: StepFields<'preconditions'> & { readonly pauseForReboot: boolean },
 ): readonly Step[] => {
   const { peer, others } = restart;
   const id = peer.address;
@@ -146,11 +146,8 @@ export const restartSteps = (
   if (pauseForReboot) return [stop, manualWorkStep(restart, saved), start];
   // A peer that was stopped before is only started.
   if (hostState.read(saved, id).wasStopped) return [stop, start];
-  const group = restartGroup(restart);
-  return [
-    { ...stop, group, undo: nothingToUndo('weave is started again at once') },
-    { ...start, group, undo: nothingToUndo('weave is started again at once') },
-  ];
+  const shared = { group: restartGroup(restart), undo: nothingToUndo('weave is started again at once') };
+  return [stop, start].map((one) => ({ ...one, ...shared }));
 };
 
 /** Returns the step that starts a stopped peer and verifies that it has its former name and addresses. */
@@ -171,7 +168,7 @@ export const startAsSamePeerStep = (restart: Restart): Step => {
 };
 
 /** Returns the step that stops weave on the peer and waits until the other peers no longer see it. */
-export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & Partial<Step>): Step => {
+export const stopStep = (restart: Restart, given: StepFields<'preconditions'>): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   return step({
@@ -237,7 +234,7 @@ export const startWeaveFields = (peer: HostConfig, command = unitEnableNow) => (
  */
 export const startAndRejoinStep = (
   restart: Restart,
-  { preconditions, postconditions, ...given }: Pick<Step, 'preconditions' | 'postconditions'> & Partial<Step>,
+  { preconditions, postconditions, ...given }: StepFields<'preconditions' | 'postconditions'>,
 ): Step => {
   const { peer, others } = restart;
   const id = peer.address;

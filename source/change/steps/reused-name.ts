@@ -2,7 +2,7 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import { type Check, type CheckContext, pass } from '../checks/check.ts';
+import { type Check, type CheckContext, passesIf } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { removedNameUnmarked } from '../checks/membership/tombstones.ts';
@@ -24,16 +24,12 @@ export const captureReusedName = (context: CheckContext, id: HostAddress): Saved
 };
 
 /** Returns the check, changed so that it passes once a new peer has the removed name. */
-export const unlessNameReused = (one: Check): Check => ({
-  ...one,
-  run: (context) => (isReused(context) ? pass('The new peer has the removed peer name') : one.run(context)),
-});
+export const unlessNameReused = (one: Check): Check =>
+  passesIf(isReused, one, 'The new peer has the removed peer name');
 
 /** Returns the check, changed so that it passes until a new peer has the removed name. */
-const ifNameReused = (one: Check): Check => ({
-  ...one,
-  run: (context) => (isReused(context) ? one.run(context) : pass('The new peer has another peer name')),
-});
+const ifNameReused = (one: Check): Check =>
+  passesIf((context) => !isReused(context), one, 'The new peer has another peer name');
 
 const unmarkCommand = (peer: HostConfig) => (context: CheckContext) => {
   const { peerName } = removalState.read(context.saved);
@@ -47,7 +43,7 @@ export const unmarkReusedNameStep = (peer: HostConfig, id: HostAddress): Step =>
       'unmark',
       peer.address,
       (who) => msg`Unmark the peer name of ${hostRef(id)} on ${who}`,
-      () => 'unmark peer name',
+      'unmark peer name',
     ),
     why: msg`${hostRef(id)} got the peer name that was removed, and has no old data.`,
     optional: msg`a peer with the mark keeps warning of ${hostRef(id)}`,

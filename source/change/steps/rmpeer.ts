@@ -70,7 +70,7 @@ export const captureDeadPeer = (
   };
 };
 
-const evidence = { id: 'evidence' };
+const CONFIRM_DEAD_ID = 'evidence';
 
 /**
  * Returns the manual step in which the operator confirms that the peer is dead. The console can't tell a dead host from
@@ -88,7 +88,7 @@ export const confirmDeadStep = ({ id, others, isReinstalled }: Removal, saved: S
     ? msg`Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.${alsoAbsent}`
     : msg`Check ${allHostRefs([id, ...absentPeers], ' and ')} at its own screen or power switch, not over the network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
   return checkStep({
-    ...evidence,
+    id: CONFIRM_DEAD_ID,
     title: msg`Confirm that ${isReinstalled ? 'the former ' : ''}${hostRef(id)} is ${isName ? 'gone' : 'dead'}`,
     why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses.`,
     preconditions: noSignOfLife(id, hostAddresses(others)),
@@ -119,7 +119,7 @@ export const addTombstoneStep = (
       'mark',
       on,
       (who) => msg`Mark ${isReinstalled ? 'the former ' : ''}${hostRef(id)} as removed on ${who}`,
-      () => msg`mark ${hostRef(id)}`,
+      msg`mark ${hostRef(id)}`,
     ),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
     optional: away.includes(on)
@@ -132,15 +132,9 @@ export const addTombstoneStep = (
     action: commandAction(
       (context) => {
         const { peerName: name, executor, nickname } = removalState.read(context.saved);
-        return !name || !isPeerName(name) || !executor || !isWeaveAddress(executor)
-          ? null
-          : addTombstone(peer, {
-              name,
-              address: isPeerName(id) || isReinstalled ? NO_HOST : id,
-              nickname: nickname ?? '',
-              run,
-              executor,
-            });
+        if (!name || !isPeerName(name) || !executor || !isWeaveAddress(executor)) return null;
+        const address = isPeerName(id) || isReinstalled ? NO_HOST : id;
+        return addTombstone(peer, { name, address, nickname: nickname ?? '', run, executor });
       },
       { unchanged: tombstonesUnchangedCodes },
     ),
@@ -165,7 +159,7 @@ export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: S
     preconditions: [
       ...safeToRunRmpeer(id, ids, run),
       ...deadHost.map(warnIfTurnedOn),
-      deathRecentlyConfirmed(evidence, id, isReinstalled),
+      deathRecentlyConfirmed(CONFIRM_DEAD_ID, id, isReinstalled),
       // Whoever resumed this may know fewer peers, and would not ask the others.
       peerListsComplete(ids, { leaving: id }),
       deadPeerOwnsAddresses(id, ids),

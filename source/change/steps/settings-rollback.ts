@@ -5,7 +5,7 @@ import type { Mtu } from '../../remote/bridge.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { passwordInUse } from '../checks/config/password.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { factsOfHosts } from '../checks/host-lookup.ts';
 import { allPeersAnswer, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { captureStarts, wasStartedSince } from '../checks/service/together.ts';
 import { changeState, defineState, flagField, type SavedState } from '../saved-state.ts';
@@ -23,10 +23,9 @@ const rollbackState = defineState({ wouldSplit: flagField('old-files-differ') })
 
 const haveFilesThatSplit = (context: CheckContext, ids: readonly HostAddress[]): boolean =>
   new Set(
-    ids.flatMap((id) => {
-      const { facts } = lookUpHost(context, id);
-      return facts ? JSON.stringify([nextPassword(facts), launchVariable(facts, 'WEAVE_PORT')]) : [];
-    }),
+    factsOfHosts(context, ids).map((facts) =>
+      JSON.stringify([nextPassword(facts), launchVariable(facts, 'WEAVE_PORT')]),
+    ),
   ).size > 1;
 
 /** Whether the files from before the change are a state to go back to. */
@@ -38,7 +37,7 @@ export const describeNoRollback = (context: CheckContext, ids: readonly HostAddr
     ? ["The files differ in password or port now, so this change can't be rolled back."]
     : [];
 
-/** Returns the `undo` text of a step that the rollback undoes. Copying one file back by hand would not be enough. */
+/** Returns the `undo` of a step that the rollback undoes. Copying one file back by hand would not be enough. */
 export const undoByRollback = ({ saved }: CheckContext): Undo =>
   undoByHand(
     isRollbackSafe(saved)

@@ -50,6 +50,7 @@ export type Step = {
   readonly group?: {
     readonly id: string;
     readonly title: (hosts: number) => Message;
+    /** By default the group has the label of its steps. */
     readonly label?: (hosts: number) => Message;
     /** Set if it is one peer's turn in a rolling change. After the first turn, a person may confirm all others at once. */
     readonly isTurn?: true;
@@ -81,6 +82,9 @@ export type Step = {
   };
 };
 
+/** The fields that a builder of steps needs, and any others that replace its defaults. */
+export type StepFields<Needed extends keyof Step> = Pick<Step, Needed> & Partial<Step>;
+
 /** Returns the action of a step if it runs a command. */
 export const commandOf = (step?: Step) => (step?.action.kind === 'command' ? step.action : undefined);
 
@@ -95,7 +99,7 @@ export const isAlreadyDone = ({ action, postconditions }: Step, context: CheckCo
   action.kind === 'command' && postconditions.length > 0 && allPass(runChecks(postconditions, context));
 
 /** Returns the hosts that a step changes. */
-export const stepHosts = ({ on, action }: Pick<Step, 'on'> & Partial<Step>): readonly HostAddress[] =>
+export const stepHosts = ({ on, action }: StepFields<'on'>): readonly HostAddress[] =>
   (action?.kind === 'command' && action.parallel?.hosts) || (on === null ? [] : [on]);
 
 /** Returns the commands that the step would send now, with their hosts. Empty if it has none, or they can't be built. */
@@ -138,9 +142,7 @@ export const requireHost = (hosts: readonly HostConfig[], id: HostAddress): Host
 };
 
 /** Builds a step. By default it has no checks, is confirmed by a key, and waits up to 20 seconds for its result. */
-export const step = (
-  given: Pick<Step, 'id' | 'title' | 'why' | 'on' | 'action' | 'undo'> & Partial<Step>,
-): Step => ({
+export const step = (given: StepFields<'id' | 'title' | 'why' | 'on' | 'action' | 'undo'>): Step => ({
   preconditions: [],
   postconditions: [],
   wait: waitUpTo(20_000),
@@ -148,40 +150,37 @@ export const step = (
 });
 
 /** Builds a step that only runs checks and changes no host. */
-export const checkStep = (
-  given: Pick<Step, 'id' | 'title' | 'why' | 'preconditions'> & Partial<Step>,
-): Step => step({ on: null, action: { kind: 'check-only' }, undo: nothingToUndo(), ...given });
+export const checkStep = (given: StepFields<'id' | 'title' | 'why' | 'preconditions'>): Step =>
+  step({ on: null, action: { kind: 'check-only' }, undo: nothingToUndo(), ...given });
 
 /**
  * Returns the id, title, group and host of one peer's step in the group `name`, which does the same work on several peers.
- * `title` and `label` get the peer, or a count such as `3 peers`.
+ * `title` gets the peer, or a count such as `3 peers`. So does `label`, if it is a function.
  */
 export const perPeerFields = (
   name: string,
   on: HostAddress,
   title: (who: Message) => Message,
-  label: typeof title,
-) => ({
-  id: `${name}:${on}`,
-  title: title(hostRef(on)),
-  label: label(hostRef(on)),
-  group: {
+  label: Message | typeof title,
+) => {
+  const labelFor = typeof label === 'function' ? label : () => label;
+  const group: Step['group'] = {
     id: name,
-    title: (hosts: number) => title(`${hosts} peers`),
-    label: (hosts: number) => label(`${hosts} peers`),
-  },
-  on,
-});
+    title: (hosts) => title(`${hosts} peers`),
+    label: (hosts) => labelFor(`${hosts} peers`),
+  };
+  return { id: `${name}:${on}`, title: title(hostRef(on)), label: labelFor(hostRef(on)), group, on };
+};
 
 /** Builds the first step of a change, which checks that the change is safe before anything is changed. */
-export const preCheck = (given: Pick<Step, 'why' | 'preconditions'> & Partial<Step>): Step =>
+export const preCheck = (given: StepFields<'why' | 'preconditions'>): Step =>
   checkStep({ id: 'preflight', title: 'Pre-check', ...given });
 
 /** The id of a change's last step. A log names its steps only by their ids. */
 export const FINAL_CHECK_ID = 'summary';
 
 /** Builds the last step of a change, which checks the overall result. */
-export const finalCheck = (given: Pick<Step, 'preconditions'> & Partial<Step>): Step =>
+export const finalCheck = (given: StepFields<'preconditions'>): Step =>
   checkStep({ id: FINAL_CHECK_ID, title: 'Final check', why: 'Nothing is changed.', ...given });
 
 /** Whether a step id, such as `stop:10.0.0.1` from a lock record, names this host's part of work on several peers. */

@@ -26,7 +26,7 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service/service.ts';
 import { type ChangedFile, type CommandAction, commandAction } from './action.ts';
-import { type Step, step } from './step.ts';
+import { type Step, type StepFields, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands } from './undo.ts';
 
 /** The new text of a systemd unit, or of one of its drop-ins or targets. */
@@ -202,7 +202,7 @@ export const copyUnitSteps = (
  */
 export const disableUnitStep = (
   target: HostConfig,
-  { preconditions = [], orAway, ...given }: Pick<Step, 'why'> & Partial<Step> & { readonly orAway?: boolean },
+  { preconditions = [], orAway, ...given }: StepFields<'why'> & { readonly orAway?: boolean },
 ): Step => {
   const id = target.address;
   return step({

@@ -49,12 +49,7 @@ const reachableFirst = (context: CheckContext, hosts: readonly HostConfig[]): re
 /** Returns the fields that all supply steps share. Nothing stops during them, so they are safe to abandon. */
 const supplyStepFields = (id: string, title: string, label: string, { address }: HostConfig) =>
   ({
-    ...perPeerFields(
-      id,
-      address,
-      (who) => msg`${title} ${who}`,
-      () => label,
-    ),
+    ...perPeerFields(id, address, (who) => msg`${title} ${who}`, label),
     abandon: { safe: 'always' },
   }) as const;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { block, readsHosts } from '../../../source/change/checks/check.ts';
+import { block, withReads } from '../../../source/change/checks/check.ts';
 import { openRun } from '../../../source/change/engine/open-run.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { checkStep, type Step, step } from '../../../source/change/steps/step.ts';
@@ -55,7 +55,7 @@ const open = ({
     why: '',
     preconditions: [
       {
-        ...readsHosts(names.map(host), fails),
+        ...withReads(names.map(host), fails),
         run: () => {
           checks += 1;
           return block('It failed.');

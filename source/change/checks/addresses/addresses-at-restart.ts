@@ -9,8 +9,8 @@ import {
   type Check,
   type CheckContext,
   check,
+  checkOn,
   inconclusive,
-  readsHosts,
   warn,
   withCommands,
 } from '../check.ts';
@@ -22,26 +22,21 @@ import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../r
  * passes if there are no other peers, weave is already stopped on `id`, or no addresses are allocated yet.
  */
 export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  readsHosts(
-    [id],
-    check('others-own', msg`${hostRef(id)} is not the only owner of addresses`, (context) => {
-      if (others.length === 0 || isWeaveStopped(context, id)) return null;
-      const name = weavePeerName(context, id);
-      return checkAvailableReports(context, [id, ...others], (reports) => {
-        const rings = reports
-          .map(({ report }) => ringEntries(report))
-          .filter((entries) => entries.length > 0);
-        if (rings.length === 0) return null;
-        if (name === null)
-          return inconclusive(
-            msg`The peer name of ${hostRef(id)} is not known, so its addresses cannot be counted.`,
-          );
-        return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
-          ? null
-          : msg`${hostRef(id)} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
-      });
-    }),
-  );
+  checkOn([id], 'others-own', msg`${hostRef(id)} is not the only owner of addresses`, (context) => {
+    if (others.length === 0 || isWeaveStopped(context, id)) return null;
+    const name = weavePeerName(context, id);
+    return checkAvailableReports(context, [id, ...others], (reports) => {
+      const rings = reports.map(({ report }) => ringEntries(report)).filter((entries) => entries.length > 0);
+      if (rings.length === 0) return null;
+      if (name === null)
+        return inconclusive(
+          msg`The peer name of ${hostRef(id)} is not known, so its addresses cannot be counted.`,
+        );
+      return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
+        ? null
+        : msg`${hostRef(id)} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
+    });
+  });
 
 /**
  * Returns the highest number of addresses that any peer says the host owns, or null if none answers. The others are
@@ -75,14 +70,8 @@ export const captureBeforeRestart = (
 ): SavedState => {
   const name = weavePeerName(context, id);
   const owned = maxReportedAddressCount(context, id, others) ?? 0;
-  return hostState.write(
-    {
-      wasStopped: isWeaveStopped(context, id) || undefined,
-      peerName: name ?? undefined,
-      addressCount: owned || undefined,
-    },
-    id,
-  );
+  const wasStopped = isWeaveStopped(context, id) || undefined;
+  return hostState.write({ wasStopped, peerName: name ?? undefined, addressCount: owned || undefined }, id);
 };
 
 /**
@@ -93,14 +82,10 @@ export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): C
   hostCheck(id, 'ring-kept', msg`${hostRef(id)} keeps its weave data`, (facts, context) => {
     const { volume } = facts.leftovers;
     if (volume) return null;
-    if (isDockerDown(facts))
-      return withCommands(
-        inconclusive(
-          msg`Docker doesn't answer on ${hostRef(id)}, so whether it has its weave data (weavedb) is not known.`,
-        ),
-        id,
-        [START_DOCKER],
-      );
+    if (isDockerDown(facts)) {
+      const because = msg`Docker doesn't answer on ${hostRef(id)}, so whether it has its weave data (weavedb) is not known.`;
+      return withCommands(inconclusive(because), id, [START_DOCKER]);
+    }
     if (volume === null)
       return inconclusive(msg`Whether ${hostRef(id)} has its weave data (weavedb) is not known.`);
     const owned = maxReportedAddressCount(context, id, others);

@@ -22,7 +22,7 @@ import {
 import { acceptedAbsentPeers, lookUpHost, removedPeerName, weavePeerName } from '../host-lookup.ts';
 import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../membership/peers.ts';
 import { fullMesh, noPartition } from '../network/links.ts';
-import { answeringPeerReports, checkAllReports, reportsCheck } from '../reports.ts';
+import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '../reports.ts';
 
 /** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
 export const describeRingDisagreement = (a: HostReport, b: HostReport): Message => {
@@ -77,11 +77,7 @@ const ownersOutside = (
 };
 
 const describeUnreachable = (owners: readonly PeerRef[]): string =>
-  `${namesWithVerb(
-    owners.map(({ name, nickname }) => nickname || name),
-    'owns',
-    'own',
-  )} addresses and can't be reached`;
+  `${namesWithVerb(owners.map(peerLabel), 'owns', 'own')} addresses and can't be reached`;
 
 /**
  * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable member or an

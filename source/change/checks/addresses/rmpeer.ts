@@ -19,7 +19,7 @@ import {
   inconclusive,
   mandatory,
   mandatoryCheck,
-  readsHosts,
+  mandatoryCheckOn,
 } from '../check.ts';
 import { lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { noOtherOwnerMissing, noSignOfLife } from '../membership/dead-host.ts';
@@ -133,26 +133,23 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
 
 /** Checks that the rmpeer that was sent before has ended and changed nothing, so that a second attempt is safe. */
 export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =>
-  readsHosts(
-    others,
-    mandatoryCheck('did-nothing', 'The rmpeer that was sent before did nothing', (context) => {
-      const { peerName: name = null, executor, ownedRanges = [] } = removalState.read(context.saved);
-      const on = executor ?? '';
-      const { report, facts } = lookUpHost(context, on);
-      if (name === null || report === null || facts === null || facts.running === null)
-        return inconclusive(
-          msg`rmpeer may have run on ${hostRef(on)}, which can't be checked now. It is not sent again.`,
-        );
-      if (facts.running) return msg`An rmpeer that was sent earlier is still running on ${hostRef(on)}.`;
-      const noted = [...ownedRanges].sort().join();
-      const changed = answeringPeerReports(context, others).filter(
-        (one) => formatOwnedRanges(one.report, name).join() !== noted,
+  mandatoryCheckOn(others, 'did-nothing', 'The rmpeer that was sent before did nothing', (context) => {
+    const { peerName: name = null, executor, ownedRanges = [] } = removalState.read(context.saved);
+    const on = executor ?? '';
+    const { report, facts } = lookUpHost(context, on);
+    if (name === null || report === null || facts === null || facts.running === null)
+      return inconclusive(
+        msg`rmpeer may have run on ${hostRef(on)}, which can't be checked now. It is not sent again.`,
       );
-      return changed.length === 0
-        ? null
-        : msg`rmpeer was sent before, and changed something by ${listHosts(changed)}. It is not sent again.`;
-    }),
-  );
+    if (facts.running) return msg`An rmpeer that was sent earlier is still running on ${hostRef(on)}.`;
+    const noted = [...ownedRanges].sort().join();
+    const changed = answeringPeerReports(context, others).filter(
+      (one) => formatOwnedRanges(one.report, name).join() !== noted,
+    );
+    return changed.length === 0
+      ? null
+      : msg`rmpeer was sent before, and changed something by ${listHosts(changed)}. It is not sent again.`;
+  });
 
 /** Checks that rmpeer can be sent safely. `id` is a host or an old peer name, and `run` is the id of this change. */
 export const safeToRunRmpeer = (

@@ -11,7 +11,7 @@ import {
   combineChecks,
   mandatory,
   mandatoryCheck,
-  pass,
+  passesIf,
   warn,
 } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
@@ -41,11 +41,8 @@ const hasJoined = (context: CheckContext, id: HostAddress, { kept }: Split): boo
  * Returns the check, changed so that it passes once the peer has joined the kept side. A reboot after its reset does that,
  * and it must then not be stopped or reset again.
  */
-export const unlessJoined = (id: HostAddress, split: Split, one: Check): Check => ({
-  ...one,
-  run: (context) =>
-    hasJoined(context, id, split) ? pass(msg`${hostRef(id)} has joined the kept side.`) : one.run(context),
-});
+export const unlessJoined = (id: HostAddress, split: Split, one: Check): Check =>
+  passesIf((context) => hasJoined(context, id, split), one, msg`${hostRef(id)} has joined the kept side.`);
 
 /** Checks that the peers to reset are exactly those that are not on the kept side now. */
 export const sidesAsPlanned = ({ kept, reset }: Split): Check =>

@@ -26,15 +26,10 @@ import { lookUpHost, resolvePeerList } from '../host-lookup.ts';
  */
 const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => {
   const { facts, state } = lookUpHost(context, id);
-  const address = [id, state?.peer.host, ...(facts?.file.resolved[id] ? [facts.file.resolved[id]] : [])].find(
-    (one) => isIpv4(one ?? ''),
-  );
-  return (
-    facts && {
-      facts: withSecretsRevealed(facts),
-      names: [facts.hostname, shortName(facts.hostname), address ?? ''],
-    }
-  );
+  const address = [id, state?.peer.host, facts?.file.resolved[id]].find((one) => isIpv4(one ?? ''));
+  if (facts === null) return null;
+  const names = [facts.hostname, shortName(facts.hostname), address ?? ''] as const;
+  return { facts: withSecretsRevealed(facts), names };
 };
 
 /** Returns the members whose unit and environment file were both read, so that they can be compared. */

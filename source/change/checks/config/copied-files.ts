@@ -1,7 +1,7 @@
 import { mostCommon } from '../../../base/majority.ts';
 import { clean } from '../../../base/text/clean.ts';
 import { listHosts, listNames } from '../../../base/text/formatting.ts';
-import { hostRef, joinMessages, msg } from '../../../base/text/message.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
 import { copyEnvironmentFile, sharedSettings } from '../../../host/files/environment-edit.ts';
@@ -18,14 +18,15 @@ import {
   type Check,
   type CheckContext,
   check,
+  checkOn,
   inconclusive,
   mergeIssues,
   predictable,
-  readsHosts,
   warn,
 } from '../check.ts';
 import {
   addressAndHostname,
+  checkFactsOfEach,
   checkHostFacts,
   hostCheck,
   lookUpHost,
@@ -84,10 +85,12 @@ export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAdd
  * copied. `from` is null if nothing is copied. An empty `from` means that the source is unknown, and so is the result.
  */
 export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
-  readsHosts(
-    from ? [id, from] : [id],
-    predictable(
-      check('new-file', msg`The file on ${hostRef(id)} can be written`, (context) => {
+  predictable(
+    checkOn(
+      from ? [id, from] : [id],
+      'new-file',
+      msg`The file on ${hostRef(id)} can be written`,
+      (context) => {
         if (from === '') return inconclusive('Which host to copy from is not known.');
         return checkHostFacts(context, id, (facts) => {
           const own = findFile(facts, path);
@@ -103,7 +106,7 @@ export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, pa
             whyNotEditable(id, { ...own, obstacle: null }),
           ]);
         });
-      }),
+      },
     ),
   );
 
@@ -119,16 +122,13 @@ export const warnOfHiddenContent = (
     check('hidden', msg`All that comes from ${hostRef(from)} is shown`, (context) => {
       const { hidden = [], runs = [], named } = diff(context) ?? {};
       if (hidden.length + runs.length === 0) return null;
-      const sentences = [
-        ...(hidden.length === 0
-          ? []
-          : [msg`Copied from ${hostRef(from)} and not shown: ${hidden.join(', ')}.`]),
-        ...(runs.length === 0
-          ? []
-          : [
-              msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${runs.join(', ')}.`,
-            ]),
-      ];
+      const sentences: Message[] = [];
+      if (hidden.length > 0)
+        sentences.push(msg`Copied from ${hostRef(from)} and not shown: ${hidden.join(', ')}.`);
+      if (runs.length > 0)
+        sentences.push(
+          msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${runs.join(', ')}.`,
+        );
       return { ...warn(joinMessages(sentences)), about: named };
     }),
   );
@@ -157,10 +157,8 @@ export const keepsOwnIdentity = (
     check('stays-itself', msg`${hostRef(id)} keeps its own name and address`, (context) => {
       const copy = getCopy(context);
       if (copy === null) return null;
-      const {
-        rules,
-        from: { address: from },
-      } = copy;
+      const { rules } = copy;
+      const from = copy.from.address;
       const content = findFile(copy.ours, path)?.content?.reveal() ?? '';
       const text = written(context)?.text.reveal();
       const kept = copyEnvironmentFile(text ?? '', content, { ...rules, derive: ({ value }) => value });
@@ -265,45 +263,33 @@ export const hostWithMostSettings = (
 
 /** Checks that every environment file can be replaced by the one with the most settings, without losing or changing any. */
 export const noSettingLost = (ids: readonly HostAddress[]): Check =>
-  readsHosts(
-    ids,
-    check('files-fit', 'No setting in the files gets lost', (context) => {
-      const from = hostWithMostSettings(context, ids);
-      const kept = from === null ? new Map() : sharedFileSettings(context, from);
-      return mergeIssues(
-        readableHosts(context, ids).map((id) =>
-          checkHostFacts(context, id, ({ file }) => {
-            const odd = [...sharedFileSettings(context, id)].filter(
-              ([name, value]) => kept.get(name) !== value,
-            );
-            return odd.length === 0
-              ? whyNotEditable(id, file)
-              : msg`${file.path} on ${hostRef(id)} sets ${odd.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${hostRef(from)}. Make them the same by hand.`;
-          }),
-        ),
-      );
-    }),
-  );
+  checkOn(ids, 'files-fit', 'No setting in the files gets lost', (context) => {
+    const from = hostWithMostSettings(context, ids);
+    const kept = from === null ? new Map() : sharedFileSettings(context, from);
+    return checkFactsOfEach(context, readableHosts(context, ids), ({ file }, id) => {
+      const odd = [...sharedFileSettings(context, id)].filter(([name, value]) => kept.get(name) !== value);
+      return odd.length === 0
+        ? whyNotEditable(id, file)
+        : msg`${file.path} on ${hostRef(id)} sets ${odd.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${hostRef(from)}. Make them the same by hand.`;
+    });
+  });
 
 /**
  * Returns a check that warns if PEERS on a readable host names a host outside `ids`, because the new list drops that
  * entry.
  */
 export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
-  readsHosts(
-    ids,
-    check('strangers', 'PEERS names nobody else', (context) =>
-      mergeIssues(
-        readableHosts(context, ids).map((host) => {
-          const others = resolvePeerList(context, launchPeers(lookUpHost(context, host).facts) ?? []).filter(
-            (entry) => !ids.includes(entry),
-          );
-          return others.length === 0
-            ? null
-            : warn(
-                msg`PEERS on ${hostRef(host)} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
-              );
-        }),
-      ),
+  checkOn(ids, 'strangers', 'PEERS names nobody else', (context) =>
+    mergeIssues(
+      readableHosts(context, ids).map((host) => {
+        const others = resolvePeerList(context, launchPeers(lookUpHost(context, host).facts) ?? []).filter(
+          (entry) => !ids.includes(entry),
+        );
+        return others.length === 0
+          ? null
+          : warn(
+              msg`PEERS on ${hostRef(host)} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
+            );
+      }),
     ),
   );

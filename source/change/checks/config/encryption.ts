@@ -10,8 +10,8 @@ import {
   type CheckContext,
   type CheckIssue,
   check,
+  checkOn,
   inconclusive,
-  readsHosts,
   warn,
 } from '../check.ts';
 import { lookUpHost, toRuleContext } from '../host-lookup.ts';
@@ -34,9 +34,11 @@ const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): b
  * blocks, and turning it on or another password warns. Peers that encrypt refuse those that don't.
  */
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
-  readsHosts(
+  checkOn(
     [from],
-    check('encryption-kept', 'The new settings fit the encryption of the running peers', (context) => {
+    'encryption-kept',
+    'The new settings fit the encryption of the running peers',
+    (context) => {
       const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
       if (now && later) {
         const isNew = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
@@ -52,7 +54,7 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
         : warn(
             msg`The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. Afterwards, run ${consoleCommand('restart', '--together')}.`,
           );
-    }),
+    },
   );
 
 /** Returns the password mismatch that would keep a weave with the files of `id` from linking with the others, if any. */
@@ -86,11 +88,8 @@ const passwordIssue = (
 
 /** Checks that a peer that restarts alone comes back with the password that the other peers still run with. */
 export const restartsWithSamePassword = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  readsHosts(
-    [id],
-    check(`encrypts:${id}`, msg`${hostRef(id)} comes back with the password of the others`, (context) =>
-      passwordIssue(context, id, others),
-    ),
+  checkOn([id], `encrypts:${id}`, msg`${hostRef(id)} comes back with the password of the others`, (context) =>
+    passwordIssue(context, id, others),
   );
 
 /** Checks that a new host, which gets the files of `from`, gets the password that the members run with. */

@@ -16,15 +16,14 @@ import {
   type Check,
   type CheckContext,
   check,
+  checkOn,
   inconclusive,
-  mandatoryCheck,
+  mandatoryCheckOn,
   mergeIssues,
-  readsHosts,
   readsOn,
   warn,
-  withReads,
 } from '../check.ts';
-import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+import { checkFactsOfEach, hostsWhere, lookUpHost } from '../host-lookup.ts';
 import { checkAllReports } from '../reports.ts';
 
 // Checks for a change of the password. They compare passwords in memory, and never put one into a result.
@@ -34,20 +33,18 @@ export type PasswordLookup = (context: CheckContext) => Secret | null | undefine
 
 /** Checks that weave on every host would get exactly the wanted password, once its environment files are edited. */
 export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: PasswordLookup): Check =>
-  readsHosts(
-    ids,
-    mandatoryCheck('password-passed', 'Weave takes its password from an environment file', (context) => {
-      const password = wanted(context);
-      const stuck = ids.filter((id) => {
-        const { facts } = lookUpHost(context, id);
-        if (!facts || password === undefined) return false;
-        return nextPassword(factsAfterEdit(facts, assignPassword(password))) !== (password?.reveal() ?? '');
-      });
-      return stuck.length === 0
-        ? null
-        : msg`Weave on ${listHosts(stuck)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
-    }),
-  );
+  mandatoryCheckOn(ids, 'password-passed', 'Weave takes its password from an environment file', (context) => {
+    const password = wanted(context);
+    if (password === undefined) return null;
+    const stuck = hostsWhere(
+      context,
+      ids,
+      (facts) => nextPassword(factsAfterEdit(facts, assignPassword(password))) !== (password?.reveal() ?? ''),
+    );
+    return stuck.length === 0
+      ? null
+      : msg`Weave on ${listHosts(stuck)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
+  });
 
 /** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */
 export const warnOfOpenNetwork = (ids: readonly HostAddress[]): Check =>
@@ -61,49 +58,30 @@ export const warnOfOpenNetwork = (ids: readonly HostAddress[]): Check =>
 
 /** Warns of units that show the password to other users, and of options that exempt links from encryption. */
 export const warnOfWeakEncryption = (ids: readonly HostAddress[]): Check =>
-  readsHosts(
-    ids,
-    check('password-effective', 'The password stays secret, and covers all links', (context) => {
-      const where = (test: (facts: Parameters<typeof passwordOptionVariable>[0]) => unknown) =>
-        listHosts(
-          ids.filter((id) => {
-            const { facts } = lookUpHost(context, id);
-            return facts && test(facts);
-          }),
-        );
-      const [shown, trusting] = [
-        where(passwordOptionVariable),
-        where((facts) => launchOption(facts, 'trusted-subnets')),
-      ];
-      return mergeIssues([
-        shown
-          ? warn(
-              msg`The unit on ${shown} passes the password by --password, so every user there can see it while weave starts.`,
-            )
-          : null,
-        trusting ? warn(msg`Links within --trusted-subnets stay unencrypted on ${trusting}.`) : null,
-      ]);
-    }),
-  );
+  checkOn(ids, 'password-effective', 'The password stays secret, and covers all links', (context) => {
+    const shown = listHosts(hostsWhere(context, ids, passwordOptionVariable));
+    const trusting = listHosts(hostsWhere(context, ids, (facts) => launchOption(facts, 'trusted-subnets')));
+    return mergeIssues([
+      shown
+        ? warn(
+            msg`The unit on ${shown} passes the password by --password, so every user there can see it while weave starts.`,
+          )
+        : null,
+      trusting ? warn(msg`Links within --trusted-subnets stay unencrypted on ${trusting}.`) : null,
+    ]);
+  });
 
 /** Checks that weave runs on every host with the password of its files, byte for byte. */
 export const passwordInUse = (ids: readonly HostAddress[]): Check =>
-  withReads(
-    readsOn(ids, 'launch'),
-    check('password-in-use', 'Weave runs with the password of its files', (context) =>
-      mergeIssues(
-        ids.map((id) =>
-          checkHostFacts(context, id, (facts) => {
-            const [running, next] = [containerLaunch(facts), nextPassword(facts)];
-            if (running === null || next === null)
-              return inconclusive(msg`The password that weave runs with on ${hostRef(id)} is not known.`);
-            return (running.environment.get('WEAVE_PASSWORD') ?? '') === next
-              ? null
-              : msg`Weave on ${hostRef(id)} runs with another password than its files have.`;
-          }),
-        ),
-      ),
-    ),
+  checkOn(readsOn(ids, 'launch'), 'password-in-use', 'Weave runs with the password of its files', (context) =>
+    checkFactsOfEach(context, ids, (facts, id) => {
+      const [running, next] = [containerLaunch(facts), nextPassword(facts)];
+      if (running === null || next === null)
+        return inconclusive(msg`The password that weave runs with on ${hostRef(id)} is not known.`);
+      return (running.environment.get('WEAVE_PASSWORD') ?? '') === next
+        ? null
+        : msg`Weave on ${hostRef(id)} runs with another password than its files have.`;
+    }),
   );
 
 /** Whether a link should be encrypted, and isn't. A `trusted` subnet that is not an IPv4 range may exempt any link. */

@@ -27,15 +27,15 @@ import {
   type Check,
   type CheckContext,
   check,
+  checkOn,
   inconclusive,
-  mandatoryCheck,
+  mandatoryCheckOn,
   mergeIssues,
-  readsHosts,
   readsOn,
   warn,
   withReads,
 } from '../check.ts';
-import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+import { checkFactsOfEach, factsOfHosts, lookUpHost } from '../host-lookup.ts';
 
 // Checks for a change of variables in the environment files.
 
@@ -87,63 +87,55 @@ const findObstacle = (facts: HostFacts, values: Assignments): Message | undefine
 
 /** Checks that the new values would reach weave on every host, and would change nothing that needs another kind of change. */
 export const valuesReachWeave = (ids: readonly HostAddress[], values: Assignments): Check =>
-  readsHosts(
-    ids,
-    mandatoryCheck('values-passed', 'The new values reach weave, and change nothing else', (context) => {
-      const found = ids.map((id) => {
-        const { facts } = lookUpHost(context, id);
-        return { id, why: facts && findObstacle(facts, values) };
-      });
-      return mergeIssues(
-        groupsBy(found, ({ why }) => messageKey(why)).map((same) =>
-          same[0].why ? msg`On ${listHosts(same)}, ${same[0].why}` : null,
-        ),
-      );
-    }),
-  );
+  mandatoryCheckOn(ids, 'values-passed', 'The new values reach weave, and change nothing else', (context) => {
+    const found = ids.map((id) => {
+      const { facts } = lookUpHost(context, id);
+      return { id, why: facts && findObstacle(facts, values) };
+    });
+    return mergeIssues(
+      groupsBy(found, ({ why }) => messageKey(why)).map((same) =>
+        same[0].why ? msg`On ${listHosts(same)}, ${same[0].why}` : null,
+      ),
+    );
+  });
 
 /** The largest MTU whose packets fit into jumbo frames of 9000 bytes, with the 84 bytes that fast datapath may add. */
 const JUMBO_MTU = 8916;
 
 /** Warns of variables that neither weave nor any unit reads, of a new port that a firewall may block, and of too large an MTU. */
 export const warnOfDoubtfulValues = (ids: readonly HostAddress[], values: Assignments): Check =>
-  readsHosts(
-    ids,
-    check('names-known', 'Weave or its unit reads these variables', (context) => {
-      const all = ids.flatMap((id) => lookUpHost(context, id).facts ?? []);
-      const isUsed = (name: string) =>
-        all.some(
-          (facts) =>
-            passedVariables(facts).names.includes(name) ||
-            (values.get(name) === null && analyzeStartup(facts).variables.has(name)),
+  checkOn(ids, 'names-known', 'Weave or its unit reads these variables', (context) => {
+    const all = factsOfHosts(context, ids);
+    const isUsed = (name: string) =>
+      all.some(
+        (facts) =>
+          passedVariables(facts).names.includes(name) ||
+          (values.get(name) === null && analyzeStartup(facts).variables.has(name)),
+      );
+    const [port, mtu] = [Number(values.get('WEAVE_PORT')), Number(values.get('WEAVE_MTU'))];
+    return mergeIssues([
+      ...[...values.keys()].map((name) => {
+        if (weaveSettings.has(name) || isUsed(name)) return null;
+        const nearest = nearestSetting(name);
+        return warn(
+          `Neither weave nor its unit reads ${name}.${nearest ? ` Did you mean ${nearest}? Then cancel, and correct the name.` : ''}`,
         );
-      const [port, mtu] = [Number(values.get('WEAVE_PORT')), Number(values.get('WEAVE_MTU'))];
-      return mergeIssues([
-        ...[...values.keys()].map((name) => {
-          if (weaveSettings.has(name) || isUsed(name)) return null;
-          const nearest = nearestSetting(name);
-          return warn(
-            `Neither weave nor its unit reads ${name}.${nearest ? ` Did you mean ${nearest}? Then cancel, and correct the name.` : ''}`,
-          );
-        }),
-        port
-          ? warn(`The firewalls between the hosts must let ${port}/tcp and ${port}-${port + 1}/udp through.`)
-          : null,
-        mtu > JUMBO_MTU
-          ? warn(
-              `An MTU of ${mtu} is too large even for jumbo frames, which allow ${JUMBO_MTU}. Weave would use sleeve, not its fast datapath.`,
-            )
-          : null,
-      ]);
-    }),
-  );
+      }),
+      port
+        ? warn(`The firewalls between the hosts must let ${port}/tcp and ${port}-${port + 1}/udp through.`)
+        : null,
+      mtu > JUMBO_MTU
+        ? warn(
+            `An MTU of ${mtu} is too large even for jumbo frames, which allow ${JUMBO_MTU}. Weave would use sleeve, not its fast datapath.`,
+          )
+        : null,
+    ]);
+  });
 
 /** Whether the running weave has this value; null if its container doesn't show that variable, or was not read. */
 const runsWith = (facts: HostFacts, name: string, value: string | null): boolean | null => {
-  const [running, { shownAs, takes } = { shownAs: undefined, takes: undefined }] = [
-    containerLaunch(facts),
-    weaveSettings.get(name),
-  ];
+  const running = containerLaunch(facts);
+  const { shownAs, takes } = weaveSettings.get(name) ?? {};
   if (running === null || shownAs === undefined) return null;
   const usual = BY_SCRIPT[optionOf(name) ?? ''] ?? '';
   const own = (shownAs === 'variable' ? running.environment.get(name) : running.variables[name]) || usual;
@@ -168,20 +160,16 @@ export const valuesInUse = (ids: readonly HostAddress[], values: Assignments): C
   withReads(
     readsOn(ids, 'launch'),
     check('values-in-use', msg`Weave on ${listHosts(ids)} runs with the new settings`, (context) =>
-      mergeIssues(
-        ids.map((id) =>
-          checkHostFacts(context, id, (facts) => {
-            if (containerLaunch(facts) === null)
-              return inconclusive(msg`What weave runs with on ${hostRef(id)} is not known.`);
-            const old = [
-              ...[...values].flatMap(([name, value]) => (runsWith(facts, name, value) === false ? name : [])),
-              ...pendingSettings(facts).map(({ name }) => name),
-            ];
-            return old.length === 0
-              ? null
-              : msg`Weave on ${hostRef(id)} doesn't run with the ${listNames([...new Set(old)])} of its files.`;
-          }),
-        ),
-      ),
+      checkFactsOfEach(context, ids, (facts, id) => {
+        if (containerLaunch(facts) === null)
+          return inconclusive(msg`What weave runs with on ${hostRef(id)} is not known.`);
+        const old = [
+          ...[...values].flatMap(([name, value]) => (runsWith(facts, name, value) === false ? name : [])),
+          ...pendingSettings(facts).map(({ name }) => name),
+        ];
+        return old.length === 0
+          ? null
+          : msg`Weave on ${hostRef(id)} doesn't run with the ${listNames([...new Set(old)])} of its files.`;
+      }),
     ),
   );

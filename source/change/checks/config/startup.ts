@@ -28,11 +28,11 @@ import {
   type CheckContext,
   type CheckIssue,
   check,
+  checkOn,
   inconclusive,
   isSentence,
   mergeIssues,
   predictable,
-  readsHosts,
   readsOn,
   warn,
   withReads,
@@ -74,39 +74,33 @@ export const peersComeFromFile = (ids: readonly HostAddress[], { isComplete = tr
 
 /** Checks that no readable host starts weave in a way that this program can't analyse, and a person must fix first. */
 export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
-  readsHosts(
-    ids,
-    check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
-      mergeIssues(
-        obstaclesToIssues(
-          factsOfReadableHosts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)]),
-        ),
+  checkOn(ids, 'setup-understood', 'The way in which each host starts weave is understood', (context) =>
+    mergeIssues(
+      obstaclesToIssues(
+        factsOfReadableHosts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)]),
       ),
     ),
   );
 
 /** Checks that a restart by the unit is harmless. It warns if a unit runs `weave reset`, or if its peers are unclear. */
 export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
-  readsHosts(
-    ids,
-    check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
-      const risks = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
-        const { resets, list } = analyzeStartup(facts);
-        const reset =
-          resets &&
-          ((on: Message) =>
-            msg`${formatLocation(resets)} runs weave reset on ${on}. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`);
-        const unclear =
-          list.kind === 'unclear' &&
-          ((on: Message) =>
-            msg`${formatLocation(list.place)} on ${on} ${list.why}, so the next start can't be checked.`);
-        return [reset, unclear].flatMap((say) => (say ? { id, say } : []));
-      });
-      return mergeIssues(
-        groupsBy(risks, ({ say }) => messageKey(say(''))).map((same) => warn(same[0].say(listHosts(same)))),
-      );
-    }),
-  );
+  checkOn(ids, 'plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
+    const risks = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
+      const { resets, list } = analyzeStartup(facts);
+      const reset =
+        resets &&
+        ((on: Message) =>
+          msg`${formatLocation(resets)} runs weave reset on ${on}. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`);
+      const unclear =
+        list.kind === 'unclear' &&
+        ((on: Message) =>
+          msg`${formatLocation(list.place)} on ${on} ${list.why}, so the next start can't be checked.`);
+      return [reset, unclear].flatMap((say) => (say ? { id, say } : []));
+    });
+    return mergeIssues(
+      groupsBy(risks, ({ say }) => messageKey(say(''))).map((same) => warn(same[0].say(listHosts(same)))),
+    );
+  });
 
 /** Returns why the unit would not get the peers from the host's environment file, or null if nothing prevents that. */
 const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): CheckIssue => {

@@ -16,13 +16,13 @@ import { hasPlainUnitPaths, unitName, unitText } from '../../../remote/unit.ts';
 import {
   type Check,
   type CheckContext,
-  check,
+  checkOn,
   combineChecks,
   inconclusive,
   mergeIssues,
   predictable,
-  readsHosts,
   warn,
+  withReads,
 } from '../check.ts';
 import {
   addressAndHostname,
@@ -43,45 +43,41 @@ import { unitReadsPeerList } from './startup.ts';
  * replaced.
  */
 export const existingUnitsUsable = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  readsHosts(
-    [...members, ...hosts],
-    check('unit', 'The weave unit can be used as it is', (context) => {
-      const fresh = readableHosts(context, hosts);
-      if (fresh.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''));
-      const hasUnit = (id: HostAddress) =>
-        (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
-      const there = [...readableHosts(context, members), ...fresh].filter(hasUnit);
-      const results = unitRule.check(toRuleContext(context), there);
-      // Hosts that join a running cluster get the unit of its peers instead.
-      const someGetStandard = members.length === 0 && fresh.some((id) => !there.includes(id));
-      const [peer] = members.length > 0 ? membersExcept(context) : [];
-      return mergeIssues(
-        fresh.map((id) =>
-          checkUnitFacts(context, id, ({ load, enabled }) => {
-            if (load === 'not-found') return null;
-            if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
-            const { facts, state } = lookUpHost(context, id);
-            const isReplaced =
-              peer &&
-              facts &&
-              !state?.peer.siteUnit &&
-              !haveSameUnit(peer.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
-            const isStandard =
-              state !== null &&
-              !facts?.setup?.dropIns.length &&
-              facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
-            const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
-            const isAlone = there.length === 1 && members.length > 0;
-            return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
-              ? null
-              : warn(
-                  msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
-                );
-          }),
-        ),
-      );
-    }),
-  );
+  checkOn([...members, ...hosts], 'unit', 'The weave unit can be used as it is', (context) => {
+    const fresh = readableHosts(context, hosts);
+    if (fresh.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''));
+    const hasUnit = (id: HostAddress) => (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
+    const there = [...readableHosts(context, members), ...fresh].filter(hasUnit);
+    const results = unitRule.check(toRuleContext(context), there);
+    // Hosts that join a running cluster get the unit of its peers instead.
+    const someGetStandard = members.length === 0 && fresh.some((id) => !there.includes(id));
+    const [peer] = members.length > 0 ? membersExcept(context) : [];
+    return mergeIssues(
+      fresh.map((id) =>
+        checkUnitFacts(context, id, ({ load, enabled }) => {
+          if (load === 'not-found') return null;
+          if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
+          const { facts, state } = lookUpHost(context, id);
+          const isReplaced =
+            peer &&
+            facts &&
+            !state?.peer.siteUnit &&
+            !haveSameUnit(peer.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
+          const isStandard =
+            state !== null &&
+            !facts?.setup?.dropIns.length &&
+            facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
+          const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
+          const isAlone = there.length === 1 && members.length > 0;
+          return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
+            ? null
+            : warn(
+                msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
+              );
+        }),
+      ),
+    );
+  });
 
 /**
  * Checks that a copy can replace the host's unit: it is not masked, and has no drop-in that the source lacks, because
@@ -121,27 +117,24 @@ export const unitReplaceable = (
 
 /** Checks that the unit to be written for a host without one has valid paths and reads the environment file. */
 export const newUnitWorks = (host: HostConfig): Check =>
-  readsHosts(
-    [host.address],
-    check('plain-paths', msg`The unit works on ${hostRef(host.address)}`, (context) => {
-      if (!hasPlainUnitPaths(host))
-        return msg`A path in the config of ${hostRef(host.address)} can't stand in a unit file.`;
-      const text = unitText(host);
-      const files = parseEnvironmentPaths(
-        text,
-        unitName(host.unit),
-        lookUpHost(context, host.address).facts?.hostname ?? '',
-      );
-      return text.includes(host.environmentFile) ||
-        files.some(({ path }) => matchesFilePattern(path, host.environmentFile))
-        ? null
-        : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
-    }),
-  );
+  checkOn([host.address], 'plain-paths', msg`The unit works on ${hostRef(host.address)}`, (context) => {
+    if (!hasPlainUnitPaths(host))
+      return msg`A path in the config of ${hostRef(host.address)} can't stand in a unit file.`;
+    const text = unitText(host);
+    const files = parseEnvironmentPaths(
+      text,
+      unitName(host.unit),
+      lookUpHost(context, host.address).facts?.hostname ?? '',
+    );
+    return text.includes(host.environmentFile) ||
+      files.some(({ path }) => matchesFilePattern(path, host.environmentFile))
+      ? null
+      : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
+  });
 
 /** Checks that the unit that each new host has, or will get, reads the environment file. The pre-check uses it. */
 export const unitsReadEnvironmentFile = (hosts: readonly HostConfig[]): Check =>
-  readsHosts(
+  withReads(
     hosts.map(({ address }) => address),
     combineChecks('units-work', 'The weave unit reads the environment file', (context) =>
       hosts.flatMap((host) => {
@@ -211,13 +204,9 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
       msg`${hostRef(id)} launches weave as ${hostRef(from)} does`,
       (target, context) =>
         checkHostFacts(context, from, (source) => {
-          const [theirs, ours] = [
-            settingsOfHost(withSecretsRevealed(source)),
-            settingsOfHost(withSecretsRevealed(target)),
-          ];
-          const passed = [source, target].flatMap((facts) => [
-            ...analyzeStartup(withSecretsRevealed(facts)).variables.keys(),
-          ]);
+          const both = [withSecretsRevealed(source), withSecretsRevealed(target)] as const;
+          const [theirs, ours] = [settingsOfHost(both[0]), settingsOfHost(both[1])];
+          const passed = both.flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
           const isOwn = hostSpecificTestFor(context);
           const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
             (name) =>

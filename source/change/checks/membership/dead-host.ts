@@ -12,10 +12,10 @@ import {
   type Check,
   type CheckContext,
   type CheckIssue,
-  check,
+  checkOn,
   inconclusive,
   mandatoryCheck,
-  readsHosts,
+  mandatoryCheckOn,
   unreadResult,
   warn,
   wrongChange,
@@ -64,24 +64,18 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
 
 /** Checks that neither weave's report nor the host's facts show that weave runs there. */
 const hostShowsNoLife = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    mandatoryCheck('dead', msg`Nothing shows that weave runs on ${hostRef(id)}`, (context) => {
-      const { report, silence, state } = lookUpHost(context, id);
-      const old = findOldNames(context.view).find(({ successor }) => successor === id);
-      if (old)
-        return msg`Weave on ${hostRef(id)} is running. To remove its old name: ${consoleCommand('remove-dead', old.name)}.`;
-      const advice = adviceIfAlive(context, id);
-      if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
-        return wrongChange(msg`Weave on ${hostRef(id)} answers, so it is alive. ${advice}`);
-      if (silence === null) return noAnswerIssue(context, id);
-      return livenessIssue(
-        id,
-        assessLiveness(lookUpHost(context, id)),
-        msg`Weave still runs on ${hostRef(id)}. ${advice}`,
-      );
-    }),
-  );
+  mandatoryCheckOn([id], 'dead', msg`Nothing shows that weave runs on ${hostRef(id)}`, (context) => {
+    const { report, silence, state } = lookUpHost(context, id);
+    const old = findOldNames(context.view).find(({ successor }) => successor === id);
+    if (old)
+      return msg`Weave on ${hostRef(id)} is running. To remove its old name: ${consoleCommand('remove-dead', old.name)}.`;
+    const advice = adviceIfAlive(context, id);
+    if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
+      return wrongChange(msg`Weave on ${hostRef(id)} answers, so it is alive. ${advice}`);
+    if (silence === null) return noAnswerIssue(context, id);
+    const life = assessLiveness(lookUpHost(context, id));
+    return livenessIssue(id, life, msg`Weave still runs on ${hostRef(id)}. ${advice}`);
+  });
 
 /** Whether the host refuses SSH connections. Unless a firewall does that, the host is on, and weave may run there. */
 export const refusesSsh = (context: CheckContext, id: HostAddress): boolean =>
@@ -91,15 +85,10 @@ const onlyIfStopped = 'Accept only if you switched it off, or saw on its own scr
 
 /** Checks that the supposedly dead host does not refuse SSH, which would suggest that it is switched on. */
 export const warnIfSshRefused = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('refused', msg`${hostRef(id)} does not refuse SSH`, (context) =>
-      refusesSsh(context, id)
-        ? warn(
-            msg`${hostRef(id)} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`,
-          )
-        : null,
-    ),
+  checkOn([id], 'refused', msg`${hostRef(id)} does not refuse SSH`, (context) =>
+    refusesSsh(context, id)
+      ? warn(msg`${hostRef(id)} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`)
+      : null,
   );
 
 /**
@@ -107,13 +96,10 @@ export const warnIfSshRefused = (id: HostAddress): Check =>
  * may have switched it on since.
  */
 export const warnIfTurnedOn = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('turned-on', msg`${hostRef(id)} was not turned on since the first check`, (context) =>
-      refusesSsh(context, id) && !removalState.read(context.saved).refusedSsh?.includes(id)
-        ? warn(msg`${hostRef(id)} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
-        : null,
-    ),
+  checkOn([id], 'turned-on', msg`${hostRef(id)} was not turned on since the first check`, (context) =>
+    refusesSsh(context, id) && !removalState.read(context.saved).refusedSsh?.includes(id)
+      ? warn(msg`${hostRef(id)} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
+      : null,
   );
 
 /** Checks that no other peer sees the supposedly dead host, or an unidentified peer that may be that host. */
@@ -143,30 +129,27 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
 /** Checks that each other peer answers, with one check for each. One that doesn't must be as dead as the removed host. */
 const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((one) =>
-    readsHosts(
-      [one],
-      mandatoryCheck(`told:${one}`, msg`${hostRef(one)} answers`, (context) => {
-        if (lookUpHost(context, one).silence === null) return noAnswerIssue(context, one);
-        const reports = answeringPeerReports(context, [id, ...others]);
-        const name = weavePeerName(context, one);
-        const known = [id, ...others].map((member) => weavePeerName(context, member));
-        // If its name is unknown, any peer that is not a member here may be it.
-        const seeing =
-          name !== null
-            ? reportsSeeingPeer(reports, name)
-            : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
-        const life = livenessIssue(
-          one,
-          assessLiveness(lookUpHost(context, one), seeing.length > 0),
-          msg`${hostRef(one)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
-        );
-        return life !== null || acceptedAbsentPeers(context).includes(one)
-          ? life
-          : warn(
-              msg`${hostRef(one)} doesn't answer either. If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses. Accept only if it is stopped.`,
-            );
-      }),
-    ),
+    mandatoryCheckOn([one], `told:${one}`, msg`${hostRef(one)} answers`, (context) => {
+      if (lookUpHost(context, one).silence === null) return noAnswerIssue(context, one);
+      const reports = answeringPeerReports(context, [id, ...others]);
+      const name = weavePeerName(context, one);
+      const known = [id, ...others].map((member) => weavePeerName(context, member));
+      // If its name is unknown, any peer that is not a member here may be it.
+      const seeing =
+        name !== null
+          ? reportsSeeingPeer(reports, name)
+          : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
+      const life = livenessIssue(
+        one,
+        assessLiveness(lookUpHost(context, one), seeing.length > 0),
+        msg`${hostRef(one)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
+      );
+      return life !== null || acceptedAbsentPeers(context).includes(one)
+        ? life
+        : warn(
+            msg`${hostRef(one)} doesn't answer either. If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses. Accept only if it is stopped.`,
+          );
+    }),
   );
 
 /**
@@ -192,13 +175,9 @@ const maxConfirmationAge: Millis = 30 * 60_000;
  * minutes. It passes while the change is only planned, and if the host can be read over SSH, unless it `isReinstalled`: a
  * new installation shows nothing of the former one.
  */
-export const deathRecentlyConfirmed = (
-  step: { readonly id: string },
-  id: HostAddress,
-  isReinstalled = false,
-): Check =>
+export const deathRecentlyConfirmed = (step: string, id: HostAddress, isReinstalled = false): Check =>
   mandatoryCheck('said', msg`Somebody confirmed that ${hostRef(id)} is dead`, (context) => {
-    const at = context.doneByHand?.get(step.id);
+    const at = context.doneByHand?.get(step);
     if (context.doneByHand === undefined || (!isReinstalled && lookUpHost(context, id).facts !== null))
       return null;
     return at !== undefined && context.now - at <= maxConfirmationAge
@@ -210,15 +189,12 @@ export const deathRecentlyConfirmed = (
 
 /** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */
 export const deadHostNotBack = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('not-back', msg`Weave does not run on ${hostRef(id)}`, (context) => {
-      const { report, container } = lookUpHost(context, id);
-      return report !== null || container?.status === 'running'
-        ? msg`${hostRef(id)} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`
-        : null;
-    }),
-  );
+  checkOn([id], 'not-back', msg`Weave does not run on ${hostRef(id)}`, (context) => {
+    const { report, container } = lookUpHost(context, id);
+    return report !== null || container?.status === 'running'
+      ? msg`${hostRef(id)} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`
+      : null;
+  });
 
 /**
  * Returns the checks that neither the dead host nor any other peer shows that it lives, and that each other peer answers

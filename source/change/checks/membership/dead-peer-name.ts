@@ -6,7 +6,14 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { isPeerName } from '../../../remote/weave.ts';
 import { type PeerName, type PeerRef, ringEntries } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
-import { type Check, type CheckContext, inconclusive, mandatoryCheck, readsHosts, warn } from '../check.ts';
+import {
+  type Check,
+  type CheckContext,
+  inconclusive,
+  mandatoryCheck,
+  mandatoryCheckOn,
+  warn,
+} from '../check.ts';
 import { lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports } from '../reports.ts';
 
@@ -115,19 +122,16 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
 
 /** Checks that no host has this old peer name, not even a stopped one: it would come back with the name in its data. */
 export const peerNameUnused = (name: PeerName, members: readonly HostAddress[]): Check =>
-  readsHosts(
-    members,
-    mandatoryCheck('dead', `No host has the peer name ${name}`, (context) => {
-      if ((removalState.read(context.saved).peerName ?? name) !== name)
-        return `This change was started for a different peer name than ${name}.`;
-      if (!findOldNames(context.view).some((old) => old.name === name))
-        return `${name} is in use, or owns no addresses any more. See the findings.`;
-      const stopped = members.find((id) => {
-        const { name: own, facts } = lookUpHost(context, id);
-        return own === null && facts !== null && facts.leftovers.volume !== false;
-      });
-      return stopped === undefined
-        ? null
-        : inconclusive(msg`${name} may be ${hostRef(stopped)}. Start weave there, and check again.`);
-    }),
-  );
+  mandatoryCheckOn(members, 'dead', `No host has the peer name ${name}`, (context) => {
+    if ((removalState.read(context.saved).peerName ?? name) !== name)
+      return `This change was started for a different peer name than ${name}.`;
+    if (!findOldNames(context.view).some((old) => old.name === name))
+      return `${name} is in use, or owns no addresses any more. See the findings.`;
+    const stopped = members.find((id) => {
+      const { name: own, facts } = lookUpHost(context, id);
+      return own === null && facts !== null && facts.leftovers.volume !== false;
+    });
+    return stopped === undefined
+      ? null
+      : inconclusive(msg`${name} may be ${hostRef(stopped)}. Start weave there, and check again.`);
+  });

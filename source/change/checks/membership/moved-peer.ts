@@ -15,16 +15,21 @@ import {
   type Check,
   type CheckContext,
   type CheckIssue,
-  check,
   checkFactory,
+  checkOn,
   inconclusive,
   mandatory,
-  readsHosts,
   warn,
 } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { hostsReachable } from '../hosts.ts';
-import { answeringPeerReports, checkAvailableReports, noAnswerIssue, peerCheck } from '../reports.ts';
+import {
+  answeringPeerReports,
+  checkAvailableReports,
+  noAnswerIssue,
+  peerCheck,
+  peerLabel,
+} from '../reports.ts';
 import { hostPeerList } from './peer-lists.ts';
 
 /** A peer that has moved: its entry in the config, its addresses, its former peer name if known, and the other peers. */
@@ -33,8 +38,6 @@ export type MovedPeer = AddressChange & {
   readonly name: PeerName | null;
   readonly others: readonly HostAddress[];
 };
-
-const label = ({ name, nickname }: PeerRef): string => nickname || name;
 
 /** Returns the peers with which these reports show a link at an IP address. */
 const peersLinkedAt = (reports: readonly HostReport[], address: string): readonly PeerRef[] =>
@@ -69,8 +72,8 @@ const unknownNameIssue = (
   const lost = findUnreachableOwners(reports).filter(({ size }) => size > 0);
   return warn(
     lost.length > 0
-      ? `The old address ${from} may belong to ${listNames(lost.map(label))}, which can't be reached. Accept only if it was that of ${label(own)}.`
-      : `No peer remembers who had the old address ${from}. Accept only if it was ${label(own)}.`,
+      ? `The old address ${from} may belong to ${listNames(lost.map(peerLabel))}, which can't be reached. Accept only if it was that of ${peerLabel(own)}.`
+      : `No peer remembers who had the old address ${from}. Accept only if it was ${peerLabel(own)}.`,
   );
 };
 
@@ -81,7 +84,7 @@ export const isSamePeer = (moved: MovedPeer): Check => {
   return mandatory(
     movedPeerCheck(host, 'same-peer', 'The same peer answers at the new address', (own, context) => {
       if (name !== null && own.name !== name)
-        return `${there} is ${label(own)} (${own.name}), and not the peer that has moved (${name}). Check the address.`;
+        return `${there} is ${peerLabel(own)} (${own.name}), and not the peer that has moved (${name}). Check the address.`;
       if (others.length === 0) return null;
       return checkAvailableReports(context, others, (reports) => {
         const isKnown = reports.some(
@@ -89,9 +92,10 @@ export const isSamePeer = (moved: MovedPeer): Check => {
             areLinked(own, report) && incarnation(report, own.name) === incarnation(own, own.name),
         );
         if (!isKnown)
-          return `${there} is ${label(own)}, with which no peer is linked. Check the address. A host that has just moved needs a minute.`;
+          return `${there} is ${peerLabel(own)}, with which no peer is linked. Check the address. A host that has just moved needs a minute.`;
         const other = peersLinkedAt(reports, from).find((peer) => peer.name !== own.name);
-        if (other) return `The old address ${from} belongs to ${label(other)}, which is linked from there.`;
+        if (other)
+          return `The old address ${from} belongs to ${peerLabel(other)}, which is linked from there.`;
         return name === null ? unknownNameIssue(context, moved, own, reports) : null;
       });
     }),
@@ -133,14 +137,11 @@ export const forgotOldAddress = (on: HostAddress, { from }: AddressChange): Chec
 
 /** Warns of the peers on which PEERS has, or may have, the old address. */
 export const warnOfOldAddressLeft = (ids: readonly HostAddress[], { from, to }: AddressChange): Check =>
-  readsHosts(
-    ids,
-    check('left-to-do', 'No PEERS has the old address', (context) => {
-      const left = ids.filter((id) => hostPeerList(context, id)?.map(hostPart).includes(from) ?? true);
-      return left.length === 0
-        ? null
-        : warn(
-            msg`PEERS on ${listHosts(left)} may still have the old address. Later, run again: ${consoleCommand('move', from, to)}`,
-          );
-    }),
-  );
+  checkOn(ids, 'left-to-do', 'No PEERS has the old address', (context) => {
+    const left = ids.filter((id) => hostPeerList(context, id)?.map(hostPart).includes(from) ?? true);
+    return left.length === 0
+      ? null
+      : warn(
+          msg`PEERS on ${listHosts(left)} may still have the old address. Later, run again: ${consoleCommand('move', from, to)}`,
+        );
+  });

@@ -82,12 +82,9 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
         const { machineId: own, hostname } = facts;
         for (const other of others) {
           const theirs = lookUpHost(context, other).lastFacts;
-          const same = hostSpecificSettings(facts).find(
-            (one) =>
-              theirs &&
-              hostSpecificSettings(theirs).some(
-                ({ name, value }) => name === one.name && value === one.value,
-              ),
+          const taken = theirs ? hostSpecificSettings(theirs) : [];
+          const same = hostSpecificSettings(facts).find((one) =>
+            taken.some(({ name, value }) => name === one.name && value === one.value),
           );
           if (same)
             return msg`${hostRef(id)} has the same ${same.name} as ${hostRef(other)}. Change it on ${hostRef(id)} first.`;
@@ -96,14 +93,9 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
             return inconclusive(msg`The machine id of ${hostRef(id)} is not known: ${own.because}.`);
           if (!theirs?.machineId.known)
             return inconclusive(msg`The machine id of ${hostRef(other)} is not known.`);
-          if (theirs.machineId.value === own.value)
-            return withCommands(
-              block(
-                msg`${hostRef(id)} is a clone of ${hostRef(other)}: same machine id. Give ${hostRef(id)} a new one first.`,
-              ),
-              id,
-              NEW_MACHINE_ID_COMMANDS,
-            );
+          if (theirs.machineId.value !== own.value) continue;
+          const because = msg`${hostRef(id)} is a clone of ${hostRef(other)}: same machine id. Give ${hostRef(id)} a new one first.`;
+          return withCommands(block(because), id, NEW_MACHINE_ID_COMMANDS);
         }
         const namesakes = others.filter((other) => {
           const { report, lastFacts } = lookUpHost(context, other);

@@ -19,11 +19,11 @@ import {
   type CheckContext,
   type CheckIssue,
   check,
+  checkOn,
   inconclusive,
-  mandatoryCheck,
+  mandatoryCheckOn,
   mergeIssues,
   predictable,
-  readsHosts,
   warn,
 } from '../check.ts';
 import {
@@ -69,64 +69,56 @@ export const peerListWithout = (
  */
 export const peerListsComplete = (
   members: readonly HostAddress[],
-  {
-    only = null,
-    leaving = null,
-  }: { readonly only?: HostAddress | null; readonly leaving?: HostAddress | null } = {},
+  { only, leaving }: { readonly only?: HostAddress; readonly leaving?: HostAddress } = {},
 ): Check =>
-  readsHosts(
-    only === null ? members : [only],
-    check(
-      only === null ? 'same-lists' : 'whole-list',
-      msg`PEERS${only === null ? '' : msg` on ${hostRef(only)}`} names all peers`,
-      (context) => {
-        if (members.length === 1 && only !== null) return null;
-        const cluster = toRuleContext(context, leaving);
-        const asked = only === null ? readableHosts(context, members) : [only];
-        const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
-        if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
-        // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
-        if (hasNoFullList(toRuleContext(context), leaving === null ? members : [...members, leaving]))
-          return only === null ? null : msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
-        if (failedResults(results).length > 0)
-          return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
-        const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-        if (open.length > 0) return inconclusive(msg`PEERS on ${listHosts(open)} is not known.`);
-        const { hosts, by } = findUnconfiguredPeers(cluster, members);
-        // A single peer needs no list.
-        if (by === 'peers') return null;
-        if (hosts.length > 0)
-          return msg`PEERS names ${listHosts(hosts)}, which the config here doesn't have. Add it there first.`;
-        // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
-        const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
-        const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
-        return lacking.length === 0 || listed.includes(null)
-          ? null
-          : msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
-      },
-    ),
+  checkOn(
+    only ? [only] : members,
+    only ? 'whole-list' : 'same-lists',
+    msg`PEERS${only && msg` on ${hostRef(only)}`} names all peers`,
+    (context) => {
+      if (members.length === 1 && only !== undefined) return null;
+      const cluster = toRuleContext(context, leaving);
+      const asked = only === undefined ? readableHosts(context, members) : [only];
+      const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
+      if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
+      // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
+      if (hasNoFullList(toRuleContext(context), leaving ? [...members, leaving] : members))
+        return only === undefined ? null : msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+      if (failedResults(results).length > 0)
+        return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
+      const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+      if (open.length > 0) return inconclusive(msg`PEERS on ${listHosts(open)} is not known.`);
+      const { hosts, by } = findUnconfiguredPeers(cluster, members);
+      // A single peer needs no list.
+      if (by === 'peers') return null;
+      if (hosts.length > 0)
+        return msg`PEERS names ${listHosts(hosts)}, which the config here doesn't have. Add it there first.`;
+      // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
+      const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
+      const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
+      return lacking.length === 0 || listed.includes(null)
+        ? null
+        : msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
+    },
   );
 
 /** Checks that PEERS on the host names another peer. Otherwise weave has a quorum of 1 and makes its own cluster at once. */
 export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  readsHosts(
-    [id],
-    predictable(
-      mandatoryCheck('own-list', msg`PEERS on ${hostRef(id)} names other peers`, (context) => {
-        if (others.length === 0) return null;
-        return checkHostFacts(context, id, (facts) => {
-          const { file } = facts;
-          const { peers, list } = analyzeStartup(facts);
-          // The plan already warns of an unclear list.
-          if (list.kind === 'unclear') return null;
-          if (peers === null) return inconclusive(msg`${file.path} on ${hostRef(id)} can't be read.`);
-          const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
-          return resolvePeerList(context, peers).some(isOther)
-            ? null
-            : msg`PEERS on ${hostRef(id)} names no other peer: weave would make a cluster of its own. Correct it first.`;
-        });
-      }),
-    ),
+  predictable(
+    mandatoryCheckOn([id], 'own-list', msg`PEERS on ${hostRef(id)} names other peers`, (context) => {
+      if (others.length === 0) return null;
+      return checkHostFacts(context, id, (facts) => {
+        const { file } = facts;
+        const { peers, list } = analyzeStartup(facts);
+        // The plan already warns of an unclear list.
+        if (list.kind === 'unclear') return null;
+        if (peers === null) return inconclusive(msg`${file.path} on ${hostRef(id)} can't be read.`);
+        const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
+        return resolvePeerList(context, peers).some(isOther)
+          ? null
+          : msg`PEERS on ${hostRef(id)} names no other peer: weave would make a cluster of its own. Correct it first.`;
+      });
+    }),
   );
 
 /** Returns why a file can't be edited, or null if it can. */
@@ -144,20 +136,17 @@ export const whyNotEditable = (
 
 /** Checks that the host's environment file can be edited, and that it sets PEERS unless the host is the only peer. */
 export const peerListEditable = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    predictable(
-      check(`file:${id}`, msg`PEERS on ${hostRef(id)} can be edited`, (context) => {
-        const host = lookUpHost(context, id);
-        if (host.facts === null)
-          return msg`${hostRef(id)} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
-        const { file } = host.facts;
-        const isAlone = context.view.peers.length === 1;
-        return file.state !== 'unreadable' && file.peers === null && !isAlone
-          ? msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${changeRef('Sync the config')} first.`
-          : whyNotEditable(id, file);
-      }),
-    ),
+  predictable(
+    checkOn([id], `file:${id}`, msg`PEERS on ${hostRef(id)} can be edited`, (context) => {
+      const host = lookUpHost(context, id);
+      if (host.facts === null)
+        return msg`${hostRef(id)} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
+      const { file } = host.facts;
+      const isAlone = context.view.peers.length === 1;
+      return file.state !== 'unreadable' && file.peers === null && !isAlone
+        ? msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${changeRef('Sync the config')} first.`
+        : whyNotEditable(id, file);
+    }),
   );
 
 /**
@@ -165,15 +154,12 @@ export const peerListEditable = (id: HostAddress): Check =>
  * read or have no PEERS.
  */
 export const allPeerListsEditable = (ids: readonly HostAddress[]): Check =>
-  readsHosts(
-    ids,
-    check('files-editable', 'PEERS can be edited on all peers', (context) =>
-      mergeIssues(
-        presentPeers(context, ids).map((id) => {
-          const file = lookUpHost(context, id).facts?.file;
-          return file?.peers ? whyNotEditable(id, file) : null;
-        }),
-      ),
+  checkOn(ids, 'files-editable', 'PEERS can be edited on all peers', (context) =>
+    mergeIssues(
+      presentPeers(context, ids).map((id) => {
+        const file = lookUpHost(context, id).facts?.file;
+        return file?.peers ? whyNotEditable(id, file) : null;
+      }),
     ),
   );
 
@@ -221,14 +207,9 @@ export const fileRetired = (id: HostAddress, path: string): Check =>
 export const warnOfOutdatedPeerLists = (): Check =>
   predictable(
     check('left-to-do', 'Nothing is left to do by hand', (context) => {
+      const { peerList = [] } = changeState.read(context.saved);
       const open = acceptedAbsentPeers(context).filter(
-        (id) =>
-          !samePeers(
-            context,
-            id,
-            hostPeerList(context, id) ?? [],
-            changeState.read(context.saved).peerList ?? [],
-          ),
+        (id) => !samePeers(context, id, hostPeerList(context, id) ?? [], peerList),
       );
       return open.length === 0
         ? null

@@ -13,10 +13,10 @@ import {
   type Check,
   type CheckContext,
   check,
+  checkOn,
   mandatoryCheck,
   mergeIssues,
-  pass,
-  readsHosts,
+  passesIf,
   warn,
   withCommands,
 } from '../check.ts';
@@ -73,16 +73,11 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
     };
     const clones = twins('name');
     if (clones.length > 1) {
-      const copy = leastLinkedPeer(
-        context.view,
-        clones.map(({ id }) => id),
-      );
+      const cloneIds = clones.map(({ id }) => id);
+      const copy = leastLinkedPeer(context.view, cloneIds);
       const { advice, commands } = cloneAdvice(lookUpHost(context, copy).lastFacts, hostRef(copy));
-      return withCommands(
-        block(msg`${listHosts(clones)} have the same peer name: one is a clone. ${advice}`),
-        copy,
-        commands,
-      );
+      const because = msg`${listHosts(clones)} have the same peer name: one is a clone. ${advice}`;
+      return withCommands(block(because), copy, commands);
     }
     const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
     if (refusing.length > 0)
@@ -114,18 +109,15 @@ export const noPendingAllocations = (ids: readonly HostAddress[]): Check =>
  */
 export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]): Check => {
   const strict = noPendingAllocations(ids);
-  return readsHosts(
-    [id],
-    check(strict.id, strict.title, (context) => {
-      if (!answeringPeerReports(context, ids).some(({ report }) => waitsForQuorum(report)))
-        return strict.run(context);
-      return isWeaveStopped(context, id)
-        ? null
-        : warn(
-            msg`A prime waits for peers. Restarting ${hostRef(id)} may end that prime. If so, run prime again.`,
-          );
-    }),
-  );
+  return checkOn([id], strict.id, strict.title, (context) => {
+    if (!answeringPeerReports(context, ids).some(({ report }) => waitsForQuorum(report)))
+      return strict.run(context);
+    return isWeaveStopped(context, id)
+      ? null
+      : warn(
+          msg`A prime waits for peers. Restarting ${hostRef(id)} may end that prime. If so, run prime again.`,
+        );
+  });
 };
 
 /**
@@ -133,22 +125,17 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
  * stopped on `id`. With one or two peers no majority can remain, so it only warns, provided that any other peer answers.
  */
 export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  readsHosts(
-    [id],
-    check('majority', msg`The others are a majority without ${hostRef(id)}`, (context) => {
-      const [there, all] = [answeringPeerReports(context, others).length, others.length + 1];
-      if (isWeaveStopped(context, id) || there >= majorityOf(all)) return null;
-      return all <= 2 && there === others.length
-        ? warn(msg`Without ${hostRef(id)} no majority is left: nothing can be changed until it is back.`)
-        : `${there} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
-    }),
-  );
+  checkOn([id], 'majority', msg`The others are a majority without ${hostRef(id)}`, (context) => {
+    const [there, all] = [answeringPeerReports(context, others).length, others.length + 1];
+    if (isWeaveStopped(context, id) || there >= majorityOf(all)) return null;
+    return all <= 2 && there === others.length
+      ? warn(msg`Without ${hostRef(id)} no majority is left: nothing can be changed until it is back.`)
+      : `${there} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
+  });
 
 /** Returns the check, changed so that it passes if none of the other peers is present to report anything. */
-export const unlessOnlyPeer = (others: readonly HostAddress[], one: Check): Check => ({
-  ...one,
-  run: (context) => (presentPeers(context, others).length === 0 ? pass(one.title) : one.run(context)),
-});
+export const unlessOnlyPeer = (others: readonly HostAddress[], one: Check): Check =>
+  passesIf((context) => presentPeers(context, others).length === 0, one);
 
 /** Checks that the host is not the last peer of the cluster. */
 export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Check =>

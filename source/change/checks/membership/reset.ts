@@ -20,7 +20,7 @@ import {
 } from '../check.ts';
 import { lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { noPartition } from '../network/links.ts';
-import { answeringPeerReports } from '../reports.ts';
+import { answeringPeerReports, peerLabel } from '../reports.ts';
 import { startFirst } from './absent-peer.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
 import { tombstonedNames } from './tombstones.ts';
@@ -163,7 +163,7 @@ const addressCountByOthers = (
 
 /** Returns the issue that the host may be one of the unidentified owners of addresses. */
 const possibleOwnerIssue = (context: CheckContext, { id, others, member }: ResetTarget): CheckIssue => {
-  const owners = findUnidentifiedOwners(context, others, id).map(({ name, nickname }) => nickname || name);
+  const owners = findUnidentifiedOwners(context, others, id).map(peerLabel);
   const words = msg`${hostRef(id)} may be ${owners.join(' or ')}, which owns addresses.`;
   return member
     ? inconclusive(msg`${words} Start weave there, and check again.`)

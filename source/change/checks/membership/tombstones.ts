@@ -9,10 +9,10 @@ import {
   type Check,
   type CheckContext,
   type CheckIssue,
-  check,
+  checkFactory,
+  checkOn,
   inconclusive,
-  mandatoryCheck,
-  readsHosts,
+  mandatoryCheckOn,
   unreadResult,
 } from '../check.ts';
 import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
@@ -48,50 +48,44 @@ const checkTombstones = (
     reclaimed.known ? run(reclaimed.value) : inconclusive(msg`The marks on ${hostRef(on)} can't be read.`),
   );
 
+/** Creates a check of the tombstones on one host. */
+const tombstoneCheck = checkFactory(checkTombstones, (on) => [on]);
+
 /** Checks that the host `on` keeps no tombstone for this address. */
 export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
-  readsHosts(
-    [on],
-    check(`unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (context) =>
-      checkTombstones(context, on, (marks) =>
-        marks.some((mark) => mark.address === address)
-          ? msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`
-          : null,
-      ),
-    ),
+  tombstoneCheck(on, `unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (marks) =>
+    marks.some((mark) => mark.address === address)
+      ? msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`
+      : null,
   );
 
 /** Checks that the host `on` keeps no tombstone for the peer name that this change has removed. */
 export const removedNameUnmarked = (on: HostAddress): Check =>
-  readsHosts(
-    [on],
-    check(`name-unmarked:${on}`, msg`${hostRef(on)} has no mark of the peer name`, (context) => {
+  tombstoneCheck(
+    on,
+    `name-unmarked:${on}`,
+    msg`${hostRef(on)} has no mark of the peer name`,
+    (marks, context) => {
       const { peerName } = removalState.read(context.saved);
-      return checkTombstones(context, on, (marks) =>
-        marks.some(({ name }) => name === peerName)
-          ? msg`${hostRef(on)} still marks ${peerName} as removed.`
-          : null,
-      );
-    }),
+      if (!marks.some(({ name }) => name === peerName)) return null;
+      return msg`${hostRef(on)} still marks ${peerName} as removed.`;
+    },
   );
 
 /** Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor of rmpeer. */
 export const tombstoneWritten = (on: HostAddress, run: string): Check =>
-  readsHosts(
-    [on],
-    check(`marked:${on}`, msg`The peer is marked as removed on ${hostRef(on)}`, (context) => {
-      const { peerName: name, executor = null } = removalState.read(context.saved);
-      if (name === undefined) return inconclusive('The peer name is not known.');
-      if (name === null) return null;
-      return checkTombstones(context, on, (marks) => {
-        const mine = marks.find((mark) => mark.name === name && mark.run === run);
-        if (mine === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
-        return mine.executor === executor
-          ? null
-          : msg`According to the mark on ${hostRef(on)}, ${hostRef(mine.executor ?? 'nobody')} runs rmpeer. It must not run on ${executor ?? 'another host'}.`;
-      });
-    }),
-  );
+  checkOn([on], `marked:${on}`, msg`The peer is marked as removed on ${hostRef(on)}`, (context) => {
+    const { peerName: name, executor = null } = removalState.read(context.saved);
+    if (name === undefined) return inconclusive('The peer name is not known.');
+    if (name === null) return null;
+    return checkTombstones(context, on, (marks) => {
+      const mine = marks.find((mark) => mark.name === name && mark.run === run);
+      if (mine === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
+      return mine.executor === executor
+        ? null
+        : msg`According to the mark on ${hostRef(on)}, ${mine.executor ? hostRef(mine.executor) : 'nobody'} runs rmpeer. It must not run on ${executor ? hostRef(executor) : 'another host'}.`;
+    });
+  });
 
 /** Returns the dead peer's name, all tombstones by host, and the tombstones that other changes wrote for this peer. */
 const findEarlierTombstones = (
@@ -115,57 +109,46 @@ const findEarlierTombstones = (
  * earlier tombstone is harmless if its rmpeer certainly never began.
  */
 export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
-  readsHosts(
-    others,
-    mandatoryCheck('not-before', msg`${hostRef(id)} was not removed before`, (context) => {
-      const { marks, earlier } = findEarlierTombstones(context, id, others, run);
-      const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
-      const [first] = begun;
-      if (first) {
-        const same = begun.filter(({ mark }) => mark.run === first.mark.run);
-        return msg`${listHosts(same.map(({ on }) => on))} already marked ${hostRef(id)} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
-      }
-      const open = answeringPeerReports(context, others).filter(
-        (one) => tombstonesOnHost(context, one.id) === null,
-      );
-      const level = open.some((one) => context.readings.has(one.id)) ? inconclusive : unreadResult;
-      return open.length === 0
-        ? null
-        : level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(open)}.`);
-    }),
-  );
+  mandatoryCheckOn(others, 'not-before', msg`${hostRef(id)} was not removed before`, (context) => {
+    const { marks, earlier } = findEarlierTombstones(context, id, others, run);
+    const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
+    const [first] = begun;
+    if (first) {
+      const same = begun.filter(({ mark }) => mark.run === first.mark.run);
+      return msg`${listHosts(same.map(({ on }) => on))} already marked ${hostRef(id)} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
+    }
+    const open = answeringPeerReports(context, others).filter(
+      (one) => tombstonesOnHost(context, one.id) === null,
+    );
+    const level = open.some((one) => context.readings.has(one.id)) ? inconclusive : unreadResult;
+    return open.length === 0
+      ? null
+      : level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(open)}.`);
+  });
 
 /**
  * Checks that no `weave rmpeer` that an earlier change sent for this peer can still run. The proof is a tombstone of
  * this change (`run`) on the host that was to run it: it is written under our lock, and only if that rmpeer never began.
  */
 export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
-  readsHosts(
-    others,
-    mandatoryCheck('earlier-ended', 'No earlier rmpeer can still run', (context) => {
-      const { name, earlier } = findEarlierTombstones(context, id, others, run);
-      const open = earlier
-        .flatMap(({ mark }) => (mark.name === name ? (mark.executor ?? '') : []))
-        .filter(
-          (on) => !tombstonesOnHost(context, on)?.some((mark) => mark.name === name && mark.run === run),
-        );
-      return open.length === 0
-        ? null
-        : msg`An earlier rmpeer may still run on ${listHosts([...new Set(open)])}. Mark the peer there first.`;
-    }),
-  );
+  mandatoryCheckOn(others, 'earlier-ended', 'No earlier rmpeer can still run', (context) => {
+    const { name, earlier } = findEarlierTombstones(context, id, others, run);
+    const open = earlier
+      .flatMap(({ mark }) => (mark.name === name ? (mark.executor ?? '') : []))
+      .filter((on) => !tombstonesOnHost(context, on)?.some((mark) => mark.name === name && mark.run === run));
+    return open.length === 0
+      ? null
+      : msg`An earlier rmpeer may still run on ${listHosts([...new Set(open)])}. Mark the peer there first.`;
+  });
 
 /**
  * Checks that the host was not removed as dead, or has been reset since. With its old data it would take back
  * addresses that belong to other peers now.
  */
 export const notRemovedAsDead = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('not-reclaimed', msg`${hostRef(id)} was not removed`, (context) => {
-      const mark = context.view.removed.find(({ address }) => address === id);
-      return mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false
-        ? null
-        : msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
-    }),
-  );
+  checkOn([id], 'not-reclaimed', msg`${hostRef(id)} was not removed`, (context) => {
+    const mark = context.view.removed.find(({ address }) => address === id);
+    return mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false
+      ? null
+      : msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
+  });

@@ -14,7 +14,7 @@ import {
   warn,
   withReads,
 } from '../check.ts';
-import { checkHostFacts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
+import { checkHostFacts, factsOfHosts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
 
 /** How many containers a warning lists by name. */
 const NAMED_CONTAINERS = 5;
@@ -45,8 +45,7 @@ const containerWarning = (
   affected: (context: CheckContext) => readonly HostAddress[],
   describe: (
     containers: readonly Container[],
-    words: { loss: Message; names: string },
-    hosts: number,
+    words: { loss: Message; names: string; hosts: number },
   ) => Message,
 ): Check =>
   withReads(
@@ -62,10 +61,10 @@ const containerWarning = (
             : null,
         ),
       );
-      const total = occupied.reduce((sum, id) => {
-        const known = lookUpHost(context, id).facts?.containers;
-        return sum + (known?.known ? countContainers(known.value) : 0);
-      }, 0);
+      const total = factsOfHosts(context, occupied).reduce(
+        (sum, { containers }) => sum + (containers?.known ? countContainers(containers.value) : 0),
+        0,
+      );
       const loss = msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network`;
       const names = listSome(
         containers.map(({ name }) => name),
@@ -73,7 +72,7 @@ const containerWarning = (
         total,
       );
       const issue = mergeIssues([
-        containers.length > 0 ? warn(describe(containers, { loss, names }, occupied.length)) : null,
+        containers.length > 0 ? warn(describe(containers, { loss, names, hosts: occupied.length })) : null,
         ...doubts,
       ]);
       // Containers come and go, and a person must not have to accept the warning again for each.
@@ -102,7 +101,7 @@ export const warnOfContainerOutage = (
   containerWarning(
     ids,
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
-    (containers, { loss, names }, hosts) => {
+    (containers, { loss, names, hosts }) => {
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
       const outage = msg`${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
       if (!mayReboot) return outage;

@@ -12,7 +12,7 @@ import { detectPartition } from '../../../cluster/link-states.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { areLinked, hasFault, isLinked } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
-import { block, type Check, check, inconclusive, mandatoryCheck, readsHosts, warn } from '../check.ts';
+import { block, type Check, check, checkOn, inconclusive, mandatoryCheck, warn } from '../check.ts';
 import { lookUpHost, presentPeers, removedPeerName, whyNotRead } from '../host-lookup.ts';
 import { describeMove, startFirst } from '../membership/absent-peer.ts';
 import { unlessOnlyPeer } from '../membership/peers.ts';
@@ -107,28 +107,25 @@ export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress
  * reset` refuses on a stopped peer, and loses the addresses of a dead one.
  */
 export const runsForHandover = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('runs', msg`Weave runs on ${hostRef(id)}`, (context) => {
-      const { problem, lastFacts, name } = lookUpHost(context, id);
-      if (problem !== null) {
-        const members = context.view.peers.filter((peer) => peer.id !== id).map((peer) => peer.id);
-        const seeing = name === null ? [] : reportsSeeingPeer(answeringPeerReports(context, members), name);
-        const advice =
-          seeing.length === 0
-            ? msg`If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`
-            : msg`${hostsWithVerb(seeing, 'still sees', 'still see')} it, so it is alive: fix SSH first.`;
-        return (
-          describeMove(context, id) ??
-          msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`
-        );
-      }
-      const container = lastFacts?.container;
-      return container?.known && container.value.status !== 'running'
-        ? startFirst(context, id, msg`Weave is stopped on ${hostRef(id)}, and can't hand its addresses over.`)
-        : noAnswerIssue(context, id, block, ' Fix or restart it first (systemctl restart).');
-    }),
-  );
+  checkOn([id], 'runs', msg`Weave runs on ${hostRef(id)}`, (context) => {
+    const { problem, lastFacts, name } = lookUpHost(context, id);
+    if (problem !== null) {
+      const members = context.view.peers.filter((peer) => peer.id !== id).map((peer) => peer.id);
+      const seeing = name === null ? [] : reportsSeeingPeer(answeringPeerReports(context, members), name);
+      const advice =
+        seeing.length === 0
+          ? msg`If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`
+          : msg`${hostsWithVerb(seeing, 'still sees', 'still see')} it, so it is alive: fix SSH first.`;
+      return (
+        describeMove(context, id) ??
+        msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`
+      );
+    }
+    const container = lastFacts?.container;
+    return container?.known && container.value.status !== 'running'
+      ? startFirst(context, id, msg`Weave is stopped on ${hostRef(id)}, and can't hand its addresses over.`)
+      : noAnswerIssue(context, id, block, ' Fix or restart it first (systemctl restart).');
+  });
 
 /** Checks that the host is linked with a peer that can take over its addresses. Otherwise a reset would lose them. */
 export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>

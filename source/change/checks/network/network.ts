@@ -73,6 +73,23 @@ type PortProbe = {
   readonly reach: string;
 };
 
+/** Returns the attempts of the hosts `from` to connect to `entry`, which stands for the host `to`. */
+const portProbes = (
+  context: CheckContext,
+  from: readonly HostAddress[],
+  to: HostAddress,
+  entry: string,
+  defaultPort: number,
+): readonly PortProbe[] => {
+  const { port } = parseHostPort(entry, defaultPort);
+  return from.map((on) => ({
+    on,
+    to,
+    port,
+    reach: lookUpHost(context, on).facts?.reaches.get(entry) ?? 'unknown',
+  }));
+};
+
 /** Groups the probes that fail for the same reason, so that one sentence is true of all hosts in a group. */
 const groupProbesByFailure = (probes: readonly PortProbe[]): readonly (readonly PortProbe[])[] =>
   groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly PortProbe[]>((same) => {
@@ -96,6 +113,15 @@ const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]):
     : msg`${hostsAt('on')} can't reach ${where} (${reach}).`;
 };
 
+/** Returns the issue for all these failed probes, with the advice to open the ports that are closed. */
+const portsIssue = (context: CheckContext, failed: readonly PortProbe[]): CheckIssue =>
+  mergeIssues([
+    ...groupProbesByFailure(failed).map((probes) => failedProbesIssue(context, probes)),
+    ...failed.map(({ reach, port }) =>
+      ['open', 'unknown'].includes(reach) ? null : `Open ${firewallPorts(port)}.`,
+    ),
+  ]);
+
 /**
  * Checks that weave's port can be reached in both directions between the new hosts and all others. Where weave doesn't
  * listen yet, a refused connection is fine.
@@ -110,28 +136,24 @@ export const portsOpen = (
     check('ports', "Weave's port is open between all hosts", (context) => {
       const [fresh, old] = [readableHosts(context, hosts), readableHosts(context, members)];
       const newPort = portAfterCopy(context.view, hosts, members);
-      const wrong = [...old, ...fresh].flatMap((to): readonly PortProbe[] => {
-        const [isNew, entry] = [fresh.includes(to), peerEntries.chosen(context, to)];
-        const { port } = parseHostPort(entry, isNew ? newPort : findWeavePort(context.view, to));
-        const fine = isNew
+      const failed = [...old, ...fresh].flatMap((to) => {
+        const isNew = fresh.includes(to);
+        const port = isNew ? newPort : findWeavePort(context.view, to);
+        const expected = isNew
           ? ['refused']
           : lookUpHost(context, to).report === null
             ? ['open', 'refused']
             : ['open'];
-        return (isNew ? [...old, ...fresh] : fresh)
-          .map((on) => ({
-            on,
-            to,
-            port,
-            reach: lookUpHost(context, on).facts?.reaches.get(entry) ?? 'unknown',
-          }))
-          .filter(({ on, reach }) => on !== to && !fine.includes(reach));
+        const probes = portProbes(
+          context,
+          isNew ? [...old, ...fresh] : fresh,
+          to,
+          peerEntries.chosen(context, to),
+          port,
+        );
+        return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));
       });
-      const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
-      return mergeIssues([
-        ...groupProbesByFailure(wrong).map((probes) => failedProbesIssue(context, probes)),
-        ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
-      ]);
+      return portsIssue(context, failed);
     }),
   );
 
@@ -151,21 +173,11 @@ export const reachesRunningPeers = (
     })),
     check('ports', msg`Weave's port on ${listHosts(peers)} can be reached`, (context) => {
       const running = peers.filter((id) => lookUpHost(context, id).report !== null);
-      const failed = running.flatMap((to): readonly PortProbe[] => {
-        const entry = entryOf(context.view, to);
-        const { port } = parseHostPort(entry, findWeavePort(context.view, to));
-        return readableHosts(context, hosts)
-          .map((on) => ({
-            on,
-            to,
-            port,
-            reach: lookUpHost(context, on).facts?.reaches.get(entry) ?? 'unknown',
-          }))
-          .filter(({ reach }) => reach !== 'open');
-      });
-      return mergeIssues([
-        ...groupProbesByFailure(failed).map((probes) => failedProbesIssue(context, probes)),
-        ...failed.map(({ reach, port }) => (reach === 'unknown' ? null : `Open ${firewallPorts(port)}.`)),
-      ]);
+      const { view } = context;
+      const probes = running.flatMap((to) =>
+        portProbes(context, readableHosts(context, hosts), to, entryOf(view, to), findWeavePort(view, to)),
+      );
+      const failed = probes.filter(({ reach }) => reach !== 'open');
+      return portsIssue(context, failed);
     }),
   );

@@ -108,19 +108,17 @@ export const describeTrafficFaults = (
   test: TrafficTest,
   { view }: Pick<CheckContext, 'view'>,
 ): readonly TrafficFault[] => {
+  const pathOf = (id: HostAddress) => trafficPaths(view).find((one) => one.id === id);
   const ofHosts = test.hosts.filter(isCutOff).map(({ id, faults }) => {
-    const path = trafficPaths(view).find((one) => one.id === id);
-    const found = path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path);
-    return {
-      on: id,
-      text: msg`${cutOffTitle([id])}.${found && msg` ${found.because}`}`,
-      commands: found?.commands,
-    };
+    const path = pathOf(id);
+    const cause = path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path);
+    const text = msg`${cutOffTitle([id])}.${cause && msg` ${cause.because}`}`;
+    return { on: id, text, commands: cause?.commands };
   });
   const ofContainers = test.hosts
     .filter((host) => host.faults.includes('containers') && !isCutOff(host))
     .map(({ id }) => {
-      const path = trafficPaths(view).find((one) => one.id === id);
+      const path = pathOf(id);
       return cutOffContainersTitle(path ? cutOffContainers(path.facts) : [], id);
     });
   const others = [
@@ -140,43 +138,31 @@ const faultResult = (level: typeof warn, faults: readonly TrafficFault[]) =>
   );
 
 /** Creates a check of the step's traffic test. */
-const trafficCheck = (
-  id: string,
-  title: string,
-  run: (test: TrafficTest, context: CheckContext) => CheckIssue,
-): Check =>
-  check(id, title, (context) =>
+const trafficCheck = (id: string, run: (test: TrafficTest, context: CheckContext) => CheckIssue): Check =>
+  check(id, 'Containers can reach other hosts', (context) =>
     context.traffic ? run(context.traffic.test, context) : unreadResult('Traffic was not tested yet.'),
   );
 
 /** Warns of faults that the traffic has before the change. They never block: the change may be what mends them. */
-export const warnOfOldTrafficFaults: Check = trafficCheck(
-  'traffic-before',
-  'Containers can reach other hosts',
-  (test, context) => {
-    if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
-    const [faults, untested] = [describeTrafficFaults(test, context), describeUntested(test)];
-    if (faults.length > 0)
-      return faultResult(warn, [
-        { text: 'Traffic was already failing before this change.' },
-        ...faults,
-        ...untested.map((text) => ({ text })),
-      ]);
-    return untested.length === 0
-      ? null
-      : warn(joinMessages(["This change can't prove all traffic.", ...untested]));
-  },
-);
+export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (test, context) => {
+  if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
+  const [faults, untested] = [describeTrafficFaults(test, context), describeUntested(test)];
+  if (faults.length > 0)
+    return faultResult(warn, [
+      { text: 'Traffic was already failing before this change.' },
+      ...faults,
+      ...untested.map((text) => ({ text })),
+    ]);
+  return untested.length === 0
+    ? null
+    : warn(joinMessages(["This change can't prove all traffic.", ...untested]));
+});
 
 /** Checks that the traffic has no fault that it didn't have before the change. */
-export const trafficAsBefore: Check = trafficCheck(
-  'traffic',
-  'Containers can reach other hosts',
-  (test, context) => {
-    const news = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
-    const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
-    if (faults.length > 0) return faultResult(block, faults);
-    if (untested.length > 0) return inconclusive(joinMessages(untested));
-    return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
-  },
-);
+export const trafficAsBefore: Check = trafficCheck('traffic', (test, context) => {
+  const news = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
+  const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
+  if (faults.length > 0) return faultResult(block, faults);
+  if (untested.length > 0) return inconclusive(joinMessages(untested));
+  return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
+});

@@ -12,14 +12,13 @@ import {
   type Check,
   type CheckContext,
   type CheckIssue,
-  check,
   checkFactory,
+  checkOn,
   combineChecks,
   inconclusive,
   mandatory,
   mandatoryCheck,
   predictable,
-  readsHosts,
   warn,
   withCommands,
 } from '../check.ts';
@@ -164,11 +163,9 @@ export const managedBySystemd = (id: HostAddress): Check =>
         endsAfterLaunch(context, id) ||
         restartsByDocker(context, id) ||
         lookUpHost(context, id).unit?.load === 'not-found';
-      return isFine
-        ? null
-        : withCommands(block(msg`Weave on ${hostRef(id)} was started by hand. Stop it first.`), id, [
-            'weave stop',
-          ]);
+      if (isFine) return null;
+      const because = msg`Weave on ${hostRef(id)} was started by hand. Stop it first.`;
+      return withCommands(block(because), id, ['weave stop']);
     },
   );
 
@@ -195,18 +192,15 @@ export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check
  * because a person has vouched for that host.
  */
 export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
-  readsHosts(
-    [id],
-    predictable(
-      check('disabled', msg`Weave doesn't start at boot on ${hostRef(id)}`, (context) => {
-        if (orAway && lookUpHost(context, id).problem !== null) return null;
-        return checkUnitFacts(context, id, ({ enabled, load }) => {
-          if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
-          const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
-          return msg`The unit of ${hostRef(id)} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
-        });
-      }),
-    ),
+  predictable(
+    checkOn([id], 'disabled', msg`Weave doesn't start at boot on ${hostRef(id)}`, (context) => {
+      if (orAway && lookUpHost(context, id).problem !== null) return null;
+      return checkUnitFacts(context, id, ({ enabled, load }) => {
+        if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
+        const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
+        return msg`The unit of ${hostRef(id)} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
+      });
+    }),
   );
 
 /** Returns a check that warns if the host has no weave unit, because it is then unknown what might start weave again. */
@@ -244,34 +238,28 @@ export const captureBootId = (context: CheckContext, id: HostAddress): SavedStat
  * reboot before the change reads the host again.
  */
 export const hasRebooted = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('rebooted', msg`${hostRef(id)} has rebooted`, (context) => {
-      const [read, polled] = [context.readings.get(id), lookUpHost(context, id).state?.lastReading];
-      const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
-      const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
-      const before = hostState.read(context.saved, id).bootId ?? undefined;
-      if (boot === undefined) return msg`${hostRef(id)} doesn't answer yet.`;
-      if (!boot.known || before === undefined)
-        return inconclusive(msg`${hostRef(id)} answers. Whether it has rebooted is not known.`);
-      return boot.value === before ? msg`${hostRef(id)} answers, and has not rebooted yet.` : null;
-    }),
-  );
+  checkOn([id], 'rebooted', msg`${hostRef(id)} has rebooted`, (context) => {
+    const [read, polled] = [context.readings.get(id), lookUpHost(context, id).state?.lastReading];
+    const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
+    const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
+    const before = hostState.read(context.saved, id).bootId ?? undefined;
+    if (boot === undefined) return msg`${hostRef(id)} doesn't answer yet.`;
+    if (!boot.known || before === undefined)
+      return inconclusive(msg`${hostRef(id)} answers. Whether it has rebooted is not known.`);
+    return boot.value === before ? msg`${hostRef(id)} answers, and has not rebooted yet.` : null;
+  });
 
 /**
  * Returns a check that warns if weave still runs on a host that is to reboot, because the reboot would cut its links
  * abruptly. It passes if the host can't be read or has rebooted already.
  */
 export const stoppedBeforeReboot = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('down', msg`Weave is stopped on ${hostRef(id)}`, (context) =>
-      lookUpHost(context, id).facts === null ||
-      isWeaveStopped(context, id) ||
-      hasRebooted(id).run(context).level === 'pass'
-        ? null
-        : warn(msg`Weave still runs on ${hostRef(id)}: a reboot would cut its links at once.`),
-    ),
+  checkOn([id], 'down', msg`Weave is stopped on ${hostRef(id)}`, (context) =>
+    lookUpHost(context, id).facts === null ||
+    isWeaveStopped(context, id) ||
+    hasRebooted(id).run(context).level === 'pass'
+      ? null
+      : warn(msg`Weave still runs on ${hostRef(id)}: a reboot would cut its links at once.`),
   );
 
 /**
@@ -279,17 +267,14 @@ export const stoppedBeforeReboot = (id: HostAddress): Check =>
  * doesn't upgrade by accident. It blocks if that script would abort at the old container, whose image has another owner.
  */
 export const restartsWithSameVersion = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check(`version:${id}`, msg`${hostRef(id)} comes back with the same version`, (context) => {
-      const { report, facts } = lookUpHost(context, id);
-      const installed = facts?.scriptVersion;
-      if (!report || !facts || !installed?.known || report.version === installed.value) return null;
-      const isRenamed =
-        isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
-        !launchVariable(facts, 'DOCKERHUB_USER');
-      return isRenamed
-        ? msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`
-        : warn(msg`${hostRef(id)} runs weave ${report.version} and comes back with ${installed.value}.`);
-    }),
-  );
+  checkOn([id], `version:${id}`, msg`${hostRef(id)} comes back with the same version`, (context) => {
+    const { report, facts } = lookUpHost(context, id);
+    const installed = facts?.scriptVersion;
+    if (!report || !facts || !installed?.known || report.version === installed.value) return null;
+    const isRenamed =
+      isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
+      !launchVariable(facts, 'DOCKERHUB_USER');
+    return isRenamed
+      ? msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`
+      : warn(msg`${hostRef(id)} runs weave ${report.version} and comes back with ${installed.value}.`);
+  });

@@ -31,7 +31,7 @@ import {
   type Check,
   type CheckContext,
   type CheckIssue,
-  check,
+  checkOn,
   inconclusive,
   mandatory,
   mergeIssues,
@@ -39,9 +39,14 @@ import {
   readsOn,
   warn,
   warningsAs,
-  withReads,
 } from '../check.ts';
-import { type CheckedHost, lookUpHost, readableHosts, unreadableHostIssue } from '../host-lookup.ts';
+import {
+  type CheckedHost,
+  factsOfHosts,
+  lookUpHost,
+  readableHosts,
+  unreadableHostIssue,
+} from '../host-lookup.ts';
 import { endsAfterLaunch } from './service.ts';
 
 /** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
@@ -88,20 +93,17 @@ const obstacleCheck =
     describeMissing?: DescribeMissingFact,
   ) =>
   (ids: readonly HostAddress[], template?: CopySourceLookup): Check =>
-    withReads(
-      readsOn(ids, 'starts'),
-      check(id, title, (context) => {
-        const hosts = (ids.length === 1 ? ids : readableHosts(context, ids)).map((one) =>
-          lookUpHost(context, one),
-        );
-        const source = lookUpHost(context, template?.(context) ?? '').facts;
-        return checkObstacles(
-          hosts,
-          (own) => obstacle(source ? withCopiedFiles(own, source) : own, context, source ?? undefined),
-          describeMissing,
-        );
-      }),
-    );
+    checkOn(readsOn(ids, 'starts'), id, title, (context) => {
+      const hosts = (ids.length === 1 ? ids : readableHosts(context, ids)).map((one) =>
+        lookUpHost(context, one),
+      );
+      const source = lookUpHost(context, template?.(context) ?? '').facts;
+      return checkObstacles(
+        hosts,
+        (own) => obstacle(source ? withCopiedFiles(own, source) : own, context, source ?? undefined),
+        describeMissing,
+      );
+    });
 
 const FILE_READ_CHECK = ['file-read', 'systemd reads all of the environment file'] as const;
 
@@ -183,33 +185,26 @@ export const willStillStart = (id: HostAddress): readonly Check[] =>
  * host, where it must be corrected.
  */
 export const systemdReadsCopiedFile = (ids: readonly HostAddress[], template: CopySourceLookup): Check =>
-  withReads(
-    readsOn(ids, 'starts'),
-    check(...FILE_READ_CHECK, (context) => {
-      const { id, facts: source } = lookUpHost(context, template(context) ?? '');
-      const obstacles = ids.flatMap((one) => {
-        const { facts } = lookUpHost(context, one);
-        return (facts && source && fileObstacle(withCopiedFiles(facts, source))) ?? [];
-      });
-      return mergeIssues(obstaclesToIssues([[id, obstacles[0] ?? null]]));
-    }),
-  );
+  checkOn(readsOn(ids, 'starts'), ...FILE_READ_CHECK, (context) => {
+    const { id, facts: source } = lookUpHost(context, template(context) ?? '');
+    const obstacles = factsOfHosts(context, ids).flatMap(
+      (facts) => (source && fileObstacle(withCopiedFiles(facts, source))) ?? [],
+    );
+    return mergeIssues(obstaclesToIssues([[id, obstacles[0] ?? null]]));
+  });
 
 /** Checks that each host's Docker accepts the API version in the files that a sync copies. It skips unread hosts. */
 export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): Check =>
-  withReads(
-    readsOn(ids, 'starts'),
-    check(...DOCKER_FITS_CHECK, (context) => {
-      const source = lookUpHost(context, from).facts;
-      const found = ids.map((id) => {
-        const { facts } = lookUpHost(context, id);
-        const obstacle = facts && source && copiedApiObstacle(facts, source);
-        const because = (on: Message) => msg`After the sync: ${obstacle?.because(on)}`;
-        return [id, obstacle && { ...obstacle, because }] as const;
-      });
-      return mergeIssues(obstaclesToIssues(found));
-    }),
-  );
+  checkOn(readsOn(ids, 'starts'), ...DOCKER_FITS_CHECK, (context) => {
+    const source = lookUpHost(context, from).facts;
+    const found = ids.map((id) => {
+      const { facts } = lookUpHost(context, id);
+      const obstacle = facts && source && copiedApiObstacle(facts, source);
+      const because = (on: Message) => msg`After the sync: ${obstacle?.because(on)}`;
+      return [id, obstacle && { ...obstacle, because }] as const;
+    });
+    return mergeIssues(obstaclesToIssues(found));
+  });
 
 /** Checks that weave will start on new hosts with the copied files. Images are not checked: a first start pulls them. */
 export const willStartWithCopy = (
@@ -243,9 +238,7 @@ export const savedDockerUpdateNotice = (saved: SavedState, id: HostAddress): str
 
 /** Returns, as saved state, the weave versions that the hosts will start next, and their notices about Docker updates. */
 export const captureVersions = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
-  const versions = ids
-    .flatMap((id) => lookUpHost(context, id).facts ?? [])
-    .flatMap((facts) => nextVersion(facts) ?? []);
+  const versions = factsOfHosts(context, ids).flatMap((facts) => nextVersion(facts) ?? []);
   return {
     ...captureDockerUpdates(context, ids),
     ...changeState.write({ nextVersions: [...new Set(versions)] }),

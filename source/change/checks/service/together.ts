@@ -7,52 +7,45 @@ import { defineState, listField, type SavedState } from '../../saved-state.ts';
 import {
   type Check,
   type CheckContext,
-  check,
+  checkOn,
   mandatoryCheck,
+  mandatoryCheckOn,
   mergeIssues,
-  pass,
-  readsHosts,
-  readsOn,
+  passesIf,
   withReads,
 } from '../check.ts';
-import { checkHostFacts, lookUpHost, whyNotRead } from '../host-lookup.ts';
+import { checkHostFacts, hostsWhere, lookUpHost, whyNotRead } from '../host-lookup.ts';
 import { describeMove } from '../membership/absent-peer.ts';
 
 // Checks for a restart of all peers at the same time.
 
 /** Checks that every peer of the cluster can be reached. `consequence` says what would become of one that is left out. */
 export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): Check =>
-  readsHosts(
-    ids,
-    mandatoryCheck('nobody-away', 'Every peer can be reached', (context) => {
-      const { missingInConfig, elsewhere } = context.view;
-      const unknown = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
-      return mergeIssues([
-        unknown.length === 0
-          ? null
-          : `${namesWithVerb(unknown, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
-        ...ids.map((id) => {
-          const host = lookUpHost(context, id);
-          if (host.problem === null) return checkHostFacts(context, id, () => null);
-          const isLinked = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
-          const advice = isLinked
-            ? 'Weave runs there, so fix SSH first.'
-            : msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
-          return (
-            describeMove(context, id) ??
-            msg`${hostRef(id)} is away: ${whyNotRead(host)} ${consequence} ${advice}`
-          );
-        }),
-      ]);
-    }),
-  );
+  mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) => {
+    const { missingInConfig, elsewhere } = context.view;
+    const unknown = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
+    return mergeIssues([
+      unknown.length === 0
+        ? null
+        : `${namesWithVerb(unknown, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
+      ...ids.map((id) => {
+        const host = lookUpHost(context, id);
+        if (host.problem === null) return checkHostFacts(context, id, () => null);
+        const isLinked = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
+        const advice = isLinked
+          ? 'Weave runs there, so fix SSH first.'
+          : msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
+        return (
+          describeMove(context, id) ??
+          msg`${hostRef(id)} is away: ${whyNotRead(host)} ${consequence} ${advice}`
+        );
+      }),
+    ]);
+  });
 
 /** Returns the check, changed so that it is silent while a host can't be reached. `noPeerIsAway` blocks then, and says it once. */
-export const unlessPeerIsAway = (ids: readonly HostAddress[], one: Check): Check => ({
-  ...one,
-  run: (context) =>
-    ids.some((id) => lookUpHost(context, id).problem !== null) ? pass(one.title) : one.run(context),
-});
+export const unlessPeerIsAway = (ids: readonly HostAddress[], one: Check): Check =>
+  passesIf((context) => ids.some((id) => lookUpHost(context, id).problem !== null), one);
 
 /**
  * Checks that no SSH connection goes through the weave network, judged by its addresses and those of its jump hosts. If weave
@@ -60,10 +53,7 @@ export const unlessPeerIsAway = (ids: readonly HostAddress[], one: Check): Check
  */
 export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
   withReads(
-    readsOn(
-      hosts.map(({ address }) => address),
-      'ssh',
-    ),
+    hosts.map(({ address }) => ({ host: address, extraFacts: ['ssh'] })),
     mandatoryCheck('ssh-path', 'SSH reaches every host without the weave network', (context) => {
       const range = lastKnownRange(context.view);
       const found = hosts.flatMap(({ address, host, jump }) => {
@@ -72,11 +62,11 @@ export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
         const over = [host, ...jump.map((one) => one.host), ...ends].find(
           (one) => isIpv4(one) && ranges.some((each) => rangesOverlap(one, each)),
         );
-        return over === undefined ? [] : { address, over };
+        return over === undefined ? [] : { id: address, over };
       });
       return found.length === 0
         ? null
-        : msg`SSH to ${listHosts(found.map(({ address }) => address))} goes through the weave network, by ${found[0]?.over}. If weave didn't come back, nobody could repair it. Connect by an address outside of weave.`;
+        : msg`SSH to ${listHosts(found)} goes through the weave network, by ${found[0]?.over}. If weave didn't come back, nobody could repair it. Connect by an address outside of weave.`;
     }),
   );
 
@@ -100,17 +90,10 @@ export const wasStartedSince = (context: CheckContext, step: string, id: HostAdd
 
 /** Checks that weave was started on all these hosts since `captureStarts`. */
 export const allRestarted = (step: string, ids: readonly HostAddress[]): Check =>
-  readsHosts(
-    ids,
-    check('restarted', 'Weave was restarted on every host', (context) => {
-      const { before } = startsState(step).read(context.saved);
-      const old = ids.filter((id) => {
-        const start = startOf(context, id);
-        return lookUpHost(context, id).facts !== null && (!before || !start || before.includes(start));
-      });
-      return mergeIssues([
-        old.length === 0 ? null : msg`Weave was not restarted on ${listHosts(old)} yet.`,
-        ...ids.map((id) => checkHostFacts(context, id, () => null)),
-      ]);
-    }),
-  );
+  checkOn(ids, 'restarted', 'Weave was restarted on every host', (context) => {
+    const old = hostsWhere(context, ids, (_, id) => !wasStartedSince(context, step, id));
+    return mergeIssues([
+      old.length === 0 ? null : msg`Weave was not restarted on ${listHosts(old)} yet.`,
+      ...ids.map((id) => checkHostFacts(context, id, () => null)),
+    ]);
+  });

@@ -18,12 +18,11 @@ import {
   type Check,
   type CheckContext,
   check,
+  checkOn,
   inconclusive,
   mandatory,
-  readsHosts,
   readsOn,
   warn,
-  withReads,
 } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { peerCheck } from '../reports.ts';
@@ -95,18 +94,15 @@ const upgradeObstacleCheck = (
   ids: readonly HostAddress[],
   obstacle: (own: UpgradeFacts, facts: HostFacts, running: string | undefined) => Obstacle | null,
 ): Check =>
-  withReads(
-    readsOn(ids, 'starts', 'upgrade'),
-    check(id, title, (context) =>
-      checkObstacles(
-        ids.map((one) => lookUpHost(context, one)),
-        (facts, { report }) =>
-          hasImageFacts(facts.upgrade)
-            ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
-            : null,
-        ({ upgrade }, on) =>
-          hasImageFacts(upgrade) ? null : msg`Docker on ${hostRef(on)} doesn't list its images.`,
-      ),
+  checkOn(readsOn(ids, 'starts', 'upgrade'), id, title, (context) =>
+    checkObstacles(
+      ids.map((one) => lookUpHost(context, one)),
+      (facts, { report }) =>
+        hasImageFacts(facts.upgrade)
+          ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
+          : null,
+      ({ upgrade }, on) =>
+        hasImageFacts(upgrade) ? null : msg`Docker on ${hostRef(on)} doesn't list its images.`,
     ),
   );
 
@@ -142,17 +138,14 @@ export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): C
 
 /** Checks that the stopped weave container has been removed from the host. */
 export const weaveContainerRemoved = (id: HostAddress): Check =>
-  readsHosts(
-    [id],
-    check('container-gone', msg`The stopped container is gone on ${hostRef(id)}`, (context) => {
-      const { container } = lookUpHost(context, id);
-      if (container === null)
-        return inconclusive(msg`Whether the container weave is still on ${hostRef(id)} is not known.`);
-      return container.status === 'absent'
-        ? null
-        : msg`The container weave is still on ${hostRef(id)}. Run docker rm weave there to see why.`;
-    }),
-  );
+  checkOn([id], 'container-gone', msg`The stopped container is gone on ${hostRef(id)}`, (context) => {
+    const { container } = lookUpHost(context, id);
+    if (container === null)
+      return inconclusive(msg`Whether the container weave is still on ${hostRef(id)} is not known.`);
+    return container.status === 'absent'
+      ? null
+      : msg`The container weave is still on ${hostRef(id)}. Run docker rm weave there to see why.`;
+  });
 
 /** Checks that every host has the Docker images of the target release, for its own architecture. */
 export const targetImagesPresent = (ids: readonly HostAddress[], target: TargetRelease): Check =>

@@ -57,16 +57,9 @@ const passwordQuestion = (args: Arguments): Prompt | undefined => {
         throw new UsageProblem('The passwords do not match. Try again, or press Esc to start over.');
       return { ...args, askPassword: false, passwordFile: undefined, unconfirmed: undefined, typed: again };
     });
-  return askPassword
-    ? hiddenPrompt(
-        'Type the new password of the weave network. It is not shown, and not saved here.',
-        'New password',
-        (first) => ({
-          ...args,
-          unconfirmed: requireUsable(first),
-        }),
-      )
-    : undefined;
+  if (!askPassword) return undefined;
+  const about = 'Type the new password of the weave network. It is not shown, and not saved here.';
+  return hiddenPrompt(about, 'New password', (first) => ({ ...args, unconfirmed: requireUsable(first) }));
 };
 
 /** The parameters of a new password, which is generated unless it is typed or read from a file. */

@@ -251,14 +251,12 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
   },
   resolve: async (args, lookups) => {
     const [from, download] = [textArgument(args.from), textArgument(args.download)];
-    if (download !== undefined)
-      return storeSource(await fromDownload(parseVersion(download), lookups), lookups.view);
-    return storeSource(
-      await (from === undefined
-        ? fromPausedUpgrade(lookups, args.orNewest === true)
-        : fromFileOrHost(from, lookups)),
-      lookups.view,
-    );
+    const findSource = () => {
+      if (download !== undefined) return fromDownload(parseVersion(download), lookups);
+      if (from !== undefined) return fromFileOrHost(from, lookups);
+      return fromPausedUpgrade(lookups, args.orNewest === true);
+    };
+    return storeSource(await findSource(), lookups.view);
   },
   restore: restoreTarget,
   toArguments: (saved) => {
