@@ -92,18 +92,18 @@ export const buildProcedure = (
   const named = { target: checklist.target ?? null, newHosts: newIds };
   const whole = trafficScope(spec, hostAddresses(members), named);
   const scope = { ...whole, before: whole.before.filter((host) => !checklist.resetHosts?.includes(host)) };
-  const proved: Checklist['steps'] = (saved) => {
+  const stepsWithTests: Checklist['steps'] = (saved) => {
     const own = ((isRollingBack({ saved }) && checklist.rollback) || checklist).steps(saved);
     return spec.testsNoTraffic ? own : withTrafficTests(own, saved, scope);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   const steps = memoize((saved: SavedState): readonly Step[] => {
-    const [first, ...rest] = proved(saved);
+    const [first, ...rest] = stepsWithTests(saved);
     if (!first) return [];
     // The saved state and the later steps rely on a reading of every host.
     const preCheck = { ...first, reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])] };
     const writesFiles = rest.some((one) => commandOf(one)?.file?.diff);
-    return [writesFiles ? withLookAhead(preCheck, proved) : preCheck, ...rest];
+    return [writesFiles ? withLookAhead(preCheck, stepsWithTests) : preCheck, ...rest];
   });
   const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>
     readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, at, view));

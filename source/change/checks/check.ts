@@ -198,23 +198,23 @@ export const warningsAs = (level: 'pass' | 'block', one: Check): Check => ({
   },
 });
 
-const mostSentences = 5;
-const worstFirst: readonly CheckLevel[] = ['block', 'unknown', 'warn'];
+const MAX_SENTENCES = 5;
+const LEVELS_BY_SEVERITY: readonly CheckLevel[] = ['block', 'unknown', 'warn'];
 
 /** Merges issues into one result with the worst level and their sentences, the worst first. Returns null if all pass. */
 export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null => {
   const results = issues.flatMap((issue) => (issue === null ? [] : asResult(issue)));
-  const wrong = worstFirst.flatMap((level) => results.filter((one) => one.level === level));
-  const [first] = wrong;
+  const failures = LEVELS_BY_SEVERITY.flatMap((level) => results.filter((one) => one.level === level));
+  const [first] = failures;
   if (!first) return null;
-  const sentences = uniqueMessages(wrong.map(({ because }) => because));
+  const sentences = uniqueMessages(failures.map(({ because }) => because));
   const shown =
-    sentences.length > mostSentences + 1
-      ? [...sentences.slice(0, mostSentences), `${sentences.length - mostSentences} more like this.`]
+    sentences.length > MAX_SENTENCES + 1
+      ? [...sentences.slice(0, MAX_SENTENCES), `${sentences.length - MAX_SENTENCES} more like this.`]
       : sentences;
-  const details = uniqueMessages(wrong.flatMap((one) => one.details ?? [])).slice(0, mostSentences);
+  const details = uniqueMessages(failures.flatMap((one) => one.details ?? [])).slice(0, MAX_SENTENCES);
 
-  const merged = wrong.flatMap((one) => one.merged ?? one.because);
+  const merged = failures.flatMap((one) => one.merged ?? one.because);
   return { ...first, because: joinMessages(shown), merged, ...(details.length > 0 && { details }) };
 };
 

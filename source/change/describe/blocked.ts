@@ -61,7 +61,7 @@ export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: Blocke
   if (blocks.some(({ because }) => hostsIn(because).some(asksPerson)))
     return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
   const shown = blocksToShow(blocks);
-  const said = distinctResults(shown).map(({ because, details = [] }) => [because, ...details]);
+  const explanations = distinctResults(shown).map(({ because, details = [] }) => [because, ...details]);
   const cause = isPlan && !hasOwnAdvice(shown.slice(0, MOST_SENTENCES)) ? (likelyCause?.() ?? []) : [];
   const started = trafficOf(step)?.only;
   const headline = started
@@ -73,9 +73,9 @@ export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: Blocke
     [
       line(headline, { tone: 'critical', label: '✖ ' }),
       '',
-      ...detailLines(said.slice(0, MOST_SENTENCES).flat()),
+      ...detailLines(explanations.slice(0, MOST_SENTENCES).flat()),
       ...(cause.length === 0 ? [] : ['', ...detailLines(cause)]),
-      ...lockHintLines(run, said.flat()),
+      ...lockHintLines(run, explanations.flat()),
       '',
       isPlan
         ? 'Checked every few seconds. Nothing runs before you start it.'

@@ -92,8 +92,9 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLin
         ? [indentedLine(`on ${hosts}${together}:`)]
         : [];
     // The question itself says which file is renamed. A host whose command isn't known yet is still named.
-    const isSaid = head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);
-    return effect.length === 0 && isSaid ? [] : [...head, ...effect, line('')];
+    const needsNoHeading =
+      head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);
+    return effect.length === 0 && needsNoHeading ? [] : [...head, ...effect, line('')];
   });
 
 /** Returns the full content of the new files for which the question shows only a line count. */

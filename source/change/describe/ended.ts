@@ -75,7 +75,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
     ? (['warning', 'finished with problems'] as const)
     : endings[record.end];
   const isDone = record.end === 'finished';
-  const said = `${titleWithoutAddresses(record.title)}: ${record.result}.`;
+  const headline = `${titleWithoutAddresses(record.title)}: ${record.result}.`;
   const facts: readonly LabeledValue[] = [
     ...recordFacts(record),
     ...(isDone ? doneFacts(record) : []),
@@ -86,10 +86,13 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
     title,
     [
       problems
-        ? line(said, { tone: 'warning', label: '▲ ' })
+        ? line(headline, { tone: 'warning', label: '▲ ' })
         : isDone
-          ? line(`${said}${record.isProved ? ' Containers can talk.' : ''}`, { tone: 'good', label: '✔ ' })
-          : said,
+          ? line(`${headline}${record.isProved ? ' Containers can talk.' : ''}`, {
+              tone: 'good',
+              label: '✔ ',
+            })
+          : headline,
       ...(problems
         ? ['', ...problems.lines.map((one) => (one.isCommand ? verbatimLine(formatLine(one)) : one.text))]
         : []),

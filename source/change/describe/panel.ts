@@ -119,12 +119,16 @@ export const panel = (
 
 /** Renders a panel with the names of the change's hosts. */
 export const renderPanel = (run: Run, draft: DraftPanel): Panel => {
-  const say = (text: Message) => render(text, runNames(run));
+  const withNames = (text: Message) => render(text, runNames(run));
   return {
     ...draft,
-    title: say(draft.title),
+    title: withNames(draft.title),
     lines: renderPanelLines(run, draft.lines),
-    actions: draft.actions.map(({ action, does, label }) => ({ action, does: say(does), label: say(label) })),
+    actions: draft.actions.map(({ action, does, label }) => ({
+      action,
+      does: withNames(does),
+      label: withNames(label),
+    })),
     below: renderPanelLines(run, draft.below),
   };
 };

@@ -27,18 +27,18 @@ type Warning = {
 
 /** Returns the warnings among `checks`. Results that say the same, or differ only in one host, are one warning. */
 export const groupWarnings = (run: Run, checks: readonly CheckRecord[]): readonly Warning[] => {
-  const sayings = groupsBy(
+  const distinct = groupsBy(
     checks.filter(({ level }) => level === 'warn'),
     (one) => resultKey(one),
   );
-  const variants = sayings.flatMap((results) => {
+  const variants = distinct.flatMap((results) => {
     const [{ because, details = [] }] = results;
     const hosts = new Set([because, ...details].flatMap(hostsIn));
     return [...hosts].map((host) => ({ results, host, pattern: resultKey(results[0], host) }));
   });
   const byPattern = Map.groupBy(variants, ({ pattern }) => pattern);
-  const left = new Set(sayings);
-  return sayings.flatMap((results) => {
+  const left = new Set(distinct);
+  return distinct.flatMap((results) => {
     if (!left.delete(results)) return [];
     const [alike = []] = variants
       .filter((one) => one.results === results)

@@ -98,7 +98,7 @@ const textsOf = (log: Log) => {
   const names = loggedHostNames(log);
   const host = (id: HostAddress) => names.get(id) ?? id;
   const read = (text: string) => readLoggedText(names, text);
-  return { names, host, read, say: (text: string) => render(read(text), { host }) };
+  return { names, host, read, withNames: (text: string) => render(read(text), { host }) };
 };
 
 /** Returns everyone who started or resumed a change, as `user@host`, including those known only from a handover. */
@@ -120,12 +120,12 @@ const foreignHandovers = (log: Log): readonly Handover[] =>
 
 /** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
 export const loggedAcceptances = (log: Log): readonly string[] => {
-  const { say } = textsOf(log);
+  const { withNames } = textsOf(log);
   const own = log.flatMap((entry) => {
-    if (entry.kind === 'acknowledged') return say(rewordAsAccepted(entry.reason));
+    if (entry.kind === 'acknowledged') return withNames(rewordAsAccepted(entry.reason));
     if (entry.kind !== 'override') return [];
-    const said = entry.problem === undefined ? '' : ` (The check said: ${say(entry.problem)})`;
-    return `Overridden: ${entry.check.replace(/(?<=:).*/, say)}. Reason: ${entry.reason}${said}`;
+    const problem = entry.problem === undefined ? '' : ` (The check said: ${withNames(entry.problem)})`;
+    return `Overridden: ${entry.check.replace(/(?<=:).*/, withNames)}. Reason: ${entry.reason}${problem}`;
   });
   return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...own])];
 };
@@ -174,7 +174,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const isReleased =
     closed?.released ??
     (closed?.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent);
-  const { names, host, read, say } = textsOf(log);
+  const { names, host, read, withNames } = textsOf(log);
   const linesOf = (texts: readonly Message[]) => texts.flatMap((text) => renderLines(text, { host }));
   const undos = loggedUndos(log, names);
   const left = findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
@@ -209,7 +209,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     undo: linesOf(closed?.undo === undefined ? [...undo, ...undos] : [read(closed.undo)]),
     handover: closed?.handover,
     resume: closed?.resume,
-    remember: closed?.remember && say(closed.remember),
+    remember: closed?.remember && withNames(closed.remember),
     managed: closed?.managed && {
       advice: `Put this into ${closed.managed.tool}, or its next run will undo the change (as on ${host(closed.managed.host)})`,
       lines: closed.managed.lines,

@@ -44,14 +44,14 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
         ? hostsWhere(context, ids, (facts) => (launchOption(facts, 'ipalloc-range') ?? range) !== range)
         : [];
       // After a resume, a password in the files is that of this change.
-      const keyed = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
+      const withPassword = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
       return mergeIssues([
         ranged.length === 0
           ? null
           : msg`The files on ${listHosts(ranged)} set another IP range. Take it out there, or leave out --range.`,
-        keyed.length === 0
+        withPassword.length === 0
           ? null
-          : msg`The files on ${listHosts(keyed)} set a password already. Take it out there, or create the cluster without a new one.`,
+          : msg`The files on ${listHosts(withPassword)} set a password already. Take it out there, or create the cluster without a new one.`,
       ]);
     },
   );

@@ -71,21 +71,21 @@ type Forecast = {
 const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): Forecast => {
   const found: CheckRecord[] = [];
   const warnings: Forecast['warnings'][number][] = [];
-  const stuck = new Set<HostAddress | null>();
+  const failedHosts = new Set<HostAddress | null>();
   const absent = acceptedAbsentPeers(start);
-  const isOpen = ({ on }: Step) =>
-    !stuck.has(on) && (on === null ? found.length === 0 : lookUpHost(start, on).facts !== null);
+  const canBeTried = ({ on }: Step) =>
+    !failedHosts.has(on) && (on === null ? found.length === 0 : lookUpHost(start, on).facts !== null);
   const passes = ({ on }: Step, results: readonly CheckRecord[]): boolean => {
     const refused = results.filter(isBlocking);
     // The steps of a peer that is away may be skipped, so they stop nothing.
     if (!absent.includes(on ?? '')) found.push(...refused);
-    if (refused.length > 0) stuck.add(on);
+    if (refused.length > 0) failedHosts.add(on);
     return refused.length === 0;
   };
   let context = start;
   for (const batch of splitIntoBatches(steps)) {
     const ready = batch.filter((step) => {
-      if (!isOpen(step) || (commandOf(step)?.predict && isAlreadyDone(step, context))) return false;
+      if (!canBeTried(step) || (commandOf(step)?.predict && isAlreadyDone(step, context))) return false;
       const results = runPredictableChecks(step.preconditions, context);
       if (step.autoSkipReason?.(context.saved) == null)
         warnings.push(...results.flatMap((one) => (one.level === 'warn' ? { ...one, step: step.id } : [])));
@@ -141,11 +141,11 @@ export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): 
       if (found.length === 0) return null;
       const reported = runChecks(checks, now).filter(isBlocking);
       if (reported.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
-      const sayings = ({ because, merged = [because] }: CheckRecord) =>
+      const messageKeys = ({ because, merged = [because] }: CheckRecord) =>
         merged.map((text) => messageKey(text));
-      const isSaid = (one: CheckRecord) => (other: CheckRecord) =>
-        other.check === one.check || sayings(one).every((key) => sayings(other).includes(key));
-      return mergeIssues(found.filter((one) => !reported.some(isSaid(one))));
+      const isDuplicateOf = (one: CheckRecord) => (other: CheckRecord) =>
+        other.check === one.check || messageKeys(one).every((key) => messageKeys(other).includes(key));
+      return mergeIssues(found.filter((one) => !reported.some(isDuplicateOf(one))));
     }),
   );
 

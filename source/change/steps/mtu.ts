@@ -77,7 +77,7 @@ export const withMtuRepair = (
 ): readonly Step[] => {
   const state = defineState({ missed: listField(`other-mtu-after-${restart.id}`) });
   const all = hostAddresses(members);
-  const noting: Step = {
+  const savingMissed: Step = {
     ...restart,
     saveState: (context) => ({
       ...restart.saveState?.(context),
@@ -85,7 +85,7 @@ export const withMtuRepair = (
     }),
   };
   const missed = members.filter(({ address }) => state.read(saved).missed?.includes(address));
-  if (missed.length === 0) return [noting];
+  if (missed.length === 0) return [savingMissed];
   const names = listHosts(hostAddresses(missed));
   const shared = {
     why: msg`The bridge on ${names} got another MTU while this change was under way.`,
@@ -97,7 +97,7 @@ export const withMtuRepair = (
     undo: restart.undo,
   };
   return [
-    noting,
+    savingMissed,
     setMtuStep(missed, mtu, { id: `${restart.id}-mtu`, ...shared }),
     restartTogetherStep(missed, all, { id: `${restart.id}-again`, ...shared }),
   ];

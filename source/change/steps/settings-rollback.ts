@@ -52,7 +52,7 @@ export const captureForRollback = (context: CheckContext, ids: readonly HostAddr
 });
 
 /** Makes the step that restores a file note a peer that has started meanwhile, as by a reboot: it may run with the new file. */
-const notingRestart = (restore: Step): Step => ({
+const savingRestartedPeer = (restore: Step): Step => ({
   ...restore,
   saveState: (context) => {
     const { on } = restore;
@@ -93,7 +93,7 @@ export const settingsRollbackSteps = (
     ...shared,
   });
   return [
-    ...restoreSettingsSteps(run, members, shared).map(notingRestart),
+    ...restoreSettingsSteps(run, members, shared).map(savingRestartedPeer),
     ...(oldMtu === undefined
       ? [restart]
       : [

@@ -18,10 +18,12 @@ import { sameRing, unownedAddressesIssue } from './addresses.ts';
 export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('started-with', 'Every peer was started with the complete PEERS', (context) =>
     checkAvailableReports(context, ids, (reports) => {
-      const odd = reports.filter(({ report }) => !isSameList(resolvePeerList(context, report.targets), ids));
-      return odd.length === 0
+      const mismatched = reports.filter(
+        ({ report }) => !isSameList(resolvePeerList(context, report.targets), ids),
+      );
+      return mismatched.length === 0
         ? null
-        : msg`${hostsWithVerb(odd, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
+        : msg`${hostsWithVerb(mismatched, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
     }),
   );
 
@@ -29,16 +31,16 @@ export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
 export const noRingYet = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('no-ring', 'No addresses are allocated yet', (context) => {
     const reports = answeringPeerReports(context, ids);
-    const ringed = reports.filter(({ report }) => hasRing(report));
-    if (ringed.length === 0) return null;
+    const withRing = reports.filter(({ report }) => hasRing(report));
+    if (withRing.length === 0) return null;
     const known = ids.map((id) => weavePeerName(context, id));
     const others = findUnknownPeers(
       reports.map(({ report }) => report),
       new Set(known),
     ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
     return others.length === 0
-      ? msg`${hostsWithVerb(ringed, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`
-      : msg`${hostsWithVerb(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listHosts(ringed)}.`;
+      ? msg`${hostsWithVerb(withRing, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`
+      : msg`${hostsWithVerb(withRing, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listHosts(withRing)}.`;
   });
 
 /** Checks that address allocation is still idle on every peer, so none was primed yet. */
@@ -57,10 +59,10 @@ export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
     const reports = answeringPeerReports(context, ids);
     const consensus = reports[0] && consensusSetting(context, reports[0].id);
-    const [there, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
-    return there >= quorum
+    const [running, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
+    return running >= quorum
       ? null
-      : `${there} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
+      : `${running} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
   });
 
 /** Returns a sentence on what an absent peer means for a prime on `id`: whether the prime will have to wait. */
@@ -89,8 +91,8 @@ export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
     checkAvailableReports(context, ids, (reports) => {
       const apart = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
       // A peer that knows no owners yet is no second cluster.
-      const ringed = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
-      return apart || ringed.length > 0 ? sameRing(apart ? ids : ringed).run(context) : null;
+      const withRing = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
+      return apart || withRing.length > 0 ? sameRing(apart ? ids : withRing).run(context) : null;
     }),
   );
 

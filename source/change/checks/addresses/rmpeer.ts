@@ -50,11 +50,11 @@ export const savedAddressCount = ({ saved }: Pick<CheckContext, 'saved'>): numbe
  */
 export const chosenExecutor = (context: CheckContext, others: readonly HostAddress[]): HostAddress | null => {
   const reports = answeringPeerReports(context, others);
-  const fit = reports.find(
+  const candidate = reports.find(
     (one) =>
       reports.length === 1 || reports.some((other) => other !== one && areLinked(one.report, other.report)),
   );
-  return removalState.read(context.saved).executor ?? fit?.id ?? null;
+  return removalState.read(context.saved).executor ?? candidate?.id ?? null;
 };
 
 /** Checks that the chosen peer answers, is linked, and agrees with the others on the ring. No other peer may replace it. */
@@ -112,17 +112,17 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
     const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.saved);
     if (name === undefined) return inconclusive(msg`The peer name of ${hostRef(id)} is not known.`);
     const on = executor ?? '';
-    const heir = weavePeerName(context, on);
+    const executorName = weavePeerName(context, on);
     return checkAllReports(context, others, (reports) => {
       const wrong = incompleteHandoverIssue(reports, id, name ?? undefined);
       if (wrong !== null) return wrong;
       const elsewhere = reports.filter(({ report }) =>
-        owned.some((noted) => {
-          const [token = '', , version = 'v0'] = noted.split(' ');
+        owned.some((savedRange) => {
+          const [token = '', , version = 'v0'] = savedRange.split(' ');
           const entry = ringEntries(report).find((one) => one.token === token);
           // A range that the executor has passed on since has a still higher version, and a reachable owner.
           const isPassedOn = entry?.known && entry.version > Number(version.slice(1)) + 101;
-          return entry?.owner !== heir && !isPassedOn;
+          return entry?.owner !== executorName && !isPassedOn;
         }),
       );
       return elsewhere.length === 0
@@ -142,9 +142,9 @@ export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =
         msg`rmpeer may have run on ${hostRef(on)}, which can't be checked now. It is not sent again.`,
       );
     if (facts.running) return msg`An rmpeer that was sent earlier is still running on ${hostRef(on)}.`;
-    const noted = [...ownedRanges].sort().join();
+    const savedRange = [...ownedRanges].sort().join();
     const changed = answeringPeerReports(context, others).filter(
-      (one) => formatOwnedRanges(one.report, name).join() !== noted,
+      (one) => formatOwnedRanges(one.report, name).join() !== savedRange,
     );
     return changed.length === 0
       ? null

@@ -242,10 +242,10 @@ export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
         copyEnvironmentFile(lookUpHost(context, id).facts?.file.content?.reveal() ?? '', ''),
       );
       const usual = mostCommon(texts);
-      const odd = read.filter((_, at) => texts[at] !== usual);
-      return odd.length === 0
+      const differing = read.filter((_, at) => texts[at] !== usual);
+      return differing.length === 0
         ? null
-        : msg`The environment file on ${listHosts(odd)} differs from the others. Make them the same by hand.`;
+        : msg`The environment file on ${listHosts(differing)} differs from the others. Make them the same by hand.`;
     }),
   );
 
@@ -267,10 +267,12 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
     const from = hostWithMostSettings(context, ids);
     const kept = from === null ? new Map() : sharedFileSettings(context, from);
     return checkFactsOfEach(context, readableHosts(context, ids), ({ file }, id) => {
-      const odd = [...sharedFileSettings(context, id)].filter(([name, value]) => kept.get(name) !== value);
-      return odd.length === 0
+      const differing = [...sharedFileSettings(context, id)].filter(
+        ([name, value]) => kept.get(name) !== value,
+      );
+      return differing.length === 0
         ? whyNotEditable(id, file)
-        : msg`${file.path} on ${hostRef(id)} sets ${odd.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${hostRef(from)}. Make them the same by hand.`;
+        : msg`${file.path} on ${hostRef(id)} sets ${differing.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${hostRef(from)}. Make them the same by hand.`;
     });
   });
 

@@ -36,14 +36,14 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
   mandatoryCheckOn(ids, 'password-passed', 'Weave takes its password from an environment file', (context) => {
     const password = wanted(context);
     if (password === undefined) return null;
-    const stuck = hostsWhere(
+    const unaffected = hostsWhere(
       context,
       ids,
       (facts) => nextPassword(factsAfterEdit(facts, assignPassword(password))) !== (password?.reveal() ?? ''),
     );
-    return stuck.length === 0
+    return unaffected.length === 0
       ? null
-      : msg`Weave on ${listHosts(stuck)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
+      : msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
   });
 
 /** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */
@@ -59,12 +59,12 @@ export const warnOfOpenNetwork = (ids: readonly HostAddress[]): Check =>
 /** Warns of units that show the password to other users, and of options that exempt links from encryption. */
 export const warnOfWeakEncryption = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'password-effective', 'The password stays secret, and covers all links', (context) => {
-    const shown = listHosts(hostsWhere(context, ids, passwordOptionVariable));
+    const exposing = listHosts(hostsWhere(context, ids, passwordOptionVariable));
     const trusting = listHosts(hostsWhere(context, ids, (facts) => launchOption(facts, 'trusted-subnets')));
     return mergeIssues([
-      shown
+      exposing
         ? warn(
-            msg`The unit on ${shown} passes the password by --password, so every user there can see it while weave starts.`,
+            msg`The unit on ${exposing} passes the password by --password, so every user there can see it while weave starts.`,
           )
         : null,
       trusting ? warn(msg`Links within --trusted-subnets stay unencrypted on ${trusting}.`) : null,

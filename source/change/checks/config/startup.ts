@@ -95,10 +95,12 @@ export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
         list.kind === 'unclear' &&
         ((on: Message) =>
           msg`${formatLocation(list.place)} on ${on} ${list.why}, so the next start can't be checked.`);
-      return [reset, unclear].flatMap((say) => (say ? { id, say } : []));
+      return [reset, unclear].flatMap((describe) => (describe ? { id, describe } : []));
     });
     return mergeIssues(
-      groupsBy(risks, ({ say }) => messageKey(say(''))).map((same) => warn(same[0].say(listHosts(same)))),
+      groupsBy(risks, ({ describe }) => messageKey(describe(''))).map((same) =>
+        warn(same[0].describe(listHosts(same))),
+      ),
     );
   });
 

@@ -47,11 +47,11 @@ export const findDeadPeerName = (
   id: HostAddress,
   others: readonly HostAddress[],
 ): DeadPeerName => {
-  const { peerName: noted, nickname: notedNickname } = removalState.read(context.saved);
-  if (noted !== undefined)
-    return noted === null
+  const { peerName: savedName, nickname: savedNickname } = removalState.read(context.saved);
+  if (savedName !== undefined)
+    return savedName === null
       ? { kind: 'none' }
-      : { kind: 'known', ref: { name: noted, nickname: notedNickname ?? '' }, sure: true };
+      : { kind: 'known', ref: { name: savedName, nickname: savedNickname ?? '' }, sure: true };
   const { nickname: own, state } = lookUpHost(context, id);
   const name = isPeerName(id) ? id : weavePeerName(context, id);
   if (name !== null) {

@@ -154,8 +154,8 @@ export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check =>
 /** Checks that each text is an address that weave accepts for a peer. */
 export const addressesValid = (texts: readonly string[]): Check =>
   mandatoryCheck('plain-address', 'Weave can take the address', () => {
-    const strange = texts.find((text) => !isWeaveAddress(text));
-    return strange === undefined ? null : `Weave can't take the address ${JSON.stringify(strange)}.`;
+    const invalid = texts.find((text) => !isWeaveAddress(text));
+    return invalid === undefined ? null : `Weave can't take the address ${JSON.stringify(invalid)}.`;
   });
 
 /**

@@ -66,12 +66,12 @@ export const sameNetworkSettings = (
 export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
   check('names-unique', 'Every peer has a name of its own', (context) => {
     const reports = answeringPeerReports(context, ids);
-    const twins = (field: 'name' | 'nickname'): readonly HostReport[] => {
+    const sharing = (field: 'name' | 'nickname'): readonly HostReport[] => {
       const values = reports.map(({ report }) => report[field]);
       const twice = values.find((value, at) => value !== '' && values.indexOf(value) < at);
       return reports.filter(({ report }) => report[field] === twice);
     };
-    const clones = twins('name');
+    const clones = sharing('name');
     if (clones.length > 1) {
       const cloneIds = clones.map(({ id }) => id);
       const copy = leastLinkedPeer(context.view, cloneIds);
@@ -82,7 +82,7 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
     const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
     if (refusing.length > 0)
       return msg`${hostsWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
-    const [first, ...more] = twins('nickname');
+    const [first, ...more] = sharing('nickname');
     return first
       ? warn(msg`${listHosts([first, ...more])} have the same host name, ${first.report.nickname}.`)
       : null;
@@ -126,11 +126,11 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
  */
 export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
   checkOn([id], 'majority', msg`The others are a majority without ${hostRef(id)}`, (context) => {
-    const [there, all] = [answeringPeerReports(context, others).length, others.length + 1];
-    if (isWeaveStopped(context, id) || there >= majorityOf(all)) return null;
-    return all <= 2 && there === others.length
+    const [answering, all] = [answeringPeerReports(context, others).length, others.length + 1];
+    if (isWeaveStopped(context, id) || answering >= majorityOf(all)) return null;
+    return all <= 2 && answering === others.length
       ? warn(msg`Without ${hostRef(id)} no majority is left: nothing can be changed until it is back.`)
-      : `${there} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
+      : `${answering} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
   });
 
 /** Returns the check, changed so that it passes if none of the other peers is present to report anything. */

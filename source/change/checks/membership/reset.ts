@@ -38,7 +38,7 @@ export type ResetTarget = {
 const countResetPeers = (context: CheckContext, { others, member }: ResetTarget) => {
   const notInConfig = context.view.missingInConfig.count;
   return {
-    there: answeringPeerReports(context, others).length,
+    answering: answeringPeerReports(context, others).length,
     all: others.length + (member ? 1 : 0) + notInConfig,
   };
 };
@@ -52,11 +52,11 @@ export const inNoOtherCluster = ({ id }: ResetTarget): Check =>
 /** Checks that the other peers that answer are at least half of the cluster, because the larger side's data must be kept. */
 export const notLargerSide = (stale: ResetTarget): Check =>
   mandatoryCheck('larger-part', msg`${hostRef(stale.id)} is not the larger side`, (context) => {
-    const { there, all } = countResetPeers(context, stale);
-    if (there === 0)
+    const { answering, all } = countResetPeers(context, stale);
+    if (answering === 0)
       return msg`No other peer answers: ${hostRef(stale.id)} may have the only data that is left.`;
-    return 2 * there < all
-      ? `Only ${there} of ${all} other peers answer. Bring back the missing ones first.`
+    return 2 * answering < all
+      ? `Only ${answering} of ${all} other peers answer. Bring back the missing ones first.`
       : null;
   });
 
@@ -66,10 +66,10 @@ export const notLargerSide = (stale: ResetTarget): Check =>
  */
 export const othersAreMajority = (stale: ResetTarget): Check =>
   check('majority', 'The others are a majority', (context) => {
-    const { there, all } = countResetPeers(context, stale);
-    return there >= majorityOf(all)
+    const { answering, all } = countResetPeers(context, stale);
+    return answering >= majorityOf(all)
       ? null
-      : msg`${there} of ${all} peers are not a majority. Override only if you know that ${hostRef(stale.id)} has the wrong data.`;
+      : msg`${answering} of ${all} peers are not a majority. Override only if you know that ${hostRef(stale.id)} has the wrong data.`;
   });
 
 /** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */

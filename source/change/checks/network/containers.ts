@@ -54,7 +54,7 @@ const containerWarning = (
       const hosts = affected(context);
       const occupied = hosts.filter((id) => attachedContainers(context, id).length > 0);
       const containers = occupied.flatMap((id) => attachedContainers(context, id));
-      const doubts = hosts.map((id) =>
+      const unknownHosts = hosts.map((id) =>
         checkHostFacts(context, id, ({ containers }) =>
           containers?.known === false
             ? warn(msg`Which containers on ${hostRef(id)} use weave is not known: ${containers.because}.`)
@@ -73,7 +73,7 @@ const containerWarning = (
       );
       const issue = mergeIssues([
         containers.length > 0 ? warn(describe(containers, { loss, names, hosts: occupied.length })) : null,
-        ...doubts,
+        ...unknownHosts,
       ]);
       // Containers come and go, and a person must not have to accept the warning again for each.
       return issue?.level === 'warn'
@@ -121,10 +121,10 @@ export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =
     () => ids,
     (containers, { loss, names }) => {
       const proxied = containers.flatMap(({ name, method }) => (method === 'proxy' ? name : []));
-      const anew =
+      const proxyNote =
         proxied.length > 0
           ? ` What weave's proxy has started can't be restarted afterwards, and must be recreated: ${listSome(proxied)}.`
           : '';
-      return msg`${loss}: ${names}. Move them first.${anew}`;
+      return msg`${loss}: ${names}. Move them first.${proxyNote}`;
     },
   );

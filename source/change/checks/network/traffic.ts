@@ -160,8 +160,8 @@ export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (tes
 
 /** Checks that the traffic has no fault that it didn't have before the change. */
 export const trafficAsBefore: Check = trafficCheck('traffic', (test, context) => {
-  const news = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
-  const [faults, untested] = [describeTrafficFaults(news, context), describeUntested(news)];
+  const newFaults = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
+  const [faults, untested] = [describeTrafficFaults(newFaults, context), describeUntested(newFaults)];
   if (faults.length > 0) return faultResult(block, faults);
   if (untested.length > 0) return inconclusive(joinMessages(untested));
   return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
