@@ -136,9 +136,8 @@ export const formatArguments = (specs: ArgumentSpecs | undefined, args: Argument
   Object.entries(specs ?? {}).flatMap(([key, spec]) => {
     const value = args[key];
     const flag = isOption(spec) ? spec.syntax.split(' ', 1) : [];
-    return value === undefined || value === false || (Array.isArray(value) && value.length === 0)
-      ? []
-      : [...flag, ...(value === true ? [] : [value].flat().map(String))];
+    if (value === undefined || value === false || (Array.isArray(value) && value.length === 0)) return [];
+    return [...flag, ...(value === true ? [] : [value].flat().map(String))];
   });
 
 /** The longest value that a lock record keeps whole. */

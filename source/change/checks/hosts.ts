@@ -76,9 +76,8 @@ export const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
         return msg`${user || 'This account'} can't become root on ${hostRef(id)}: ${why}.`;
       }
       const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));
-      return missing.length === 0
-        ? null
-        : msg`${hostRef(id)} has no ${missing.join(' and no ')}. Install it first.`;
+      if (missing.length === 0) return null;
+      return msg`${hostRef(id)} has no ${missing.join(' and no ')}. Install it first.`;
     }),
   );
 
@@ -104,9 +103,8 @@ export const leftoversIssue = (context: CheckContext, id: HostAddress, advice: s
     const there = leftoverNames(left, true);
     if (there.length > 0) return msg`${hostRef(id)} still has ${there.join(', ')}.${advice}`;
     const open = leftoverNames(left, null);
-    return open.length > 0
-      ? inconclusive(msg`Whether ${hostRef(id)} still has ${open.join(', ')} is not known.`)
-      : null;
+    if (open.length === 0) return null;
+    return inconclusive(msg`Whether ${hostRef(id)} still has ${open.join(', ')} is not known.`);
   });
 
 /** Checks that a reset has left nothing of weave on the host, and that its unit is not active. */

@@ -100,7 +100,6 @@ export const checkRule = (
     if (failedResults(results).length > 0)
       return level(msg`${joinMessages(describeProblems(rule, results))} ${rule.action}`);
     const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-    return open.length === 0 || (rule.from === 'weave' && open.length < results.length)
-      ? null
-      : doubt(msg`${rule.subject} on ${listHosts(open)} is not known.`);
+    if (open.length === 0 || (rule.from === 'weave' && open.length < results.length)) return null;
+    return doubt(msg`${rule.subject} on ${listHosts(open)} is not known.`);
   });

@@ -178,11 +178,10 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
         : null;
     }),
     postconditions: [
-      check(`targets:${id}`, msg`${hostRef(id)} connects to all peers`, (context) =>
-        missingTargets(context, id).length === 0
-          ? null
-          : msg`${hostRef(id)} doesn't connect to all peers by itself yet.`,
-      ),
+      check(`targets:${id}`, msg`${hostRef(id)} connects to all peers`, (context) => {
+        if (missingTargets(context, id).length === 0) return null;
+        return msg`${hostRef(id)} doesn't connect to all peers by itself yet.`;
+      }),
     ],
     undo: nothingToUndo('weave connect holds only until the next start'),
   });

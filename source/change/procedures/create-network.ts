@@ -31,9 +31,8 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
     check('range-free', 'No route overlaps the IP range', (context) =>
       checkFactsOfEach(context, readableHosts(context, ids), ({ routes }, id) => {
         const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, chosen)) : [];
-        return taken.length === 0
-          ? null
-          : msg`The route to ${listNames(taken)} on ${hostRef(id)} overlaps ${chosen}. Choose another --range.`;
+        if (taken.length === 0) return null;
+        return msg`The route to ${listNames(taken)} on ${hostRef(id)} overlaps ${chosen}. Choose another --range.`;
       }),
     );
   const noConflict = mandatoryCheck(
@@ -116,7 +115,6 @@ export const networkParts = (ids: readonly HostAddress[], { range, password }: N
 const runsWithRange = (ids: readonly HostAddress[], range: string): Check =>
   reportsCheck(ids, 'chosen-range', `The IP range is ${range}`, (reports) => {
     const others = reports.filter(({ report }) => report.ipam?.range !== range);
-    return others.length === 0
-      ? null
-      : msg`Weave on ${listHosts(others)} runs with another IP range than ${range}.`;
+    if (others.length === 0) return null;
+    return msg`Weave on ${listHosts(others)} runs with another IP range than ${range}.`;
   });

@@ -45,9 +45,8 @@ const correctPeerListStep = (
     (_, context) => {
       const list = hostPeerList(context, on) ?? [];
       const wanted = correct(context, list);
-      return wanted.join() === list.join()
-        ? null
-        : msg`PEERS on ${hostRef(on)} is ${listHosts(list) || 'not set'}. It should be ${listHosts(wanted)}.`;
+      if (wanted.join() === list.join()) return null;
+      return msg`PEERS on ${hostRef(on)} is ${listHosts(list) || 'not set'}. It should be ${listHosts(wanted)}.`;
     },
   );
   return step({

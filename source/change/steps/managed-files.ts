@@ -33,11 +33,10 @@ export const warnOfManagedFiles = (planned: StepPlanner): Check =>
   onlyInPlan(
     check('managed-files', 'No configuration management writes the files that change', (context) => {
       const edits = managedEdits(planned, context);
-      return edits.length === 0
-        ? null
-        : warn(
-            `${joinDistinct(edits.map(({ path }) => path))}: managed by ${joinDistinct(edits.map(({ tool }) => tool))}, whose next run will undo this change. The record will end with the lines to put there.`,
-          );
+      if (edits.length === 0) return null;
+      return warn(
+        `${joinDistinct(edits.map(({ path }) => path))}: managed by ${joinDistinct(edits.map(({ tool }) => tool))}, whose next run will undo this change. The record will end with the lines to put there.`,
+      );
     }),
   );
 
@@ -45,11 +44,10 @@ export const warnOfManagedFiles = (planned: StepPlanner): Check =>
 export const captureManagedFiles = (planned: StepPlanner, context: CheckContext): SavedState => {
   const edits = managedEdits(planned, context);
   const paths = edits.flatMap(({ on, path }) => (on === edits.at(-1)?.on ? path : []));
-  return edits.length === 0
-    ? {}
-    : managedState.write({
-        managed: [joinDistinct(edits.map(({ tool }) => tool)), edits.at(-1)?.on ?? '', ...new Set(paths)],
-      });
+  if (edits.length === 0) return {};
+  return managedState.write({
+    managed: [joinDistinct(edits.map(({ tool }) => tool)), edits.at(-1)?.on ?? '', ...new Set(paths)],
+  });
 };
 
 /**

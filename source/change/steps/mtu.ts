@@ -26,25 +26,21 @@ const withOtherMtu = (context: CheckContext, ids: readonly HostAddress[], mtu: M
   });
 
 /** Checks that every bridge has this MTU. A host without a bridge passes: weave's start makes one with the MTU of the files. */
-export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check =>
-  checkOn(
-    ids,
-    'mtu',
-    `Every bridge has the ${mtu === 'default' ? 'default MTU' : `MTU ${mtu}`}`,
-    (context) => {
-      const others = withOtherMtu(context, ids, mtu);
-      return mergeIssues([
-        others.length === 0 ? null : msg`The bridge on ${listHosts(others)} has another MTU.`,
-        ...ids.map((id) =>
-          checkHostFacts(context, id, ({ path }) =>
-            path?.bridge.known
-              ? null
-              : inconclusive(msg`The MTU of the bridge on ${hostRef(id)} is not known.`),
-          ),
-        ),
-      ]);
-    },
-  );
+export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check => {
+  const title = `Every bridge has the ${mtu === 'default' ? 'default MTU' : `MTU ${mtu}`}`;
+  return checkOn(ids, 'mtu', title, (context) => {
+    const others = withOtherMtu(context, ids, mtu);
+    return mergeIssues([
+      others.length === 0 ? null : msg`The bridge on ${listHosts(others)} has another MTU.`,
+      ...ids.map((id) =>
+        checkHostFacts(context, id, ({ path }) => {
+          if (path?.bridge.known) return null;
+          return inconclusive(msg`The MTU of the bridge on ${hostRef(id)} is not known.`);
+        }),
+      ),
+    ]);
+  });
+};
 
 /** Returns the step that gives the bridges and the containers of all `hosts` this MTU at the same time. */
 export const setMtuStep = (

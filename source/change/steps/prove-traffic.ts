@@ -90,11 +90,10 @@ const describeLeftOut = (
   const leftOut = view.peers.filter(
     ({ id, seenBy }) => ids.includes(id) && seenBy.length > 0 && hosts.every((host) => host.id !== id),
   );
-  return leftOut.length > 0
-    ? [
-        msg`The traffic of ${listHosts(leftOut)} is not known: weave runs there, but did not answer the console.`,
-      ]
-    : [];
+  if (leftOut.length === 0) return [];
+  return [
+    msg`The traffic of ${listHosts(leftOut)} is not known: weave runs there, but did not answer the console.`,
+  ];
 };
 
 /** Makes the final check test all traffic, and save what is still wrong then. */

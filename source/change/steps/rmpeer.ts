@@ -174,9 +174,8 @@ export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: S
       kind: 'command',
       command: (context) => {
         const name = removalState.read(context.saved).peerName;
-        return executor === undefined || !isWeaveAddress(on) || !name || !isPeerName(name)
-          ? null
-          : weaveRmpeer(executor, { name, run });
+        if (executor === undefined || !isWeaveAddress(on) || !name || !isPeerName(name)) return null;
+        return weaveRmpeer(executor, { name, run });
       },
       unchanged: rmpeerNotRunCodes,
       retryChecks: [earlierRmpeerDidNothing(ids)],

@@ -79,11 +79,10 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
       lockHeldOn(peer.address),
       withReads(
         donorReads(donors, { mayBeOld: true }),
-        mandatoryCheck('script-source', 'The new script is at hand', (context) =>
-          command(context)
-            ? null
-            : `No host that answers has the script from ${upgrade.from}. Pause, then start again with upgrade --from.`,
-        ),
+        mandatoryCheck('script-source', 'The new script is at hand', (context) => {
+          if (command(context)) return null;
+          return `No host that answers has the script from ${upgrade.from}. Pause, then start again with upgrade --from.`;
+        }),
       ),
     ],
     action: commandAction(command, { unchanged: [EXIT_HOST_UNCHANGED] }),
@@ -149,9 +148,8 @@ const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: num
         donorReads(donors, index === 0 ? {} : { mayBeOld: true }),
         mandatoryCheck('image-source', 'A host has the images', (context) => {
           const own = upgradeFactsOf(context, id);
-          return !own || command(context)
-            ? null
-            : msg`No host has ${requiredImages(own, target).join(', ')} for ${own.architecture}. Bring them to ${hostRef(id)} with docker load.`;
+          if (!own || command(context)) return null;
+          return msg`No host has ${requiredImages(own, target).join(', ')} for ${own.architecture}. Bring them to ${hostRef(id)} with docker load.`;
         }),
       ),
     ],

@@ -93,9 +93,8 @@ export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): C
       return inconclusive(
         msg`${hostRef(id)} has no weave data (weavedb). Whether it owns addresses is not known.`,
       );
-    return owned === 0
-      ? null
-      : msg`${hostRef(id)} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join as a new peer: ${consoleCommand('replace', hostRef(id), hostRef(id))}.`;
+    if (owned === 0) return null;
+    return msg`${hostRef(id)} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join as a new peer: ${consoleCommand('replace', hostRef(id), hostRef(id))}.`;
   });
 
 /** Checks that the peer answers with its saved peer name. Under another name it would not own its addresses. */

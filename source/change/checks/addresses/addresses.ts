@@ -57,9 +57,8 @@ export const sameRing = (
     if (without.length > 0)
       return msg`${hostsWithVerb(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
     const [[one] = [], [other] = []] = sides;
-    return one === undefined || other === undefined
-      ? null
-      : msg`${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
+    if (one === undefined || other === undefined) return null;
+    return msg`${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
   });
 
 /**
@@ -113,11 +112,10 @@ export const warnOfUnlistedOwners = (ids: readonly HostAddress[]): Check =>
   check('owners-listed', 'Every owner of addresses will be in the list', (context) => {
     const lost = findUnreachableOwners(answeringPeerReports(context, ids)).filter(({ size }) => size > 0);
     const others = ownersOutside(context, ids, lost);
-    return others.length === 0
-      ? null
-      : warn(
-          `${describeUnreachable(others)}. The list leaves out such a peer, because its IP address is not known. Run adopt again when it is back.`,
-        );
+    if (others.length === 0) return null;
+    return warn(
+      `${describeUnreachable(others)}. The list leaves out such a peer, because its IP address is not known. Run adopt again when it is back.`,
+    );
   });
 
 /** Returns an issue if any report says that some addresses have no owner, or else null. */
@@ -125,9 +123,8 @@ export const unownedAddressesIssue = (reports: readonly HostReport[]): CheckIssu
   const broken = reports.filter(
     ({ report }) => countOwnedAddresses(report) !== (report.ipam?.rangeSize ?? 0),
   );
-  return broken.length === 0
-    ? null
-    : msg`${hostsWithVerb(broken, 'says', 'say')} that some addresses belong to nobody.`;
+  if (broken.length === 0) return null;
+  return msg`${hostsWithVerb(broken, 'says', 'say')} that some addresses belong to nobody.`;
 };
 
 /** Returns an issue if any report says that the removed peer still owns addresses, or that some have no owner. */

@@ -21,9 +21,8 @@ export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
       const mismatched = reports.filter(
         ({ report }) => !isSameList(resolvePeerList(context, report.targets), ids),
       );
-      return mismatched.length === 0
-        ? null
-        : msg`${hostsWithVerb(mismatched, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
+      if (mismatched.length === 0) return null;
+      return msg`${hostsWithVerb(mismatched, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
     }),
   );
 
@@ -60,9 +59,8 @@ export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
     const reports = answeringPeerReports(context, ids);
     const consensus = reports[0] && consensusSetting(context, reports[0].id);
     const [running, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
-    return running >= quorum
-      ? null
-      : `${running} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
+    if (running >= quorum) return null;
+    return `${running} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
   });
 
 /** Returns a sentence on what an absent peer means for a prime on `id`: whether the prime will have to wait. */
@@ -110,9 +108,8 @@ export const peersKnowOwnAddress = (asked: readonly HostAddress[]): Check =>
         !hasFault(report, 'ourself') &&
         resolvePeerList(context, report.targets).includes(id),
     );
-    return open.length === 0
-      ? null
-      : msg`${hostsWithVerb(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
+    if (open.length === 0) return null;
+    return msg`${hostsWithVerb(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
   });
 
 /**

@@ -100,9 +100,8 @@ export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddr
       const without = reports.filter(
         ({ report }) => name === null || formatOwnedRanges(report, name).length === 0,
       );
-      return without.length === 0
-        ? null
-        : msg`According to ${listHosts(without)}, ${hostRef(id)} owns no addresses: there is nothing to take over.`;
+      if (without.length === 0) return null;
+      return msg`According to ${listHosts(without)}, ${hostRef(id)} owns no addresses: there is nothing to take over.`;
     }),
   );
 
@@ -125,9 +124,8 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
           return entry?.owner !== executorName && !isPassedOn;
         }),
       );
-      return elsewhere.length === 0
-        ? null
-        : msg`According to ${listHosts(elsewhere)}, a peer other than ${hostRef(on)} has taken over the addresses of ${hostRef(id)}.`;
+      if (elsewhere.length === 0) return null;
+      return msg`According to ${listHosts(elsewhere)}, a peer other than ${hostRef(on)} has taken over the addresses of ${hostRef(id)}.`;
     });
   });
 
@@ -146,9 +144,8 @@ export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =
     const changed = answeringPeerReports(context, others).filter(
       (one) => formatOwnedRanges(one.report, name).join() !== savedRange,
     );
-    return changed.length === 0
-      ? null
-      : msg`rmpeer was sent before, and changed something by ${listHosts(changed)}. It is not sent again.`;
+    if (changed.length === 0) return null;
+    return msg`rmpeer was sent before, and changed something by ${listHosts(changed)}. It is not sent again.`;
   });
 
 /** Checks that rmpeer can be sent safely. `id` is a host or an old peer name, and `run` is the id of this change. */

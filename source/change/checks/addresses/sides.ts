@@ -45,19 +45,17 @@ export const unlessJoined = (id: HostAddress, split: Split, one: Check): Check =
   passesIf((context) => hasJoined(context, id, split), one, msg`${hostRef(id)} has joined the kept side.`);
 
 /** Checks that the peers to reset are exactly those that are not on the kept side now. */
-export const sidesAsPlanned = ({ kept, reset }: Split): Check =>
-  mandatoryCheck(
-    'sides',
-    msg`${hostsWithVerb(reset, 'was', 'were')} seeded apart from the others`,
-    ({ view }) => {
-      const sides = findSides(view);
-      const [stays, ...more] = sides.filter((side) => side.some((id) => kept.includes(id)));
-      const others = sides.filter((side) => side !== stays).flat();
-      const isSame = others.length === reset.length && others.every((id) => reset.includes(id));
-      if (stays !== undefined && more.length === 0 && isSame) return null;
-      return msg`The sides have changed since this was planned${sides.length > 0 ? msg`: ${formatSides(sides)}` : ''}. Start the change again.`;
-    },
-  );
+export const sidesAsPlanned = ({ kept, reset }: Split): Check => {
+  const title = msg`${hostsWithVerb(reset, 'was', 'were')} seeded apart from the others`;
+  return mandatoryCheck('sides', title, ({ view }) => {
+    const sides = findSides(view);
+    const [stays, ...more] = sides.filter((side) => side.some((id) => kept.includes(id)));
+    const others = sides.filter((side) => side !== stays).flat();
+    const isSame = others.length === reset.length && others.every((id) => reset.includes(id));
+    if (stays !== undefined && more.length === 0 && isSame) return null;
+    return msg`The sides have changed since this was planned${sides.length > 0 ? msg`: ${formatSides(sides)}` : ''}. Start the change again.`;
+  });
+};
 
 /** Warns if a side that is reset has more peers than the one that is kept. */
 export const warnIfLargerSideIsReset = ({ kept }: Split): Check =>
@@ -65,11 +63,10 @@ export const warnIfLargerSideIsReset = ({ kept }: Split): Check =>
     const sides = findSides(view);
     const stays = sides.find((side) => side.some((id) => kept.includes(id)));
     const [largest = []] = sides;
-    return stays === undefined || stays.length >= largest.length
-      ? null
-      : warn(
-          msg`The larger side is reset: ${listHosts(largest)}. Only ${hostsWithVerb(stays, 'is', 'are')} kept.`,
-        );
+    if (stays === undefined || stays.length >= largest.length) return null;
+    return warn(
+      msg`The larger side is reset: ${listHosts(largest)}. Only ${hostsWithVerb(stays, 'is', 'are')} kept.`,
+    );
   });
 
 /** Checks that the peers to reset see only members. Any other peer would keep their old data, and hand it back to them. */
@@ -79,9 +76,8 @@ export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
     const strangers = answeringPeerReports(context, reset).flatMap(({ report }) =>
       report.peers.flatMap(({ name, nickname }) => (members.has(name) ? [] : nickname || name)),
     );
-    return strangers.length === 0
-      ? null
-      : msg`The side of ${listHosts(reset)} also has ${listHosts([...new Set(strangers)])}, which is not in your config and would give the old data back. Stop weave there first.`;
+    if (strangers.length === 0) return null;
+    return msg`The side of ${listHosts(reset)} also has ${listHosts([...new Set(strangers)])}, which is not in your config and would give the old data back. Stop weave there first.`;
   });
 
 /**
@@ -114,8 +110,7 @@ export const oldDataGone = (ids: readonly HostAddress[], split: Split): Check =>
 
 /** Checks that at least one kept peer answers and has address data, without which the reset peers would start empty. */
 export const keptSideHasAddresses = ({ kept }: Split): Check =>
-  mandatoryCheck('kept-side', 'The kept side has its address data', (context) =>
-    answeringPeerReports(context, kept).some(({ report }) => hasRing(report))
-      ? null
-      : msg`No peer of the kept side answers with address data. Start weave on ${listHosts(kept)} first.`,
-  );
+  mandatoryCheck('kept-side', 'The kept side has its address data', (context) => {
+    if (answeringPeerReports(context, kept).some(({ report }) => hasRing(report))) return null;
+    return msg`No peer of the kept side answers with address data. Start weave on ${listHosts(kept)} first.`;
+  });

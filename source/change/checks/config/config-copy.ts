@@ -70,11 +70,9 @@ export const prepareConfigCopy = (
   from: HostAddress,
   to: HostConfig,
 ): ConfigCopy | null => {
-  const [source, target, peer] = [
-    namedHost(context, from),
-    namedHost(context, to.address),
-    lookUpHost(context, from).state?.peer,
-  ];
+  const source = namedHost(context, from);
+  const target = namedHost(context, to.address);
+  const peer = lookUpHost(context, from).state?.peer;
   if (!source || !target || !peer) return null;
   return {
     from: withDetectedSetup(peer, lookUpHost(context, from).facts ?? source.facts),
@@ -140,10 +138,8 @@ export const copiedEnvironmentText = (
 /** Replaces the source's paths of the weave script and environment file with those that the config sets for the target. */
 const withConfiguredPaths = (text: string, { from, to }: ConfigCopy): string =>
   (['weave', 'environmentFile'] as const).reduce((rest, setting) => {
-    const [theirs, ours] = [
-      pathOnHost(from[setting], from.layout?.root),
-      pathOnHost(to[setting], to.layout?.root),
-    ];
+    const theirs = pathOnHost(from[setting], from.layout?.root);
+    const ours = pathOnHost(to[setting], to.layout?.root);
     return to.detect?.includes(setting) ? rest : rest.replaceAll(theirs, () => ours);
   }, text);
 

@@ -59,56 +59,49 @@ export const sourceHasFiles = (from: HostAddress): Check =>
  * Checks that PEERS on the source names all members and nobody else. All hosts get this list, so it must neither drop
  * a peer nor bring back a removed one.
  */
-export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAddress[]): Check =>
-  hostCheck(
-    from,
-    'strangers',
-    msg`PEERS on ${hostRef(from)} names all peers, and nobody else`,
-    ({ file }, context) => {
-      const listed = resolvePeerList(context, file.peers ?? []);
-      const lacks = members.filter((id) => id !== from && !listed.includes(id));
-      const extra = listed.filter((host) => !members.includes(host));
-      const wrong = [
-        ...(lacks.length === 0 ? [] : [msg`lacks ${listHosts(lacks)}`]),
-        ...(extra.length === 0 ? [] : [msg`names ${listHosts(extra)}, which is no peer`]),
-      ];
-      // `peersComeFromFile` reports that no host has a full list.
-      if (hasNoFullList(toRuleContext(context), members)) return null;
-      return wrong.length === 0
-        ? null
-        : msg`PEERS on ${hostRef(from)} ${joinMessages(wrong, ' and ')}. Choose another host, or correct it there first.`;
-    },
-  );
+export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAddress[]): Check => {
+  const title = msg`PEERS on ${hostRef(from)} names all peers, and nobody else`;
+  return hostCheck(from, 'strangers', title, ({ file }, context) => {
+    const listed = resolvePeerList(context, file.peers ?? []);
+    const lacks = members.filter((id) => id !== from && !listed.includes(id));
+    const extra = listed.filter((host) => !members.includes(host));
+    const wrong = [
+      ...(lacks.length === 0 ? [] : [msg`lacks ${listHosts(lacks)}`]),
+      ...(extra.length === 0 ? [] : [msg`names ${listHosts(extra)}, which is no peer`]),
+    ];
+    // `peersComeFromFile` reports that no host has a full list.
+    if (hasNoFullList(toRuleContext(context), members)) return null;
+    if (wrong.length === 0) return null;
+    return msg`PEERS on ${hostRef(from)} ${joinMessages(wrong, ' and ')}. Choose another host, or correct it there first.`;
+  });
+};
 
 /**
  * Checks that the file `path` can be written on the host `id`, and that the environment file of the host `from` can be
  * copied. `from` is null if nothing is copied. An empty `from` means that the source is unknown, and so is the result.
  */
-export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
-  predictable(
-    checkOn(
-      from ? [id, from] : [id],
-      'new-file',
-      msg`The file on ${hostRef(id)} can be written`,
-      (context) => {
-        if (from === '') return inconclusive('Which host to copy from is not known.');
-        return checkHostFacts(context, id, (facts) => {
-          const own = findFile(facts, path);
-          if (own === undefined)
-            return inconclusive(msg`${path} on ${hostRef(id)} was not read. Open the plan again.`);
-          const source = from === null ? null : lookUpHost(context, from);
-          if (source !== null && source.facts === null) return unreadableHostIssue(source);
-          const file = source?.facts?.file;
-          if (file?.state === 'missing') return msg`${hostRef(from)} has no ${file.path} to copy.`;
-          // The source is only read, and the target is replaced, whatever it holds.
-          return mergeIssues([
-            file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
-            whyNotEditable(id, { ...own, obstacle: null }),
-          ]);
-        });
-      },
-    ),
+export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, path: string): Check => {
+  const title = msg`The file on ${hostRef(id)} can be written`;
+  return predictable(
+    checkOn(from ? [id, from] : [id], 'new-file', title, (context) => {
+      if (from === '') return inconclusive('Which host to copy from is not known.');
+      return checkHostFacts(context, id, (facts) => {
+        const own = findFile(facts, path);
+        if (own === undefined)
+          return inconclusive(msg`${path} on ${hostRef(id)} was not read. Open the plan again.`);
+        const source = from === null ? null : lookUpHost(context, from);
+        if (source !== null && source.facts === null) return unreadableHostIssue(source);
+        const file = source?.facts?.file;
+        if (file?.state === 'missing') return msg`${hostRef(from)} has no ${file.path} to copy.`;
+        // The source is only read, and the target is replaced, whatever it holds.
+        return mergeIssues([
+          file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
+          whyNotEditable(id, { ...own, obstacle: null }),
+        ]);
+      });
+    }),
   );
+};
 
 /**
  * Returns a check that warns if a file copied from the host `from` has content that its diff hides, such as secrets, or
@@ -185,10 +178,8 @@ export const keepsOwnIdentity = (
           )
           .map(([name]) => clean(redactSettingName(name, passedVariables(copy.theirs), file), 80))
           .join(', ');
-      const [takes, loses] = [
-        own(after, before, from, id, sourceFile(copy, path)?.content?.reveal()),
-        own(before, after, id, from, content),
-      ];
+      const takes = own(after, before, from, id, sourceFile(copy, path)?.content?.reveal());
+      const loses = own(before, after, id, from, content);
       if (takes !== '')
         return msg`The file on ${hostRef(from)} has its own name or address in ${takes}. Edit the file by hand.`;
       if (loses !== '')
@@ -196,11 +187,10 @@ export const keepsOwnIdentity = (
       const lacks = hostSpecificListeners(sourceFile(copy, path)?.content?.reveal()).filter(
         (name) => !hostSpecificListeners(text).includes(name),
       );
-      return lacks.length === 0
-        ? null
-        : warn(
-            msg`Not copied: ${lacks.join(', ')}, with the address of ${hostRef(from)}. If ${hostRef(id)} needs its own, set it in ${path} first.`,
-          );
+      if (lacks.length === 0) return null;
+      return warn(
+        msg`Not copied: ${lacks.join(', ')}, with the address of ${hostRef(from)}. If ${hostRef(id)} needs its own, set it in ${path} first.`,
+      );
     }),
   );
 
@@ -243,9 +233,8 @@ export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
       );
       const usual = mostCommon(texts);
       const differing = read.filter((_, at) => texts[at] !== usual);
-      return differing.length === 0
-        ? null
-        : msg`The environment file on ${listHosts(differing)} differs from the others. Make them the same by hand.`;
+      if (differing.length === 0) return null;
+      return msg`The environment file on ${listHosts(differing)} differs from the others. Make them the same by hand.`;
     }),
   );
 
@@ -287,11 +276,10 @@ export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
         const others = resolvePeerList(context, launchPeers(lookUpHost(context, host).facts) ?? []).filter(
           (entry) => !ids.includes(entry),
         );
-        return others.length === 0
-          ? null
-          : warn(
-              msg`PEERS on ${hostRef(host)} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
-            );
+        if (others.length === 0) return null;
+        return warn(
+          msg`PEERS on ${hostRef(host)} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
+        );
       }),
     ),
   );

@@ -33,29 +33,26 @@ const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): b
  * Checks that the files of `from`, which all hosts get, leave encryption as the running peers have it. Turning it off
  * blocks, and turning it on or another password warns. Peers that encrypt refuse those that don't.
  */
-export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
-  checkOn(
-    [from],
-    'encryption-kept',
-    'The new settings fit the encryption of the running peers',
-    (context) => {
-      const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
-      if (now && later) {
-        const isNew = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
-        return isNew
-          ? warn(
-              msg`All hosts get a WEAVE_PASSWORD that weave on ${hostRef(from)} doesn't use yet. Afterwards, run ${consoleCommand('restart', '--together')}.`,
-            )
-          : null;
-      }
-      if (now === null || later === null || now === later) return null;
-      return now
-        ? msg`The running peers encrypt, and ${hostRef(from)} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: ${consoleCommand('password', '--off')}.`
-        : warn(
-            msg`The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. Afterwards, run ${consoleCommand('restart', '--together')}.`,
-          );
-    },
-  );
+export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check => {
+  const title = 'The new settings fit the encryption of the running peers';
+  return checkOn([from], 'encryption-kept', title, (context) => {
+    const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
+    if (now && later) {
+      const isNew = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
+      return isNew
+        ? warn(
+            msg`All hosts get a WEAVE_PASSWORD that weave on ${hostRef(from)} doesn't use yet. Afterwards, run ${consoleCommand('restart', '--together')}.`,
+          )
+        : null;
+    }
+    if (now === null || later === null || now === later) return null;
+    return now
+      ? msg`The running peers encrypt, and ${hostRef(from)} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: ${consoleCommand('password', '--off')}.`
+      : warn(
+          msg`The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. Afterwards, run ${consoleCommand('restart', '--together')}.`,
+        );
+  });
+};
 
 /** Returns the password mismatch that would keep a weave with the files of `id` from linking with the others, if any. */
 const passwordIssue = (
@@ -81,9 +78,8 @@ const passwordIssue = (
     const running = polled(other)?.file.runningPasswordDigest ?? null;
     return ours && file !== null && running !== null && running !== file;
   });
-  return apart.length === 0
-    ? null
-    : msg`The file on ${hostRef(id)} has another password than ${hostsWithVerb(apart, 'runs', 'run')} with. ${advice}`;
+  if (apart.length === 0) return null;
+  return msg`The file on ${hostRef(id)} has another password than ${hostsWithVerb(apart, 'runs', 'run')} with. ${advice}`;
 };
 
 /** Checks that a peer that restarts alone comes back with the password that the other peers still run with. */

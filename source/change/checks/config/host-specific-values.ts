@@ -100,33 +100,30 @@ export const hasHostSpecificValues = (
   from: (context: CheckContext) => HostAddress | null,
   to: HostConfig,
   part: 'all' | 'launch',
-): Check =>
-  checkOn(
-    [to.address],
-    'own-values',
-    msg`${hostRef(to.address)} has all values that differ from host to host`,
-    (context) => {
-      const copy = prepareConfigCopy(context, from(context) ?? '', to);
-      if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
-      const { theirs, ours, rules } = copy;
-      const facts = predictFactsAfterCopy(copy, part);
-      const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
-      const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
-      // An option that takes its value from a variable is reported under the name of that variable.
-      const comesFromVariable = ({ name }: Setting) =>
-        analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
-      return mergeIssues([
-        ...hostSpecificSettings(theirs, rules.isOwn)
-          .filter((one) => !after.get(one.name) && !comesFromVariable(one))
-          .map((one) => missingSettingIssue(copy, one))
-          // A peer that does without it already needs no warning.
-          .filter(
-            (issue) => isSentence(issue) || part === 'launch' || !ours.unitFile.content || before.size === 0,
-          ),
-        ...lost.map(
-          ({ name, directive }) =>
-            msg`The copy would lose ${clean(redactSettingName(name, passedVariables(ours)), 80)} in ${formatLocation(directive)} on ${hostRef(to.address)}. Edit the unit there by hand.`,
+): Check => {
+  const title = msg`${hostRef(to.address)} has all values that differ from host to host`;
+  return checkOn([to.address], 'own-values', title, (context) => {
+    const copy = prepareConfigCopy(context, from(context) ?? '', to);
+    if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
+    const { theirs, ours, rules } = copy;
+    const facts = predictFactsAfterCopy(copy, part);
+    const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
+    const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
+    // An option that takes its value from a variable is reported under the name of that variable.
+    const comesFromVariable = ({ name }: Setting) =>
+      analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
+    return mergeIssues([
+      ...hostSpecificSettings(theirs, rules.isOwn)
+        .filter((one) => !after.get(one.name) && !comesFromVariable(one))
+        .map((one) => missingSettingIssue(copy, one))
+        // A peer that does without it already needs no warning.
+        .filter(
+          (issue) => isSentence(issue) || part === 'launch' || !ours.unitFile.content || before.size === 0,
         ),
-      ]);
-    },
-  );
+      ...lost.map(
+        ({ name, directive }) =>
+          msg`The copy would lose ${clean(redactSettingName(name, passedVariables(ours)), 80)} in ${formatLocation(directive)} on ${hostRef(to.address)}. Edit the unit there by hand.`,
+      ),
+    ]);
+  });
+};

@@ -41,9 +41,8 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
       ids,
       (facts) => nextPassword(factsAfterEdit(facts, assignPassword(password))) !== (password?.reveal() ?? ''),
     );
-    return unaffected.length === 0
-      ? null
-      : msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
+    if (unaffected.length === 0) return null;
+    return msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
   });
 
 /** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */
@@ -78,9 +77,8 @@ export const passwordInUse = (ids: readonly HostAddress[]): Check =>
       const [running, next] = [containerLaunch(facts), nextPassword(facts)];
       if (running === null || next === null)
         return inconclusive(msg`The password that weave runs with on ${hostRef(id)} is not known.`);
-      return (running.environment.get('WEAVE_PASSWORD') ?? '') === next
-        ? null
-        : msg`Weave on ${hostRef(id)} runs with another password than its files have.`;
+      if ((running.environment.get('WEAVE_PASSWORD') ?? '') === next) return null;
+      return msg`Weave on ${hostRef(id)} runs with another password than its files have.`;
     }),
   );
 
@@ -101,8 +99,7 @@ export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Chec
           (isOn && report.connections.some((one) => lacksEncryption(one, trusted)))
         );
       });
-      return wrong.length === 0
-        ? null
-        : msg`Weave on ${listHosts(wrong)} ${isOn ? 'has links that are not encrypted' : 'still encrypts'}.`;
+      if (wrong.length === 0) return null;
+      return msg`Weave on ${listHosts(wrong)} ${isOn ? 'has links that are not encrypted' : 'still encrypts'}.`;
     }),
   );

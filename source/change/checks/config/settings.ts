@@ -167,9 +167,8 @@ export const valuesInUse = (ids: readonly HostAddress[], values: Assignments): C
           ...[...values].flatMap(([name, value]) => (runsWith(facts, name, value) === false ? name : [])),
           ...pendingSettings(facts).map(({ name }) => name),
         ];
-        return old.length === 0
-          ? null
-          : msg`Weave on ${hostRef(id)} doesn't run with the ${listNames([...new Set(old)])} of its files.`;
+        if (old.length === 0) return null;
+        return msg`Weave on ${hostRef(id)} doesn't run with the ${listNames([...new Set(old)])} of its files.`;
       }),
     ),
   );

@@ -121,9 +121,8 @@ const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): CheckIssue => {
   if (list.kind !== 'file') return null;
   if (list.file !== file)
     return msg`The unit of ${hostRef(id)} takes ${list.variable} from ${displayPath(list.file.name)}, not ${displayPath(file.name)}. Correct it first.`;
-  return files.includes(file)
-    ? null
-    : msg`The unit of ${hostRef(id)} doesn't read ${displayPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
+  if (files.includes(file)) return null;
+  return msg`The unit of ${hostRef(id)} doesn't read ${displayPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
 };
 
 /**
@@ -160,9 +159,8 @@ export const hasUnitDependencies = (
     const lacks = [...(theirs?.has ?? [])].flatMap(([name, isThere]) =>
       isThere && setup?.has.get(name) === false && !isReplaced(pathOnHost(name, theirs?.root)) ? name : [],
     );
-    return lacks.length === 0
-      ? null
-      : msg`The unit of ${hostRef(source)} needs ${lacks.join(' and ')}, which ${hostRef(id)} doesn't have. Install the same there first.`;
+    if (lacks.length === 0) return null;
+    return msg`The unit of ${hostRef(source)} needs ${lacks.join(' and ')}, which ${hostRef(id)} doesn't have. Install the same there first.`;
   });
 
 /**
@@ -177,9 +175,8 @@ export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress
     if (!facts?.setup?.directives || running === null || analyzeStartup(facts).list.kind !== 'file')
       return null;
     const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
-    return isSameRange(next, running) || !/^[\d./]+$/.test(next)
-      ? null
-      : msg`The unit of ${hostRef(source)} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
+    if (isSameRange(next, running) || !/^[\d./]+$/.test(next)) return null;
+    return msg`The unit of ${hostRef(source)} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
   });
 
 /** Returns the settings that decide a peer's identity and whether it can link with the others. */
@@ -217,9 +214,8 @@ export const unitMatchesRunningWeave = (id: HostAddress): Check =>
         const others = Object.entries(next).flatMap(([name, value]) =>
           now[name as keyof typeof now] === value ? [] : name,
         );
-        return others.length === 0
-          ? null
-          : msg`Weave on ${hostRef(id)} runs with another ${others.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
+        if (others.length === 0) return null;
+        return msg`Weave on ${hostRef(id)} runs with another ${others.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
       }),
     ),
   );

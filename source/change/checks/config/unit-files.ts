@@ -69,11 +69,10 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
             facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
           const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
           const isAlone = there.length === 1 && members.length > 0;
-          return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
-            ? null
-            : warn(
-                msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
-              );
+          if (isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))) return null;
+          return warn(
+            msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
+          );
         }),
       ),
     );
@@ -86,34 +85,30 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
 export const unitReplaceable = (
   getCopy: (context: CheckContext) => ConfigCopy | null,
   { address: id, layout }: HostConfig,
-): Check =>
-  predictable(
-    unitCheck(
-      id,
-      'unit-replaceable',
-      msg`The unit file on ${hostRef(id)} can be replaced`,
-      ({ load, enabled }, context) => {
-        const copy = getCopy(context);
-        if (load === 'masked' || enabled.startsWith('masked')) return maskedUnitMessage(id);
-        if (load === 'not-found' || copy === null) return null;
-        const { ours, rules, from } = copy;
-        if (ours.unitFile.content === null)
-          return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
-        const extra = settingsInUnit(ours).find((one) => {
-          const path = pathOnHost(one.directive.path, ours.setup?.root);
-          return (
-            path.startsWith(`${ADMIN_UNIT_DIR}/`) &&
-            path.endsWith('.conf') &&
-            !layout?.unitFiles.includes(path) &&
-            !rules.isOwn(one)
-          );
-        });
-        return extra === undefined
-          ? null
-          : msg`${hostRef(id)} has the drop-in ${displayPath(extra.directive.path)}, and ${hostRef(from.address)} doesn't. Make these the same by hand.`;
-      },
-    ),
+): Check => {
+  const title = msg`The unit file on ${hostRef(id)} can be replaced`;
+  return predictable(
+    unitCheck(id, 'unit-replaceable', title, ({ load, enabled }, context) => {
+      const copy = getCopy(context);
+      if (load === 'masked' || enabled.startsWith('masked')) return maskedUnitMessage(id);
+      if (load === 'not-found' || copy === null) return null;
+      const { ours, rules, from } = copy;
+      if (ours.unitFile.content === null)
+        return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
+      const extra = settingsInUnit(ours).find((one) => {
+        const path = pathOnHost(one.directive.path, ours.setup?.root);
+        return (
+          path.startsWith(`${ADMIN_UNIT_DIR}/`) &&
+          path.endsWith('.conf') &&
+          !layout?.unitFiles.includes(path) &&
+          !rules.isOwn(one)
+        );
+      });
+      if (extra === undefined) return null;
+      return msg`${hostRef(id)} has the drop-in ${displayPath(extra.directive.path)}, and ${hostRef(from.address)} doesn't. Make these the same by hand.`;
+    }),
   );
+};
 
 /** Checks that the unit to be written for a host without one has valid paths and reads the environment file. */
 export const newUnitWorks = (host: HostConfig): Check =>
@@ -166,58 +161,50 @@ export const copiedUnitIsPortable = (
           !mentions(line, addressAndHostname(context, id)) &&
           !isShared(line),
       );
-      return own === undefined
-        ? null
-        : msg`The unit of ${hostRef(from)} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${hostRef(id)} by hand.`;
+      if (own === undefined) return null;
+      return msg`The unit of ${hostRef(from)} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${hostRef(id)} by hand.`;
     }),
   );
 
 /** Checks that the unit file on the host is as the diff showed it, and that systemd has loaded it. */
-export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => FileDiff | null): Check =>
-  predictable(
-    hostCheck(
-      id,
-      'unit-alike',
-      msg`The unit file on ${hostRef(id)} is as it was shown`,
-      ({ unit, unitFile }, context) => {
-        if (!unit.known || unit.value.load !== 'loaded')
-          return msg`${hostRef(id)} has no weave unit that systemd can load.`;
-        const left = diff(context)?.lines.length;
-        if (left === undefined) return inconclusive(msg`The unit file on ${hostRef(id)} can't be compared.`);
-        if (left > 0) return msg`The unit file on ${hostRef(id)} is not what it should be.`;
-        return unitFile.unread === false
-          ? null
-          : msg`systemd on ${hostRef(id)} has not read the new unit file yet.`;
-      },
-    ),
+export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => FileDiff | null): Check => {
+  const title = msg`The unit file on ${hostRef(id)} is as it was shown`;
+  return predictable(
+    hostCheck(id, 'unit-alike', title, ({ unit, unitFile }, context) => {
+      if (!unit.known || unit.value.load !== 'loaded')
+        return msg`${hostRef(id)} has no weave unit that systemd can load.`;
+      const left = diff(context)?.lines.length;
+      if (left === undefined) return inconclusive(msg`The unit file on ${hostRef(id)} can't be compared.`);
+      if (left > 0) return msg`The unit file on ${hostRef(id)} is not what it should be.`;
+      if (unitFile.unread === false) return null;
+      return msg`systemd on ${hostRef(id)} has not read the new unit file yet.`;
+    }),
   );
+};
 
 /**
  * Checks that the host gives weave the same options and variables as `from` does, except for host-specific ones and
  * `--no-restart`.
  */
-export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
-  predictable(
-    hostCheck(
-      id,
-      'same-launch',
-      msg`${hostRef(id)} launches weave as ${hostRef(from)} does`,
-      (target, context) =>
-        checkHostFacts(context, from, (source) => {
-          const both = [withSecretsRevealed(source), withSecretsRevealed(target)] as const;
-          const [theirs, ours] = [settingsOfHost(both[0]), settingsOfHost(both[1])];
-          const passed = both.flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
-          const isOwn = hostSpecificTestFor(context);
-          const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
-            (name) =>
-              (name.startsWith('--') || passed.includes(name)) &&
-              name !== '--no-restart' &&
-              theirs.get(name) !== ours.get(name) &&
-              ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
-          );
-          return others.length === 0
-            ? null
-            : msg`${hostRef(id)} would launch weave with another ${others.map((name) => clean(redactSettingName(name, passedVariables(source)), 80)).join(', ')} than ${hostRef(from)}. Correct its unit first.`;
-        }),
+export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check => {
+  const title = msg`${hostRef(id)} launches weave as ${hostRef(from)} does`;
+  return predictable(
+    hostCheck(id, 'same-launch', title, (target, context) =>
+      checkHostFacts(context, from, (source) => {
+        const both = [withSecretsRevealed(source), withSecretsRevealed(target)] as const;
+        const [theirs, ours] = [settingsOfHost(both[0]), settingsOfHost(both[1])];
+        const passed = both.flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
+        const isOwn = hostSpecificTestFor(context);
+        const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
+          (name) =>
+            (name.startsWith('--') || passed.includes(name)) &&
+            name !== '--no-restart' &&
+            theirs.get(name) !== ours.get(name) &&
+            ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
+        );
+        if (others.length === 0) return null;
+        return msg`${hostRef(id)} would launch weave with another ${others.map((name) => clean(redactSettingName(name, passedVariables(source)), 80)).join(', ')} than ${hostRef(from)}. Correct its unit first.`;
+      }),
     ),
   );
+};

@@ -64,10 +64,8 @@ export const completePeerList = (context: CheckContext, ids: readonly HostAddres
  * or else the complete list that the pre-check saved.
  */
 export const adoptedPeerList = (context: CheckContext, id: HostAddress): readonly string[] => {
-  const [own, all] = [
-    launchPeers(lookUpHost(context, id).lastFacts) ?? [],
-    changeState.read(context.saved).peerList ?? [],
-  ];
+  const own = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
+  const all = changeState.read(context.saved).peerList ?? [];
   const has = resolvePeerList(context, own);
   const isComplete = resolvePeerList(context, all).every((host) => host === id || has.includes(host));
   return isComplete && own.length > 0 && new Set(has).size === has.length ? own : all;
@@ -160,9 +158,8 @@ const whyNotAdoptable = (
       : msg`The weave script on ${hostRef(id)} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
   const [before, after] = [launchSettings(withSecretsRevealed(facts)), launchSettings(adoption.after)];
   const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
-  return changed.length === 0
-    ? null
-    : msg`${facts.file.name} on ${hostRef(id)} sets ${changed.map((name) => clean(redactSettingName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
+  if (changed.length === 0) return null;
+  return msg`${facts.file.name} on ${hostRef(id)} sets ${changed.map((name) => clean(redactSettingName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
 };
 
 /** Checks that each readable host's list of peers can be moved to an environment file without changing other settings. */
@@ -187,9 +184,8 @@ export const allLinkedPeersInConfig = (ids: readonly HostAddress[]): Check =>
     const unknown = findUnknownPeers(reports, new Set(ids.map((id) => lookUpHost(context, id).name))).filter(
       ({ address }) => address !== null && !ids.includes(address),
     );
-    return unknown.length === 0
-      ? null
-      : `${unknown.map(describeUnknownPeer).join(', ')} is linked with the peers, and not in the config here. Add it there first.`;
+    if (unknown.length === 0) return null;
+    return `${unknown.map(describeUnknownPeer).join(', ')} is linked with the peers, and not in the config here. Add it there first.`;
   });
 
 /**
@@ -213,16 +209,14 @@ export const pendingTakeOver = (
 };
 
 /** Checks that after an adoption the unit runs weave on the host and starts it at boot. */
-export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Check =>
-  withReads(
+export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Check => {
+  const title = msg`The unit runs weave on ${hostRef(id)} and starts it at boot`;
+  return withReads(
     readsOn([id], 'launch'),
-    hostCheck(
-      id,
-      'unit-in-charge',
-      msg`The unit runs weave on ${hostRef(id)} and starts it at boot`,
-      (facts, context) =>
-        pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null
-          ? null
-          : msg`The unit does not control weave on ${hostRef(id)} yet.`,
+    hostCheck(id, 'unit-in-charge', title, (facts, context) =>
+      pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null
+        ? null
+        : msg`The unit does not control weave on ${hostRef(id)} yet.`,
     ),
   );
+};

@@ -120,9 +120,8 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
       const twin = reports.find(({ report }) => report.name === name);
       if (twin) return msg`${hostRef(twin.id)} itself has the peer name ${name}, so it is alive.`;
       const seeing = reportsSeeingPeer(reports, name);
-      return seeing.length === 0
-        ? null
-        : msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}: it is alive, or has only just died. Wait a minute.`;
+      if (seeing.length === 0) return null;
+      return msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}: it is alive, or has only just died. Wait a minute.`;
     }),
   );
 
@@ -160,11 +159,10 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
   mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
     const dead = nameToRemove(context, id, others);
     const missing = findUnidentifiedOwners(context, others, id).filter(({ name }) => name !== dead);
-    return missing.length === 0
-      ? null
-      : warn(
-          `${namesWithVerb(missing.map(formatPeerRef), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
-        );
+    if (missing.length === 0) return null;
+    return warn(
+      `${namesWithVerb(missing.map(formatPeerRef), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
+    );
   });
 
 /** How long a person's confirmation that a host is dead stays valid. */
@@ -180,11 +178,10 @@ export const deathRecentlyConfirmed = (step: string, id: HostAddress, isReinstal
     const at = context.doneByHand?.get(step);
     if (context.doneByHand === undefined || (!isReinstalled && lookUpHost(context, id).facts !== null))
       return null;
-    return at !== undefined && context.now - at <= maxConfirmationAge
-      ? null
-      : warn(
-          msg`Too much time has passed since somebody confirmed that ${hostRef(id)} is dead. Check it once more.`,
-        );
+    if (at !== undefined && context.now - at <= maxConfirmationAge) return null;
+    return warn(
+      msg`Too much time has passed since somebody confirmed that ${hostRef(id)} is dead. Check it once more.`,
+    );
   });
 
 /** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */

@@ -112,11 +112,10 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
         .find(({ name, nickname }) => nickname === ref.name && name !== ref.name);
       if (namesake)
         return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. Give it another --nickname first.`;
-      return sure
-        ? null
-        : warn(
-            msg`${hostRef(id)} never answered this console, so its peer name is a guess: ${formatPeerRef(ref)} is the only missing peer. Accept if no other host of this cluster is off.`,
-          );
+      if (sure) return null;
+      return warn(
+        msg`${hostRef(id)} never answered this console, so its peer name is a guess: ${formatPeerRef(ref)} is the only missing peer. Accept if no other host of this cluster is off.`,
+      );
     }),
   );
 
@@ -131,7 +130,6 @@ export const peerNameUnused = (name: PeerName, members: readonly HostAddress[]):
       const { name: own, facts } = lookUpHost(context, id);
       return own === null && facts !== null && facts.leftovers.volume !== false;
     });
-    return stopped === undefined
-      ? null
-      : inconclusive(msg`${name} may be ${hostRef(stopped)}. Start weave there, and check again.`);
+    if (stopped === undefined) return null;
+    return inconclusive(msg`${name} may be ${hostRef(stopped)}. Start weave there, and check again.`);
   });

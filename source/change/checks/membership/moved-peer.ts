@@ -117,31 +117,26 @@ export const targetsAt = (context: CheckContext, on: HostAddress, from: string):
 
 /** Checks that weave on `on` has the new address among its connection targets. */
 export const dialsNewAddress = (on: HostAddress, { to }: AddressChange): Check =>
-  peerCheck(inconclusive)(on, `dials-new:${on}`, msg`${hostRef(on)} dials the new address`, (_, context) =>
-    targetsAt(context, on, to).length > 0
-      ? null
-      : msg`${hostRef(on)} doesn't dial the new address ${to} yet.`,
-  );
+  peerCheck(inconclusive)(on, `dials-new:${on}`, msg`${hostRef(on)} dials the new address`, (_, context) => {
+    if (targetsAt(context, on, to).length > 0) return null;
+    return msg`${hostRef(on)} doesn't dial the new address ${to} yet.`;
+  });
 
 /** Checks that weave on `on` no longer has the old address among its connection targets. */
-export const forgotOldAddress = (on: HostAddress, { from }: AddressChange): Check =>
-  peerCheck(inconclusive)(
-    on,
-    `forgot-old:${on}`,
-    msg`${hostRef(on)} no longer dials the old address`,
-    (_, context) =>
-      targetsAt(context, on, from).length === 0
-        ? null
-        : msg`${hostRef(on)} still dials the old address ${from}.`,
-  );
+export const forgotOldAddress = (on: HostAddress, { from }: AddressChange): Check => {
+  const title = msg`${hostRef(on)} no longer dials the old address`;
+  return peerCheck(inconclusive)(on, `forgot-old:${on}`, title, (_, context) => {
+    if (targetsAt(context, on, from).length === 0) return null;
+    return msg`${hostRef(on)} still dials the old address ${from}.`;
+  });
+};
 
 /** Warns of the peers on which PEERS has, or may have, the old address. */
 export const warnOfOldAddressLeft = (ids: readonly HostAddress[], { from, to }: AddressChange): Check =>
   checkOn(ids, 'left-to-do', 'No PEERS has the old address', (context) => {
     const left = ids.filter((id) => hostPeerList(context, id)?.map(hostPart).includes(from) ?? true);
-    return left.length === 0
-      ? null
-      : warn(
-          msg`PEERS on ${listHosts(left)} may still have the old address. Later, run again: ${consoleCommand('move', from, to)}`,
-        );
+    if (left.length === 0) return null;
+    return warn(
+      msg`PEERS on ${listHosts(left)} may still have the old address. Later, run again: ${consoleCommand('move', from, to)}`,
+    );
   });

@@ -49,9 +49,8 @@ const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly H
         return version?.known ? version.value : [];
       });
       const wanted = running.length > 0 ? running : installed.slice(0, 1);
-      return wanted.includes(own.value)
-        ? null
-        : msg`${hostRef(id)} has weave ${own.value}, others ${[...new Set(wanted)].join(' and ')}. Install the same version first.`;
+      if (wanted.includes(own.value)) return null;
+      return msg`${hostRef(id)} has weave ${own.value}, others ${[...new Set(wanted)].join(' and ')}. Install the same version first.`;
     });
   });
 
@@ -71,42 +70,38 @@ const noLeftovers = (hosts: readonly HostAddress[]): Check =>
  * Checks that each new host has its own machine id, host-specific settings and host name. Weave derives the peer name
  * from the machine id, unless it is given one.
  */
-const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  checkEachHost(
-    hosts,
-    'unique-host',
-    msg`${titleSubject(hosts)} has a machine id and name of its own`,
-    (context, id) => {
-      const others = readableHosts(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
-      return checkHostFacts(context, id, (facts) => {
-        const { machineId: own, hostname } = facts;
-        for (const other of others) {
-          const theirs = lookUpHost(context, other).lastFacts;
-          const taken = theirs ? hostSpecificSettings(theirs) : [];
-          const same = hostSpecificSettings(facts).find((one) =>
-            taken.some(({ name, value }) => name === one.name && value === one.value),
-          );
-          if (same)
-            return msg`${hostRef(id)} has the same ${same.name} as ${hostRef(other)}. Change it on ${hostRef(id)} first.`;
-          if (configuredPeerName(facts) !== null) continue;
-          if (!own.known)
-            return inconclusive(msg`The machine id of ${hostRef(id)} is not known: ${own.because}.`);
-          if (!theirs?.machineId.known)
-            return inconclusive(msg`The machine id of ${hostRef(other)} is not known.`);
-          if (theirs.machineId.value !== own.value) continue;
-          const because = msg`${hostRef(id)} is a clone of ${hostRef(other)}: same machine id. Give ${hostRef(id)} a new one first.`;
-          return withCommands(block(because), id, NEW_MACHINE_ID_COMMANDS);
-        }
-        const namesakes = others.filter((other) => {
-          const { report, lastFacts } = lookUpHost(context, other);
-          return (report?.nickname ?? lastFacts?.hostname) === hostname;
-        });
-        return namesakes.length > 0
-          ? warn(msg`${listHosts([...namesakes, id])} have the same host name, ${hostname}.`)
-          : null;
+const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check => {
+  const title = msg`${titleSubject(hosts)} has a machine id and name of its own`;
+  return checkEachHost(hosts, 'unique-host', title, (context, id) => {
+    const others = readableHosts(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
+    return checkHostFacts(context, id, (facts) => {
+      const { machineId: own, hostname } = facts;
+      for (const other of others) {
+        const theirs = lookUpHost(context, other).lastFacts;
+        const taken = theirs ? hostSpecificSettings(theirs) : [];
+        const same = hostSpecificSettings(facts).find((one) =>
+          taken.some(({ name, value }) => name === one.name && value === one.value),
+        );
+        if (same)
+          return msg`${hostRef(id)} has the same ${same.name} as ${hostRef(other)}. Change it on ${hostRef(id)} first.`;
+        if (configuredPeerName(facts) !== null) continue;
+        if (!own.known)
+          return inconclusive(msg`The machine id of ${hostRef(id)} is not known: ${own.because}.`);
+        if (!theirs?.machineId.known)
+          return inconclusive(msg`The machine id of ${hostRef(other)} is not known.`);
+        if (theirs.machineId.value !== own.value) continue;
+        const because = msg`${hostRef(id)} is a clone of ${hostRef(other)}: same machine id. Give ${hostRef(id)} a new one first.`;
+        return withCommands(block(because), id, NEW_MACHINE_ID_COMMANDS);
+      }
+      const namesakes = others.filter((other) => {
+        const { report, lastFacts } = lookUpHost(context, other);
+        return (report?.nickname ?? lastFacts?.hostname) === hostname;
       });
-    },
-  );
+      if (namesakes.length === 0) return null;
+      return warn(msg`${listHosts([...namesakes, id])} have the same host name, ${hostname}.`);
+    });
+  });
+};
 
 /** Checks that weave runs on none of the hosts yet. */
 export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
@@ -134,22 +129,19 @@ export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
  * Checks that the hosts have no data volume (weavedb) of an earlier weave. With it, weave would start as its former
  * peer, and the others would adopt its address allocations. A running weave without allocated addresses passes.
  */
-export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check =>
-  checkEachHost(
-    hosts,
-    'no-ring-data',
-    msg`${titleSubject(hosts)} has no data of an earlier weave`,
-    (context, id) => {
-      const { report } = lookUpHost(context, id);
-      // A running weave that owns nothing has no old data.
-      if (report !== null && !report.ipam?.entries.length) return null;
-      return checkHostFacts(context, id, ({ leftovers: { volume } }) => {
-        if (volume === null)
-          return inconclusive(msg`Whether ${hostRef(id)} has old weave data (weavedb) is not known.`);
-        return volume ? msg`${hostRef(id)} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
-      });
-    },
-  );
+export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check => {
+  const title = msg`${titleSubject(hosts)} has no data of an earlier weave`;
+  return checkEachHost(hosts, 'no-ring-data', title, (context, id) => {
+    const { report } = lookUpHost(context, id);
+    // A running weave that owns nothing has no old data.
+    if (report !== null && !report.ipam?.entries.length) return null;
+    return checkHostFacts(context, id, ({ leftovers: { volume } }) => {
+      if (volume === null)
+        return inconclusive(msg`Whether ${hostRef(id)} has old weave data (weavedb) is not known.`);
+      return volume ? msg`${hostRef(id)} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
+    });
+  });
+};
 
 /** Checks that each text is an address that weave accepts for a peer. */
 export const addressesValid = (texts: readonly string[]): Check =>

@@ -70,37 +70,33 @@ export const peerListWithout = (
 export const peerListsComplete = (
   members: readonly HostAddress[],
   { only, leaving }: { readonly only?: HostAddress; readonly leaving?: HostAddress } = {},
-): Check =>
-  checkOn(
-    only ? [only] : members,
-    only ? 'whole-list' : 'same-lists',
-    msg`PEERS${only && msg` on ${hostRef(only)}`} names all peers`,
-    (context) => {
-      if (members.length === 1 && only !== undefined) return null;
-      const cluster = toRuleContext(context, leaving);
-      const asked = only === undefined ? readableHosts(context, members) : [only];
-      const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
-      if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
-      // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
-      if (hasNoFullList(toRuleContext(context), leaving ? [...members, leaving] : members))
-        return only === undefined ? null : msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
-      if (failedResults(results).length > 0)
-        return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
-      const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-      if (open.length > 0) return inconclusive(msg`PEERS on ${listHosts(open)} is not known.`);
-      const { hosts, by } = findUnconfiguredPeers(cluster, members);
-      // A single peer needs no list.
-      if (by === 'peers') return null;
-      if (hosts.length > 0)
-        return msg`PEERS names ${listHosts(hosts)}, which the config here doesn't have. Add it there first.`;
-      // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
-      const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
-      const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
-      return lacking.length === 0 || listed.includes(null)
-        ? null
-        : msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
-    },
-  );
+): Check => {
+  const title = msg`PEERS${only && msg` on ${hostRef(only)}`} names all peers`;
+  return checkOn(only ? [only] : members, only ? 'whole-list' : 'same-lists', title, (context) => {
+    if (members.length === 1 && only !== undefined) return null;
+    const cluster = toRuleContext(context, leaving);
+    const asked = only === undefined ? readableHosts(context, members) : [only];
+    const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
+    if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
+    // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
+    if (hasNoFullList(toRuleContext(context), leaving ? [...members, leaving] : members))
+      return only === undefined ? null : msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+    if (failedResults(results).length > 0)
+      return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
+    const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+    if (open.length > 0) return inconclusive(msg`PEERS on ${listHosts(open)} is not known.`);
+    const { hosts, by } = findUnconfiguredPeers(cluster, members);
+    // A single peer needs no list.
+    if (by === 'peers') return null;
+    if (hosts.length > 0)
+      return msg`PEERS names ${listHosts(hosts)}, which the config here doesn't have. Add it there first.`;
+    // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
+    const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
+    const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
+    if (lacking.length === 0 || listed.includes(null)) return null;
+    return msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
+  });
+};
 
 /** Checks that PEERS on the host names another peer. Otherwise weave has a quorum of 1 and makes its own cluster at once. */
 export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
@@ -114,9 +110,8 @@ export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[])
         if (list.kind === 'unclear') return null;
         if (peers === null) return inconclusive(msg`${file.path} on ${hostRef(id)} can't be read.`);
         const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
-        return resolvePeerList(context, peers).some(isOther)
-          ? null
-          : msg`PEERS on ${hostRef(id)} names no other peer: weave would make a cluster of its own. Correct it first.`;
+        if (resolvePeerList(context, peers).some(isOther)) return null;
+        return msg`PEERS on ${hostRef(id)} names no other peer: weave would make a cluster of its own. Correct it first.`;
       });
     }),
   );
@@ -175,20 +170,17 @@ const samePeers = (
 export const fileListsPeers = (
   id: HostAddress,
   wanted: (context: CheckContext) => readonly string[],
-): Check =>
-  predictable(
-    hostCheck(
-      id,
-      `listed:${id}`,
-      msg`PEERS on ${hostRef(id)} is as it should be`,
-      ({ file: { peers, variable } }, context) => {
-        const list = wanted(context);
-        return peers !== null && new Set(peers).size === peers.length && samePeers(context, id, peers, list)
-          ? null
-          : msg`${variable} on ${hostRef(id)} is ${allHostRefs(peers ?? []) || 'not set'}. It should be ${allHostRefs(list)}.`;
-      },
-    ),
+): Check => {
+  const title = msg`PEERS on ${hostRef(id)} is as it should be`;
+  return predictable(
+    hostCheck(id, `listed:${id}`, title, ({ file: { peers, variable } }, context) => {
+      const list = wanted(context);
+      return peers !== null && new Set(peers).size === peers.length && samePeers(context, id, peers, list)
+        ? null
+        : msg`${variable} on ${hostRef(id)} is ${allHostRefs(peers ?? []) || 'not set'}. It should be ${allHostRefs(list)}.`;
+    }),
   );
+};
 
 /** Checks that the environment file of a removed host is no longer at `path`. */
 export const fileRetired = (id: HostAddress, path: string): Check =>
@@ -211,8 +203,7 @@ export const warnOfOutdatedPeerLists = (): Check =>
       const open = acceptedAbsentPeers(context).filter(
         (id) => !samePeers(context, id, hostPeerList(context, id) ?? [], peerList),
       );
-      return open.length === 0
-        ? null
-        : warn(msg`Correct PEERS on ${listHosts(open)} before weave starts there again.`);
+      if (open.length === 0) return null;
+      return warn(msg`Correct PEERS on ${listHosts(open)} before weave starts there again.`);
     }),
   );

@@ -32,11 +32,10 @@ export const warnOfAbsentPeers = (
   consequence = (_: CheckContext) => 'Its PEERS must be updated before weave starts there again.',
 ): readonly Check[] =>
   ids.map((id) =>
-    check(`seen:${id}`, msg`${hostRef(id)} answers`, (context) =>
-      acceptedAbsentPeers(context).includes(id)
-        ? null
-        : noAnswerIssue(context, id, warn, ` ${consequence(context)}`),
-    ),
+    check(`seen:${id}`, msg`${hostRef(id)} answers`, (context) => {
+      if (acceptedAbsentPeers(context).includes(id)) return null;
+      return noAnswerIssue(context, id, warn, ` ${consequence(context)}`);
+    }),
   );
 
 /** Checks that weave answers on the host. */
@@ -112,11 +111,10 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
   return checkOn([id], strict.id, strict.title, (context) => {
     if (!answeringPeerReports(context, ids).some(({ report }) => waitsForQuorum(report)))
       return strict.run(context);
-    return isWeaveStopped(context, id)
-      ? null
-      : warn(
-          msg`A prime waits for peers. Restarting ${hostRef(id)} may end that prime. If so, run prime again.`,
-        );
+    if (isWeaveStopped(context, id)) return null;
+    return warn(
+      msg`A prime waits for peers. Restarting ${hostRef(id)} may end that prime. If so, run prime again.`,
+    );
   });
 };
 
@@ -139,17 +137,15 @@ export const unlessOnlyPeer = (others: readonly HostAddress[], one: Check): Chec
 
 /** Checks that the host is not the last peer of the cluster. */
 export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('not-last', msg`${hostRef(id)} is not the last peer`, () =>
-    others.length > 0
-      ? null
-      : msg`${hostRef(id)} is the last peer. To end the cluster, run weave reset there by hand.`,
-  );
+  mandatoryCheck('not-last', msg`${hostRef(id)} is not the last peer`, () => {
+    if (others.length > 0) return null;
+    return msg`${hostRef(id)} is the last peer. To end the cluster, run weave reset there by hand.`;
+  });
 
 /** Checks that most of these peers answer. A host must not join a minority, which may be the cut-off part of a cluster. */
 export const majorityAnswers = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('most-answer', 'Most of the remaining peers answer', (context) => {
     const { length } = answeringPeerReports(context, ids);
-    return length >= majorityOf(ids.length)
-      ? null
-      : `${length} of the ${ids.length} remaining peers answer, which is too few to add a host. Remove the dead peers first.`;
+    if (length >= majorityOf(ids.length)) return null;
+    return `${length} of the ${ids.length} remaining peers answer, which is too few to add a host. Remove the dead peers first.`;
   });

@@ -67,9 +67,8 @@ export const notLargerSide = (stale: ResetTarget): Check =>
 export const othersAreMajority = (stale: ResetTarget): Check =>
   check('majority', 'The others are a majority', (context) => {
     const { answering, all } = countResetPeers(context, stale);
-    return answering >= majorityOf(all)
-      ? null
-      : msg`${answering} of ${all} peers are not a majority. Override only if you know that ${hostRef(stale.id)} has the wrong data.`;
+    if (answering >= majorityOf(all)) return null;
+    return msg`${answering} of ${all} peers are not a majority. Override only if you know that ${hostRef(stale.id)} has the wrong data.`;
   });
 
 /** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */

@@ -60,17 +60,14 @@ export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
   );
 
 /** Checks that the host `on` keeps no tombstone for the peer name that this change has removed. */
-export const removedNameUnmarked = (on: HostAddress): Check =>
-  tombstoneCheck(
-    on,
-    `name-unmarked:${on}`,
-    msg`${hostRef(on)} has no mark of the peer name`,
-    (marks, context) => {
-      const { peerName } = removalState.read(context.saved);
-      if (!marks.some(({ name }) => name === peerName)) return null;
-      return msg`${hostRef(on)} still marks ${peerName} as removed.`;
-    },
-  );
+export const removedNameUnmarked = (on: HostAddress): Check => {
+  const title = msg`${hostRef(on)} has no mark of the peer name`;
+  return tombstoneCheck(on, `name-unmarked:${on}`, title, (marks, context) => {
+    const { peerName } = removalState.read(context.saved);
+    if (!marks.some(({ name }) => name === peerName)) return null;
+    return msg`${hostRef(on)} still marks ${peerName} as removed.`;
+  });
+};
 
 /** Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor of rmpeer. */
 export const tombstoneWritten = (on: HostAddress, run: string): Check =>
@@ -81,9 +78,8 @@ export const tombstoneWritten = (on: HostAddress, run: string): Check =>
     return checkTombstones(context, on, (marks) => {
       const mine = marks.find((mark) => mark.name === name && mark.run === run);
       if (mine === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
-      return mine.executor === executor
-        ? null
-        : msg`According to the mark on ${hostRef(on)}, ${mine.executor ? hostRef(mine.executor) : 'nobody'} runs rmpeer. It must not run on ${executor ? hostRef(executor) : 'another host'}.`;
+      if (mine.executor === executor) return null;
+      return msg`According to the mark on ${hostRef(on)}, ${mine.executor ? hostRef(mine.executor) : 'nobody'} runs rmpeer. It must not run on ${executor ? hostRef(executor) : 'another host'}.`;
     });
   });
 
@@ -121,9 +117,8 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
       (one) => tombstonesOnHost(context, one.id) === null,
     );
     const level = open.some((one) => context.readings.has(one.id)) ? inconclusive : unreadResult;
-    return open.length === 0
-      ? null
-      : level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(open)}.`);
+    if (open.length === 0) return null;
+    return level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(open)}.`);
   });
 
 /**
@@ -136,9 +131,8 @@ export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAdd
     const open = earlier
       .flatMap(({ mark }) => (mark.name === name ? (mark.executor ?? '') : []))
       .filter((on) => !tombstonesOnHost(context, on)?.some((mark) => mark.name === name && mark.run === run));
-    return open.length === 0
-      ? null
-      : msg`An earlier rmpeer may still run on ${listHosts([...new Set(open)])}. Mark the peer there first.`;
+    if (open.length === 0) return null;
+    return msg`An earlier rmpeer may still run on ${listHosts([...new Set(open)])}. Mark the peer there first.`;
   });
 
 /**
@@ -148,7 +142,6 @@ export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAdd
 export const notRemovedAsDead = (id: HostAddress): Check =>
   checkOn([id], 'not-reclaimed', msg`${hostRef(id)} was not removed`, (context) => {
     const mark = context.view.removed.find(({ address }) => address === id);
-    return mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false
-      ? null
-      : msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
+    if (mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false) return null;
+    return msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
   });

@@ -34,9 +34,8 @@ const whyLostByReboot = ({ method, restartPolicy }: Container): string | null =>
   // Docker gives up on it before systemd starts weave, which is the plugin.
   if (method === 'plugin') return 'on --net weave';
   if (restartPolicy === null) return 'restart policy not known';
-  return restartPolicy === 'always' || restartPolicy === 'unless-stopped'
-    ? null
-    : `restart policy ${restartPolicy}`;
+  if (restartPolicy === 'always' || restartPolicy === 'unless-stopped') return null;
+  return `restart policy ${restartPolicy}`;
 };
 
 /** Creates the one warning about the containers of several hosts. `describe` gets at least one container. */

@@ -58,11 +58,10 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
           .filter((other) => other !== one && !isLinked(one.report, other.report.name))
           .map((other) => allHostRefs([one.id, other.id].sort(), '–')),
       );
-      return missing.length === 0
-        ? null
-        : level(
-            msg`No direct link: ${listNames(uniqueMessages(missing))}. Traffic goes through another peer, or is lost. After a restart, a link can take more than a minute.`,
-          );
+      if (missing.length === 0) return null;
+      return level(
+        msg`No direct link: ${listNames(uniqueMessages(missing))}. Traffic goes through another peer, or is lost. After a restart, a link can take more than a minute.`,
+      );
     }),
   );
 
@@ -79,9 +78,8 @@ export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], as
                 ({ state, address }) => state === 'established' && address.startsWith(`${id}:`),
               ),
             );
-      return seeing.length === 0
-        ? null
-        : msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}.`;
+      if (seeing.length === 0) return null;
+      return msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}.`;
     }),
   );
 
@@ -90,17 +88,15 @@ export const stoppedPeerGoneFromMesh = (id: HostAddress, others: readonly HostAd
   unlessOnlyPeer(others, goneFromMesh(id, others, 'out-of-sight'));
 
 /** Checks that the host is linked in both directions with every other peer that is present. */
-export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  peerCheck(block)(
-    id,
-    'joined',
-    msg`${hostRef(id)} and the other peers are linked both ways`,
-    (report, context) =>
-      checkAllReports(context, others, (reports) => {
-        const open = reports.filter((other) => !areLinked(report, other.report));
-        return open.length === 0 ? null : msg`${hostRef(id)} is not linked with ${listHosts(open)} yet.`;
-      }),
+export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress[]): Check => {
+  const title = msg`${hostRef(id)} and the other peers are linked both ways`;
+  return peerCheck(block)(id, 'joined', title, (report, context) =>
+    checkAllReports(context, others, (reports) => {
+      const open = reports.filter((other) => !areLinked(report, other.report));
+      return open.length === 0 ? null : msg`${hostRef(id)} is not linked with ${listHosts(open)} yet.`;
+    }),
   );
+};
 
 /**
  * Checks that weave runs and answers on a host that is to be removed, so that it can hand its addresses over. `weave
@@ -132,45 +128,36 @@ export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddre
   mandatoryCheck('heir', msg`Another peer can take over the addresses of ${hostRef(id)}`, (context) => {
     const { report } = lookUpHost(context, id);
     if (report === null) return inconclusive(msg`Weave on ${hostRef(id)} doesn't answer now.`);
-    return answeringPeerReports(context, others).some((other) => areLinked(report, other.report))
-      ? null
-      : msg`${hostRef(id)} is linked with no other peer: its addresses would be lost. Fix its links first.`;
+    if (answeringPeerReports(context, others).some((other) => areLinked(report, other.report))) return null;
+    return msg`${hostRef(id)} is linked with no other peer: its addresses would be lost. Fix its links first.`;
   });
 
 /** Checks that the peer `on` has the addresses among its targets, which it connects to automatically. */
-export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[]): Check =>
-  peerCheck(inconclusive)(
-    on,
-    `target:${on}`,
-    msg`${hostRef(on)} connects to ${listHosts(addresses)}`,
-    ({ targets }) => {
-      const open = addresses.filter((address) => !targets.includes(address));
-      return open.length === 0
-        ? null
-        : msg`${hostRef(on)} doesn't connect to ${listHosts(open)} by itself yet.`;
-    },
-  );
+export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[]): Check => {
+  const title = msg`${hostRef(on)} connects to ${listHosts(addresses)}`;
+  return peerCheck(inconclusive)(on, `target:${on}`, title, ({ targets }) => {
+    const open = addresses.filter((address) => !targets.includes(address));
+    if (open.length === 0) return null;
+    return msg`${hostRef(on)} doesn't connect to ${listHosts(open)} by itself yet.`;
+  });
+};
 
 /**
  * Checks that the peer `on` has neither a target for the removed host nor a connection to it. `strings` are the
  * targets that may stand for that host.
  */
-export const peerForgotten = (on: HostAddress, id: HostAddress, strings: readonly string[]): Check =>
-  peerCheck(inconclusive)(
-    on,
-    `forgotten:${on}`,
-    msg`${hostRef(on)} doesn't connect to ${hostRef(id)}`,
-    (report, context) => {
-      const left = report.targets.filter((target) => strings.includes(target));
-      if (left.length > 0) return msg`${hostRef(on)} still connects to ${listHosts(left)}.`;
-      const name = removedPeerName(context, id);
-      const row = report.connections.find(
-        ({ outbound, address, peer }) =>
-          peer?.name === name ||
-          (outbound && (removalState.read(context.saved).endpoints ?? []).includes(address)),
-      );
-      return row === undefined
-        ? null
-        : msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${row.state}).`;
-    },
-  );
+export const peerForgotten = (on: HostAddress, id: HostAddress, strings: readonly string[]): Check => {
+  const title = msg`${hostRef(on)} doesn't connect to ${hostRef(id)}`;
+  return peerCheck(inconclusive)(on, `forgotten:${on}`, title, (report, context) => {
+    const left = report.targets.filter((target) => strings.includes(target));
+    if (left.length > 0) return msg`${hostRef(on)} still connects to ${listHosts(left)}.`;
+    const name = removedPeerName(context, id);
+    const row = report.connections.find(
+      ({ outbound, address, peer }) =>
+        peer?.name === name ||
+        (outbound && (removalState.read(context.saved).endpoints ?? []).includes(address)),
+    );
+    if (row === undefined) return null;
+    return msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${row.state}).`;
+  });
+};

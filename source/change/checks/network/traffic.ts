@@ -153,9 +153,8 @@ export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (tes
       ...faults,
       ...untested.map((text) => ({ text })),
     ]);
-  return untested.length === 0
-    ? null
-    : warn(joinMessages(["This change can't prove all traffic.", ...untested]));
+  if (untested.length === 0) return null;
+  return warn(joinMessages(["This change can't prove all traffic.", ...untested]));
 });
 
 /** Checks that the traffic has no fault that it didn't have before the change. */

@@ -105,31 +105,24 @@ export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean =>
 };
 
 /** Checks that the unit and the container of weave run on the host and, unless `atBoot` is false, start at boot. */
-export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
-  unitAndContainerCheck(
-    id,
-    'unit-runs',
-    msg`Weave runs on ${hostRef(id)}${atBoot ? ' and starts at boot' : ''}`,
-    (state, context) => {
-      const { active, container, enabled } = state;
-      const isWell = active === 'active' || (active === 'inactive' && endsAfterLaunch(context, id));
-      return isWell && container === 'running' && (!atBoot || startsAtBoot(enabled))
-        ? null
-        : msg`On ${hostRef(id)} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
-    },
-  );
+export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check => {
+  const title = msg`Weave runs on ${hostRef(id)}${atBoot ? ' and starts at boot' : ''}`;
+  return unitAndContainerCheck(id, 'unit-runs', title, (state, context) => {
+    const { active, container, enabled } = state;
+    const isWell = active === 'active' || (active === 'inactive' && endsAfterLaunch(context, id));
+    if (isWell && container === 'running' && (!atBoot || startsAtBoot(enabled))) return null;
+    return msg`On ${hostRef(id)} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
+  });
+};
 
 /** Checks that neither the unit nor the container of weave runs on the host. */
-export const weaveStopped = (id: HostAddress): Check =>
-  unitAndContainerCheck(
-    id,
-    'stopped',
-    msg`Weave is stopped on ${hostRef(id)}`,
-    ({ active, container }, context) =>
-      isWeaveStopped(context, id)
-        ? null
-        : msg`Weave on ${hostRef(id)} is not stopped: the unit is ${active}, the container ${container}.`,
-  );
+export const weaveStopped = (id: HostAddress): Check => {
+  const title = msg`Weave is stopped on ${hostRef(id)}`;
+  return unitAndContainerCheck(id, 'stopped', title, ({ active, container }, context) => {
+    if (isWeaveStopped(context, id)) return null;
+    return msg`Weave on ${hostRef(id)} is not stopped: the unit is ${active}, the container ${container}.`;
+  });
+};
 
 /** Checks that weave has stayed stopped since an earlier step stopped it. A reboot starts it again, and that step is over. */
 export const weaveStillStopped = (host: HostConfig): Check => {
@@ -149,43 +142,37 @@ export const weaveStillStopped = (host: HostConfig): Check => {
  * Checks that a running weave was not started by hand, because `systemctl stop` would not stop it then. It blocks, too,
  * while the unit or container is changing state. A host without a unit passes, as does a weave that Docker restarts.
  */
-export const managedBySystemd = (id: HostAddress): Check =>
-  unitAndContainerCheck(
-    id,
-    'under-unit',
-    msg`The unit runs weave on ${hostRef(id)}`,
-    ({ active, container }, context) => {
-      if (isWeaveStopped(context, id) || active === 'active') return null;
-      if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
-        return msg`The unit of ${hostRef(id)} is ${active}, the container ${container}. Wait until that ends.`;
-      // Without a unit, another check says what to do.
-      const isFine =
-        endsAfterLaunch(context, id) ||
-        restartsByDocker(context, id) ||
-        lookUpHost(context, id).unit?.load === 'not-found';
-      if (isFine) return null;
-      const because = msg`Weave on ${hostRef(id)} was started by hand. Stop it first.`;
-      return withCommands(block(because), id, ['weave stop']);
-    },
-  );
+export const managedBySystemd = (id: HostAddress): Check => {
+  const title = msg`The unit runs weave on ${hostRef(id)}`;
+  return unitAndContainerCheck(id, 'under-unit', title, ({ active, container }, context) => {
+    if (isWeaveStopped(context, id) || active === 'active') return null;
+    if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
+      return msg`The unit of ${hostRef(id)} is ${active}, the container ${container}. Wait until that ends.`;
+    // Without a unit, another check says what to do.
+    const isFine =
+      endsAfterLaunch(context, id) ||
+      restartsByDocker(context, id) ||
+      lookUpHost(context, id).unit?.load === 'not-found';
+    if (isFine) return null;
+    const because = msg`Weave on ${hostRef(id)} was started by hand. Stop it first.`;
+    return withCommands(block(because), id, ['weave stop']);
+  });
+};
 
 /**
  * Checks that weave starts at boot on the host. It only warns, and passes a host without a loaded unit. With `enabling`,
  * which says that a step has just enabled the unit, it blocks in both cases.
  */
-export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check =>
-  unitCheck(
-    id,
-    enabling ? 'unit-enabled' : `enabled:${id}`,
-    msg`Weave starts at boot on ${hostRef(id)}`,
-    (unit) => {
-      if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
-      const level = enabling ? block : warn;
-      return level(
-        msg`Weave doesn't start at boot on ${hostRef(id)}: its unit is ${unit.enabled || 'not enabled'}.`,
-      );
-    },
-  );
+export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check => {
+  const title = msg`Weave starts at boot on ${hostRef(id)}`;
+  return unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, title, (unit) => {
+    if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
+    const level = enabling ? block : warn;
+    return level(
+      msg`Weave doesn't start at boot on ${hostRef(id)}: its unit is ${unit.enabled || 'not enabled'}.`,
+    );
+  });
+};
 
 /**
  * Checks that weave doesn't start at boot on the host. With `orAway` it passes for a host that SSH can't reach,
@@ -218,9 +205,8 @@ export const warnIfNoUnit = (id: HostAddress): Check =>
 export const lockHeldOn = (id: HostAddress): Check =>
   mandatoryCheck('locked', msg`The lock is held on ${hostRef(id)}`, ({ unlocked }) => {
     const why = unlocked?.get(id);
-    return why === undefined
-      ? null
-      : msg`The lock is not held on ${hostRef(id)}: ${why}. The console is taking it again.`;
+    if (why === undefined) return null;
+    return msg`The lock is not held on ${hostRef(id)}: ${why}. The console is taking it again.`;
   });
 
 /** Checks that this session holds the maintenance lock on all these hosts. */

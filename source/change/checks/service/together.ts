@@ -64,9 +64,8 @@ export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
         );
         return over === undefined ? [] : { id: address, over };
       });
-      return found.length === 0
-        ? null
-        : msg`SSH to ${listHosts(found)} goes through the weave network, by ${found[0]?.over}. If weave didn't come back, nobody could repair it. Connect by an address outside of weave.`;
+      if (found.length === 0) return null;
+      return msg`SSH to ${listHosts(found)} goes through the weave network, by ${found[0]?.over}. If weave didn't come back, nobody could repair it. Connect by an address outside of weave.`;
     }),
   );
 

@@ -125,16 +125,13 @@ export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetR
 };
 
 /** Checks that the host's installed weave script is that of the target release. */
-export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): Check =>
-  upgradeObstacleCheck(
-    'script-installed',
-    msg`${hostRef(id)} has the script of ${target.version}`,
-    [id],
-    (own) =>
-      findTargetScriptPlace(own, target) === 'installed'
-        ? null
-        : fatalObstacle((on) => msg`${on} still has another weave script.`, ''),
-  );
+export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): Check => {
+  const title = msg`${hostRef(id)} has the script of ${target.version}`;
+  return upgradeObstacleCheck('script-installed', title, [id], (own) => {
+    if (findTargetScriptPlace(own, target) === 'installed') return null;
+    return fatalObstacle((on) => msg`${on} still has another weave script.`, '');
+  });
+};
 
 /** Checks that the stopped weave container has been removed from the host. */
 export const weaveContainerRemoved = (id: HostAddress): Check =>
@@ -142,9 +139,8 @@ export const weaveContainerRemoved = (id: HostAddress): Check =>
     const { container } = lookUpHost(context, id);
     if (container === null)
       return inconclusive(msg`Whether the container weave is still on ${hostRef(id)} is not known.`);
-    return container.status === 'absent'
-      ? null
-      : msg`The container weave is still on ${hostRef(id)}. Run docker rm weave there to see why.`;
+    if (container.status === 'absent') return null;
+    return msg`The container weave is still on ${hostRef(id)}. Run docker rm weave there to see why.`;
   });
 
 /** Checks that every host has the Docker images of the target release, for its own architecture. */
@@ -152,12 +148,11 @@ export const targetImagesPresent = (ids: readonly HostAddress[], target: TargetR
   mandatory(
     upgradeObstacleCheck('next-images', `The images of ${target.version} are there`, ids, (own) => {
       const missing = findMissingImages(own, own, target);
-      return missing.length === 0
-        ? null
-        : fatalObstacle(
-            (on) => msg`Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`,
-            '',
-          );
+      if (missing.length === 0) return null;
+      return fatalObstacle(
+        (on) => msg`Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`,
+        '',
+      );
     }),
   );
 
@@ -203,12 +198,11 @@ export const targetReleaseWillStart = (
           (on) => msg`DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
           unset,
         );
-      return otherScript === null
-        ? null
-        : fatalObstacle(
-            (on) => msg`The unit on ${on} launches ${otherScript}.`,
-            'Set "weave" in the config to that path.',
-          );
+      if (otherScript === null) return null;
+      return fatalObstacle(
+        (on) => msg`The unit on ${on} launches ${otherScript}.`,
+        'Set "weave" in the config to that path.',
+      );
     },
   ),
 ];
@@ -248,10 +242,9 @@ export const targetReleaseCompatible = (
     const kinds = [...Map.groupBy(ids, (id) => upgradeFactsOf(context, id)?.architecture)].flatMap(
       ([kind, hosts]) => (kind ? msg`${kind} on ${listHosts(hosts)}` : []),
     );
-    return kinds.length < 2
-      ? null
-      : warn(
-          msg`The architectures differ: ${joinMessages(kinds, ', ')}. Each needs a host that has the images or can pull them.`,
-        );
+    if (kinds.length < 2) return null;
+    return warn(
+      msg`The architectures differ: ${joinMessages(kinds, ', ')}. Each needs a host that has the images or can pull them.`,
+    );
   }),
 ];

@@ -98,13 +98,12 @@ export const warnOfSubstitute = (
   { isChosen, secret }: NewPassword,
   hasArrived: (context: CheckContext) => boolean,
 ): Check =>
-  check('password-substitute', 'The password is the one that was chosen', (context) =>
-    secret || !isChosen || hasArrived(context)
-      ? null
-      : warn(
-          'The password that was chosen for this change has reached no host. If you go on, a generated one is used instead.',
-        ),
-  );
+  check('password-substitute', 'The password is the one that was chosen', (context) => {
+    if (secret || !isChosen || hasArrived(context)) return null;
+    return warn(
+      'The password that was chosen for this change has reached no host. If you go on, a generated one is used instead.',
+    );
+  });
 
 /** A password with fewer characters gets a warning: whoever reaches weave's port can try to guess it. */
 const SHORTEST_SAFE = 12;
