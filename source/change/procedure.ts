@@ -151,20 +151,7 @@ export const takesNewHosts = (spec: ProcedureSpec, count: number): boolean => {
   return wanted === 'several' ? count > 0 : count === (wanted === 'one' ? 1 : 0);
 };
 
-/**
- * Declares a procedure for the whole cluster, with the type of its parameters inferred. List the result in
- * `procedures/index.ts`.
- */
-export function defineProcedure<Kind extends string, Params>(
-  spec: Declaration<Kind, Params> & ClusterScope<Params>,
-): ProcedureSpec<Kind>;
-/**
- * Declares a procedure for one target host, with the type of its parameters inferred. List the result in
- * `procedures/index.ts`.
- */
-export function defineProcedure<Kind extends string, Params>(
-  spec: Declaration<Kind, Params> & HostScope<Params>,
-): ProcedureSpec<Kind>;
-export function defineProcedure(spec: ProcedureSpec): ProcedureSpec {
-  return spec;
-}
+/** Declares a procedure, with the type of its parameters inferred. List the result in `procedures/index.ts`. */
+export const defineProcedure = <Kind extends string, Params>(
+  spec: ProcedureSpec<Kind, Params>,
+): ProcedureSpec<Kind> => spec;

@@ -189,14 +189,22 @@ export const checkFactory =
   ): Check =>
     checkOn(hostsOf(subject), id, title, (context) => read(context, subject, (fact) => run(fact, context)));
 
-/** Returns the check with its warnings turned into results of the given level. */
-export const warningsAs = (level: 'pass' | 'block', one: Check): Check => ({
+/** Returns the check with its results of one level changed by `amend`. */
+export const amendResults = (
+  level: CheckLevel,
+  one: Check,
+  amend: (result: CheckResult) => CheckResult,
+): Check => ({
   ...one,
   run: (context) => {
     const result = one.run(context);
-    return result.level === 'warn' ? { level, because: result.because } : result;
+    return result.level === level ? amend(result) : result;
   },
 });
+
+/** Returns the check with its warnings turned into results of the given level. */
+export const warningsAs = (level: 'pass' | 'block', one: Check): Check =>
+  amendResults('warn', one, ({ because }) => ({ level, because }));
 
 const MAX_SENTENCES = 5;
 const LEVELS_BY_SEVERITY: readonly CheckLevel[] = ['block', 'unknown', 'warn'];
@@ -243,9 +251,12 @@ export const runChecks = (checks: readonly Check[], context: CheckContext): read
     ...one.run(context),
   }));
 
+/** Returns all that a result says: its explanation, then its details. */
+export const resultTexts = ({ because, details = [] }: CheckResult) => [because, ...details];
+
 /** Returns a string that is equal for results that say the same in all their parts. */
-export const resultKey = ({ because, details = [] }: CheckResult, exceptHost?: HostAddress): string =>
-  messageKey([because, ...details], exceptHost);
+export const resultKey = (result: CheckResult, exceptHost?: HostAddress): string =>
+  messageKey(resultTexts(result), exceptHost);
 
 /** Whether a result stops its step: the check has failed, or could not be made. */
 export const isBlocking = ({ level }: CheckResult): boolean => level === 'block' || level === 'unknown';

@@ -1,5 +1,5 @@
 import { hasPart, hostRef, hostsIn, type Message, messageKey, msg } from '../../base/text/message.ts';
-import type { CheckRecord } from '../checks/check.ts';
+import { type CheckRecord, resultTexts } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
@@ -32,10 +32,11 @@ export const blocksToShow = (blocks: readonly CheckRecord[]): readonly CheckReco
     ({ length }) => length > 0,
   ) ?? blocks;
 
-/** Returns one result for each different explanation. */
-export const distinctResults = (checks: readonly CheckRecord[]): readonly CheckRecord[] => [
-  ...new Map(checks.map((one) => [messageKey(one.because), one])).values(),
-];
+/** Returns one result for each different text, which by default is its explanation. */
+export const distinctResults = (
+  checks: readonly CheckRecord[],
+  textOf = (one: CheckRecord) => one.because,
+) => [...new Map(checks.map((one) => [messageKey(textOf(one)), one])).values()];
 
 /** Whether a blocking check already tells the user what to run: a weave-console command, or shell commands for a host. */
 export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
@@ -61,7 +62,7 @@ export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: Blocke
   if (blocks.some(({ because }) => hostsIn(because).some(asksPerson)))
     return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
   const shown = blocksToShow(blocks);
-  const explanations = distinctResults(shown).map(({ because, details = [] }) => [because, ...details]);
+  const explanations = distinctResults(shown).map(resultTexts);
   const cause = isPlan && !hasOwnAdvice(shown.slice(0, MOST_SENTENCES)) ? (likelyCause?.() ?? []) : [];
   const started = trafficOf(step)?.only;
   const headline = started

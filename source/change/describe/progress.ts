@@ -1,5 +1,5 @@
 import { endSentence, formatDuration, formatTimeout, lowerFirst } from '../../base/text/formatting.ts';
-import { hostRef, messageKey, msg } from '../../base/text/message.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { succeeded } from '../../remote/command.ts';
 import type { CheckRecord } from '../checks/check.ts';
@@ -9,6 +9,7 @@ import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps, isOnlyWatching, needsNoResume } from '../engine/run-steps.ts';
 import { isHostByHost, type Stage } from '../engine/stages.ts';
 import { commandOf, type Step } from '../steps/step.ts';
+import { distinctResults } from './blocked.ts';
 import {
   type DraftLine,
   type DraftPanel,
@@ -28,14 +29,11 @@ const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${ho
 
 /** Returns one line per distinct check. `open`: the symbol in front of a check that doesn't pass yet. */
 const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonly DraftLine[] =>
-  [
-    ...new Map(
-      checks.map((one) => [messageKey(one.level === 'pass' ? one.title : one.because), one]),
-    ).values(),
-  ].map(({ level, title, because }) =>
-    level === 'pass'
-      ? indentedLine(title, 'good', '✔ ')
-      : indentedLine(because, level === 'unknown' ? 'info' : 'plain', `${open} `),
+  distinctResults(checks, (one) => (one.level === 'pass' ? one.title : one.because)).map(
+    ({ level, title, because }) =>
+      level === 'pass'
+        ? indentedLine(title, 'good', '✔ ')
+        : indentedLine(because, level === 'unknown' ? 'info' : 'plain', `${open} `),
   );
 
 const BAR_WIDTH = 30;

@@ -1,7 +1,7 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { plural } from '../../base/text/formatting.ts';
 import { hostsIn, msg } from '../../base/text/message.ts';
-import { type CheckRecord, resultKey } from '../checks/check.ts';
+import { type CheckRecord, resultKey, resultTexts } from '../checks/check.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { detailLines } from './effects.ts';
@@ -32,8 +32,7 @@ export const groupWarnings = (run: Run, checks: readonly CheckRecord[]): readonl
     (one) => resultKey(one),
   );
   const variants = distinct.flatMap((results) => {
-    const [{ because, details = [] }] = results;
-    const hosts = new Set([because, ...details].flatMap(hostsIn));
+    const hosts = new Set(resultTexts(results[0]).flatMap(hostsIn));
     return [...hosts].map((host) => ({ results, host, pattern: resultKey(results[0], host) }));
   });
   const byPattern = Map.groupBy(variants, ({ pattern }) => pattern);
@@ -82,11 +81,7 @@ export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => 
       [
         ...(run.lock.kind === 'none' ? [msg`${titleOfChange(run)}?`, ''] : []),
         ...shown.flatMap((one, index) => [...(index === 0 ? [] : ['']), ...warningLines(one)]),
-        ...lockHintLines(
-          run,
-          accepts.flatMap(({ because, details = [] }) => [because, ...details]),
-          true,
-        ),
+        ...lockHintLines(run, accepts.flatMap(resultTexts), true),
       ],
       [panelAction('accept', `accept${what}${next}`, 'accept'), leaveAction(run)],
     );

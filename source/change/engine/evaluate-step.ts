@@ -125,15 +125,12 @@ export const executeStep = (
   confirmed?: Confirmation,
 ): RunUpdate => {
   const { action } = step;
-  if (action.kind === 'human')
-    return withEffects(
-      withPhase(
-        { ...run, doneByHand: new Map(run.doneByHand).set(step.id, now) },
-        { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null },
-      ),
-      journalEffect({ kind: 'said', step: step.id, words: render(action.when), confirmed }),
-      readHostsEffect(step),
-    );
+  if (action.kind === 'human') {
+    const doneByHand = new Map(run.doneByHand).set(step.id, now);
+    const phase = { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null } as const;
+    const entry = journalEffect({ kind: 'said', step: step.id, words: render(action.when), confirmed });
+    return withEffects(withPhase({ ...run, doneByHand }, phase), entry, readHostsEffect(step));
+  }
   const [on] = receivingHosts(step, run.context);
   if (command === null || on === undefined) return withEffects(run);
   const attempt = run.lastNumber + 1;
@@ -165,14 +162,10 @@ export const skipStep = (
   context: CheckContext,
   reason: Message,
   hasFailed = false,
-): RunUpdate =>
-  completeStep(
-    run,
-    step,
-    context,
-    { phase: 'skipped', ...(hasFailed && { failure: reason }) },
-    { kind: 'skipped', step: step.id, check: '', reason: render(reason) },
-  );
+): RunUpdate => {
+  const entry = { kind: 'skipped', step: step.id, check: '', reason: render(reason) } as const;
+  return completeStep(run, step, context, { phase: 'skipped', ...(hasFailed && { failure: reason }) }, entry);
+};
 
 /**
  * Evaluates a step that has not started, once its hosts are read. The step is then skipped, done, blocked or ready, or it

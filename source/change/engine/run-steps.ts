@@ -111,6 +111,12 @@ export const renewReadingsEffects = (
 export const endRun = (run: Run, now: Millis, how: NonNullable<Run['ended']>['how']): RunUpdate =>
   withEffects({ ...run, ended: { at: now, how } }, { kind: 'close', how });
 
+/** Ends the run after the effects of an update. Its hosts are not read any more. */
+export const endAfter = ([run, effects]: RunUpdate, now: Millis, how: 'paused' | 'lost-lock'): RunUpdate => {
+  const [ended, last] = endRun(run, now, how);
+  return withEffects(ended, ...effects.filter(({ kind }) => kind !== 'inspect'), ...last);
+};
+
 /**
  * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were skipped,
  * so that whoever resumes sees the same steps.
@@ -162,13 +168,7 @@ export const completeStep = (
   const phases = run.procedure.steps(saved).map((_, at): StepPhase => known[at] ?? { phase: 'waiting' });
   const [later, effects] = enterStep({ ...run, phases, saved, at: run.at + 1 }, context.now);
   if (!run.pausing || later.ended !== null) return withEffects(later, journalEffect(entry), ...effects);
-  const [paused, last] = endRun(later, context.now, 'paused');
-  return withEffects(
-    paused,
-    journalEffect(entry),
-    ...effects.filter(({ kind }) => kind !== 'inspect'),
-    ...last,
-  );
+  return endAfter([later, [journalEffect(entry), ...effects]], context.now, 'paused');
 };
 
 /** Completes the current step as done, and logs the checks that prove it. `already` means that nothing had to run. */

@@ -10,6 +10,7 @@ import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.t
 import {
   canRollBack,
   currentStep,
+  endAfter,
   endRun,
   enterStep,
   journalEffect,
@@ -124,8 +125,7 @@ const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate =
   // A running command is not killed. The run ends with its outcome.
   if (lock.kind !== 'lost' || run.phases[run.at]?.phase === 'running')
     return logAndRecheck(locked, step, entry, now);
-  const [ended, effects] = endRun(locked, now, 'lost-lock');
-  return withEffects(ended, journalEffect(entry), ...effects);
+  return endAfter(withEffects(locked, journalEffect(entry)), now, 'lost-lock');
 };
 
 /**

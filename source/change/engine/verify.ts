@@ -13,7 +13,7 @@ import type { StepOutcome } from './parallel-outcome.ts';
 import type { EventOf, PhaseOf, Run } from './run.ts';
 import {
   areHostsReadSince,
-  endRun,
+  endAfter,
   journalEffect,
   markStepFailed,
   markStepUncertain,
@@ -61,10 +61,8 @@ const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | n
 export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): RunUpdate => {
   const phase = run.phases[run.at];
   if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return withEffects(run);
-  const [after, effects] = applyOutcome(run, step, event.outcome, phase.since, now);
-  if (after.lock.kind !== 'lost') return [after, effects];
-  const [ended, last] = endRun(after, now, 'lost-lock');
-  return withEffects(ended, ...effects.filter(({ kind }) => kind !== 'inspect'), ...last);
+  const update = applyOutcome(run, step, event.outcome, phase.since, now);
+  return update[0].lock.kind === 'lost' ? endAfter(update, now, 'lost-lock') : update;
 };
 
 /** Moves the step on by its command's outcome: to failed, uncertain, skipped or verifying. */
@@ -79,11 +77,8 @@ const applyOutcome = (
   if (why !== null) {
     const [run, effects] = markStepFailed(before, step, now, { why, changed: 'no' });
     if (fenceRefusal(outcome) !== 'record' || run.lock.kind === 'lost') return [run, effects];
-    return withEffects(
-      { ...run, lock: { kind: 'lost', why: render(why) } },
-      ...effects,
-      journalEffect({ kind: 'lock', state: 'lost', why: render(why) }),
-    );
+    const entry = journalEffect({ kind: 'lock', state: 'lost', why: render(why) });
+    return withEffects({ ...run, lock: { kind: 'lost', why: render(why) } }, ...effects, entry);
   }
   const run = { ...before, sent: new Set(before.sent).add(step.id) };
   if (outcome.kind === 'lost')

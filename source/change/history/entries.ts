@@ -38,23 +38,17 @@ const remainingProblems = ({ saved }: Run) => {
 /** Returns the fields of a `closed` entry that depend on how the change ended, such as the handover or how to undo it. */
 const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   const { procedure, context, ended } = run;
-  if (ended?.how === 'finished')
+  if (ended?.how === 'finished') {
+    const [isRolledBack, problems] = [isRollingBack(run), remainingProblems(run)];
+    const isListOnly = ['adds', 'removes'].includes(findProcedure(procedure.kind)?.effect ?? '');
     return {
-      remember: isRollingBack(run) ? undefined : loggedText(run, procedure.afterwards),
-      problems: remainingProblems(run),
-      proved: (endState.read(run.saved).trafficFaults && !remainingProblems(run)) || undefined,
-      undo: loggedText(
-        run,
-        isRollingBack(run) ? nothingToUndo('the change was rolled back').text : procedure.undo,
-      ),
-      managed: context
-        ? managedLines(
-            context,
-            run.saved,
-            ['adds', 'removes'].includes(findProcedure(procedure.kind)?.effect ?? ''),
-          )
-        : undefined,
+      remember: isRolledBack ? undefined : loggedText(run, procedure.afterwards),
+      problems,
+      proved: (endState.read(run.saved).trafficFaults && !problems) || undefined,
+      undo: loggedText(run, isRolledBack ? nothingToUndo('the change was rolled back').text : procedure.undo),
+      managed: context ? managedLines(context, run.saved, isListOnly) : undefined,
     };
+  }
   if (ended?.how === 'lost-lock') return { handover: buildHandover(run, log) };
   const remember =
     context && !hasChangedNothing(run)

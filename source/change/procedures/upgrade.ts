@@ -9,7 +9,7 @@ import {
   upgradeProgress,
 } from '../../host/release.ts';
 import { EXIT_HOST_UNCHANGED, swapScript } from '../../remote/upgrade.ts';
-import { addressesRestored, captureBeforeRestart } from '../checks/addresses/addresses-at-restart.ts';
+import { addressesRestored } from '../checks/addresses/addresses-at-restart.ts';
 import {
   allPass,
   type Check,
@@ -44,6 +44,7 @@ import { defineProcedure } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import {
+  captureBeforeRestarts,
   comeBackChecks,
   type Restart,
   restartGroup,
@@ -54,7 +55,7 @@ import {
 } from '../steps/restart.ts';
 import { finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
 import { nothingToUndo, undoByHand } from '../steps/undo.ts';
-import { distributeReleaseSteps } from '../steps/upgrade-supply.ts';
+import { describeSource, distributeReleaseSteps } from '../steps/upgrade-supply.ts';
 import type { UpgradeTarget } from './params/upgrade.ts';
 import { rollbackParams, upgradeParams } from './params/upgrade.ts';
 
@@ -227,14 +228,11 @@ const checklistBuilder =
           ),
           ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
         ],
-        saveState: (context) =>
-          Object.assign(
-            {},
-            changed.filter((id) => isOnTarget(context, id, target)).length > 1
-              ? upgradeState.write({ wasTried: true })
-              : {},
-            ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)),
-          ),
+        saveState: (context) => {
+          const upgraded = changed.filter((id) => isOnTarget(context, id, target));
+          const wasTried = upgraded.length > 1 || undefined;
+          return { ...upgradeState.write({ wasTried }), ...captureBeforeRestarts(context, turns) };
+        },
       }),
       ...distributeReleaseSteps(peers, { upgrade, target, donors: hosts }),
       ...turns.flatMap((turn, index) => [
@@ -249,11 +247,11 @@ const checklistBuilder =
         ],
       }),
     ];
-    const origin = upgrade.source === 'download' ? downloadUrl(target.version) : upgrade.from;
+    const origin = upgrade.source === 'download' ? downloadUrl(target.version) : describeSource(upgrade);
     return {
       title: msg`${place === 'old' ? 'Roll back' : 'Upgrade'} ${upgrade.only ? hostRef(upgrade.only) : 'all peers'} to weave ${target.version}`,
       about: [
-        ...(place === 'old' ? [] : [`From: ${origin}`, `sha256: ${target.digest}`]),
+        ...(place === 'old' ? [] : [msg`From: ${origin}`, `sha256: ${target.digest}`]),
         describeReleaseDefaults(target),
       ],
       target: upgrade.only ?? null,

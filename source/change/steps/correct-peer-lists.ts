@@ -66,33 +66,27 @@ export const completePeerListStep = (
   peer: HostConfig,
   members: readonly HostAddress[],
   optional?: string,
-): Step =>
-  correctPeerListStep(
-    run,
-    peer,
-    (context, list) => {
-      const listed = resolvePeerList(context, list);
-      const missing = members.filter((id) => !listed.includes(id));
-      // Weave needs no entry for the host itself.
-      return missing.every((id) => id === peer.address)
-        ? list
-        : [...list, ...missing.map((id) => listEntryFor(context.view, id))];
-    },
-    { optional, autoSkipReason: skipIfAbsent(peer.address) },
-  );
+): Step => {
+  const complete: Correction = (context, list) => {
+    const listed = resolvePeerList(context, list);
+    const missing = members.filter((id) => !listed.includes(id));
+    // Weave needs no entry for the host itself.
+    return missing.every((id) => id === peer.address)
+      ? list
+      : [...list, ...missing.map((id) => listEntryFor(context.view, id))];
+  };
+  return correctPeerListStep(run, peer, complete, { optional, autoSkipReason: skipIfAbsent(peer.address) });
+};
 
 /** Returns the step that replaces a host's old address in PEERS on one peer. The entry keeps its place and its port. */
-export const replaceInPeerListStep = (run: string, peer: HostConfig, { from, to }: AddressChange): Step =>
-  correctPeerListStep(
-    run,
-    peer,
-    (_, list) =>
-      list.some((entry) => hostPart(entry) === from)
-        ? [...new Set(list.map((entry) => (hostPart(entry) === from ? to + portSuffix(entry) : entry)))]
-        : list,
-    {
-      optional: (context) =>
-        lookUpHost(context, peer.address).problem &&
-        msg`${hostRef(peer.address)} is away. Move the host again when it is back.`,
-    },
-  );
+export const replaceInPeerListStep = (run: string, peer: HostConfig, { from, to }: AddressChange): Step => {
+  const replace: Correction = (_, list) =>
+    list.some((entry) => hostPart(entry) === from)
+      ? [...new Set(list.map((entry) => (hostPart(entry) === from ? to + portSuffix(entry) : entry)))]
+      : list;
+  return correctPeerListStep(run, peer, replace, {
+    optional: (context) =>
+      lookUpHost(context, peer.address).problem &&
+      msg`${hostRef(peer.address)} is away. Move the host again when it is back.`,
+  });
+};

@@ -92,13 +92,14 @@ export const environmentFileEdit = (
     const [newFile, own] = [written(context), currentFile(context)];
     if (newFile === null || own === undefined) return null;
     const usual = like?.(context)?.file?.mode;
-    const mode = newFile.diff.hidden.length === 0 && (usual === '640' || usual === '644') ? usual : '600';
+    const isShared = newFile.diff.hidden.length === 0 && (usual === '640' || usual === '644');
+    const mode = isPrivate?.(newFile, context) ? 'private' : isShared ? usual : '600';
     return writeEnvironmentFile(
       { environmentFile: own.name },
       own.digest ?? 'missing',
       run,
       newFile.text,
-      isPrivate?.(newFile, context) ? 'private' : mode,
+      mode,
     );
   };
   const predict: CommandAction['predict'] = (facts, context) => {

@@ -45,20 +45,12 @@ type Joining = {
 /** Returns how PEERS will name the members `ids` and the new hosts. */
 const peerEntries = (ids: readonly HostAddress[], hosts: readonly HostConfig[]): PeerEntries => {
   const newIds = hostAddresses(hosts);
-  const newEntries = memoize(
-    (context: CheckContext) =>
-      new Map(
-        hosts.map((host) => [
-          host.address,
-          chooseNewEntry(
-            context.view,
-            host,
-            lookUpHost(context, host.address).facts,
-            factsOfHosts(context, ids),
-          ),
-        ]),
-      ),
-  );
+  const newEntries = memoize((context: CheckContext) => {
+    const memberFacts = factsOfHosts(context, ids);
+    const choose = (host: HostConfig) =>
+      chooseNewEntry(context.view, host, lookUpHost(context, host.address).facts, memberFacts);
+    return new Map(hosts.map((host) => [host.address, choose(host)]));
+  });
   return {
     chosen: (context, host) => newEntries(context).get(host) ?? listEntryFor(context.view, host),
     candidates: (on, view) => {
@@ -164,12 +156,10 @@ export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
     ],
     /** Returns what the pre-check saves. */
     saveState: (context: CheckContext): SavedState => {
-      const added = new Map(
-        newIds.map((id) => [
-          id,
-          matchListStyle(context.view, entries.chosen(context, id), factsOfHosts(context, ids)),
-        ]),
-      );
+      const memberFacts = factsOfHosts(context, ids);
+      const entryOf = (id: HostAddress) =>
+        matchListStyle(context.view, entries.chosen(context, id), memberFacts);
+      const added = new Map(newIds.map((id) => [id, entryOf(id)]));
       return Object.assign(
         changeState.write({
           absentPeers: findSilentPeers(context, ids),

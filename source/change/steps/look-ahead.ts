@@ -40,12 +40,8 @@ const splitIntoBatches = (steps: readonly Step[]): readonly (readonly Step[])[] 
   const batches: Step[][] = [];
   for (const step of steps) {
     const last = batches.at(-1);
-    if (
-      last &&
-      step.group !== undefined &&
-      last.every(({ on, group }) => on !== step.on && group?.id === step.group?.id)
-    )
-      last.push(step);
+    const fits = ({ on, group }: Step) => on !== step.on && group?.id === step.group?.id;
+    if (step.group !== undefined && last?.every(fits)) last.push(step);
     else batches.push([step]);
   }
   return batches;

@@ -59,11 +59,8 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
       const file = lookUpHost(context, on).facts?.file;
       const text = file?.state === 'missing' ? '' : file?.content?.reveal();
       if (!file || text === undefined) return null;
-      return withListChange(
-        text,
-        listChange(context, parsePeers(listValue(text, file.variable))),
-        file.variable,
-      );
+      const entries = parsePeers(listValue(text, file.variable));
+      return withListChange(text, listChange(context, entries), file.variable);
     },
   });
   const wanted = (context: CheckContext): readonly string[] => {

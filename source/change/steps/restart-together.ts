@@ -5,11 +5,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitRestart } from '../../remote/unit.ts';
 import { unitAndWeaveRestart } from '../../remote/weave.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
-import {
-  addressesRestored,
-  captureBeforeRestart,
-  peerNameUnchanged,
-} from '../checks/addresses/addresses-at-restart.ts';
+import { addressesRestored, peerNameUnchanged } from '../checks/addresses/addresses-at-restart.ts';
 import { allPass, type CheckContext, combineChecks, runChecks } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
@@ -39,9 +35,8 @@ import {
   unlessPeerIsAway,
   wasStartedSince,
 } from '../checks/service/together.ts';
-import type { SavedState } from '../saved-state.ts';
 import { parallelAction } from './action.ts';
-import { comeBackChecks } from './restart.ts';
+import { captureBeforeRestarts, comeBackChecks } from './restart.ts';
 import { hostAddresses, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
@@ -136,11 +131,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
       ].map((one) => unlessPeerIsAway(all, one)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
-    saveState: (context: CheckContext): SavedState =>
-      Object.assign(
-        {},
-        ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)),
-      ),
+    saveState: (context: CheckContext) => captureBeforeRestarts(context, turns),
     /** Returns the step of the restart. It runs only once every check has passed on every host. */
     step: ({ preconditions = [], ...given }: Partial<Step> = {}): Step =>
       restartTogetherStep(members, all, {

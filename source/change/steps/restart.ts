@@ -6,13 +6,14 @@ import { unitAndWeaveStop } from '../../remote/weave.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import {
   addressesRestored,
+  captureBeforeRestart,
   hasWeaveData,
   notSoleAddressOwner,
   peerNameUnchanged,
 } from '../checks/addresses/addresses-at-restart.ts';
 import { peersKnowOwnAddress } from '../checks/addresses/prime.ts';
 import { startsWithSameRange } from '../checks/addresses/range.ts';
-import { type Check, onlyInPlan, warningsAs } from '../checks/check.ts';
+import { type Check, type CheckContext, onlyInPlan, warningsAs } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { unitReadsPeerList } from '../checks/config/startup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
@@ -107,6 +108,10 @@ export const stopChecks = ({ peer, others }: Restart): readonly Check[] => [
   notSoleAddressOwner(peer.address, others),
   managedBySystemd(peer.address),
 ];
+
+/** Returns, as saved state, the name and the addresses of each of these peers, which it must have again after its restart. */
+export const captureBeforeRestarts = (context: CheckContext, turns: readonly Restart[]): SavedState =>
+  Object.assign({}, ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)));
 
 /** Returns the group in which a peer's steps of a restart are one question. */
 export const restartGroup = (

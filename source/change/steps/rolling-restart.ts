@@ -2,7 +2,7 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { ownersReachable } from '../checks/addresses/addresses.ts';
-import { addressesRestored, captureBeforeRestart } from '../checks/addresses/addresses-at-restart.ts';
+import { addressesRestored } from '../checks/addresses/addresses-at-restart.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
 import { combineChecks, readsOn, withReads } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/config/encryption.ts';
@@ -15,8 +15,14 @@ import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/servic
 import { captureVersions, willStart } from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
-import type { Restart } from './restart.ts';
-import { comeBackChecks, restartSteps, stopChecks, strictHealthChecks } from './restart.ts';
+import {
+  captureBeforeRestarts,
+  comeBackChecks,
+  type Restart,
+  restartSteps,
+  stopChecks,
+  strictHealthChecks,
+} from './restart.ts';
 import type { Step } from './step.ts';
 import { hostAddresses } from './step.ts';
 
@@ -62,12 +68,11 @@ export const rollingRestart = (
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
-    saveState: (context: CheckContext): SavedState =>
-      Object.assign(
-        changeState.write({ absentPeers: findSilentPeers(context, all) }),
-        captureVersions(context, all),
-        ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)),
-      ),
+    saveState: (context: CheckContext): SavedState => ({
+      ...changeState.write({ absentPeers: findSilentPeers(context, all) }),
+      ...captureVersions(context, all),
+      ...captureBeforeRestarts(context, turns),
+    }),
     /** The checks that must pass before each turn. */
     clusterIsHealthy,
     /** Returns the steps between the pre-check and the final check. `extend` may add to the steps of each peer. */

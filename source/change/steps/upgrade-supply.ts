@@ -37,6 +37,9 @@ type Supply = {
   readonly donors: readonly HostConfig[];
 };
 
+/** Names the host or the local file that the script of an upgrade comes from. */
+export const describeSource = ({ source, from }: UpgradeTarget) => (source === 'host' ? hostRef(from) : from);
+
 /** Sorts the hosts that SSH no longer reaches to the end, because a host may have gone away since it was read. */
 const reachableFirst = (context: CheckContext, hosts: readonly HostConfig[]): readonly HostConfig[] => {
   const isAway = ({ address }: HostConfig) => {
@@ -81,7 +84,7 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
         donorReads(donors, { mayBeOld: true }),
         mandatoryCheck('script-source', 'The new script is at hand', (context) => {
           if (command(context)) return null;
-          return `No host that answers has the script from ${upgrade.from}. Pause, then start again with upgrade --from.`;
+          return msg`No host that answers has the script from ${describeSource(upgrade)}. Pause, then start again with upgrade --from.`;
         }),
       ),
     ],

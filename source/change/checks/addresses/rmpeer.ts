@@ -140,9 +140,9 @@ export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =
         msg`rmpeer may have run on ${hostRef(on)}, which can't be checked now. It is not sent again.`,
       );
     if (facts.running) return msg`An rmpeer that was sent earlier is still running on ${hostRef(on)}.`;
-    const savedRange = [...ownedRanges].sort().join();
+    const savedRanges = [...ownedRanges].sort().join();
     const changed = answeringPeerReports(context, others).filter(
-      (one) => formatOwnedRanges(one.report, name).join() !== savedRange,
+      (one) => formatOwnedRanges(one.report, name).join() !== savedRanges,
     );
     if (changed.length === 0) return null;
     return msg`rmpeer was sent before, and changed something by ${listHosts(changed)}. It is not sent again.`;

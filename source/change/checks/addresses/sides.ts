@@ -5,6 +5,7 @@ import { findSides, formatSides } from '../../../cluster/ipam/sides.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { areLinked, hasRing } from '../../../weave/peer-report.ts';
 import {
+  amendResults,
   type Check,
   type CheckContext,
   check,
@@ -85,19 +86,15 @@ export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
  * that comes back empty.
  */
 export const sideStopped = (ids: readonly HostAddress[], split: Split): Check => {
-  const stopped = combineChecks(
-    'side-stopped',
-    msg`Weave is stopped on ${listHosts(ids)}`,
-    ids.map((id) => unlessJoined(id, split, weaveStopped(id))),
+  const checks = ids.map((id) => unlessJoined(id, split, weaveStopped(id)));
+  const stopped = mandatory(
+    combineChecks('side-stopped', msg`Weave is stopped on ${listHosts(ids)}`, checks),
   );
-  return mandatory({
-    ...stopped,
-    run: (context) => {
-      const result = stopped.run(context);
-      const advice = ' It has started again, with its old data. Run systemctl stop weave there.';
-      return result.level === 'block' ? { ...result, because: msg`${result.because}${advice}` } : result;
-    },
-  });
+  const advice = 'It has started again, with its old data. Run systemctl stop weave there.';
+  return amendResults('block', stopped, (result) => ({
+    ...result,
+    because: msg`${result.because} ${advice}`,
+  }));
 };
 
 /** Checks that none of these peers has its old data any more: it is reset, or has joined the kept side. */

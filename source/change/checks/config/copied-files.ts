@@ -39,7 +39,7 @@ import { whyNotEditable } from '../membership/peer-lists.ts';
 import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
 
 /** Returns the settings in a host's environment file that should be the same on all hosts. */
-export const sharedFileSettings = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>
+const sharedFileSettings = (context: CheckContext, id: HostAddress): Settings =>
   sharedSettings(lookUpHost(context, id).facts?.file.content?.reveal() ?? '');
 
 /** Checks that the source host has an environment file and a unit that can be copied. */
@@ -133,6 +133,7 @@ const hostSpecificListeners = (text = ''): readonly string[] =>
     .filter(isHostSpecificListener)
     .map(({ name }) => name);
 
+type Settings = ReadonlyMap<string, string>;
 type CopyLookup = (context: CheckContext) => ConfigCopy | null;
 type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
 
@@ -161,13 +162,7 @@ export const keepsOwnIdentity = (
       const others = membersExcept(context, from, id).map(({ facts }) =>
         sharedSettings(facts.file.content?.reveal() ?? '', rules),
       );
-      const own = (
-        a: typeof before,
-        b: typeof before,
-        host: HostAddress,
-        other: HostAddress,
-        file = '',
-      ): string =>
+      const ownSettings = (a: Settings, b: Settings, host: HostAddress, other: HostAddress, file = '') =>
         [...a]
           .filter(([name, value]) => b.get(name) !== value && !others.some((one) => one.get(name) === value))
           .filter(
@@ -178,8 +173,8 @@ export const keepsOwnIdentity = (
           )
           .map(([name]) => clean(redactSettingName(name, passedVariables(copy.theirs), file), 80))
           .join(', ');
-      const takes = own(after, before, from, id, sourceFile(copy, path)?.content?.reveal());
-      const loses = own(before, after, id, from, content);
+      const takes = ownSettings(after, before, from, id, sourceFile(copy, path)?.content?.reveal());
+      const loses = ownSettings(before, after, id, from, content);
       if (takes !== '')
         return msg`The file on ${hostRef(from)} has its own name or address in ${takes}. Edit the file by hand.`;
       if (loses !== '')

@@ -57,14 +57,8 @@ const predictFactsAfterCopy = (copy: ConfigCopy, part: 'all' | 'launch'): HostFa
 const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => {
   const { from, to, theirs } = copy;
   const { variables, options } = analyzeStartup(theirs);
-  const name = clean(
-    redactSettingName(
-      setting.name,
-      passedVariables(theirs),
-      variables.get(setting.name)?.file?.content?.reveal(),
-    ),
-    80,
-  );
+  const content = variables.get(setting.name)?.file?.content?.reveal();
+  const name = clean(redactSettingName(setting.name, passedVariables(theirs), content), 80);
   const holder = options.find(({ option }) => `--${option}` === setting.name)?.holder;
   const file = variables.get(holder ?? setting.name)?.file;
   const place = settingsInUnit(theirs).find((one) => one.name === setting.name)?.directive;

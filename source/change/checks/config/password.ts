@@ -3,6 +3,7 @@ import { hostRef, msg } from '../../../base/text/message.ts';
 import type { Secret } from '../../../base/text/secret.ts';
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { hostPart, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
   assignPassword,
@@ -36,10 +37,11 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
   mandatoryCheckOn(ids, 'password-passed', 'Weave takes its password from an environment file', (context) => {
     const password = wanted(context);
     if (password === undefined) return null;
+    const passwordAfter = (facts: HostFacts) => nextPassword(factsAfterEdit(facts, assignPassword(password)));
     const unaffected = hostsWhere(
       context,
       ids,
-      (facts) => nextPassword(factsAfterEdit(facts, assignPassword(password))) !== (password?.reveal() ?? ''),
+      (facts) => passwordAfter(facts) !== (password?.reveal() ?? ''),
     );
     if (unaffected.length === 0) return null;
     return msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;

@@ -59,16 +59,10 @@ export const peersComeFromFile = (ids: readonly HostAddress[], { isComplete = tr
     const obstacles = factsOfReadableHosts(context, ids).map(
       ({ id, facts }) => [id, manualFixObstacle(facts) ?? adoptionObstacle(facts)] as const,
     );
-    const isShort =
-      isComplete &&
-      hasNoFullList(
-        toRuleContext(context),
-        context.view.peers.map(({ id }) => id),
-      );
-    return (
-      mergeIssues(obstaclesToIssues(obstacles)) ??
-      (isShort ? msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}` : null)
-    );
+    const issue = mergeIssues(obstaclesToIssues(obstacles));
+    const members = context.view.peers.map(({ id }) => id);
+    if (issue !== null || !isComplete || !hasNoFullList(toRuleContext(context), members)) return issue;
+    return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
   }),
 });
 

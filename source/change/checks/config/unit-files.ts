@@ -191,9 +191,10 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
   return predictable(
     hostCheck(id, 'same-launch', title, (target, context) =>
       checkHostFacts(context, from, (source) => {
-        const both = [withSecretsRevealed(source), withSecretsRevealed(target)] as const;
-        const [theirs, ours] = [settingsOfHost(both[0]), settingsOfHost(both[1])];
-        const passed = both.flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
+        const theirFacts = withSecretsRevealed(source);
+        const ourFacts = withSecretsRevealed(target);
+        const [theirs, ours] = [settingsOfHost(theirFacts), settingsOfHost(ourFacts)];
+        const passed = [theirFacts, ourFacts].flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
         const isOwn = hostSpecificTestFor(context);
         const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
           (name) =>

@@ -106,11 +106,8 @@ export const hostAdoptionPlanner = (host: HostConfig) =>
     const read = lookUpHost(context, host.address).facts;
     if (read === null || read.file.state === 'unreadable') return null;
     const facts = withSecretsRevealed(read);
-    const adoption = planAdoption(
-      facts,
-      adoptedPeerList(context, host.address),
-      mostCommonPeerVariable(context),
-    );
+    const list = adoptedPeerList(context, host.address);
+    const adoption = planAdoption(facts, list, mostCommonPeerVariable(context));
     if ('byHand' in adoption) return adoption;
     if (adoption.unit === 'guide' && !hasPlainUnitPaths({ ...host, siteUnit: null }))
       return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };

@@ -144,13 +144,8 @@ export const portsOpen = (
           : lookUpHost(context, to).report === null
             ? ['open', 'refused']
             : ['open'];
-        const probes = portProbes(
-          context,
-          isNew ? [...old, ...fresh] : fresh,
-          to,
-          peerEntries.chosen(context, to),
-          port,
-        );
+        const sources = isNew ? [...old, ...fresh] : fresh;
+        const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
         return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));
       });
       return portsIssue(context, failed);

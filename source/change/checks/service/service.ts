@@ -8,6 +8,7 @@ import { unitStop } from '../../../remote/unit.ts';
 import type { SavedState } from '../../saved-state.ts';
 import { hostState } from '../../saved-state.ts';
 import {
+  amendResults,
   block,
   type Check,
   type CheckContext,
@@ -125,18 +126,11 @@ export const weaveStopped = (id: HostAddress): Check => {
 };
 
 /** Checks that weave has stayed stopped since an earlier step stopped it. A reboot starts it again, and that step is over. */
-export const weaveStillStopped = (host: HostConfig): Check => {
-  const stopped = weaveStopped(host.address);
-  return mandatory({
-    ...stopped,
-    run: (context) => {
-      const result = stopped.run(context);
-      if (result.level !== 'block') return result;
-      const because = msg`${result.because} It has started again since this change stopped it.`;
-      return withCommands({ ...result, because }, host.address, [`${unitStop(host).says}`]);
-    },
+export const weaveStillStopped = (host: HostConfig): Check =>
+  amendResults('block', mandatory(weaveStopped(host.address)), (result) => {
+    const because = msg`${result.because} It has started again since this change stopped it.`;
+    return withCommands({ ...result, because }, host.address, [`${unitStop(host).says}`]);
   });
-};
 
 /**
  * Checks that a running weave was not started by hand, because `systemctl stop` would not stop it then. It blocks, too,

@@ -46,22 +46,11 @@ const targetState = defineState({
 });
 
 /** Returns the stored form of an upgrade's target. */
-export const storeUpgradeTarget = ({
-  release,
-  source,
-  from,
-  down,
-  only,
-  text,
-}: UpgradeTarget): StoredParams => ({
-  saved: targetState.write({
-    release: [release.version, release.digest, release.owner],
-    source: [source, from],
-    down,
-    only: only ?? null,
-  }),
-  secret: text,
-});
+export const storeUpgradeTarget = (target: UpgradeTarget): StoredParams => {
+  const { release, source, from, down, only = null, text } = target;
+  const words = [release.version, release.digest, release.owner];
+  return { saved: targetState.write({ release: words, source: [source, from], down, only }), secret: text };
+};
 
 /** Reads an upgrade's target from its stored form. Returns undefined if that is incomplete or invalid. */
 const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefined => {
@@ -192,11 +181,8 @@ const outdatedVersion = ({ peers }: ClusterView): string | null => {
  */
 const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<ReleaseSource> => {
   const { peers } = lookups.view;
-  const source = await fromHosts(
-    peers.map(({ host }) => host.peer),
-    nextRelease,
-    lookups,
-  );
+  const hosts = peers.map(({ host }) => host.peer);
+  const source = await fromHosts(hosts, nextRelease, lookups);
   if (source && peers.some(({ version }) => version !== source.release.version)) return source;
   if (orNewest && outdatedVersion(lookups.view) !== null) return fromDownload(NEWEST_VERSION, lookups);
   const newest = peers
