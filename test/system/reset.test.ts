@@ -3,6 +3,7 @@ import { drive } from '../support/change-driver.ts';
 import { dropWhileRunning, quickPace } from '../support/change-site.ts';
 import { expectReset } from '../support/change-state.ts';
 import { addresses, begin, changeTest, run } from '../support/change-test.ts';
+import { textOf } from '../support/messages.ts';
 
 const { openSite, openConsole } = changeTest();
 const [h1, h2, h3 = '', h4 = '', h5 = ''] = addresses(5);
@@ -22,7 +23,7 @@ describe('resetting a stale peer', () => {
       .poll(() => {
         const [phase] = first.snapshot().run.phases;
         return phase?.phase === 'blocked'
-          ? phase.checks.find(({ level }) => level === 'block')?.because
+          ? textOf(phase.checks.find(({ level }) => level === 'block')?.because)
           : null;
       })
       .toMatch(/^127\.77\.0\.11 says h\d owns .* reset it after 127\.77\.0\.14\.$/);

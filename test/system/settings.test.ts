@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { hostRef, msg } from '../../source/base/text/message.ts';
 import { Secret } from '../../source/base/text/secret.ts';
 import { currentUnresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
 import { canRestore } from '../../source/change/engine/rollback.ts';
@@ -124,7 +125,7 @@ describe('password', fullOnly, () => {
       change,
       () => change.snapshot().run.phases.find(({ phase }) => phase === 'failed') ?? null,
     );
-    expect(failure).toMatchObject({ why: expect.stringContaining(`Weave did not start on ${h3}`) });
+    expect('why' in failure && textOf(failure.why)).toContain(`Weave did not start on ${h3}`);
 
     await waitUntil(change, () => canRestore(change.snapshot().run) || null);
     change.send({ kind: 'roll-back' });
@@ -254,9 +255,9 @@ describe('set', () => {
     const { run: now, steps } = change.snapshot();
     change.send({ kind: 'pause' });
     expect(steps[now.at]).toMatchObject({
-      title: `Reboot ${h1}`,
+      title: msg`Reboot ${hostRef(h1)}`,
       action: {
-        instruction: `Reboot ${h1} now. Careful with updates: weave 2.8.1 won't start on Docker 25 or later.`,
+        instruction: msg`Reboot ${hostRef(h1)} now. Careful with updates: weave 2.8.1 won't start on Docker 25 or later.`,
       },
       optional: undefined,
     });

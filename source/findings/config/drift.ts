@@ -1,5 +1,5 @@
 import { memoize } from '../../base/memoize.ts';
-import { listHosts, listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
 import {
   consoleCommand,
   hostRef,
@@ -229,7 +229,7 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
     severity: isShort ? 'warning' : 'info',
     peers: [],
     subject: ['not-in-config', ...hosts],
-    title: `${listNames(hosts)} ${is} not in the config here`,
+    title: msg`${listHosts(hosts)} ${is} not in the config here`,
     because: `${where} names ${it}.${isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : ''}`,
     remedy: msg`Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
   };

@@ -1,4 +1,4 @@
-import { listHosts, namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIpv4, rangesOverlap } from '../../../host/address.ts';
@@ -27,7 +27,7 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
     return mergeIssues([
       unknown.length === 0
         ? null
-        : `${namesWithVerb(unknown, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
+        : msg`${hostsWithVerb(unknown, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
       ...ids.map((id) => {
         const host = lookUpHost(context, id);
         if (host.problem === null) return checkHostFacts(context, id, () => null);
