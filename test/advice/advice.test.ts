@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { currentUnresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
 import { takesNewHosts } from '../../source/change/procedure.ts';
 import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import { findingLines } from '../../source/cli/status/page.ts';
@@ -7,7 +8,7 @@ import { collectFindings, type Finding, findingsInWorkOrder } from '../../source
 import { findingTable } from '../../source/findings/table.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { textOf } from '../support/messages.ts';
-import { type Plan, readPlan } from './changes.ts';
+import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
 import { adviceOfFinding, adviceOfPlan, followAndWait, unblock } from './follow.ts';
 import { openSite, type Site } from './site.ts';
 import { faults, mistakes, notFollowed, type Row, scenarios } from './situations.ts';
@@ -97,6 +98,29 @@ describe('if two peers are called web, each printed command starts the same chan
       expect(await pastedChanges(await openSite(name, 5, { h4: 'web', h5: 'web' }))).toEqual(usual);
     },
   );
+});
+
+describe('if two peers are called web, a person accepts that in the plan, and the change runs to its end:', () => {
+  it.each([
+    ['add h6', 'healthy'],
+    ['remove h1', 'healthy'],
+    ['reset 10.0.0.5', 'returned-peer'],
+    ['replace h1 h6', 'healthy'],
+    ['restart 10.0.0.4', 'healthy'],
+    ['restart --all', 'healthy'],
+    ['set WEAVE_MTU=1300', 'healthy'],
+    ['set CHECKPOINT_DISABLE=1', 'healthy'],
+    ['upgrade --download 2.9.0', 'healthy'],
+  ] as const)('%s', async (command, scenario) => {
+    const site = await openSite(scenario, 5, { h4: 'web', h5: 'web' });
+    await site.findings();
+    const plan = (await site.complete(openPlan(site, changeByCommand(site, command)))) as Plan;
+    expect(plan.blocks).toEqual([]);
+    const warnings = currentUnresolvedChecks(plan.change.snapshot().run);
+    expect(warnings.map(({ check }) => check)).toContain('names-unique');
+    expect(await site.complete(carryOut(site, plan))).toEqual([]);
+    site.close();
+  });
 });
 
 describe('the advice of all findings and blocked plans helps in the scenario', () => {

@@ -4,7 +4,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
 import { startsWithSameRange } from '../checks/addresses/range.ts';
-import { type CheckContext, mandatory } from '../checks/check.ts';
+import { type CheckContext, mandatory, warningsAs } from '../checks/check.ts';
 import { unitReadsPeerList } from '../checks/config/startup.ts';
 import { launchesLikeSource } from '../checks/config/unit-files.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -106,10 +106,10 @@ export const startNewHostSteps = (
       postconditions: [
         unitRuns(id),
         linkedWithAllPeers(id, ids),
-        // Another version is only a warning, and a result with a warning would be waited for in vain.
+        // Another version or a shared host name only warns, and a result with a warning would be waited for in vain.
         ...sameNetworkSettings(all, { version: false }),
         sameRing(all),
-        peerNamesUnique(all),
+        warningsAs('pass', peerNamesUnique(all)),
       ],
       wait: { ...start.wait, stableFor: 5_000 },
       undo: undoByHand(msg`On ${hostRef(id)}: systemctl disable ${unitName(host.unit)}, then weave reset.`),

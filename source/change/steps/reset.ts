@@ -3,6 +3,7 @@ import type { HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, weaveWipe } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
+import { warningsAs } from '../checks/check.ts';
 import { weaveFullyRemoved } from '../checks/hosts.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
@@ -46,7 +47,7 @@ export const joinAfterWipeStep = (restart: Restart, given: StepFields<'precondit
       unitRuns(id),
       linkedWithAllPeers(id, others),
       sameRing(all, { byTokens: true }),
-      peerNamesUnique(all),
+      warningsAs('pass', peerNamesUnique(all)),
     ],
     action: startWeaveFields(peer).action,
     undo: undoByHand(msg`systemctl disable --now ${unitName(peer.unit)} on ${hostRef(id)}.`),

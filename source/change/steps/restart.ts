@@ -65,7 +65,8 @@ const stepId = (what: string, { peer, isTurn }: Restart): string =>
 
 /**
  * Returns the checks that these peers all answer, are linked, agree on the ring and have unique names, plus `more`.
- * Warnings block, because nothing may be wrong between the restarts of several peers. Empty if `ids` is empty.
+ * Warnings block, because nothing may be wrong between the restarts of several peers. A shared host name is harmless
+ * to a restart, and stays a warning. Empty if `ids` is empty.
  */
 export const strictHealthChecks = (
   ids: readonly HostAddress[],
@@ -76,7 +77,7 @@ export const strictHealthChecks = (
     ...clusterSettled(ids, sameRing(ids, { orNone: true })),
     ...more,
   ];
-  return ids.length === 0 ? [] : [...checks, peerNamesUnique(ids)].map((one) => warningsAs('block', one));
+  return ids.length === 0 ? [] : [...checks.map((one) => warningsAs('block', one)), peerNamesUnique(ids)];
 };
 
 /** Returns the checks that weave on the peer will find the other peers when it starts, and not form a cluster of its own. */

@@ -65,10 +65,10 @@ export const sameNetworkSettings = (
 export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
   check('names-unique', 'Every peer has a name of its own', (context) => {
     const reports = answeringPeerReports(context, ids);
-    const sharing = (field: 'name' | 'nickname'): readonly HostReport[] => {
-      const values = reports.map(({ report }) => report[field]);
+    const sharing = (field: 'name' | 'nickname', among = reports): readonly HostReport[] => {
+      const values = among.map(({ report }) => report[field]);
       const twice = values.find((value, at) => value !== '' && values.indexOf(value) < at);
-      return reports.filter(({ report }) => report[field] === twice);
+      return among.filter(({ report }) => report[field] === twice);
     };
     const clones = sharing('name');
     if (clones.length > 1) {
@@ -81,7 +81,8 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
     const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
     if (refusing.length > 0)
       return msg`${hostsWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
-    const [first, ...more] = sharing('nickname');
+    // Steps list the peers in different orders, and a warning stays accepted only while it says the same.
+    const [first, ...more] = sharing('nickname', answeringPeerReports(context, ids.toSorted()));
     return first
       ? warn(msg`${listHosts([first, ...more])} have the same host name, ${first.report.nickname}.`)
       : null;
