@@ -46,6 +46,8 @@ export type Confirmation = z.infer<typeof confirmation>;
 const opened = entrySchema('opened', {
   how: z.enum(['new', 'resumed', 'taken-over']),
   cluster: text,
+  /** The options that selected the cluster, such as `--cluster prod`. */
+  clusterOptions: text.optional(),
   procedure: text,
   /** Null if the change is about the whole cluster. */
   target: text.nullable(),

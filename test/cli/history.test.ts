@@ -141,6 +141,11 @@ it.each<[string, readonly Line[], RegExp]>([
     ],
     /Now +This log has no end.*weave-console lock\n[\s\S]*S: partly done; result unknown: no answer/,
   ],
+  [
+    'was cut off in a cluster that options select',
+    [{ ...opened, clusterOptions: '--cluster prod' }, arrived('a', 'S')],
+    /Now .*weave-console lock --cluster prod\n/,
+  ],
   ['was blocked in its final check', [opened, arrived('summary', 'Final check')], /Final check: not passed/],
   [
     'was made by an older version',

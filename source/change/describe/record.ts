@@ -1,6 +1,7 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
 import { formatDuration, formatNameRange, plural } from '../../base/text/formatting.ts';
-import { formatLine } from '../../base/text/render.ts';
+import { consoleCommand, msg } from '../../base/text/message.ts';
+import { formatLine, render } from '../../base/text/render.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { buildChangeRecord, type ChangeRecord } from '../history/record.ts';
@@ -101,10 +102,10 @@ export const managedFilesAdvice = ({ managed }: ChangeRecord): readonly string[]
   managed ? ['', `${managed.advice}:`, ...managed.lines.map((line) => `  ${line}`)] : [];
 
 /** Returns a row for a log without an end. The log can't tell whether its console still runs, or who went on. */
-const openEndFacts = ({ end }: ChangeRecord): readonly LabeledValue[] =>
-  end === 'open'
-    ? [['Now', 'This log has no end. To see if the change still runs or must be resumed: weave-console lock']]
-    : [];
+const openEndFacts = ({ end, opened: { clusterOptions } }: ChangeRecord): readonly LabeledValue[] => {
+  const advice = msg`This log has no end. To see if the change still runs or must be resumed: ${consoleCommand('lock')}`;
+  return end === 'open' ? [['Now', render(advice, { clusterOptions })]] : [];
+};
 
 /** Formats the record of a change as lines for a terminal. */
 export const changePage = (record: ChangeRecord): readonly string[] =>

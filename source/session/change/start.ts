@@ -83,6 +83,7 @@ export const startLockedChange = async (
     run: id,
     how: left === undefined ? 'new' : 'resumed',
     cluster: view.cluster,
+    ...(view.naming && { clusterOptions: view.naming }),
     procedure: kind,
     target,
     ...(newHosts && { newHosts: [...newHosts] }),
