@@ -1,7 +1,7 @@
-import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { renderForView, viewNames } from '../cluster/describe/names.ts';
 import {
+  describeStandIns,
   describeTraffic,
   describeUntested,
   summarizeTraffic,
@@ -9,19 +9,17 @@ import {
 } from '../cluster/traffic/describe.ts';
 import { MAX_HOSTS_FOR_ALL_PAIRS } from '../cluster/traffic/sample.ts';
 import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-test.ts';
-import { saveLastTraffic } from '../disk/last-traffic.ts';
 import { trafficDocument, trafficFindings } from '../findings/json/traffic-document.ts';
 import type { LockView } from '../session/change/lock-view.ts';
-import { testTraffic } from '../session/traffic/test-traffic.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { isClusterName } from './cluster/cluster-argument.ts';
-import { connect, withPoll } from './cluster/connect.ts';
+import { connect } from './cluster/connect.ts';
 import { openCluster } from './console/default-command.ts';
 import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
-import { readLock } from './lock.ts';
 import { addClusterArgument, addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
 import { findingLines } from './status/page.ts';
+import { readStatus, refuseTestIfReadOnly } from './status/read-status.ts';
 import { formatTable } from './text-table.ts';
 
 type Options = CommonOptions & {
@@ -45,12 +43,15 @@ export const trafficCommand = ({ program, start }: CommandLine): void => {
 const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): readonly string[] => {
   const { rows, legend } = trafficTable(test, viewNames(view).host, process.stdout.columns || 120);
   return [
-    `${view.cluster}: ${describeTraffic(trafficVerdict(test)).text}`,
+    `${view.cluster}: ${describeTraffic(test).text}`,
     summarizeTraffic(test),
     '',
     ...formatTable(rows.map((row) => row.map(({ text }) => text))),
     legend,
-    ...describeUntested(test).flatMap((text) => ['', renderForView(view, text)]),
+    ...[...describeUntested(test), ...describeStandIns(test)].flatMap((text) => [
+      '',
+      renderForView(view, text),
+    ]),
     ...trafficFindings(view, test).flatMap((finding) => findingLines(finding, view, lock)),
   ];
 };
@@ -62,19 +63,10 @@ const runTraffic = async (given: Options): Promise<number> => {
   if (!options.json && !options.allPairs && isClusterName('traffic', options))
     return openCluster({ ...options, cluster: 'traffic' });
   const { inventory } = await loadCluster(options);
-  if (inventory.readOnly)
-    throw new UsageProblem(
-      `${inventory.cluster} is read-only here, and a traffic test adds a link on each host while it runs. Nothing was tested.`,
-    );
-  const connections = await connect(inventory);
-  return withPoll(connections, async (view, read) => {
-    // The hosts were read a moment ago.
-    const cluster = { view, readAgain: async () => view };
-    const ports = { ...connections, clock: connections.parts.clock };
-    const test = await testTraffic(cluster, ports, { allPairs: options.allPairs });
-    saveLastTraffic(inventory, test);
-    if (options.json) print(JSON.stringify(trafficDocument(view, test), null, 2));
-    else print(...trafficPage(view, test, await readLock(inventory, view, read)));
-    return EXIT_CODES[trafficVerdict(test)];
-  });
+  refuseTestIfReadOnly(inventory);
+  const { view, lock } = await readStatus(await connect(inventory), { allPairs: options.allPairs });
+  const test = view.traffic as TrafficTest;
+  if (options.json) print(JSON.stringify(trafficDocument(view, test), null, 2));
+  else print(...trafficPage(view, test, lock));
+  return EXIT_CODES[trafficVerdict(test)];
 };

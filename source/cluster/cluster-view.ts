@@ -137,7 +137,7 @@ export type ClusterView = {
   /** The hosts of the config that belong to another cluster. */
   readonly elsewhere: ForeignHosts;
   readonly change?: RunningChange | null;
-  /** The last traffic test that this console ran. Its failures are findings until the next test. */
+  /** The last traffic test from this machine. Its failures are findings until the next test. */
   readonly traffic?: TrafficTest;
   /** Peers that were removed as dead. */
   readonly removed: readonly RemovedPeer[];

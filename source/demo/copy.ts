@@ -65,7 +65,7 @@ const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['we
 
 /** Gives a host on which weave was launched the bridge, the firewall and the connection tracking of the real one. */
 const restorePath = (host: Host, { path: real }: HostBlueprint): void => {
-  const { bridge, mtu, routerLinkFaults, firewall, dropsTest, conntrack } = real;
+  const { bridge, mtu, routerLinkFaults, firewall, runsFirewalld, foreignNames, conntrack } = real;
   if (bridge === 'missing') host.bridge = null;
   host.path = {
     ...host.path,
@@ -75,7 +75,8 @@ const restorePath = (host: Host, { path: real }: HostBlueprint): void => {
     routerLinkFaults,
     hasWeaveRules: firewall.kind !== 'policy',
     blockingRule: firewall.kind === 'rule' ? firewall : null,
-    dropsTest,
+    firewalld: runsFirewalld ? { forwards: true, answersLookups: true } : null,
+    foreignNames,
     conntrack: conntrack ?? host.path.conntrack,
   };
 };

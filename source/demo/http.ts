@@ -13,13 +13,16 @@ const templates = new Map([
 ]);
 
 /** Returns the answer to `DNS_NAMES_TEMPLATE`. A removed name has the time of its removal. */
-const listNames = (world: World, { containers }: Host): string =>
-  containers
-    .flatMap(({ id, dnsNames, removedDnsNames }) => [
-      ...dnsNames.map((name) => `${id} 0 ${name}.\n`),
-      ...removedDnsNames.map((name) => `${id} ${Math.floor(world.epoch / 1000)} ${name}.\n`),
-    ])
-    .join('');
+const listNames = (world: World, { containers, path }: Host): string =>
+  [
+    ...containers.flatMap(({ id, dnsNames, removedDnsNames, addresses: [cidr = '0.0.0.0'] }) => [
+      ...dnsNames.map((name) => `${id} 0 ${name}. ${cidr.split('/')[0]}\n`),
+      ...removedDnsNames.map(
+        (name) => `${id} ${Math.floor(world.epoch / 1000)} ${name}. ${cidr.split('/')[0]}\n`,
+      ),
+    ]),
+    ...path.foreignNames.map(({ owner, name, address }) => `${owner} 0 ${name}. ${address}\n`),
+  ].join('');
 
 /** Returns the answer to `/ip`: the addresses that weave keeps for containers. Those of the plugin are not under their id. */
 const listAllocations = ({ containers }: Host): string => {

@@ -7,6 +7,8 @@ import { deleteBridge, isConntrackFull } from './world/path.ts';
 
 const hasBridge = ({ host }: Machine): boolean => runningWeaver(host) !== null && host.bridge !== null;
 
+const isClosed = ({ host: { path } }: Machine): boolean =>
+  path.firewalld?.forwards === false || path.firewalld?.answersLookups === false;
 const findNamed = ({ host }: Machine) => host.containers.find(({ dnsNames }) => dnsNames.length > 0);
 const findAttachedByHand = ({ host }: Machine) =>
   host.containers.find(({ method, link }) => method === 'attach' && link !== null);
@@ -42,7 +44,7 @@ export const trafficFaults = {
     label: 'Flush iptables on *',
     done: "The firewall of * has lost weave's rules. A restart of weave adds them again.",
     possible: (machine) => hasBridge(machine) && machine.host.path.hasWeaveRules,
-    run: changePath({ hasWeaveRules: false, blockingRule: null, dropsTest: false }),
+    run: changePath({ hasWeaveRules: false, blockingRule: null }),
   },
   'drop-rule': {
     label: 'Add a DROP rule to DOCKER-USER on *',
@@ -50,6 +52,12 @@ export const trafficFaults = {
     possible: (machine) =>
       hasBridge(machine) && machine.system.isUserChainFirst && machine.host.path.blockingRule === null,
     run: changePath({ blockingRule: { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' } }),
+  },
+  firewalld: {
+    label: 'Start firewalld on *',
+    done: "firewalld on * has weave's ports open, but rejects the packets of containers. Only a traffic test shows that.",
+    possible: (machine) => hasBridge(machine) && !isClosed(machine),
+    run: changePath({ firewalld: { forwards: false, answersLookups: false } }),
   },
   'bridge-down': {
     label: 'Take the bridge down on *',
@@ -98,6 +106,15 @@ export const trafficFaults = {
       return `${container.name} on * has no name in weaveDNS.`;
     },
   },
+  'dead-name': {
+    label: 'Add a name for a dead address on *',
+    possible: (machine) => hasBridge(machine) && machine.host.path.foreignNames.length === 0,
+    run: (machine) => {
+      const name = findNamed(machine)?.dnsNames[0] ?? 'db.weave.local';
+      machine.host.path.foreignNames = [{ owner: 'weave:extern', address: '10.32.9.9', name }];
+      return `* has given ${name} the address 10.32.9.9, which no container has.`;
+    },
+  },
   'restart-attached': {
     label: 'Restart a container of weave attach on *',
     possible: (machine) => hasBridge(machine) && findAttachedByHand(machine) !== undefined,
@@ -116,6 +133,18 @@ export const trafficCures = {
     done: 'The rule that stopped the packets of containers on * is gone.',
     possible: ({ host }) => host.up && host.path.blockingRule !== null,
     run: changePath({ blockingRule: null }),
+  },
+  'open-firewalld': {
+    label: 'Let containers through firewalld on *',
+    done: 'firewalld on * lets the packets and the lookups of containers pass.',
+    possible: (machine) => machine.host.up && isClosed(machine),
+    run: changePath({ firewalld: { forwards: true, answersLookups: true } }),
+  },
+  'remove-dead-name': {
+    label: 'Remove the name for a dead address on *',
+    done: 'The name that * had added is gone.',
+    possible: ({ host }) => host.up && host.path.foreignNames.length > 0,
+    run: changePath({ foreignNames: [] }),
   },
   'bridge-up': {
     label: 'Bring the bridge up on *',

@@ -83,6 +83,8 @@ export type RawFinding<Id extends string = string> = {
   readonly because: Message;
   /** What the user should do. */
   readonly remedy: Message;
+  /** The commands that repair it, each with the host on which root runs it. `remedy` has them for people. */
+  readonly repair?: readonly { readonly address: HostAddress; readonly command: string }[];
   /** Set if another finding has the cause of this one, and the repair. */
   readonly isEffect?: true;
   /** The change that would help. */
@@ -251,4 +253,22 @@ export const adviceWithCommands = (advice: Message, commands: readonly PastedCom
   const more = commands.length - MAX_COMMANDS;
   const rest = more > 0 ? `${more} more are shown once these are done.` : '';
   return msg`${advice}${commandLines(commands.slice(0, MAX_COMMANDS))}${rest}`;
+};
+
+/** Returns the advice to run the same commands on each of these hosts, for people and as data. */
+export const repairOn = (
+  hosts: readonly (HostAddress | { readonly id: HostAddress })[],
+  {
+    advice,
+    commands = [],
+    afterwards,
+  }: { advice: Message; commands?: readonly string[]; afterwards?: Message },
+): Pick<RawFinding, 'remedy' | 'repair'> => {
+  const repair = hosts.flatMap((host) =>
+    commands.map((command) => ({ address: typeof host === 'string' ? host : host.id, command })),
+  );
+  return {
+    remedy: msg`${adviceWithCommands(advice, commands)}${afterwards}`,
+    ...(repair.length > 0 && { repair }),
+  };
 };

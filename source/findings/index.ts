@@ -14,7 +14,7 @@ import {
 } from '../cluster/describe/peer-status.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
 import { findMoves } from '../cluster/members/moves.ts';
-import { uncheckedPeers } from '../cluster/traffic/path-faults.ts';
+import { uncheckedPeers, untestedFilters } from '../cluster/traffic/path-faults.ts';
 import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
@@ -162,7 +162,7 @@ export const describeHealth = (view: ClusterView): StatusText & { readonly isCou
     if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };
     const upgrade = upgradeProgress(view.peers);
     if (upgrade !== null) return { tone: 'good', text: `upgrade: ${upgrade}` };
-    return uncheckedPeers(view).length > 0
+    return uncheckedPeers(view).length + untestedFilters(view).length > 0
       ? { tone: 'good', text: 'healthy, firewall not checked', short: 'healthy so far' }
       : { tone: 'good', text: 'healthy' };
   }

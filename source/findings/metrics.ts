@@ -3,7 +3,7 @@ import { formatGauge, type Labels, type Sample } from '../base/text/prometheus.t
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
 import { currentContainerCount } from '../cluster/containers.ts';
 import { addressUse } from '../cluster/ipam/address-use.ts';
-import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-test.ts';
+import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { collectFindings } from './index.ts';
 import type { StatusDocument } from './json/status-schema.ts';
@@ -13,7 +13,6 @@ import { isKnownVerdict, judgeCluster } from './verdict.ts';
 type Reading = {
   readonly view: ClusterView;
   readonly lock: StatusDocument['lock']['state'];
-  readonly lastTraffic: TrafficTest | null;
 };
 
 /**
@@ -152,14 +151,14 @@ export const metrics: readonly Metric[] = [
     'traffic_test_success',
     'Whether the last traffic test from this machine passed.',
     ({ reading }) => {
-      const verdict = reading?.lastTraffic ? trafficVerdict(reading.lastTraffic) : 'unknown';
+      const verdict = reading?.view.traffic ? trafficVerdict(reading.view.traffic) : 'unknown';
       return [sample(verdict === 'unknown' ? null : verdict === 'ok')];
     },
   ],
   [
     'traffic_test_timestamp_seconds',
     'When the last traffic test from this machine ran.',
-    ({ reading }) => [sample(reading?.lastTraffic ? Math.floor(reading.lastTraffic.wall / 1000) : null)],
+    ({ reading }) => [sample(reading?.view.traffic ? Math.floor(reading.view.traffic.wall / 1000) : null)],
   ],
 ];
 

@@ -31,7 +31,7 @@ import {
 } from './membership/unresponsive-peers.ts';
 import { reportBlockedUdp } from './network/blocked-udp.ts';
 import { reportRefusedLinks, reportTcpFailures } from './network/broken-links.ts';
-import { reportContainerFaults } from './network/containers.ts';
+import { reportContainerFaults, reportDeadNames } from './network/containers.ts';
 import { reportTrafficFailures } from './network/traffic.ts';
 import { reportPathFaults, reportPendingMtu } from './network/traffic-path.ts';
 import type { Absence } from './timeline/view-change.ts';
@@ -106,12 +106,18 @@ export const findingTable = {
   'container-detached': { isAboutTraffic: true },
   // Note: the last DNS name of a running container was removed. Remedy: Run `weave dns-add`.
   'container-name-lost': { isAboutTraffic: true },
-  // The last [traffic test](traffic.md) of this console failed. Remedy: Repair the network, then press `t`.
+  // A name in weaveDNS has an address that no running container has. Remedy: Run the command in the finding.
+  'dns-name-dead': { isAboutTraffic: true },
+  // The last [traffic test](traffic.md) from this machine failed. Remedy: Follow the advice in the finding, then test again.
   'traffic-blocked': { isAboutTraffic: true },
   'traffic-lossy': { isAboutTraffic: true },
   'traffic-large-packets': { isAboutTraffic: true },
   'traffic-tcp-blocked': { isAboutTraffic: true },
   'dns-fails': { isAboutTraffic: true },
+  // A traffic test failed, its cause is no longer seen, and none has passed since. Remedy: Test again.
+  'traffic-unproved': {},
+  // Note: pings between containers are dropped, while TCP works. Remedy: None, if that is meant.
+  'traffic-ping-blocked': { isAboutTraffic: true },
   // The IP range is not divided yet. Remedy: [Prime](changes/prime.md), or [create the cluster](changes/create.md) on new
   // hosts.
   'not-primed': { isElection: true },
@@ -269,6 +275,7 @@ export const trafficFinders: readonly Finder[] = [
   reportPathFaults,
   reportTrafficFailures,
   reportContainerFaults,
+  reportDeadNames,
 ];
 
 /** The finders of problems that would do harm at the next start of weave. */

@@ -56,6 +56,10 @@ export const ipv4Range = (text: string): readonly [first: number, last: number] 
   return [first, first + size - 1];
 };
 
+/** Formats a number as an IPv4 address: 169869312 becomes `10.32.0.0`. */
+export const formatIpv4 = (value: number): string =>
+  [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
+
 /** Whether two IPv4 ranges, such as `10.32.0.0/12`, share an address; false if either can't be parsed. */
 export const rangesOverlap = (a: string, b: string): boolean => {
   const [one, other] = [ipv4Range(a), ipv4Range(b)];

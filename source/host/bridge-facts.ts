@@ -1,16 +1,23 @@
+import { clean } from '../base/text/clean.ts';
 import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 
 /** The Linux bridge `weave`, to which the containers of a host are linked. */
 type Bridge = { readonly state: 'up' | 'down'; readonly mtu: number } | { readonly state: 'missing' };
 
-/** What the host's FORWARD chain does with a new connection between two containers. */
-export type FirewallVerdict =
-  /** `depends`: some connections pass, such as those to certain ports. */
-  | { readonly kind: 'accepts' | 'depends' }
-  /** No rule accepts it, and the policy of the chain is DROP. */
+/** The way in which a chain of iptables drops all packets of a kind. */
+export type BlockingVerdict =
+  /** No rule accepts them, and the policy of the chain is DROP. */
   | { readonly kind: 'policy' }
-  /** A rule drops or rejects it. `position` counts from 1, as `iptables --line-numbers` does. `chain` is safe in a shell. */
+  /** A rule drops or rejects them. `position` counts from 1, as `iptables --line-numbers` does. `chain` is safe in a shell. */
   | { readonly kind: 'rule'; readonly chain: string; readonly position: number; readonly target: string };
+
+/** What the host's FORWARD chain does with a new connection between two containers. `depends`: on its port, say. */
+export type FirewallVerdict = { readonly kind: 'accepts' } | { readonly kind: 'depends' } | BlockingVerdict;
+
+/** A filter that may drop packets of containers, and whose rules tell too little. `table` is one of nftables: `inet site`. */
+export type UnjudgedFilter = { readonly kind: (typeof FILTER_KINDS)[number]; readonly table?: string };
+
+const FILTER_KINDS = ['firewalld', 'nftables', 'iptables-legacy', 'iptables'] as const;
 
 /** A link between the bridge and the router that doesn't work. */
 export type RouterLinkFault = { readonly link: string; readonly fault: 'down' | 'off-bridge' | 'missing' };
@@ -21,10 +28,18 @@ export type BridgeFacts = {
   readonly routerLinkFaults: readonly RouterLinkFault[];
   /** Null while weave is stopped. */
   readonly firewall: Known<FirewallVerdict> | null;
-  /** Whether the firewall drops the addresses of the traffic test, although it lets those of containers pass. */
-  readonly firewallDropsTest: boolean;
   /** The link and the port of weaveDNS, if the INPUT chain drops the lookups of containers. */
-  readonly droppedLookups?: { readonly link: string; readonly port: string };
+  readonly droppedLookups?: {
+    readonly link: string;
+    readonly port: number;
+    readonly verdict: BlockingVerdict;
+  };
+  /** How the INPUT chain drops new packets from other hosts to weave's port, for each protocol of which it drops all. */
+  readonly droppedLinks: readonly { readonly protocol: 'tcp' | 'udp'; readonly verdict: BlockingVerdict }[];
+  readonly unjudgedFilters: readonly UnjudgedFilter[];
+  readonly runsUfw: boolean;
+  /** A checksum of all rules, by which a change of them is noticed. */
+  readonly rulesDigest?: string;
   /** The entries of the kernel's connection tracking table, and its limit; null if the kernel doesn't track connections. */
   readonly conntrack: { readonly count: number; readonly max: number } | null;
 };
@@ -38,19 +53,55 @@ const readBridge = (fields: ProbeFields): Known<Bridge> => {
     : fields.unknown('bridge');
 };
 
+/** Parses `policy` or `rule CHAIN NUMBER TARGET`. `base` stands in for a chain whose name is not safe. */
+const parseBlocking = (
+  [kind, chain, position, target]: readonly string[],
+  base: string,
+): BlockingVerdict | null => {
+  if (kind === 'policy') return { kind };
+  if (kind !== 'rule' || !chain || (target !== 'DROP' && target !== 'REJECT')) return null;
+  return {
+    kind,
+    chain: /^\w[\w.-]{0,39}$/.test(chain) ? chain : base,
+    position: parseInteger(position) ?? 0,
+    target,
+  };
+};
+
 const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
   if ((fields.first('firewall') ?? fields.why('firewall')) === undefined) return null;
-  const [kind, chain, position, target] = (fields.first('firewall') ?? '').split(' ');
-  if (kind === 'accepts' || kind === 'depends' || kind === 'policy') return knownFact({ kind });
-  return kind === 'rule' && chain && (target === 'DROP' || target === 'REJECT')
-    ? knownFact({
-        kind,
-        chain: /^\w[\w.-]{0,39}$/.test(chain) ? chain : 'FORWARD',
-        position: parseInteger(position) ?? 0,
-        target,
-      })
-    : fields.unknown('firewall');
+  const words = (fields.first('firewall') ?? '').split(' ');
+  const [kind] = words;
+  const verdict =
+    kind === 'accepts' || kind === 'depends' ? ({ kind } as const) : parseBlocking(words, 'FORWARD');
+  return verdict ? knownFact(verdict) : fields.unknown('firewall');
 };
+
+/** Reads what the INPUT chain drops. An older snapshot doesn't tell how it drops lookups. */
+const readInputDrops = (fields: ProbeFields): Pick<BridgeFacts, 'droppedLookups' | 'droppedLinks'> => {
+  const [, link, port, how = ''] =
+    /^(\w[\w.-]{0,14}) (\d{1,5})(?: (.*))?$/.exec(fields.first('firewall-drops-dns') ?? '') ?? [];
+  const verdict = parseBlocking(how.split(' '), 'INPUT') ?? { kind: 'policy' };
+  return {
+    ...(link && { droppedLookups: { link, port: Number(port), verdict } }),
+    droppedLinks: fields.all('firewall-drops-link').flatMap((line) => {
+      const [protocol, ...words] = line.split(' ');
+      const verdict = parseBlocking(words, 'INPUT');
+      return verdict && (protocol === 'tcp' || protocol === 'udp') ? { protocol, verdict } : [];
+    }),
+  };
+};
+
+const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
+  fields
+    .all('firewall-unjudged')
+    .toSorted()
+    .slice(0, 10)
+    .flatMap((line) => {
+      const [word, table] = splitFirstWord(line);
+      const kind = FILTER_KINDS.find((one) => one === word);
+      return kind ? { kind, ...(table && { table: clean(table, 60) }) } : [];
+    });
 
 const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)|datapath) (down|off-bridge|missing)$/;
 
@@ -58,17 +109,18 @@ const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)|datapath) (down|off-bridg
 export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined => {
   if ((fields.first('bridge') ?? fields.why('bridge')) === undefined) return undefined;
   const [count, max] = splitFirstWord(fields.first('conntrack') ?? '').map(parseInteger);
-  const [, dnsLink, port] =
-    /^(\w[\w.-]{0,14}) (\d{1,5})$/.exec(fields.first('firewall-drops-dns') ?? '') ?? [];
+  const digest = fields.first('firewall-digest');
   return {
-    ...(dnsLink && port && { droppedLookups: { link: dnsLink, port } }),
+    ...readInputDrops(fields),
     bridge: readBridge(fields),
     routerLinkFaults: fields.all('router-link').flatMap((line) => {
       const [, link, fault] = ROUTER_LINK.exec(line) ?? [];
       return link ? { link, fault: fault as RouterLinkFault['fault'] } : [];
     }),
     firewall: readFirewall(fields),
-    firewallDropsTest: fields.first('firewall-drops-test') === 'yes',
+    unjudgedFilters: readFilters(fields),
+    runsUfw: fields.first('firewall-ufw') === 'yes',
+    ...(digest && { rulesDigest: clean(digest, 50) }),
     conntrack: count != null && max ? { count, max } : null,
   };
 };

@@ -24,6 +24,9 @@ export type Container = {
   readonly removedDnsNames: readonly string[];
 };
 
+/** A name in weaveDNS for an address that is not on the host that has added it. `owner` is a container's id, or `weave:extern`. */
+export type ForeignName = { readonly owner: string; readonly address: string; readonly name: string };
+
 /** The containers of one host. */
 export type HostContainers = {
   readonly attached: readonly Container[];
@@ -37,6 +40,9 @@ export type HostContainers = {
   readonly stoppingIds?: readonly string[];
   /** The ids of the containers that exist, but don't run. They are read only for a change. */
   readonly stoppedIds: readonly string[];
+  readonly foreignNames?: readonly ForeignName[];
+  /** The addresses that the host itself has on the weave network. */
+  readonly exposed?: readonly string[];
 };
 
 const isId = (word: string): boolean => /^[0-9a-f]{12}$/.test(word);
@@ -75,6 +81,14 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
     const [id = '', name = '', addresses = '-'] = line.split(' ');
     return isId(id) ? { id, name: safeName(name, id), addresses: readAddresses(addresses) } : [];
   });
+  const foreignNames = fields
+    .all('foreign-name')
+    .toSorted()
+    .flatMap((line) => {
+      const [, owner, address, name] = /^([\w:.-]{1,80}) ([\d.]{7,15}) (\S+)$/.exec(line) ?? [];
+      return owner && address && name ? { owner, address, name: clean(name, 253) } : [];
+    });
+  const exposed = fields.first('exposed');
   return knownFact({
     attached: fields.all('attached-container').flatMap(readContainer),
     unlisted: parseInteger(fields.first('unlisted-containers')) ?? undefined,
@@ -82,6 +96,8 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
     stoppingIds: unlinked.flatMap(({ id }) => (isConfirmed(id) ? [] : id)),
     otherIds: ids('other-containers'),
     stoppedIds: ids('stopped-containers'),
+    ...(foreignNames.length > 0 && { foreignNames }),
+    ...(exposed && { exposed: readAddresses(exposed) }),
   });
 };
 

@@ -1,8 +1,8 @@
 import { pathWithFormat } from './report.ts';
 
-/** The Go template for the names that a peer has given its own containers: `ID TOMBSTONE NAME` on each line. */
+/** The Go template for the names that a peer has given its own containers: `ID TOMBSTONE NAME ADDRESS` on each line. */
 export const DNS_NAMES_TEMPLATE =
-  '{{with .DNS}}{{range .Entries}}{{if eq .Origin $.Router.Name}}{{println .ContainerID .Tombstone .Hostname}}{{end}}{{end}}{{end}}';
+  '{{with .DNS}}{{range .Entries}}{{if eq .Origin $.Router.Name}}{{println .ContainerID .Tombstone .Hostname .Address}}{{end}}{{end}}{{end}}';
 
 /** The formats in which `scripts/probe/bridge.sh` asks Docker and weave about containers, by the name of their variable. */
 export const CONTAINER_QUERIES = {

@@ -22,7 +22,7 @@ import { type Command, reads } from './command.ts';
 import { CONTAINER_QUERIES } from './containers.ts';
 import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
-import { TEST_RANGE } from './traffic.ts';
+
 import { isWeaveAddress } from './weave.ts';
 
 /** The extra facts that a change wants of a host, beyond those that polling reads. */
@@ -82,7 +82,7 @@ const PROBE_VARIABLES = {
     .join('\n'),
   VALUE_OPTIONS: [...OPTIONS_WITH_VALUE].join(' '),
   CONTAINER_FORMAT,
-  TEST_RANGE,
+
   ...CONTAINER_QUERIES,
 };
 

@@ -7,6 +7,7 @@ import unitWrite from './scripts/files/write-unit.sh' with { type: 'text' };
 import history from './scripts/history.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
+import libInWeave from './scripts/lib/in-weave.sh' with { type: 'text' };
 import libLockChecksum from './scripts/lib/lock-checksum.sh' with { type: 'text' };
 import libLockFolder from './scripts/lib/lock-folder.sh' with { type: 'text' };
 import libLockHoldsLease from './scripts/lib/lock-holds-lease.sh' with { type: 'text' };
@@ -39,6 +40,7 @@ import probeFirewallAwk from './scripts/probe/firewall.awk' with { type: 'text' 
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
+import probeRules from './scripts/probe/rules.sh' with { type: 'text' };
 import probeStart from './scripts/probe/start.sh' with { type: 'text' };
 import probeUnitAwk from './scripts/probe/unit.awk' with { type: 'text' };
 import probeUnit from './scripts/probe/unit.sh' with { type: 'text' };
@@ -47,7 +49,10 @@ import probeUpgrade from './scripts/probe-upgrade.sh' with { type: 'text' };
 import report from './scripts/report.sh' with { type: 'text' };
 import reportInContainer from './scripts/report-in-container.sh' with { type: 'text' };
 import trafficEndpoint from './scripts/traffic/endpoint.sh' with { type: 'text' };
-import traffic from './scripts/traffic.sh' with { type: 'text' };
+import traffic from './scripts/traffic/start-endpoint.sh' with { type: 'text' };
+import trace from './scripts/traffic/start-trace.sh' with { type: 'text' };
+import traceAwk from './scripts/traffic/trace.awk' with { type: 'text' };
+import traceInWeave from './scripts/traffic/trace.sh' with { type: 'text' };
 import imagesLoad from './scripts/upgrade/images-load.sh' with { type: 'text' };
 import imagesPull from './scripts/upgrade/images-pull.sh' with { type: 'text' };
 import imagesSend from './scripts/upgrade/images-send.sh' with { type: 'text' };
@@ -67,6 +72,7 @@ import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 const includes = {
   'lib/edit.sh': libEdit,
   'lib/export-settings.sh': libExportSettings,
+  'lib/in-weave.sh': libInWeave,
   'lib/lock-checksum.sh': libLockChecksum,
   'lib/lock-folder.sh': libLockFolder,
   'lib/lock-holds-lease.sh': libLockHoldsLease,
@@ -95,11 +101,14 @@ const includes = {
   'probe/inspect.sh': probeInspect,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,
+  'probe/rules.sh': probeRules,
   'probe/start.sh': probeStart,
   'probe/unit.awk': probeUnitAwk,
   'probe/unit.sh': probeUnit,
   'report-in-container.sh': reportInContainer,
   'traffic/endpoint.sh': trafficEndpoint,
+  'traffic/trace.awk': traceAwk,
+  'traffic/trace.sh': traceInWeave,
 };
 
 const assemble = (text: string): string => assembleScript(text, includes);
@@ -125,6 +134,7 @@ export const scripts = {
   scriptSwap: assemble(scriptSwap),
   tombstoneAdd: assemble(tombstoneAdd),
   tombstoneRemove: assemble(tombstoneRemove),
+  trace: assemble(trace),
   traffic: assemble(traffic),
   unitTakeOver: assemble(unitTakeOver),
   unitWrite: assemble(unitWrite),

@@ -1,4 +1,3 @@
-import { clean } from '../base/text/clean.ts';
 import { type DnsResult, dnsResults, type PairResult, pairResults } from '../cluster/traffic/traffic-test.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
@@ -6,66 +5,73 @@ import { pathWithFormat } from './report.ts';
 import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
-/**
- * The addresses of traffic tests. No router forwards link-local addresses, and this part of them is far from those that clouds
- * use for metadata, time and DNS: 169.254.169.x, 169.254.170.x, and 169.254.0.x to 169.254.20.x.
- */
-export const TEST_RANGE = '169.254.64.0/18';
-
-/** The number of subnets in `TEST_RANGE`. Each test takes one, so that many can run at once. */
-export const TEST_SUBNETS = 16;
-
-/** Returns the address of the host with this index in a subnet, which has room for 1022 hosts. */
-export const testAddress = (subnet: number, index: number): string =>
-  `169.254.${64 + subnet * 4 + ((index + 1) >> 8)}.${(index + 1) & 255}`;
+/** The TCP port on which the ends of a test answer. */
+export const TEST_PORT = 80;
 
 /** The Go template for weaveDNS's address and domain, followed by some of the names that it has. */
 const DNS_SERVER_TEMPLATE =
   '{{with .DNS}}{{println .Address .Domain}}{{range $i, $e := .Entries}}{{if and (lt $i 20) (eq $e.Tombstone 0)}}{{println $e.Hostname}}{{end}}{{end}}{{end}}';
 
+/** Docker's format for the addresses that a container has, and for those that it asks Docker or weave for when it starts. */
+const USED_ADDRESSES_FORMAT =
+  'used {{range .NetworkSettings.Networks}}{{.IPAddress}} {{.IPAMConfig}} {{end}}{{range .Config.Env}}{{if eq (printf "%.11s" .) "WEAVE_CIDR="}}{{printf "%q" .}}{{end}}{{end}}';
+
 /**
  * Builds the command that runs a host's end of a traffic test: see `scripts/traffic/endpoint.sh`. It counts as changing, because
- * it adds a link while it runs. The link is named after the subnet, so the kernel refuses a second test with the same addresses.
+ * it adds links while it runs. They are named after the number of the test, so the kernel refuses a second test with that number.
  */
-export const trafficEndpointCommand = (peer: HostConfig, subnet: number, index: number): Command<'changes'> =>
+export const trafficEndpointCommand = (peer: HostConfig, test: number): Command<'changes'> =>
   changes(
     'traffic',
     scripts.traffic,
-    [
-      ...weaveSetupArguments(peer),
-      `vethwctest${subnet}`,
-      `${testAddress(subnet, index)}/22`,
-      pathWithFormat(DNS_SERVER_TEMPLATE),
-    ],
+    [...weaveSetupArguments(peer), USED_ADDRESSES_FORMAT, String(test), pathWithFormat(DNS_SERVER_TEMPLATE)],
     20_000,
   );
 
-/** A line of an endpoint's output. */
-export type EndpointLine =
-  | { readonly kind: 'up'; readonly hasTcp: boolean }
-  | { readonly kind: 'taken' | 'no-bridge' | 'tested' }
-  | { readonly kind: 'missing'; readonly tool: string }
-  | { readonly kind: 'dns'; readonly result: DnsResult }
-  | {
-      readonly kind: 'to';
-      readonly address: string;
-      readonly result: PairResult;
-      readonly rttMs: number | null;
-    };
+/** Returns the words after the first of each line that begins with `kind`. Other text, such as a login's banner, has no kind. */
+export const linesOfKind = (lines: readonly string[], kind: string): readonly (readonly string[])[] =>
+  lines
+    .map((line) => line.trimEnd().split(' '))
+    .flatMap(([first, ...rest]) => (first === kind ? [rest] : []));
 
-/** Parses a line of an endpoint's output; null for any other text, such as the banner of a login. */
-export const parseEndpointLine = (line: string): EndpointLine | null => {
-  const [kind, first = '', second, third = ''] = line.trimEnd().split(' ');
-  if ((kind === 'taken' || kind === 'no-bridge' || kind === 'tested') && first === '') return { kind };
-  if (kind === 'up' && (first === 'tcp' || first === 'icmp')) return { kind, hasTcp: first === 'tcp' };
-  if (kind === 'missing' && second === undefined) return { kind, tool: clean(first, 20) };
-  if (kind === 'dns') return { kind, result: dnsResults.find((one) => one === first) ?? 'unknown' };
-  const result = pairResults.find((one) => one === second);
-  if (kind !== 'to' || result === undefined) return null;
+/** What an end of a test tells about its host when it starts. */
+export type EndpointFacts = {
+  readonly hasTcp: boolean;
+  /** The addresses that containers have or will get back, on weave and on Docker's bridge. */
+  readonly used: readonly string[];
+  /** The address of Docker's bridge with its prefix length, if lookups go over it. */
+  readonly gateway: string | undefined;
+  readonly dnsPort: number;
+};
+
+/** Parses what an end of a test prints when it starts. */
+export const parseEndpointFacts = (lines: readonly string[]): EndpointFacts => {
+  const word = (kind: string, form: RegExp) => linesOfKind(lines, kind)[0]?.find((one) => form.test(one));
   return {
-    kind,
-    address: first,
-    result,
-    rttMs: /^\d{1,6}(?:\.\d{1,6})?$/.test(third) ? Number(third) : null,
+    hasTcp: linesOfKind(lines, 'tcp').length > 0,
+    used: linesOfKind(lines, 'used').flatMap((words) => words.join(' ').match(/\d+(?:\.\d+){3}/g) ?? []),
+    gateway: word('docker', /^[\d.]{7,15}\/\d\d?$/),
+    dnsPort: Number(word('dns', /^\d{1,5}$/) ?? 53),
   };
 };
+
+/** What one end has found about another. `isPingOnly`: TCP has passed the same trial that the pings have failed. */
+export type Reach = {
+  readonly result: PairResult;
+  readonly rttMs: number | null;
+  readonly isPingOnly: boolean;
+};
+
+/** Parses the answer to `test`: the result for each address, and that of the lookup if there was one. */
+export const parseTestAnswer = (
+  lines: readonly string[],
+): { readonly reach: ReadonlyMap<string, Reach>; readonly dns: DnsResult | undefined } => ({
+  reach: new Map(
+    linesOfKind(lines, 'to').flatMap(([address = '', word, rtt = '', more]) => {
+      const result = pairResults.find((one) => one === word);
+      const rttMs = /^\d{1,6}(?:\.\d{1,6})?$/.test(rtt) ? Number(rtt) : null;
+      return result ? [[address, { result, rttMs, isPingOnly: more === 'ping-only' }]] : [];
+    }),
+  ),
+  dns: dnsResults.find((one) => one === linesOfKind(lines, 'lookup')[0]?.[0]),
+});

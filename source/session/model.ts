@@ -30,8 +30,8 @@ export type Model = {
   readonly found: ReadonlyMap<string, Millis>;
   /** The log lines that were requested with `Session.readLog`. */
   readonly logs: ReadonlyMap<HostAddress, LogLines>;
-  /** The last traffic test of the cluster, which may be from before this session, and whether one runs now. */
-  readonly traffic: { readonly last: TrafficTest | null; readonly isRunning: boolean };
+  /** Whether a traffic test runs now. The view has the last result. */
+  readonly traffic: { readonly isRunning: boolean };
   /** The monotonic time, updated at least once a second. The age of anything is `now - at`. */
   readonly now: Millis;
 };

@@ -26,7 +26,7 @@ export type SessionParts = {
   readonly close: () => Promise<void>;
   /** How often the facts of each host are read. By default see `defaultReadInterval`. */
   readonly readInterval?: Millis;
-  /** The last traffic test from before this session. It is shown with its age, and makes no findings. */
+  /** The last traffic test from before this session. */
   readonly lastTraffic?: TrafficTest | null;
   /** Reads what the hosts tell of their past, for the timeline. No host is asked until `isWanted`. */
   readonly history?: { readonly read: HistoryReader; readonly isWanted: () => boolean };
@@ -94,14 +94,19 @@ export const openSession = (parts: SessionParts): Session => {
     });
     return isOld && clock.now() - endedAt < maxFilesWait ? lastChange.change : null;
   };
+  let traffic = parts.lastTraffic ?? undefined;
   let model: Model = {
     inventory,
-    view: buildView(inventory.cluster, [...hosts.values()], { now: clock.now(), naming: inventory.naming }),
+    view: buildView(inventory.cluster, [...hosts.values()], {
+      now: clock.now(),
+      naming: inventory.naming,
+      traffic,
+    }),
     events: [],
     elections: new Map(),
     found: new Map(),
     logs: new Map(),
-    traffic: { last: parts.lastTraffic ?? null, isRunning: false },
+    traffic: { isRunning: false },
     now: clock.now(),
   };
   /** Whether some host was not polled yet. Until then the view changes only because we learn about the cluster. */
@@ -109,7 +114,6 @@ export const openSession = (parts: SessionParts): Session => {
   const openedAt = clock.now();
   let cancelRebuild: (() => void) | null = null;
   let restsUntil: Millis = 0;
-  let traffic: TrafficTest | undefined;
 
   /** The state of the lock as it was last read, and how often it has changed since the first time. */
   const lock = { state: null as string | null, changes: 0 };
@@ -252,10 +256,10 @@ export const openSession = (parts: SessionParts): Session => {
       await waitUntil({ subscribe }, () => isRead() || clock.now() - since > maxReadWait || null);
     },
     trackTrafficTest: (testing) => {
-      publish({ traffic: { ...model.traffic, isRunning: true } });
+      publish({ traffic: { isRunning: true } });
       void testing.then((test) => {
         traffic = test;
-        model = { ...model, traffic: { last: test, isRunning: false } };
+        model = { ...model, traffic: { isRunning: false } };
         rebuild();
       });
     },

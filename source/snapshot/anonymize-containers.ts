@@ -7,7 +7,7 @@ type Alias = (word: string) => string;
 
 /** The chains of iptables, Docker and weave, which say nothing about a site. */
 const USUAL_CHAIN =
-  /^(?:FORWARD|DOCKER(?:-USER|-FORWARD|-ISOLATION(?:-STAGE-[12])?)?|WEAVE(?:-EXPOSE|-NPC)?)$/;
+  /^(?:FORWARD|INPUT|DOCKER(?:-USER|-FORWARD|-ISOLATION(?:-STAGE-[12])?)?|WEAVE(?:-EXPOSE|-NPC)?)$/;
 /** The words of the probe about how a container is attached and restarted. */
 const STATE_WORD =
   /^(?:proxy|attach|plugin|ok|no|always|unless-stopped|on-failure|(?:down|off-bridge):vethw\w{1,10})$/;
@@ -33,6 +33,11 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
   const columns = (words: readonly string[], replacers: readonly Alias[]): string =>
     replacers.flatMap((replace, at) => (words[at] === undefined ? [] : replace(words[at]))).join(' ');
 
+  const verdict = (words: readonly string[]): string =>
+    words
+      .map((word, at) => (words[at - 1] === 'rule' && !USUAL_CHAIN.test(word) ? alias(word) : word))
+      .join(' ');
+
   return (field: string, words: readonly string[]): string | null => {
     switch (field) {
       case 'attached-container':
@@ -44,9 +49,21 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
       case 'stopped-containers':
         return words.map(id).join(' ');
       case 'firewall':
-        return words.map((word, at) => (at === 1 && !USUAL_CHAIN.test(word) ? alias(word) : word)).join(' ');
+
+      case 'firewall-drops-link':
+        return verdict(words);
       case 'firewall-drops-dns':
-        return words.map((word, at) => (at === 0 && word !== 'docker0' ? alias(word) : word)).join(' ');
+        return verdict(words.map((word, at) => (at === 0 && word !== 'docker0' ? alias(word) : word)));
+      case 'firewall-unjudged':
+        return words.map((word, at) => (at === 2 ? alias(word) : word)).join(' ');
+      case 'foreign-name':
+        return columns(words, [
+          (owner) => (owner.startsWith('weave:') ? owner : id(owner)),
+          addresses,
+          dnsNames,
+        ]);
+      case 'exposed':
+        return columns(words, [addresses]);
       default:
         return null;
     }
@@ -55,13 +72,14 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
 
 const NAMELESS_REASONS = [null, ...Object.values(NOT_TESTED)];
 
-/** Replaces the hosts of a traffic test with their pseudonyms, and drops the reasons that may name a host. */
+/** Replaces the hosts of a traffic test with their pseudonyms, and drops its rules and the reasons that may name a host. */
 export const anonymizeTraffic = (alias: Alias, test: TrafficTest): TrafficTest => ({
   ...test,
-  hosts: test.hosts.map(({ id, notTested, ...host }) => ({
+  hosts: test.hosts.map(({ id, notTested, search: _, ...host }) => ({
     ...host,
     id: alias(id),
     notTested: NAMELESS_REASONS.includes(notTested) ? notTested : 'its end of the test did not run',
   })),
+  failedBefore: test.failedBefore?.map(alias),
   pairs: test.pairs.map((pair) => ({ ...pair, from: alias(pair.from), to: alias(pair.to) })),
 });

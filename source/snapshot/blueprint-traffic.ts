@@ -23,7 +23,11 @@ export const pathBlueprint = (facts: HostFacts | null) => {
     mtu: path ? bridgeMtu(path) : null,
     routerLinkFaults: path?.routerLinkFaults ?? [],
     firewall: path?.firewall?.known ? path.firewall.value : ({ kind: 'accepts' } as const),
-    dropsTest: path?.firewallDropsTest ?? false,
+    runsFirewalld: path?.unjudgedFilters.some(({ kind }) => kind === 'firewalld') ?? false,
+    foreignNames:
+      (facts?.containers?.known &&
+        facts.containers.value.foreignNames?.filter(({ name }) => isSafeWord(name))) ||
+      [],
     conntrack: path?.conntrack ?? null,
   } as const;
 };

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { MAX_LOCK_BYTES, MAX_PEER_ROWS, MAX_REPORT_BYTES } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
+import { dropSchema } from '../cluster/traffic/drop.ts';
 import { dnsResults, pairResults, pathFaults, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { problemKinds } from '../host/connection-problem.ts';
 
@@ -79,6 +80,11 @@ export const storedTraffic: z.ZodType<TrafficTest> = z.lazy(() =>
         notTested: text(500).nullable(),
         dns: z.enum(dnsResults),
         faults: list(z.enum(pathFaults), pathFaults.length),
+        isStandIn: z.literal(true).optional(),
+        rulesDigest: text(50).optional(),
+        search: z
+          .object({ method: z.enum(['trace', 'counters']).nullable(), drops: list(dropSchema, 10) })
+          .optional(),
       }),
       MAX_PEER_ROWS,
     ),
@@ -88,9 +94,12 @@ export const storedTraffic: z.ZodType<TrafficTest> = z.lazy(() =>
         to: plain,
         result: z.enum(pairResults),
         rttMs: z.number().nonnegative().nullable(),
+        isPingBlocked: z.literal(true).optional(),
+        isUnlinked: z.literal(true).optional(),
       }),
       MOST_PAIRS,
     ),
+    failedBefore: list(plain, MAX_PEER_ROWS).optional(),
   }),
 );
 

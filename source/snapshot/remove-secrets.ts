@@ -41,7 +41,7 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     // A whole id would pass for a digest.
     if (field === 'unlinked-confirmed') return text.slice(0, 12);
     // These have only names, and one such as `auth-token` is no label of a secret.
-    if (/^(?:attached-container|unlinked-container|firewall)$/.test(field)) return text;
+    if (/^(?:attached-container|unlinked-container|foreign-name|firewall[a-z-]*)$/.test(field)) return text;
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
     if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolved);
     // The host has cut these already, and more would cut the list of peers short.
@@ -75,6 +75,12 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     hosts: snapshot.traffic.hosts.map((host) => ({
       ...host,
       notTested: host.notTested && safeText(host.notTested),
+      search: host.search && {
+        ...host.search,
+        drops: host.search.drops.map((drop) =>
+          typeof drop.rule === 'string' ? { ...drop, rule: safeText(drop.rule) } : drop,
+        ),
+      },
     })),
   };
   return { ...snapshot, events, ...(traffic && { traffic }), hosts: snapshot.hosts.map(safeHost) };

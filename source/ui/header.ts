@@ -55,13 +55,15 @@ function holderPart(view: LockView | null): Part {
 }
 
 /** Returns the part that says when traffic was last proved, what the last test found instead, or that a test runs. */
-function trafficPart({ model: { traffic }, wall }: ScreenContext): Part {
+function trafficPart({ model: { traffic, view }, wall }: ScreenContext): Part {
   if (traffic.isRunning) return { tone: 'info', texts: ['testing traffic', 'testing'] };
-  const { tone, text } = describeLastTest(traffic.last, wall);
-  if (traffic.last === null) return { tone, texts: [text] };
-  const verdict = trafficVerdict(traffic.last);
-  const sign = verdict === 'unknown' ? '?' : severityGlyph[describeTraffic(verdict).tone];
-  return { tone, texts: [text, `traffic ${sign} ${formatDuration(testAge(traffic.last, wall))} ago`] };
+  const { tone, text, isStale } = describeLastTest(view, wall);
+  if (view.traffic === undefined) return { tone, texts: [text] };
+  const sign =
+    isStale || trafficVerdict(view.traffic) === 'unknown'
+      ? '?'
+      : severityGlyph[describeTraffic(view.traffic).tone];
+  return { tone, texts: [text, `traffic ${sign} ${formatDuration(testAge(view.traffic, wall))} ago`] };
 }
 
 /** The age up to which data is called live. A count of seconds would make a new frame every second. */
@@ -141,7 +143,7 @@ export function header(context: ScreenContext): Line {
   if (inventory.copy?.kind === 'snapshot' && lineWidth(left()) > room)
     age = span(inventory.copy.takenOn, 'strong');
   // Traffic gets the room that is left. For a test, the quorum gets shorter, and goes only if it is fine.
-  const { last, isRunning } = context.model.traffic;
+  const [last, { isRunning }] = [context.model.view.traffic ?? null, context.model.traffic];
   const traffic = trafficPart(context);
   const quorumLevels =
     last === null && !isRunning ? [[0]] : quorum.tone === 'good' ? [[0, 1, 2], [3]] : [[0, 1, 2]];

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
-import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
+import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
@@ -14,7 +14,7 @@ import { typedOptions } from '../cluster/cluster-argument.ts';
 import { type Connections, connect } from '../cluster/connect.ts';
 import { withSession } from '../cluster/session.ts';
 import { print, untilStopped } from '../console/terminal.ts';
-import { statusExitCode } from '../exit-code.ts';
+import { exitCode, statusExitCode } from '../exit-code.ts';
 import { readLock } from '../lock.ts';
 import {
   addClusterArgument,
@@ -26,7 +26,7 @@ import {
 import { replaySnapshot, snapshotOption } from '../snapshot/replay.ts';
 import { printAllClusters } from './all-clusters.ts';
 import { statusPage } from './page.ts';
-import { readStatus, runningAdd, toDocument, toMeasured } from './read-status.ts';
+import { readStatus, refuseTestIfReadOnly, runningAdd, toDocument, toMeasured } from './read-status.ts';
 
 const formats = ['text', 'json', 'prometheus'] as const;
 
@@ -35,6 +35,7 @@ type Options = CommonOptions & {
   readonly all?: boolean;
   readonly once?: boolean;
   readonly watch?: boolean;
+  readonly traffic?: boolean;
   readonly json?: boolean;
   readonly format?: (typeof formats)[number];
   readonly snapshot?: string;
@@ -47,6 +48,13 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
     .option('--all', 'print one line for each cluster of the config, worst first')
     .addOption(new Option('--once', 'check once (default without a terminal)').conflicts('watch'))
     .option('--watch', 'keep running, and print what changes')
+    .addOption(
+      new Option('--traffic', 'test the traffic first, and check once').conflicts([
+        'watch',
+        'all',
+        'snapshot',
+      ]),
+    )
     .addOption(
       new Option('--format <FORMAT>', 'the output format').choices(formats).conflicts(['json', 'plain']),
     )
@@ -84,8 +92,10 @@ const runStatus = async (given: Options): Promise<number> => {
   if (given.all) return printAllClusters(typedOptions(given), format);
   if (snapshot !== undefined) return printStatus(replaySnapshot(loadSnapshot(snapshot)), format);
   const { inventory } = await loadCluster(await withClusterArgument(given));
-  const isWatch = given.watch ?? (!once && format === 'text' && process.stdout.isTTY === true);
-  if (!isWatch) return printStatus(await connect(inventory), format);
+  if (given.traffic) refuseTestIfReadOnly(inventory);
+  const isWatch =
+    given.watch ?? (!once && !given.traffic && format === 'text' && process.stdout.isTTY === true);
+  if (!isWatch) return printStatus(await connect(inventory), format, given.traffic);
   if (given.watch === undefined) process.stderr.write(WATCHING);
   const stopped = untilStopped();
   return withSession(inventory, (session, { read }) =>
@@ -93,13 +103,21 @@ const runStatus = async (given: Options): Promise<number> => {
   );
 };
 
-const printStatus = async (connections: Connections, format: Options['format']): Promise<number> => {
+const printStatus = async (
+  connections: Connections,
+  format: Options['format'],
+  withTest = false,
+): Promise<number> => {
   const { copy } = connections.parts.inventory;
-  const status = await readStatus(connections);
+  const status = await readStatus(connections, withTest ? {} : undefined);
   if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
   else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
   else print(...(copy?.kind === 'snapshot' ? [`Snapshot of ${copy.takenAt}`] : []), ...statusPage(status));
-  return statusExitCode(status.view, lockDocument(status.lock).state);
+  const { view, lock } = status;
+  const isUnproved = withTest && view.traffic && trafficVerdict(view.traffic) === 'unknown';
+  return (
+    statusExitCode(view, lockDocument(lock).state) || (isUnproved ? exitCode.resultUnknown : exitCode.done)
+  );
 };
 
 /** Formats an event: `2026-11-22T12:00:00.000Z 10.0.0.11: ...` */
@@ -135,7 +153,11 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
       });
     }
     if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
-    const status = { view: { ...view, change: runningAdd(lock) }, lock, lastTraffic, clock: systemClock };
+    const status = {
+      view: { ...view, traffic: lastTraffic ?? undefined, change: runningAdd(lock) },
+      lock,
+      clock: systemClock,
+    };
     if (asJson) print(JSON.stringify(toDocument(status)));
     else if (printedAt === null) print(...statusPage(status));
     else print(...events.flatMap((event) => (event.at > lastEvent ? eventText(event) : [])).reverse());

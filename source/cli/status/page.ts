@@ -1,5 +1,5 @@
 import { upperFirst } from '../../base/text/formatting.ts';
-import { consoleCommand, msg } from '../../base/text/message.ts';
+import { consoleCommand } from '../../base/text/message.ts';
 import { formatLine, render, renderLines } from '../../base/text/render.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
@@ -9,8 +9,7 @@ import { currentContainerCount, formatKnownCount } from '../../cluster/container
 import { renderForView, viewNames } from '../../cluster/describe/names.ts';
 import { describeQuorum, describeRow } from '../../cluster/describe/peer-status.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
-import { describeLastTest, describeUnchecked } from '../../cluster/traffic/describe.ts';
-import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { describeLastTest, describeStaleness, describeUnchecked } from '../../cluster/traffic/describe.ts';
 import { type Fix, fixCommand } from '../../findings/finding.ts';
 import { describeHealth, type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import { adviceGivenLock, isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
@@ -42,11 +41,9 @@ export const findingLines = (finding: Finding, view: ClusterView, lock: LockView
   ];
 };
 
-const hasFailed = (test: TrafficTest | null): boolean => test !== null && trafficVerdict(test) === 'failed';
-
 /** Returns the lines that `status` prints for one cluster. */
-export const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly string[] => [
-  `${view.cluster}: ${describeHealth(view).text}${describeHealth(view).tone === 'good' && hasFailed(lastTraffic) ? ', but the last traffic test failed' : ''}`,
+export const statusPage = ({ view, lock, clock }: Status): readonly string[] => [
+  `${view.cluster}: ${describeHealth(view).text}`,
   describeQuorum(view).text,
   lockLine(lock, viewNames(view)),
   '',
@@ -61,7 +58,8 @@ export const statusPage = ({ view, lock, lastTraffic, clock }: Status): readonly
   ]),
   '',
   ...describeAddressUse(view),
-  `${upperFirst(describeLastTest(lastTraffic, clock.wall()).text)}.${hasFailed(lastTraffic) ? renderForView(view, msg` To test again: ${consoleCommand('traffic')}`) : ''}`,
+  `${upperFirst(describeLastTest(view, clock.wall()).text)}.`,
+  ...describeStaleness(view).map((text) => renderForView(view, text)),
   ...describeUnchecked(view).flatMap((text) => ['', renderForView(view, text)]),
   ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];

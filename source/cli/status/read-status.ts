@@ -1,13 +1,15 @@
+import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { Clock } from '../../base/time.ts';
 import { addPeer } from '../../change/procedures/add.ts';
 import { runningChange } from '../../change/procedures/index.ts';
 import { addedHosts, type ClusterView, type RunningChange } from '../../cluster/cluster-view.ts';
-import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
-import { loadLastTraffic } from '../../disk/last-traffic.ts';
+import { loadLastTraffic, saveLastTraffic } from '../../disk/last-traffic.ts';
 import { statusDocument } from '../../findings/json/status-document.ts';
 import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { MeasuredCluster } from '../../findings/metrics.ts';
+import type { Inventory } from '../../host/inventory.ts';
 import { type LockView, lockDocument } from '../../session/change/lock-view.ts';
+import { type TrafficRequest, testTraffic } from '../../session/traffic/test-traffic.ts';
 import { type Connections, withPoll } from '../cluster/connect.ts';
 import { readLock } from '../lock.ts';
 
@@ -15,7 +17,7 @@ import { readLock } from '../lock.ts';
 export type Status = {
   readonly view: ClusterView;
   readonly lock: LockView;
-  readonly lastTraffic: TrafficTest | null;
+
   readonly clock: Clock;
 };
 
@@ -31,24 +33,45 @@ export const runningAdd = (lock: LockView): RunningChange | null => {
   return target === undefined ? null : runningChange(addPeer.kind, target, newHosts);
 };
 
-/** Polls every host once and reads the lock. Then it closes the connections. */
-export const readStatus = (connections: Connections): Promise<Status> =>
+/** Throws UsageProblem if this cluster may not be tested. */
+export const refuseTestIfReadOnly = ({ readOnly, cluster }: Inventory): void => {
+  if (readOnly)
+    throw new UsageProblem(
+      `${cluster} is read-only here, and a traffic test adds a link on each host while it runs. Nothing was tested.`,
+    );
+};
+
+/** Polls every host once and reads the lock. With a `test`, it tests the traffic and saves the result. Then it closes the connections. */
+export const readStatus = (connections: Connections, test?: TrafficRequest): Promise<Status> =>
   withPoll(connections, async (polled, read) => {
-    const { inventory, clock } = connections.parts;
+    const { inventory, clock, lastTraffic } = connections.parts;
+    let view = {
+      ...polled,
+      traffic: (inventory.copy ? lastTraffic : loadLastTraffic(inventory)) ?? undefined,
+    };
+    if (test) {
+      // The hosts were read a moment ago.
+      const traffic = await testTraffic(
+        { view, readAgain: async () => view },
+        { ...connections, clock },
+        test,
+      );
+      saveLastTraffic(inventory, traffic);
+      view = { ...view, traffic };
+    }
     const lock = await readLock(inventory, polled, read);
-    const lastTraffic = inventory.copy ? (connections.parts.lastTraffic ?? null) : loadLastTraffic(inventory);
-    return { view: { ...polled, change: runningAdd(lock) }, lock, lastTraffic, clock };
+    return { view: { ...view, change: runningAdd(lock) }, lock, clock };
   });
 
 /** Returns a status as `status --json` prints it. */
-export const toDocument = ({ view, lock, lastTraffic, clock }: Status): StatusDocument => {
+export const toDocument = ({ view, lock, clock }: Status): StatusDocument => {
   const at = new Date(clock.wall()).toISOString();
-  return statusDocument(view, { at, now: clock.now(), lock: lockDocument(lock), lastTraffic });
+  return statusDocument(view, { at, now: clock.now(), lock: lockDocument(lock) });
 };
 
 /** Returns a status as the metrics need it. */
-export const toMeasured = ({ view, lock, lastTraffic, clock }: Status): MeasuredCluster => ({
+export const toMeasured = ({ view, lock, clock }: Status): MeasuredCluster => ({
   name: view.cluster,
   wall: clock.wall(),
-  reading: { view, lock: lockDocument(lock).state, lastTraffic },
+  reading: { view, lock: lockDocument(lock).state },
 });

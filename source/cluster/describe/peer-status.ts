@@ -7,6 +7,9 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { isFresh } from '../members/members.ts';
 import { hasStaleData } from '../members/removed-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
+import { groupFailures } from '../traffic/failures.ts';
+import { changedSinceTest, hostsWithFault } from '../traffic/path-faults.ts';
+import { isDnsFailure, type PathFault } from '../traffic/traffic-test.ts';
 
 /** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
 export type Severity = 'info' | 'warning' | 'critical';
@@ -94,9 +97,34 @@ export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
   return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
-/** Returns the status of a peer in a word or two, with its severity. */
-export const describePeer = (peer: PeerView, view: ClusterView): StyledText =>
-  stateWords[peerStatus(peer, view)];
+/** Returns, for the peers whose containers suffer as a whole, what they suffer in two words. A later entry wins. */
+const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, string> => {
+  const { traffic } = view;
+  const changed = new Set(changedSinceTest(view).map(({ id }) => id));
+  const shown = (fault: PathFault, text: string) =>
+    hostsWithFault(view, fault).map(({ id }) => [id, text] as const);
+  const tested = [
+    ...(traffic?.hosts ?? []).flatMap(({ id, dns, faults }) =>
+      isDnsFailure(dns) && faults.length === 0 ? [[id, 'no DNS'] as const] : [],
+    ),
+    ...(traffic ? groupFailures(traffic) : []).flatMap(({ hosts, partners, failure }) =>
+      partners ? [] : hosts.map((id) => [id, failure === 'none' ? 'cut off' : 'traffic fails'] as const),
+    ),
+  ];
+  return new Map([
+    ...shown('lookups', 'no DNS'),
+    ...tested.filter(([id]) => !changed.has(id)),
+    ...shown('firewall', 'cut off'),
+    ...shown('bridge', 'cut off'),
+  ]);
+});
+
+/** Returns the status of a peer in a word or two, with its severity. A ready peer whose containers are cut off is shown as that. */
+export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
+  const status = peerStatus(peer, view);
+  const trouble = status === 'ready' ? trafficTroubles(view).get(peer.id) : undefined;
+  return trouble ? { tone: 'critical', text: trouble } : stateWords[status];
+};
 
 /** Returns the peers on which weave is installed but stopped, and that only need a start. */
 export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>

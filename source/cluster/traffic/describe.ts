@@ -1,12 +1,12 @@
 import { groupsBy } from '../../base/majority.ts';
 import { endSentence, formatTimeAgo, listHosts, plural } from '../../base/text/formatting.ts';
-import { type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
 import { width } from '../../base/text/width.ts';
+import type { BridgeFacts } from '../../host/bridge-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { StyledText } from '../describe/peer-status.ts';
-import { uncheckedPeers } from './path-faults.ts';
-import type { TrafficVerdict } from './traffic-test.ts';
+import { changedSinceTest, uncheckedPeers, untestedFilters } from './path-faults.ts';
 import {
   type DnsResult,
   isCutOff,
@@ -14,6 +14,7 @@ import {
   isFailure,
   type PairResult,
   pairResults,
+  type TestedHost,
   type TestedPair,
   type TrafficTest,
   trafficVerdict,
@@ -21,21 +22,54 @@ import {
 
 const TONES = { ok: 'good', failed: 'critical', unknown: 'warning' } as const;
 
-/** Returns the headline for the verdict of a test. */
-export const describeTraffic = (verdict: TrafficVerdict): StyledText => ({
-  tone: TONES[verdict],
-  text: { ok: 'containers can talk', failed: 'traffic fails', unknown: 'traffic is not known' }[verdict],
-});
+/** Says what a test has failed apart from the packets between hosts, each as a clause. */
+const faultsOfHosts = ({ hosts }: TrafficTest): readonly string[] =>
+  (
+    [
+      ['containers are cut off', (host) => isCutOff(host) || host.faults.includes('containers')],
+      ['lookups fail', ({ dns }) => isDnsFailure(dns)],
+      ['a name leads nowhere', ({ faults }) => faults.includes('names')],
+    ] satisfies [string, (host: TestedHost) => boolean][]
+  ).flatMap(([text, has]) => (hosts.some(has) ? text : []));
+
+/** Returns the headline for a test. It says that traffic fails only if packets between hosts were lost. */
+export const describeTraffic = (test: TrafficTest): StyledText => {
+  const verdict = trafficVerdict(test);
+  const failed = test.pairs.some(({ result }) => isFailure(result))
+    ? 'traffic fails'
+    : faultsOfHosts(test).join(', and ');
+  return {
+    tone: TONES[verdict],
+    text: { ok: 'containers can talk', failed, unknown: 'traffic is not known' }[verdict],
+  };
+};
 
 /** Returns the time since a test ended. `wall` is the time now. */
 export const testAge = (test: TrafficTest, wall: number): number => wall - test.wall - test.tookMs;
 
 /** Returns when traffic was last proved, or what the last test found instead. `wall` is the time now. */
-export const describeLastTest = (test: TrafficTest | null, wall: number) => {
-  const words = { ok: 'proved', failed: 'failed', unknown: 'not proved' };
-  const result = test ? `${words[trafficVerdict(test)]} ${formatTimeAgo(testAge(test, wall))}` : 'not tested';
-  const tone = test === null || trafficVerdict(test) === 'ok' ? 'plain' : 'warning';
-  return { tone, result, text: `traffic ${result}` } as const;
+export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, wall: number) => {
+  const { traffic: test } = view;
+  const verdict = test && trafficVerdict(test);
+  const isStale = verdict === 'ok' && changedSinceTest(view).length > 0;
+  const ago = test && formatTimeAgo(testAge(test, wall));
+  const words = {
+    ok: isStale ? `test is stale, from ${ago}` : `proved ${ago}`,
+    failed: `failed ${ago}`,
+    unknown: `not proved ${ago}`,
+  };
+  const result = verdict ? words[verdict] : 'not tested';
+  const tone = !verdict || (verdict === 'ok' && !isStale) ? 'plain' : 'warning';
+  return { tone, result, isStale, text: `traffic ${result}` } as const;
+};
+
+/** Says why a test that has passed no longer proves anything; nothing if it does. */
+export const describeStaleness = (view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Message[] => {
+  const changed = view.traffic && trafficVerdict(view.traffic) === 'ok' ? changedSinceTest(view) : [];
+  if (changed.length === 0) return [];
+  return [
+    msg`The firewall or the bridge of ${listHosts(changed)} has changed since the last test. To test again: ${consoleCommand('traffic')}`,
+  ];
 };
 
 /** Formats a round trip time in ms, with a decimal only below 10: `0.4`, `12`. */
@@ -74,6 +108,15 @@ export const describeUntested = ({ hosts }: TrafficTest): readonly Message[] => 
   ];
 };
 
+/** Says where stand-ins have passed the test in place of ends with an address of weave's range. */
+export const describeStandIns = ({ hosts }: TrafficTest): readonly Message[] => {
+  const some = hosts.filter(({ isStandIn, notTested }) => isStandIn && notTested === null);
+  if (some.length === 0) return [];
+  return [
+    msg`On ${listHosts(some)} a stand-in with a link-local address was tested, because weave has no address to spare. A rule for the addresses of containers does not show that way.`,
+  ];
+};
+
 /** How each result looks in the matrix: as a word, as one character, and in the legend. */
 const CELLS: Readonly<Record<PairResult, readonly [word: string, sign: string, meaning: string]>> = {
   ok: ['ok', '.', 'works'],
@@ -96,8 +139,24 @@ const plain = (text: string): StyledText => ({ tone: 'plain', text });
 const toneOf = (result: PairResult): StyledText['tone'] =>
   result === 'ok' ? 'good' : result === 'unknown' ? 'warning' : 'critical';
 
-/** A test as a table whose first row has the headings, and the sentence that explains its cells. */
-export type TrafficTable = { readonly rows: readonly (readonly StyledText[])[]; readonly legend: string };
+/** A test as a table, and the sentence that explains its cells. The first row has the headings, unless `headings` counts more. */
+export type TrafficTable = {
+  readonly rows: readonly (readonly StyledText[])[];
+  readonly headings?: number;
+  readonly legend: string;
+};
+
+/** Returns the lines in which these names stand upright, each in one column: as few of their characters as tell them apart. */
+const columnLabels = (names: readonly string[]): readonly string[] => {
+  const letters = names.map((name) => [...name].map((letter) => (width(letter) === 1 ? letter : '?')));
+  const height = Math.max(...letters.map(({ length }) => length));
+  const lines = Array.from({ length: height }, (_, at) => letters.map((name) => name.at(at - height) ?? ' '));
+  const telling = lines.filter((line) => new Set(line).size > 1);
+  const areApart = (some: typeof lines) =>
+    new Set(names.map((_, at) => some.map((line) => line[at]).join())).size === names.length;
+  const count = telling.findIndex((_, at) => areApart(telling.slice(-at - 1))) + 1;
+  return telling.slice(-count).map((line) => line.join(''));
+};
 
 /**
  * Lays a test out for `columns` characters: with a column and the round trip time for each target if that fits, else with one
@@ -146,27 +205,25 @@ export const trafficTable = (
         text: pair.result === 'ok' && pair.rttMs !== null ? formatRtt(pair.rttMs) : CELLS[pair.result][0],
       };
     };
-    const passesAnyway = hosts.some(
-      ({ id, faults }) =>
-        faults.includes('firewall') && bySource.get(id)?.some(({ result }) => result === 'ok'),
-    );
-    const unseen = passesAnyway
-      ? ' The test has other addresses than containers, so it passes a rule for their range.'
-      : '';
     const words = usedResults.filter(isFailure).map((result) => ` ${CELLS[result][0]}: ${CELLS[result][2]}.`);
     return {
       rows: table(names, (own, id) => inOrder(own).map((pair, at) => cell(pair, id, hosts[at]?.id ?? id))),
-      legend: `A number is the round trip time in ms.${words.join('')}${hosts.some(({ id }) => isUntested(id)) ? ' ?: not known.' : ''}${unseen}`,
+      legend: `A number is the round trip time in ms.${words.join('')}${hosts.some(({ id }) => isUntested(id)) ? ' ?: not known.' : ''}`,
     };
   }
   if (hosts.length <= room && !test.isSample) {
+    const labels = columnLabels(names);
     const signs = (own: readonly TestedPair[]) =>
       inOrder(own)
         .map((pair) => (pair ? CELLS[pair.result][1] : '-'))
         .join('');
     return {
-      rows: table(['TO, IN THE SAME ORDER'], (own) => [{ tone: rowTone(own), text: signs(own) }]),
-      legend: usedResults.map((result) => `${CELLS[result][1]} ${CELLS[result][2]}`).join(', '),
+      rows: [
+        ...labels.slice(0, -1).map((label) => ['', label, ''].map(plain)),
+        ...table(labels.slice(-1), (own) => [{ tone: rowTone(own), text: signs(own) }]),
+      ],
+      headings: labels.length,
+      legend: `Each column is a target, named downwards. ${usedResults.map((result) => `${CELLS[result][1]} ${CELLS[result][2]}`).join(', ')}`,
     };
   }
   const counts = (own: readonly TestedPair[]): readonly StyledText[] => {
@@ -184,10 +241,29 @@ export const trafficTable = (
   return { rows: table(['WORKS', 'MS', 'FAILS TO'], counts), legend: 'MS is the longest round trip time.' };
 };
 
+/** Says which filters a host has that only a test can judge, as the predicate for this many hosts: `runs firewalld`. */
+export const describeFilters = ({ unjudgedFilters, runsUfw }: BridgeFacts, hosts: number): string => {
+  const names = unjudgedFilters.map(({ kind, table }) =>
+    kind === 'iptables'
+      ? runsUfw
+        ? 'ufw'
+        : 'iptables with rules for some packets'
+      : table
+        ? `${kind} with table ${table}`
+        : kind,
+  );
+  return `${hosts === 1 ? 'runs' : 'run'} ${names.join(' and ')}`;
+};
+
 /** Returns a sentence for each reason why the path of traffic on some peers is not checked. */
-export const describeUnchecked = (view: Pick<ClusterView, 'peers'>): readonly Message[] =>
-  groupsBy(uncheckedPeers(view), ({ because }) => because).map((same) =>
+export const describeUnchecked = (view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Message[] => [
+  ...groupsBy(uncheckedPeers(view), ({ because }) => because).map((same) =>
     endSentence(
       msg`Not checked on ${listHosts(same)}: whether the firewall lets containers talk, because ${same[0].because}`,
     ),
-  );
+  ),
+  ...groupsBy(untestedFilters(view), (path) => describeFilters(path, 1)).map(
+    (same) =>
+      msg`${listHosts(same)} ${describeFilters(same[0], same.length)}; only a test can tell whether containers can talk: ${consoleCommand('traffic')}`,
+  ),
+];

@@ -1,11 +1,19 @@
 import { namesWithVerb } from '../../base/text/formatting.ts';
-import type { TrafficPath } from './path-faults.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { type Drop, describeDrops, predictedDrop } from './drop.ts';
+import { blockingVerdict, type TrafficPath, testOfRules } from './path-faults.ts';
+import { repairFor } from './repair.ts';
+
+type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
 
 /** The cause of a fault and its cure. `needsRestart` offers the restart of weave; `commands` are to be run on the host. */
 export type Diagnosis = {
   readonly because: string;
   readonly advice: string;
   readonly commands?: readonly string[];
+  /** What follows the commands, such as how to make them last. */
+  readonly afterwards?: string;
   readonly needsRestart?: true;
 };
 
@@ -48,21 +56,47 @@ export const diagnoseBridge = ({ bridge, routerLinkFaults }: TrafficPath): Diagn
   };
 };
 
-/** Diagnoses a host whose firewall drops the packets between containers. */
-export const diagnoseFirewall = ({ firewall }: TrafficPath): Diagnosis => {
-  const verdict = firewall?.known ? firewall.value : null;
-  if (verdict?.kind !== 'rule')
-    return {
-      because:
-        "Weave's rules are missing in the iptables chain FORWARD, whose policy is DROP. A reload of the firewall does that.",
-      advice:
-        "Restart weave there, which adds its rules again. Docker's own rules come back only when Docker restarts.",
-      needsRestart: true,
-    };
-  const { chain, position, target } = verdict;
+/** Diagnoses the rules that drop packets on a host. */
+export const diagnoseDrops = (view: Tested, id: HostAddress, drops: readonly Drop[]): Diagnosis => {
+  const repairs = drops.map((drop) => repairFor(view, id, drop));
+
   return {
-    because: `Rule ${position} of the iptables chain ${chain} ${target === 'DROP' ? 'drops' : 'rejects'} the packets between containers.`,
-    advice: 'Delete that rule there, or let these packets pass before it:',
-    commands: [`iptables -I ${chain} -i weave -o weave -j ACCEPT`],
+    because: describeDrops(drops),
+    advice: "Let weave's packets pass there. The rule stays in force for all others:",
+    commands: [...new Set(repairs.flatMap(({ commands }) => commands))],
+    afterwards: [...new Set(repairs.map(({ lasting }) => lasting))].join(' '),
   };
+};
+
+/** Returns the rules that the last test saw drop these packets on a host, if they are still there. */
+const seenDrops = (view: Tested, path: TrafficPath, ...kinds: readonly Drop['packets'][]) =>
+  testOfRules(view, path)?.search?.drops.filter(({ packets }) => kinds.includes(packets)) ?? [];
+
+/** Diagnoses a host whose firewall drops all packets between containers. What a test saw replaces the reading of its rules. */
+export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => {
+  const [seen, verdict] = [
+    seenDrops(view, path, 'ping', 'tcp'),
+    blockingVerdict(path) ?? ({ kind: 'policy' } as const),
+  ];
+  const drops =
+    seen.length > 0 ? seen : [predictedDrop('ping', verdict, path), predictedDrop('tcp', verdict, path)];
+  const diagnosis = diagnoseDrops(view, path.id, drops);
+  if (drops.some(({ rule, tool }) => rule !== null || tool !== 'iptables')) return diagnosis;
+  return {
+    ...diagnosis,
+    because: `${diagnosis.because} Weave's own rules are missing there. A reload of the firewall does that.`,
+    advice: 'Restart weave there, which adds all its rules again. Or, without a restart:',
+    afterwards: "Docker's own rules come back only when Docker restarts.",
+    needsRestart: true,
+  };
+};
+
+/** Diagnoses a host whose firewall drops the lookups of containers. */
+export const diagnoseLookups = (view: Tested, path: TrafficPath): Diagnosis => {
+  const [seen, verdict] = [seenDrops(view, path, 'lookup'), path.droppedLookups?.verdict];
+  return diagnoseDrops(
+    view,
+    path.id,
+    seen.length > 0 || !verdict ? seen : [predictedDrop('lookup', verdict, path)],
+  );
 };

@@ -3,10 +3,12 @@ import { memoize } from '../../base/memoize.ts';
 import { listHosts, listNames } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import type { Drop } from './drop.ts';
 import {
   isFailure,
   type PathFault,
   pairResults,
+  type TestedHost,
   type TestedPair,
   type TrafficFailure,
   type TrafficTest,
@@ -17,6 +19,8 @@ export type FailureGroup = {
   readonly failure: TrafficFailure;
   readonly hosts: readonly HostAddress[];
   readonly partners: readonly HostAddress[] | null;
+  /** The rules that drop these packets on each of `hosts`, if they were found. */
+  readonly drops?: readonly Drop[];
 };
 
 /** Two hosts, and the worse result of the two directions between them. */
@@ -24,7 +28,7 @@ type Edge = { readonly ends: readonly [HostAddress, HostAddress]; readonly resul
 
 const toEdges = (pairs: readonly TestedPair[]): readonly Edge[] =>
   groupsBy(
-    pairs.filter(({ result }) => result !== 'unknown'),
+    pairs.filter(({ result, isUnlinked }) => result !== 'unknown' && !isUnlinked),
     ({ from, to }) => [from, to].sort().join(' '),
   ).map((both) => ({
     ends: [both[0].from, both[0].to],
@@ -57,25 +61,51 @@ const coverEdges = (failure: TrafficFailure, edges: readonly Edge[]): readonly F
 
 /** Whether a fault of a host can be the cause of this failure. */
 const explains = (fault: PathFault, failure: TrafficFailure): boolean =>
-  fault === 'mtu' ? failure === 'no-large' : fault !== 'lookups' && fault !== 'containers';
+  fault === 'mtu' ? failure === 'no-large' : ['bridge', 'firewall', 'conntrack'].includes(fault);
+
+/** Returns the rules on a host that keep its containers from others. A rule that drops only pings while TCP works is none. */
+export const blockingDrops = ({ id, search }: TestedHost, { pairs }: TrafficTest): readonly Drop[] => {
+  const drops = search?.drops.filter(({ packets }) => packets !== 'lookup') ?? [];
+  const isOnPurpose = () =>
+    pairs.some(({ from, to, isPingBlocked }) => isPingBlocked && [from, to].includes(id));
+  return drops.some(({ packets }) => packets === 'ping') && isOnPurpose()
+    ? drops.filter(({ packets }) => packets !== 'ping')
+    : drops;
+};
+
+const failureOf = ({ edges }: { readonly edges: readonly Edge[] }) =>
+  mostCommon(edges.map(({ result }) => result).filter(isFailure)) as TrafficFailure;
 
 /**
- * Groups the failed pairs of a test by their likely cause: first the hosts that fail with all others, then single paths.
- * Failures that a fault of one of their hosts explains are left out, because that fault has its own finding.
+ * Groups the failed pairs of a test by their cause: first the hosts whose rules drop them, then hosts that fail with all others,
+ * then single paths. Failures that a fault of a host or a missing link explains are left out, because these have their own findings.
  */
-export const groupFailures = memoize(({ hosts, pairs }: TrafficTest): readonly FailureGroup[] => {
-  const faultsOf = new Map(hosts.map(({ id, faults }) => [id, faults]));
-  const edges = toEdges(pairs).filter(
+export const groupFailures = memoize((test: TrafficTest): readonly FailureGroup[] => {
+  const hosts = new Map(test.hosts.map((host) => [host.id, { ...host, drops: blockingDrops(host, test) }]));
+  const open = toEdges(test.pairs).filter(
     ({ ends, result }) =>
-      !isFailure(result) || !ends.some((id) => faultsOf.get(id)?.some((fault) => explains(fault, result))),
+      !isFailure(result) ||
+      !ends.some((id) => hosts.get(id)?.faults.some((fault) => explains(fault, result))),
   );
+  const filtering = edgesByHost(open).flatMap(({ id, edges }) => {
+    const [drops = [], failing] = [hosts.get(id)?.drops, edges.filter(({ result }) => isFailure(result))];
+    const partners = failing.length < edges.length ? failing.map((edge) => otherEnd(edge, id)) : null;
+    return drops.length > 0 && failing.length > 0
+      ? { id, drops, partners, failure: failureOf({ edges }) }
+      : [];
+  });
+  const edges = open.filter(({ ends }) => !filtering.some(({ id }) => ends.includes(id)));
   const isolated = edgesByHost(edges).filter(
     ({ edges }) => edges.length > 1 && edges.every(({ result }) => isFailure(result)),
   );
   const rest = edges.filter(({ ends }) => !isolated.some(({ id }) => ends.includes(id)));
-  const failureOf = (one: { edges: readonly Edge[] }) =>
-    mostCommon(one.edges.map(({ result }) => result)) as TrafficFailure;
   return [
+    ...groupsBy(filtering, ({ id: _, ...cause }) => JSON.stringify(cause)).map(
+      ([{ id, ...cause }, ...more]) => ({
+        ...cause,
+        hosts: [id, ...more.map((one) => one.id)],
+      }),
+    ),
     ...groupsBy(isolated, failureOf).map((same) => ({
       failure: failureOf(same[0]),
       hosts: same.map(({ id }) => id),

@@ -1,17 +1,19 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
-import type { BridgeFacts } from '../../host/bridge-facts.ts';
+import type { BlockingVerdict, BridgeFacts } from '../../host/bridge-facts.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { isContainerRunning } from '../../host/host-facts.ts';
 import { currentReading, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { PathFault } from './traffic-test.ts';
+import { deadNames } from './dead-names.ts';
+import type { PathFault, TestedHost } from './traffic-test.ts';
 
 /** A peer whose weave runs, with what its host shows of the path of traffic. */
 export type TrafficPath = BridgeFacts & { readonly id: HostAddress; readonly facts: HostFacts };
 
 type Peers = Pick<ClusterView, 'peers'>;
+type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
 
 /** Returns the facts of a host if they were read since its weave last started or stopped; otherwise null. */
 export const currentFacts = (host: HostState): HostFacts | null => {
@@ -50,18 +52,40 @@ export const cutOffContainers = ({ containers }: HostFacts): readonly string[] =
   return [...attached.filter(({ brokenLink }) => brokenLink), ...detached].map(({ name }) => name);
 };
 
+/** Returns how a host's FORWARD chain seems to drop all packets between containers; null if it doesn't. */
+export const blockingVerdict = ({ firewall }: BridgeFacts): BlockingVerdict | null =>
+  firewall?.known && (firewall.value.kind === 'policy' || firewall.value.kind === 'rule')
+    ? firewall.value
+    : null;
+
+const testedHosts = memoize(({ traffic }: Tested) => new Map(traffic?.hosts.map((host) => [host.id, host])));
+
+/** Whether the firewall of a host has other rules now than in the last test. */
+export const hasNewRules = (view: Tested, { id, rulesDigest }: TrafficPath): boolean =>
+  rulesDigest !== undefined && ![undefined, rulesDigest].includes(testedHosts(view).get(id)?.rulesDigest);
+
+/** Returns what the last test has found on a host, if its firewall is known to be the same as then. */
+export const testOfRules = (view: Tested, { id, rulesDigest }: TrafficPath): TestedHost | undefined => {
+  const tested = testedHosts(view).get(id);
+  return rulesDigest !== undefined && tested?.rulesDigest === rulesDigest ? tested : undefined;
+};
+
+/** Whether packets have got through the rules that seem to drop them. */
+const isOverruled = (view: Tested, path: TrafficPath, fault: PathFault): boolean =>
+  testOfRules(view, path)?.faults.includes(fault) === false;
+
 /** The test for each kind of fault that a host shows without a traffic test. */
-const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Peers) => boolean>> = {
+const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => boolean>> = {
   bridge: ({ bridge, routerLinkFaults, facts }) => {
     if (!bridge.known) return false;
     // Without any trace of weave, this login may be in another network namespace than the router.
     const isGone = bridge.value.state === 'missing' && isContainerRunning(facts);
     return isGone || bridge.value.state === 'down' || routerLinkFaults.length > 0;
   },
-  firewall: ({ firewall }) =>
-    firewall?.known === true && (firewall.value.kind === 'policy' || firewall.value.kind === 'rule'),
+  firewall: (path, view) => blockingVerdict(path) !== null && !isOverruled(view, path, 'firewall'),
   containers: ({ facts }) => cutOffContainers(facts).length > 0,
-  lookups: ({ droppedLookups }) => droppedLookups !== undefined,
+  lookups: (path, view) => path.droppedLookups !== undefined && !isOverruled(view, path, 'lookups'),
+  names: ({ id }, view) => deadNames(view).some(({ host }) => host === id),
   conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
   mtu: (path, view) =>
     groupByMtu(view)
@@ -70,7 +94,7 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Peers) => b
 };
 
 /** Returns the hosts that have this fault. */
-export const hostsWithFault = (view: Peers, fault: PathFault): readonly TrafficPath[] =>
+export const hostsWithFault = (view: Tested, fault: PathFault): readonly TrafficPath[] =>
   trafficPaths(view).filter((path) => hasFault[fault](path, view));
 
 /**
@@ -94,4 +118,24 @@ export const uncheckedPeers = memoize(
       const unknown = [firewall ?? undefined, bridge].find((fact) => fact?.known === false);
       return unknown?.known === false ? { id, because: unknown.because } : [];
     }),
+);
+
+/** Returns the peers with a filter that only a test can judge, unless real ends have tested the rules that it has now. */
+export const untestedFilters = memoize((view: Tested): readonly TrafficPath[] =>
+  trafficPaths(view).filter((path) => {
+    const tested = testOfRules(view, path);
+    return path.unjudgedFilters.length > 0 && (tested?.notTested !== null || tested.isStandIn === true);
+  }),
+);
+
+/** Returns the peers of which the last test no longer tells the truth: their rules have changed, or they show a new fault. */
+export const changedSinceTest = memoize((view: Tested): readonly TrafficPath[] =>
+  trafficPaths(view).filter(
+    (path) =>
+      hasNewRules(view, path) ||
+      (['bridge', 'firewall', 'lookups', 'containers', 'names'] as const).some(
+        (fault) =>
+          testedHosts(view).get(path.id)?.faults.includes(fault) === false && hasFault[fault](path, view),
+      ),
+  ),
 );

@@ -9,6 +9,8 @@ export type PairChoice<Host> = {
   readonly allPairs?: boolean;
   /** Only the pairs with this host, in both directions. */
   readonly only?: Host;
+  /** Pairs that a sample must have, since they failed the last time. */
+  readonly also?: readonly (readonly [from: Host, to: Host])[];
 };
 
 /** Returns how far from a host its targets are in the list. The next host is always among them, so the pairs connect all hosts. */
@@ -28,12 +30,17 @@ const chooseDistances = (count: number, allPairs: boolean, random: () => number)
  */
 export const choosePairs = <Host>(
   hosts: readonly Host[],
-  { allPairs = false, only }: PairChoice<Host>,
+  { allPairs = false, only, also = [] }: PairChoice<Host>,
   random: () => number,
 ): readonly (readonly [from: Host, to: Host])[] => {
   const distances = chooseDistances(hosts.length, allPairs, random);
-  const pairs = hosts.flatMap((from, index) =>
+  const drawn = hosts.flatMap((from, index) =>
     distances.map((distance) => [from, hosts[(index + distance) % hosts.length] as Host] as const),
   );
+  const isMissing = ([from, to]: readonly [Host, Host]) =>
+    hosts.includes(from) &&
+    hosts.includes(to) &&
+    !distances.includes((hosts.indexOf(to) - hosts.indexOf(from) + hosts.length) % hosts.length);
+  const pairs = [...drawn, ...also.filter(isMissing).slice(0, drawn.length)];
   return only === undefined ? pairs : pairs.filter((pair) => pair.includes(only));
 };

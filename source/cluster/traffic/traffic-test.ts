@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import type { DropSearch } from './drop.ts';
 
 /**
  * What a test from one host to another found, worst first: no answer at all, at least 2 of 10 pings lost, no large packet,
@@ -16,8 +17,16 @@ export const dnsResults = ['ok', 'off', 'silent', 'wrong', 'unknown'] as const;
 /** The result of a lookup in weaveDNS on one host. */
 export type DnsResult = (typeof dnsResults)[number];
 
-/** The kinds of faults that a host shows without a traffic test. `containers` means that single containers have lost their link. */
-export const pathFaults = ['bridge', 'firewall', 'lookups', 'conntrack', 'mtu', 'containers'] as const;
+/** The kinds of faults that a host shows without a traffic test. `containers`: some have lost their link. `names`: some lead nowhere. */
+export const pathFaults = [
+  'bridge',
+  'firewall',
+  'lookups',
+  'conntrack',
+  'mtu',
+  'containers',
+  'names',
+] as const;
 /** A fault on the path of traffic that a host shows at every reading. */
 export type PathFault = (typeof pathFaults)[number];
 
@@ -26,6 +35,8 @@ export const NOT_TESTED = {
   stopped: 'weave is stopped there',
   silent: 'weave does not answer there',
   noBridge: 'it has no bridge "weave"',
+  awsvpc: 'the test does not apply with --awsvpc, where the routes of the VPC carry the traffic',
+  standIn: 'weave has no address to spare for the test, and the packets of a stand-in were lost',
 };
 
 /** One host in a traffic test. */
@@ -36,6 +47,12 @@ export type TestedHost = {
   readonly dns: DnsResult;
   /** The faults that the host itself showed at that time. */
   readonly faults: readonly PathFault[];
+  /** Set if its end had a link-local address, since weave had none to spare. */
+  readonly isStandIn?: true;
+  /** The checksum of its firewall at that time. */
+  readonly rulesDigest?: string;
+  /** The search for rules that drop its packets, if some were lost. */
+  readonly search?: DropSearch;
 };
 
 /** The test from one host to another. Its packets go both ways, but only `from` chooses their size. */
@@ -45,6 +62,10 @@ export type TestedPair = {
   readonly result: PairResult;
   /** The shortest round trip time; null without an answer. */
   readonly rttMs: number | null;
+  /** Set if pings are lost while TCP works, which is a choice of the site. */
+  readonly isPingBlocked?: true;
+  /** Set if nothing came back while weave had no link between the two. */
+  readonly isUnlinked?: true;
 };
 
 /** The result of sending real packets between hosts, over the path that containers take. */
@@ -58,6 +79,8 @@ export type TrafficTest = {
   readonly withTcp: boolean;
   readonly hosts: readonly TestedHost[];
   readonly pairs: readonly TestedPair[];
+  /** The hosts that an earlier test has failed, and that this one could not test. */
+  readonly failedBefore?: readonly HostAddress[];
 };
 
 /** Whether a result shows a fault. A result that is not known is no fault, and no success either. */
@@ -71,14 +94,28 @@ export const isDnsFailure = (result: DnsResult): boolean => result === 'silent' 
 export const isCutOff = ({ faults }: TestedHost): boolean =>
   faults.includes('bridge') || faults.includes('firewall');
 
+/** Whether a host fails a test by itself, whatever became of the packets between it and others. */
+const failsAlone = (host: TestedHost): boolean =>
+  isCutOff(host) ||
+  host.faults.includes('containers') ||
+  host.faults.includes('names') ||
+  isDnsFailure(host.dns);
+
+/** Returns the hosts that a test has failed, or that have not passed one since an earlier test did. */
+export const failedHosts = (test: TrafficTest | undefined): readonly HostAddress[] => [
+  ...new Set([
+    ...(test?.hosts ?? []).flatMap((host) => (failsAlone(host) ? host.id : [])),
+    ...(test?.pairs ?? []).flatMap(({ from, to, result }) => (isFailure(result) ? [from, to] : [])),
+    ...(test?.failedBefore ?? []),
+  ]),
+];
+
 /** The overall result of a traffic test. */
 export type TrafficVerdict = 'ok' | 'failed' | 'unknown';
 
 /** Returns the overall result: `failed` if any pair, lookup or host has a fault, else `unknown` if anything wasn't tested. */
 export const trafficVerdict = memoize(({ hosts, pairs }: TrafficTest): TrafficVerdict => {
-  if (pairs.some(({ result }) => isFailure(result))) return 'failed';
-  if (hosts.some((host) => isCutOff(host) || host.faults.includes('containers') || isDnsFailure(host.dns)))
-    return 'failed';
+  if (pairs.some(({ result }) => isFailure(result)) || hosts.some(failsAlone)) return 'failed';
   const isComplete =
     hosts.every(({ notTested, dns }) => notTested === null && dns !== 'unknown') &&
     pairs.every(({ result }) => result === 'ok');

@@ -35,6 +35,8 @@ export class ProcFiles {
   /** Brings the files up to date. Call it before a program tells the probe what to look up there. */
   update({ path, containers }: Host): void {
     this.#set('1/cgroup', '0::/init.scope');
+    // No real host has this file. It spares the demo a call of nft at every reading.
+    this.#set('net/nftables', path.firewalld ? 'firewalld' : '');
     this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
     this.#set('sys/net/netfilter/nf_conntrack_count', String(path.conntrack.count));
     this.#set('sys/net/netfilter/nf_conntrack_max', String(path.conntrack.max));

@@ -2,15 +2,18 @@ import { type Host, runningWeaver, type Weaver } from '../world/host.ts';
 import { lookUpName, sendPackets } from '../world/traffic.ts';
 import type { Machine } from './machine.ts';
 
-/** One end of a traffic test on a simulated host. It speaks as `traffic/endpoint.sh` does, but only asks the simulation. */
-export type TestEndpoint = {
-  readonly link: string;
-  readonly address: string;
+/** A script of a traffic test on a simulated host. It speaks as `traffic/endpoint.sh` or `trace.sh`, but only asks the simulation. */
+export type TestScript = {
+  /** The lines that it prints first. */
+  readonly start: readonly string[];
   /** Whether it still runs. It ends when its process does, or when weave's container stops. */
   readonly isThere: () => boolean;
   /** Returns the lines that answer a line of input. */
   readonly answer: (line: string) => Promise<readonly string[]>;
 };
+
+/** One end of a traffic test, with the number of that test. It has an address once it has joined. */
+type TestEndpoint = TestScript & { readonly test: number; address?: string };
 
 /** How long the three pings to a silent end take, and a test that passes, in ms. */
 const [SILENCE, EXCHANGE] = [3000, 100];
@@ -23,43 +26,68 @@ export const endpointsOn = ({ weaver }: Host): readonly TestEndpoint[] =>
 
 const hostsByAddress = new WeakMap<Machine['world'], Map<string, Host>>();
 
+/** Returns the lines of a trace for the rules of a host that drop packets, whether or not any were sent. */
+const traceLines = ({ path: { blockingRule: rule, hasWeaveRules, firewalld } }: Host): readonly string[] => {
+  const rejected = (chain: string, hook: string) =>
+    `nft inet firewalld ${chain} ${chain} ${hook} public, - reject with icmpx admin-prohibited`;
+  const { chain = 'FORWARD', target } = rule ?? {};
+  const inIptables = `iptables ip filter ${chain} ${chain} forward docker, - ${rule ? `-A ${chain} -j ${target}` : 'policy'}`;
+  const forward =
+    rule || !hasWeaveRules
+      ? inIptables
+      : firewalld?.forwards === false && rejected('filter_FORWARD', 'forward');
+  return [
+    ...(forward ? [`drop ping 1 ${forward}`, `drop tcp 1 ${forward}`] : []),
+    ...(firewalld?.answersLookups === false ? [`drop lookup 1 ${rejected('filter_INPUT', 'input')}`] : []),
+  ];
+};
+
 /**
- * Starts an endpoint on a host whose weave runs, or returns the line by which it refuses. `isAlive` tells whether the process
- * that asked for it is still there.
+ * Starts the trace, or the end of the test with this number, on a host whose weave runs. Or it returns the line by which it
+ * refuses. `isAlive` tells whether the process that asked for it is still there.
  */
-export const openTestEndpoint = (
+export const openTestScript = (
   machine: Machine,
-  link: string,
-  cidr: string,
+  role: 'trace' | number,
   isAlive: () => boolean,
-): TestEndpoint | 'no-bridge' | 'taken' => {
+): TestScript | 'no-bridge' | 'taken' => {
   const { world, host } = machine;
   const weaver = runningWeaver(host);
-  if (weaver === null || host.bridge === null) return 'no-bridge';
-  if (endpointsOn(host).some((other) => other.link === link)) return 'taken';
-  const address = cidr.replace(/\/.*/, '');
+  if (weaver === null || (role !== 'trace' && host.bridge === null)) return 'no-bridge';
+  const isThere = () => weaver.running && isAlive();
+  if (role === 'trace') {
+    const start = ['resolver docker0 172.17.0.0/16', 'method trace', 'done'];
+    return { start, isThere, answer: async () => [...traceLines(host), 'done'] };
+  }
+  if (endpointsOn(host).some(({ test }) => test === role)) return 'taken';
   const hosts = hostsByAddress.get(world) ?? new Map<string, Host>();
-  hostsByAddress.set(world, hosts.set(address, host));
-  let skipsTcp = false;
+  hostsByAddress.set(world, hosts);
+  let hasTcp = true;
 
   const test = (target: string): string => {
+    if (target === 'dns') return `lookup ${lookUpName(host)}`;
     const other = hosts.get(target);
-    const isUp = other !== undefined && endpointsOn(other).some((one) => one.address === target);
-    const result =
-      isUp && !host.path.dropsTest && !other.path.dropsTest ? sendPackets(world, host, other) : 'none';
-    if (result === 'none') return `to ${target} none`;
-    return `to ${target} ${skipsTcp && result === 'no-tcp' ? 'ok' : result} ${(world.latency + 0.412).toFixed(3)}`;
+    const isUp = other !== undefined && endpointsOn(other).some(({ address }) => address === target);
+    const result = isUp ? sendPackets(world, host, other) : 'none';
+    if (result === 'none') return `to ${target} none -`;
+    return `to ${target} ${!hasTcp && result === 'no-tcp' ? 'ok' : result} ${(world.latency + 0.412).toFixed(3)}`;
   };
   const answer = async (line: string): Promise<readonly string[]> => {
-    const [request, ...targets] = line.split(' ');
-    if (request === 'skip-tcp') skipsTcp = true;
-    if (request === 'dns') return [`dns ${lookUpName(host)}`];
-    if (request !== 'test') return [];
+    const [request, ...words] = line.split(' ');
+    if (request === 'join') {
+      hasTcp = words[0] === 'tcp';
+      endpoint.address = `${words[1]}`.replace(/\/.*/, '');
+      hosts.set(endpoint.address, host);
+    }
+    if (request !== 'test') return request ? ['done'] : [];
+    const targets = words.filter((word) => word !== 'dns');
     const hasFailure = () => targets.some((target) => !test(target).includes(' ok '));
     if (targets.length > 0) await machine.sleep(hasFailure() ? SILENCE : EXCHANGE);
-    return [...targets.map(test), 'tested'];
+    return [...words.map(test), 'done'];
   };
-  const endpoint = { link, address, isThere: () => weaver.running && isAlive(), answer };
+  const used = ['used', ...host.containers.flatMap(({ addresses }) => addresses)].join(' ');
+  const start = ['tcp', used, 'docker 172.17.0.1/16', 'dns 53', 'done'];
+  const endpoint: TestEndpoint = { test: role, start, isThere, answer };
   endpointsByWeaver.set(weaver, [...endpointsOn(host), endpoint]);
   return endpoint;
 };

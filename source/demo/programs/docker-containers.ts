@@ -1,6 +1,6 @@
 import { CONTAINER_QUERIES } from '../../remote/containers.ts';
 import type { Machine } from '../machine/machine.ts';
-import { openTestEndpoint, type TestEndpoint } from '../machine/test-endpoint.ts';
+import { openTestScript, type TestScript } from '../machine/test-endpoint.ts';
 import { sendSignal } from '../shell.ts';
 import type { Container } from '../world/host.ts';
 import { runningWeaver } from '../world/host.ts';
@@ -80,25 +80,27 @@ export const weaveIsNotRunning = (machine: Machine): Result => {
   );
 };
 
-const endpointsByPid = new WeakMap<Machine, Map<string, TestEndpoint>>();
+const scriptsByPid = new WeakMap<Machine, Map<string, TestScript>>();
 
 /**
- * Answers the calls into which `stand-in.sh` turns the `docker exec` of a traffic test: `PID start LINK ADDRESS`, and then
+ * Answers the calls into which `stand-in.sh` turns the `docker exec` of a traffic test: `PID start ROLE ARGUMENT...`, and then
  * `PID LINE` for each line of input.
  */
-export const trafficEndpoint: StandIn = async (machine, [pid = '', line = '', link = '', address = '']) => {
-  const known = [...(endpointsByPid.get(machine) ?? [])];
-  const endpoints = new Map(known.filter(([, { isThere }]) => isThere()));
-  endpointsByPid.set(machine, endpoints);
+export const trafficScript: StandIn = async (machine, [pid = '', line = '', role = '', ...args]) => {
+  const known = [...(scriptsByPid.get(machine) ?? [])];
+  const scripts = new Map(known.filter(([, { isThere }]) => isThere()));
+  scriptsByPid.set(machine, scripts);
   if (line === 'start') {
     if (runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
-    const opened = openTestEndpoint(machine, link, address, () => sendSignal(Number(pid), 0));
+    const opened = openTestScript(machine, role === 'trace' ? role : Number(args[0]), () =>
+      sendSignal(Number(pid), 0),
+    );
     if (typeof opened === 'string') return result(0, `${opened}\n`);
-    endpoints.set(pid, opened);
-    return result(0, 'up tcp\n');
+    scripts.set(pid, opened);
+    return result(0, lines(opened.start));
   }
-  const endpoint = endpoints.get(pid);
-  const answer = await endpoint?.answer(line);
+  const script = scripts.get(pid);
+  const answer = await script?.answer(line);
   // The end of weave's container kills what runs in it.
-  return answer && endpoint?.isThere() ? result(0, lines(answer)) : result(137);
+  return answer && script?.isThere() ? result(0, lines(answer)) : result(137);
 };

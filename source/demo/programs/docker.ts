@@ -9,7 +9,7 @@ import {
   dockerNetwork,
   dockerPs,
   inspectContainers,
-  trafficEndpoint,
+  trafficScript,
   weaveIsNotRunning,
 } from './docker-containers.ts';
 import { containerArguments, containerVariables } from './weave-container.ts';
@@ -93,8 +93,8 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       return dockerPs(machine, args);
     case 'network':
       return dockerNetwork(machine, args);
-    case 'traffic-endpoint':
-      return trafficEndpoint(machine, args);
+    case 'traffic-script':
+      return trafficScript(machine, args);
     case 'exec':
       if (args[1] !== 'curl') return unknownCall('docker exec', args);
       return running ? curl(machine, args.slice(2)) : weaveIsNotRunning(machine);

@@ -1,4 +1,3 @@
-import { TEST_RANGE } from '../../remote/traffic.ts';
 import { endpointsOn } from '../machine/test-endpoint.ts';
 import type { Container, Host } from '../world/host.ts';
 import { failure, lines, result, type StandIn, unknownCall } from './command.ts';
@@ -33,7 +32,7 @@ const listLinks = (host: Host): readonly string[] => {
         ]),
     ...fastLinks.map((one) => link(one.link, path.mtu, one.fault)),
     ...containers.flatMap((one) => (one.link === null ? [] : port(`${linkName(one)}@if2`, one.link))),
-    ...endpointsOn(host).map((one) => port(`${one.link}@if2`, 'ok')),
+    ...endpointsOn(host).map((one) => port(`vethwctest${one.test}@if2`, 'ok')),
   ].map((line, index) => `${index + 1}: ${line}`);
 };
 
@@ -89,7 +88,7 @@ const WEAVE_RULES = [
 const MOST_RULES = 10_000;
 
 /** Returns the rules of the filter table of a host. */
-const listRules = ({ path: { blockingRule, dropsTest, hasWeaveRules } }: Host): readonly string[] => {
+const listRules = ({ path: { blockingRule, hasWeaveRules } }: Host): readonly string[] => {
   const { chain = 'DOCKER-USER', position = 1, target } = blockingRule ?? {};
   const unrelated = Array.from(
     { length: Math.min(position, MOST_RULES) - 1 },
@@ -98,15 +97,33 @@ const listRules = ({ path: { blockingRule, dropsTest, hasWeaveRules } }: Host): 
   return [
     ...(chain === 'FORWARD' ? [] : [`-A FORWARD -j ${chain}`]),
     ...(target ? [...unrelated, `-A ${chain} -j ${target}`] : []),
-    ...(dropsTest ? [`-A FORWARD -s ${TEST_RANGE} -j DROP`] : []),
+
     ...(hasWeaveRules ? WEAVE_RULES : []),
   ];
 };
 
-/** The simulated `iptables-save -t filter`. The policy of FORWARD is DROP, as Docker sets it. */
+/** The simulated iptables-save. The policy of FORWARD is DROP, as Docker sets it. */
 export const iptablesSave: StandIn = ({ host, proc }, args) => {
-  if (args.join(' ') !== '-t filter') return unknownCall('iptables-save', args);
+  if (args.length > 0) return unknownCall('iptables-save', args);
   proc.update(host);
   const chains = [':INPUT ACCEPT', ':FORWARD DROP', ':OUTPUT ACCEPT', ':DOCKER-USER -', ':WEAVE-EXPOSE -'];
   return result(0, lines(['*filter', ...chains.map((one) => `${one} [0:0]`), ...listRules(host), 'COMMIT']));
+};
+
+/** The simulated nft, which lists the table of firewalld. `stand-in.sh` answers for a host without one. */
+export const nft: StandIn = ({ host: { path } }, args) => {
+  const rules = args.includes('chains')
+    ? []
+    : [
+        ...(path.firewalld?.forwards ? ['iifname "weave" oifname "weave" accept'] : []),
+        ...(path.firewalld?.answersLookups ? ['udp dport 53 accept'] : []),
+        'reject with icmpx admin-prohibited',
+      ];
+  const chain = [
+    'chain filter_FORWARD {',
+    'type filter hook forward priority filter + 10; policy accept;',
+    ...rules,
+    '}',
+  ];
+  return result(0, lines(['table inet firewalld {', ...chain.map((line) => `\t${line}`), '}']));
 };

@@ -5,7 +5,7 @@ import type { StandIn } from '../programs/command.ts';
 import { curl } from '../programs/curl.ts';
 import { docker } from '../programs/docker.ts';
 import { aptCache, getent, hostname, journalctl } from '../programs/host.ts';
-import { ip, iptables, iptablesSave, nsenter } from '../programs/network.ts';
+import { ip, iptables, iptablesSave, nft, nsenter } from '../programs/network.ts';
 import { systemctl } from '../programs/systemctl.ts';
 import { weave } from '../programs/weave.ts';
 import type { Release } from '../releases.ts';
@@ -22,6 +22,7 @@ export const standIns: Readonly<Record<string, StandIn>> = {
   iptables,
   'iptables-save': iptablesSave,
   journalctl,
+  nft,
   nsenter,
   systemctl,
   weave,

@@ -15,12 +15,15 @@ case "$PROGRAM $*" in
   done
   exit ;;
 'systemctl show -p UnitPath') echo "UnitPath=$root/etc/systemd/system $root/run/systemd/system"; exit ;;
-'docker exec -i '*' sh -c '*' traffic '*)
-  # The script of a traffic test never runs, so no packet is sent. The demo answers each line of its input.
-  said=$("$0" traffic-endpoint $$ start "${11}" "${12}") || exit
+'nft '*) read -r tables <"$root/proc/net/nftables"; [ -n "$tables" ] || exit 0 ;;
+'docker inspect -f used '*) exit 0 ;;
+'docker exec -i '*' sh -c '*' traffic -p'*)
+  # The scripts of a traffic test never run, so no packet is sent. The demo answers each line of their input.
+  shift 9
+  said=$("$0" traffic-script $$ start "$@") || exit
   echo "$said"
-  case $said in up*) ;; *) exit ;; esac
-  while read -r line; do [ -z "$line" ] || "$0" traffic-endpoint $$ "$line" || exit; done
+  case $said in *done) ;; *) exit ;; esac
+  while read -r line; do [ -z "$line" ] || "$0" traffic-script $$ "$line" || exit; done
   exit 0 ;;
 'docker load' | 'docker load '*) set -- load "$(tail -n 1)" ;;
 esac

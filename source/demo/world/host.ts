@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Millis } from '../../base/time.ts';
 import type { FirewallVerdict, RouterLinkFault } from '../../host/bridge-facts.ts';
-import type { AttachMethod } from '../../host/containers.ts';
+import type { AttachMethod, ForeignName } from '../../host/containers.ts';
 import type { PeerName, PeerRef } from '../../weave/peer-report.ts';
 import type { Random } from './random.ts';
 import type { Ring } from './ring.ts';
@@ -48,8 +48,10 @@ type Path = {
   hasWeaveRules: boolean;
   /** A rule of the site that stops containers before weave's rules. A restart of weave leaves it. */
   blockingRule: Extract<FirewallVerdict, { kind: 'rule' }> | null;
-  /** Whether a rule drops the addresses of the traffic test, and no others. */
-  dropsTest: boolean;
+  /** What firewalld lets containers do; null if it doesn't run. */
+  firewalld: { readonly forwards: boolean; readonly answersLookups: boolean } | null;
+  /** The names that were added by hand for addresses that are not on this host. */
+  foreignNames: readonly ForeignName[];
   conntrack: { readonly count: number; readonly max: number };
 };
 
@@ -61,7 +63,8 @@ export const newPath = (): Path => ({
   routerLinkFaults: [],
   hasWeaveRules: false,
   blockingRule: null,
-  dropsTest: false,
+  firewalld: null,
+  foreignNames: [],
   conntrack: { count: 112, max: 262_144 },
 });
 

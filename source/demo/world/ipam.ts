@@ -1,4 +1,5 @@
 import type { Millis } from '../../base/time.ts';
+import { formatIpv4 } from '../../host/address.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { type Link, type LinkEnd, otherEnd, seedOf, type Waiter, type Weaver } from './host.ts';
 import { refuseLink } from './links.ts';
@@ -8,7 +9,6 @@ import {
   bumpTokenVersion,
   countAddressesInRing,
   donate,
-  formatIpv4,
   isEmpty,
   mergeRings,
   type Ring,

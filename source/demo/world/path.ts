@@ -5,6 +5,8 @@ export const setUpPath = ({ bridge, path }: Host, mtu: number): void => {
   if (bridge === null) Object.assign(path, { mtu, hasRouterLink: true, routerLinkFaults: [] });
   path.isBridgeUp = true;
   path.hasWeaveRules = true;
+  // weaveDNS keeps its names only in memory.
+  path.foreignNames = [];
 };
 
 /** Simulates `ip link del weave`. The links of the containers stay, and no later bridge takes them back. */
@@ -19,7 +21,8 @@ export const passesPackets = ({ bridge, path }: Host): boolean =>
   path.isBridgeUp &&
   path.routerLinkFaults.length === 0 &&
   path.hasWeaveRules &&
-  path.blockingRule === null;
+  path.blockingRule === null &&
+  path.firewalld?.forwards !== false;
 
 /** Whether the connection tracking table has no room for a new connection. */
 export const isConntrackFull = ({ path: { conntrack } }: Host): boolean => conntrack.count >= conntrack.max;

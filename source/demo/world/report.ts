@@ -1,5 +1,6 @@
+import { formatIpv4 } from '../../host/address.ts';
 import { formatPeer, type Weaver } from './host.ts';
-import { formatIpv4, tokensWithSize } from './ring.ts';
+import { tokensWithSize } from './ring.ts';
 import { formatGoTime } from './timeline.ts';
 import type { World } from './world.ts';
 

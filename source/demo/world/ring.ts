@@ -1,11 +1,8 @@
+import { formatIpv4 } from '../../host/address.ts';
 import type { PeerName, PeerRef } from '../../weave/peer-report.ts';
 
 /** A block of IPv4 addresses; `start` as a number. */
 export type Range = { readonly cidr: string; readonly start: number; readonly size: number };
-
-/** Formats a number as an IPv4 address: 169869312 becomes `10.32.0.0`. */
-export const formatIpv4 = (value: number): string =>
-  [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
 
 /** Parses a CIDR block such as `10.32.0.0/12`. Throws for text of another form, but doesn't check the numbers. */
 export const parseRange = (cidr: string): Range => {

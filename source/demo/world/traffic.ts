@@ -34,5 +34,5 @@ export const sendPackets = (world: Network, from: Host, to: Host): PairResult =>
 /** Returns what becomes of a lookup in the weaveDNS of a host. */
 export const lookUpName = (host: Host): DnsResult => {
   if (runningWeaver(host)?.hung !== false) return 'unknown';
-  return isConntrackFull(host) ? 'silent' : 'ok';
+  return isConntrackFull(host) || host.path.firewalld?.answersLookups === false ? 'silent' : 'ok';
 };

@@ -3,8 +3,9 @@ import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount } from '../../cluster/containers.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
-import { uncheckedPeers } from '../../cluster/traffic/path-faults.ts';
-import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { describeFilters } from '../../cluster/traffic/describe.ts';
+import { changedSinceTest, uncheckedPeers, untestedFilters } from '../../cluster/traffic/path-faults.ts';
+import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { textWithCountdown } from '../../host/connection-problem.ts';
 import { currentHost } from '../../host/host-state.ts';
 import { collectFindings, type Finding } from '../index.ts';
@@ -15,17 +16,14 @@ type StatusOptions = {
   readonly at: string;
   readonly now: Millis;
   readonly lock: StatusDocument['lock'];
-  readonly lastTraffic?: TrafficTest | null;
 };
 
 /** Makes the output of `status --json`. It has only what is known now, nothing from older reports. */
-export function statusDocument(
-  view: ClusterView,
-  { at, now, lock, lastTraffic }: StatusOptions,
-): StatusDocument {
+export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptions): StatusDocument {
   const { ipam, mesh } = view.quorum;
   const { configured, connected, majority, cliques } = mesh;
   const use = addressUse(view);
+  const { traffic } = view;
   return {
     schema: 1,
     cluster: view.cluster,
@@ -36,14 +34,21 @@ export function statusDocument(
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
-    notChecked: uncheckedPeers(view).map(({ id, because }) => ({ address: id, because })),
+    notChecked: [
+      ...uncheckedPeers(view).map(({ id, because }) => ({ address: id, because })),
+      ...untestedFilters(view).map((path) => ({
+        address: path.id,
+        because: `it ${describeFilters(path, 1)}`,
+      })),
+    ],
     findings: collectFindings(view).map((one) => findingDocument(view, one)),
     ...(use && { addresses: { range: use.range, used: use.used, free: use.free, complete: use.isComplete } }),
-    ...(lastTraffic && {
+    ...(traffic && {
       traffic: {
-        at: new Date(lastTraffic.wall).toISOString(),
-        verdict: trafficVerdict(lastTraffic),
-        sample: lastTraffic.isSample,
+        at: new Date(traffic.wall).toISOString(),
+        verdict: trafficVerdict(traffic),
+        sample: traffic.isSample,
+        stale: changedSinceTest(view).length > 0,
       },
     }),
   };
@@ -60,6 +65,7 @@ export const findingDocument = (view: ClusterView, finding: Finding): StatusDocu
     title,
     because,
     remedy: renderForView(view, finding.remedy),
+    ...(finding.repair && { repair: [...finding.repair] }),
     ...(blocked !== undefined && { blocked }),
     ...(change && { fix: change, mend: change }),
   };

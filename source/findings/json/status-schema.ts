@@ -77,6 +77,12 @@ export const findingSchema = z.object({
   title: z.string(),
   because: z.string(),
   remedy: z.string(),
+  repair: z
+    .array(z.object({ address: z.string(), command: z.string() }))
+    .optional()
+    .describe(
+      'Commands that repair it, each to be run as root on the host with that address. The console never runs them',
+    ),
   fix: fix.describe('Only where a procedure of this console fixes it, and its checks let it through'),
   blocked: z.string().optional().describe('Why the procedure that would fix it can not start now'),
   mend: fix.describe('The same as fix, by its former name'),
@@ -115,7 +121,9 @@ export const statusSchema = z
     notChecked: z
       .array(z.object({ address: z.string(), because: z.string() }))
       .optional()
-      .describe('Peers on which the firewall or the bridge could not be checked'),
+      .describe(
+        'Peers on which the firewall or the bridge could not be checked, or whose firewall only a traffic test can judge',
+      ),
     findings: z.array(findingSchema),
     addresses: z
       .object({
@@ -133,9 +141,17 @@ export const statusSchema = z
         at: z.iso.datetime(),
         verdict: z.enum(['ok', 'failed', 'unknown']),
         sample: z.boolean().describe('Whether only some pairs were tested'),
+        stale: z
+          .boolean()
+          .optional()
+          .describe(
+            'Whether a firewall has changed since, or a host shows a fault that it did not show then',
+          ),
       })
       .optional()
-      .describe('The last traffic test from this machine; absent if there is none. status never runs one'),
+      .describe(
+        'The last traffic test from this machine; absent if there is none. status runs one only with --traffic',
+      ),
   })
   .meta({ title: 'weave-console status', description: 'What `weave-console status --json` prints' });
 

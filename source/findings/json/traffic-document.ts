@@ -6,16 +6,21 @@ import {
   type TrafficTest,
   trafficVerdict,
 } from '../../cluster/traffic/traffic-test.ts';
+import { isPartition } from '../addresses/unreachable-owners.ts';
 import { collectFindings, type Finding } from '../index.ts';
+import { lacksLink } from '../network/traffic.ts';
 import { traitsOf } from '../table.ts';
 import { findingDocument } from './status-document.ts';
 import { findingSchema } from './status-schema.ts';
 
-/** Returns the findings that bear on the traffic of containers, given this test. */
+/** Returns the findings that bear on the traffic of containers, given this test. Missing links do if packets were lost there. */
 export const trafficFindings = (view: ClusterView, traffic: TrafficTest): readonly Finding[] =>
-  collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter(
-    (finding) => traitsOf(finding).isAboutTraffic,
-  );
+  collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter((finding) => {
+    const { isAboutTraffic, isLinkFault, isUnreachable } = traitsOf(finding);
+    return (
+      isAboutTraffic || ((isLinkFault || isUnreachable || isPartition(finding)) && lacksLink(view, traffic))
+    );
+  });
 
 /** The schema of `traffic --json`, and the source of schema/traffic.schema.json. Fields may be added, but never removed. */
 export const trafficSchema = z
@@ -33,6 +38,10 @@ export const trafficSchema = z
         nickname: z.string().nullable(),
         notTested: z.string().nullable().describe('Why its end of the test did not run; null if it ran'),
         dns: z.enum(dnsResults),
+        standIn: z
+          .boolean()
+          .optional()
+          .describe('True if its end had a link-local address, because weave had none to spare'),
       }),
     ),
     pairs: z.array(
@@ -41,6 +50,7 @@ export const trafficSchema = z
         to: z.string(),
         result: z.enum(pairResults),
         rttMs: z.number().nullable(),
+        pingBlocked: z.boolean().optional().describe('True if pings are lost while TCP works'),
       }),
     ),
     findings: z.array(findingSchema),
@@ -56,12 +66,19 @@ export const trafficDocument = (view: ClusterView, test: TrafficTest): z.infer<t
   verdict: trafficVerdict(test),
   sample: test.isSample,
   tcp: test.withTcp,
-  hosts: test.hosts.map(({ id, notTested, dns }) => ({
+  hosts: test.hosts.map(({ id, notTested, dns, isStandIn = false }) => ({
     address: id,
     nickname: view.peers.find((peer) => peer.id === id)?.nickname ?? null,
     notTested,
     dns,
+    standIn: isStandIn,
   })),
-  pairs: [...test.pairs],
+  pairs: test.pairs.map(({ from, to, result, rttMs, isPingBlocked = false }) => ({
+    from,
+    to,
+    result,
+    rttMs,
+    pingBlocked: isPingBlocked,
+  })),
   findings: trafficFindings(view, test).map((one) => findingDocument(view, one)),
 });

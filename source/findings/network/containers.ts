@@ -1,6 +1,8 @@
+import { groupsBy } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
+import { type DeadName, deadNames } from '../../cluster/traffic/dead-names.ts';
 import { cutOffContainersTitle } from '../../cluster/traffic/failures.ts';
 import { type TrafficPath, trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import type { Container, HostContainers } from '../../host/containers.ts';
@@ -8,7 +10,7 @@ import { relinkCommands } from '../../host/containers.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
-import { adviceWithCommands, type FindingContext, findingAbout } from '../finding.ts';
+import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from '../finding.ts';
 
 type Host = Pick<TrafficPath, 'id' | 'bridge'>;
 
@@ -26,7 +28,7 @@ const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers) =
     because: broken.some(({ brokenLink }) => brokenLink?.fault === 'off-bridge')
       ? `The container's link is not on the bridge "weave". That happens when the bridge is recreated.`
       : "The host's end of the container's link is down.",
-    remedy: adviceWithCommands('To mend that, run there:', broken.flatMap(relinkCommands)),
+    ...repairOn([id], { advice: 'To mend that, run there:', commands: broken.flatMap(relinkCommands) }),
   });
 };
 
@@ -36,10 +38,10 @@ const reportDetached = ({ id }: Host, { detached }: HostContainers) =>
     title: msg`${listNames(names(detached))} on ${hostRef(id)} ${detached.length === 1 ? 'runs' : 'run'} without weave`,
     because:
       'Weave still has an address for the container, but its link is gone. Docker does not attach a container again when it restarts it.',
-    remedy: adviceWithCommands(
-      'To mend that, run there:',
-      detached.map(({ name, addresses }) => ['weave attach', ...addresses, name].join(' ')),
-    ),
+    ...repairOn([id], {
+      advice: 'To mend that, run there:',
+      commands: detached.map(({ name, addresses }) => ['weave attach', ...addresses, name].join(' ')),
+    }),
   });
 
 /** Notes containers whose last name was removed. That may be meant, as when one is taken out of a load-balanced name. */
@@ -72,3 +74,25 @@ const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress)
 /** Reports running containers that have lost their link, their address or their name. */
 export const reportContainerFaults = (context: FindingContext) =>
   trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id));
+
+/** Returns the command that removes a name. `weave dns-remove` knows only those of outside services and of containers that exist. */
+const removeNameCommand = ({ owner, address, name }: DeadName): string =>
+  owner === 'weave:extern'
+    ? `weave dns-remove ${address} -h ${quote(name)}`
+    : `docker exec weave curl -X DELETE ${quote(`http://127.0.0.1:6784/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`)}`;
+
+/** Reports names in weaveDNS that lead nowhere. Only the peer that has added a name can remove it. */
+export const reportDeadNames = (context: FindingContext) =>
+  groupsBy(deadNames(context), ({ host }) => host).flatMap((same) => {
+    const { host } = same[0];
+    const all = [...new Set(same.map(({ name }) => name))];
+    return findingAbout([host], {
+      id: 'dns-name-dead',
+      title: `${namesWithVerb(all, 'leads', 'lead')} to a dead address`,
+      because: msg`No running container has ${listNames(same.map(({ address }) => address))}, so clients that get this answer from weaveDNS fail. Weave on ${hostRef(host)} has added it.`,
+      ...repairOn([host], {
+        advice: 'Unless a container is about to get that address, run there:',
+        commands: same.map(removeNameCommand),
+      }),
+    });
+  });

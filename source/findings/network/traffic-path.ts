@@ -2,7 +2,7 @@ import { groupsBy } from '../../base/majority.ts';
 import { formatCount, listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, joinMessages, msg } from '../../base/text/message.ts';
 import type { Diagnosis } from '../../cluster/traffic/diagnosis.ts';
-import { diagnoseBridge, diagnoseFirewall } from '../../cluster/traffic/diagnosis.ts';
+import { diagnoseBridge, diagnoseFirewall, diagnoseLookups } from '../../cluster/traffic/diagnosis.ts';
 import { cutOffTitle, dnsFailureTitle } from '../../cluster/traffic/failures.ts';
 import {
   bridgeMtu,
@@ -12,39 +12,25 @@ import {
   trafficPaths,
 } from '../../cluster/traffic/path-faults.ts';
 import { configuredMtu } from '../../host/startup/next-launch.ts';
-import { adviceWithCommands, type FindingContext, findingAbout, suggestRestart } from '../finding.ts';
+import { type FindingContext, findingAbout, repairOn, suggestRestart } from '../finding.ts';
 
 /** Returns one critical finding for each diagnosis, about all hosts that share it. */
-const reportCutOff = <Id extends string>(
+const reportDiagnoses = <Id extends string>(
   id: Id,
+  symptom: 'cut-off' | 'no-dns',
   paths: readonly TrafficPath[],
   diagnose: (path: TrafficPath) => Diagnosis,
 ) =>
   groupsBy(paths, (path) => JSON.stringify(diagnose(path))).flatMap((same) => {
-    const { because, advice, commands = [], needsRestart } = diagnose(same[0]);
+    const diagnosis = diagnose(same[0]);
     return findingAbout(same, {
       id,
       severity: 'critical',
-      symptom: 'cut-off',
-      title: cutOffTitle(same),
-      because,
-      remedy: adviceWithCommands(advice, commands),
-      suggestedChange: suggestRestart(needsRestart && same[0].id),
-    });
-  });
-
-const reportDroppedLookups = (paths: readonly TrafficPath[]) =>
-  groupsBy(paths, ({ droppedLookups }) => JSON.stringify(droppedLookups)).flatMap((same) => {
-    const { link, port } = same[0].droppedLookups ?? {};
-    const accept = (protocol: string) =>
-      `iptables -I INPUT -i ${link} -p ${protocol} --dport ${port} -j ACCEPT`;
-    return findingAbout(same, {
-      id: 'dns-blocked',
-      severity: 'critical',
-      symptom: 'no-dns',
-      title: dnsFailureTitle(same),
-      because: `The iptables chain INPUT drops what they send to weaveDNS over ${link}.`,
-      remedy: adviceWithCommands('Let it pass there:', [accept('udp'), accept('tcp')]),
+      symptom,
+      title: (symptom === 'cut-off' ? cutOffTitle : dnsFailureTitle)(same),
+      because: diagnosis.because,
+      ...repairOn(same, diagnosis),
+      suggestedChange: suggestRestart(diagnosis.needsRestart && same[0].id),
     });
   });
 
@@ -58,9 +44,10 @@ const reportFullConntrack = (paths: readonly TrafficPath[]) => {
     severity: isFull ? 'critical' : 'warning',
     title: msg`The conntrack table on ${listHosts(paths)} is ${isFull ? '' : 'nearly '}full`,
     because: `${formatCount(fullest.count)} of ${formatCount(fullest.max)} entries are in use. A full table drops new connections and lookups.`,
-    remedy: adviceWithCommands('Raise the limit there, and then look for what opens so many connections:', [
-      `sysctl -w net.netfilter.nf_conntrack_max=${Math.max(...tables.map(({ max }) => max)) * 2}`,
-    ]),
+    ...repairOn(paths, {
+      advice: 'Raise the limit there, and then look for what opens so many connections:',
+      commands: [`sysctl -w net.netfilter.nf_conntrack_max=${Math.max(...tables.map(({ max }) => max)) * 2}`],
+    }),
   });
 };
 
@@ -102,9 +89,13 @@ export const reportPendingMtu = (context: FindingContext) => {
 
 /** Reports what cuts containers off on a host itself: its bridge, its firewall, its connection tracking or its MTU. */
 export const reportPathFaults = (context: FindingContext) => [
-  ...reportCutOff('bridge-broken', hostsWithFault(context, 'bridge'), diagnoseBridge),
-  ...reportCutOff('forward-blocked', hostsWithFault(context, 'firewall'), diagnoseFirewall),
-  ...reportDroppedLookups(hostsWithFault(context, 'lookups')),
+  ...reportDiagnoses('bridge-broken', 'cut-off', hostsWithFault(context, 'bridge'), diagnoseBridge),
+  ...reportDiagnoses('forward-blocked', 'cut-off', hostsWithFault(context, 'firewall'), (path) =>
+    diagnoseFirewall(context, path),
+  ),
+  ...reportDiagnoses('dns-blocked', 'no-dns', hostsWithFault(context, 'lookups'), (path) =>
+    diagnoseLookups(context, path),
+  ),
   ...reportFullConntrack(hostsWithFault(context, 'conntrack')),
   ...reportDifferentMtus(context),
 ];

@@ -1,14 +1,34 @@
 import { groupsBy } from '../../base/majority.ts';
-import { consoleCommand, msg } from '../../base/text/message.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
 import { findMissingLink } from '../../cluster/missing-links.ts';
+import { diagnoseDrops } from '../../cluster/traffic/diagnosis.ts';
+import { type Drop, describeDrops, describeSearch } from '../../cluster/traffic/drop.ts';
 import {
   dnsFailureTitle,
   type FailureGroup,
   failureTitle,
   groupFailures,
 } from '../../cluster/traffic/failures.ts';
-import { isDnsFailure, type TrafficFailure, type TrafficTest } from '../../cluster/traffic/traffic-test.ts';
-import { type FindingContext, findingAbout, inConfigOrder, suggestRestart } from '../finding.ts';
+import { hasNewRules, hostsWithFault, trafficPaths } from '../../cluster/traffic/path-faults.ts';
+import {
+  failedHosts,
+  isDnsFailure,
+  pathFaults,
+  type TestedHost,
+  type TrafficFailure,
+  type TrafficTest,
+} from '../../cluster/traffic/traffic-test.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { TEST_PORT } from '../../remote/traffic.ts';
+import {
+  type FindingContext,
+  findingAbout,
+  inConfigOrder,
+  type RawFinding,
+  repairOn,
+  suggestRestart,
+} from '../finding.ts';
 import { describeUdpPorts } from './blocked-udp.ts';
 
 const TEST_AGAIN = msg`Then test again: ${consoleCommand('traffic')}`;
@@ -21,27 +41,53 @@ const FAILURE_IDS = {
   'no-tcp': 'traffic-tcp-blocked',
 } as const satisfies Record<TrafficFailure, string>;
 
-/** Whether no packet came back because weave has no link between the hosts. */
-const lacksLink = (context: FindingContext, { failure, hosts, partners }: FailureGroup): boolean =>
-  failure === 'none' &&
-  hosts.some((id) =>
-    (partners ?? context.directory.ids).some((other) => findMissingLink(context.missingLinks, id, other)),
+/** Whether weave has no link between two hosts that a test has failed. The finding about that link then says it all. */
+export const lacksLink = (
+  { missingLinks }: Pick<FindingContext, 'missingLinks'>,
+  test: TrafficTest,
+): boolean =>
+  test.pairs.some(({ from, to, result }) => result === 'none' && findMissingLink(missingLinks, from, to));
+
+/** Returns the test as weave's links explain it now: they may have been found dead only after it. */
+const givenLinks = (context: FindingContext, test: TrafficTest): TrafficTest => {
+  if (!lacksLink(context, test)) return test;
+  const pairs = test.pairs.map((pair) =>
+    pair.result === 'none' && findMissingLink(context.missingLinks, pair.from, pair.to)
+      ? { ...pair, isUnlinked: true as const }
+      : pair,
+  );
+  return { ...test, pairs };
+};
+
+/** Returns those of the hosts that are peers, and whose firewall has not changed since the test. */
+const withSameRules = (context: FindingContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
+  inConfigOrder(context, ids).filter(
+    (id) => !trafficPaths(context).some((path) => path.id === id && hasNewRules(context, path)),
   );
 
-/** Returns the evidence and the advice for failed pairs whose hosts show no fault themselves. */
+/** Returns the cause and the repair for the same rules on these hosts. */
+const adviseOnDrops = (context: FindingContext, hosts: readonly HostAddress[], drops: readonly Drop[]) =>
+  groupsBy(hosts, (id) => JSON.stringify(diagnoseDrops(context, id, drops))).map((same) => {
+    const diagnosis = diagnoseDrops(context, same[0], drops);
+    const afterwards = msg`${diagnosis.afterwards} ${TEST_AGAIN}`;
+    return { same, advice: { because: diagnosis.because, ...repairOn(same, { ...diagnosis, afterwards }) } };
+  });
+
+const describeSearchOn = ({ hosts }: TrafficTest, ids: readonly HostAddress[]): Message => {
+  const searched = hosts.flatMap(({ id, search }) =>
+    search && ids.includes(id) ? { id, method: search.method } : [],
+  );
+  return searched.length > 0 ? msg` ${describeSearch(searched)}` : '';
+};
+
+/** Returns the evidence and the advice for failed pairs on whose hosts no cause was found. */
 const diagnose = (context: FindingContext, group: FailureGroup): [because: string, remedy: string] => {
-  const udp = describeUdpPorts(context, group.hosts);
   switch (group.failure) {
     case 'none':
-      return lacksLink(context, group)
-        ? [
-            'No test packet came back, and weave has no working link between these hosts.',
-            'Repair that link first. Another finding names the cause.',
-          ]
-        : [
-            'No test packet came back, although weave says that its links are up. Either a filter on a host drops the packets, or UDP between the hosts is lost, which weave notices only after a minute.',
-            `Look for the filter with iptables-save, nft list ruleset and ebtables -L. If there is none, open ${udp}.`,
-          ];
+      return [
+        'No test packet came back, although weave said that its links were up. It notices lost UDP only after a minute.',
+        `Check that the network between the hosts passes ${describeUdpPorts(context, group.hosts)}.`,
+      ];
     case 'lossy':
       return [
         'At least 2 of 10 test packets were lost, twice in a row.',
@@ -54,56 +100,121 @@ const diagnose = (context: FindingContext, group: FailureGroup): [because: strin
       ];
     case 'no-tcp':
       return [
-        'Pings pass, but TCP gets no answer.',
-        'Look for rules that match TCP in the chains FORWARD and DOCKER-USER (iptables -S), and in nft list ruleset.',
+        `Pings pass, but TCP to port ${TEST_PORT} gets no answer.`,
+        'Look for rules that redirect TCP or match it elsewhere: iptables -t nat -S, nft list ruleset, tc filter show.',
       ];
   }
 };
 
-/** Reports hosts where weaveDNS doesn't work. A full conntrack table and a firewall that drops lookups have their own findings. */
-const reportDnsFailures = ({ hosts }: TrafficTest) =>
+const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
+  groupFailures(givenLinks(context, test)).flatMap((found) => {
+    const { failure, drops } = found;
+    const partners = found.partners && inConfigOrder(context, found.partners);
+    const report = (
+      hosts: readonly HostAddress[],
+      advice: Pick<RawFinding, 'because' | 'remedy' | 'repair'>,
+    ) =>
+      findingAbout(hosts.length === 0 || partners?.length === 0 ? [] : [...hosts, ...(partners ?? [])], {
+        id:
+          failure === 'none' && drops?.some(({ packets }) => packets !== 'link')
+            ? 'forward-blocked'
+            : FAILURE_IDS[failure],
+        severity: 'critical',
+        subject: [`${hosts} to ${partners ?? 'all'}`],
+        symptom: failure === 'none' && !partners ? 'cut-off' : undefined,
+        title: failureTitle({ failure, hosts, partners }),
+        ...advice,
+      });
+    if (drops)
+      return adviseOnDrops(context, withSameRules(context, found.hosts), drops).flatMap(({ same, advice }) =>
+        report(same, {
+          ...advice,
+          because: partners ? msg`On ${listHosts(same)}: ${advice.because}` : advice.because,
+        }),
+      );
+    const [because, remedy] = diagnose(context, found);
+    return report(inConfigOrder(context, found.hosts), {
+      because: msg`${because}${describeSearchOn(test, [...found.hosts, ...(partners ?? [])])}`,
+      remedy: msg`${remedy} ${TEST_AGAIN}`,
+    });
+  });
+
+const dropsOf = ({ search }: TestedHost, kind: Drop['packets']) =>
+  search?.drops.filter(({ packets }) => packets === kind) ?? [];
+
+/** Reports hosts where lookups fail. A full conntrack table, and rules whose reading shows the drop, have their own findings. */
+const reportDnsFailures = (context: FindingContext, test: TrafficTest) =>
   groupsBy(
-    hosts.filter(
+    test.hosts.filter(
       ({ dns, faults }) => isDnsFailure(dns) && !faults.includes('conntrack') && !faults.includes('lookups'),
     ),
-    ({ dns }) => dns,
-  ).flatMap((same) =>
-    findingAbout(same, {
-      id: 'dns-fails',
-      severity: 'critical',
-      symptom: 'no-dns',
-      title: dnsFailureTitle(same),
+    (host) => JSON.stringify([host.dns, dropsOf(host, 'lookup')]),
+  ).flatMap(([first, ...more]) => {
+    const [drops, ids] = [dropsOf(first, 'lookup'), [first, ...more].map(({ id }) => id)];
+    const report = (
+      hosts: readonly HostAddress[],
+      advice: Pick<RawFinding, 'because' | 'remedy' | 'suggestedChange'>,
+    ) =>
+      findingAbout(hosts, {
+        id: drops.length > 0 ? 'dns-blocked' : 'dns-fails',
+        severity: 'critical',
+        symptom: 'no-dns',
+        title: dnsFailureTitle(hosts),
+        ...advice,
+      });
+    if (drops.length > 0)
+      return adviseOnDrops(context, withSameRules(context, ids), drops).flatMap(({ same, advice }) =>
+        report(same, advice),
+      );
+    return report(inConfigOrder(context, ids), {
       because:
-        same[0].dns === 'silent'
-          ? 'weaveDNS does not answer a lookup there.'
+        first.dns === 'silent'
+          ? msg`weaveDNS does not answer a lookup there.${describeSearchOn(test, ids)}`
           : 'weaveDNS denies a name that weave has.',
       remedy: msg`Restart weave there, which also adds its firewall rules again. ${TEST_AGAIN}`,
-      suggestedChange: suggestRestart(same[0].id),
-    }),
-  );
+      suggestedChange: suggestRestart(first.id),
+    });
+  });
+
+/** Notes that pings are dropped while TCP works. */
+const reportBlockedPings = (context: FindingContext, { hosts, pairs }: TrafficTest) => {
+  const ends = new Set(pairs.flatMap(({ from, to, isPingBlocked }) => (isPingBlocked ? [from, to] : [])));
+  const filtering = hosts.filter((host) => ends.has(host.id) && dropsOf(host, 'ping').length > 0);
+  const [first] = filtering;
+  const ids = withSameRules(context, first ? filtering.map(({ id }) => id) : [...ends]);
+  return findingAbout(ids, {
+    id: 'traffic-ping-blocked',
+    severity: 'info',
+    title: msg`Pings of containers are dropped on ${listHosts(ids)}, but TCP works`,
+    because: first ? describeDrops(dropsOf(first, 'ping')) : 'No rule was found for it.',
+    remedy:
+      'If that is meant, only check that ICMP "fragmentation needed" passes: weave sends it to make containers use smaller packets.',
+  });
+};
 
 /** Reports what the last traffic test found, apart from the faults that hosts show at every reading. */
 export const reportTrafficFailures = (context: FindingContext) => {
   const { traffic } = context;
   if (!traffic) return [];
-
+  const found = [...reportFailedPairs(context, traffic), ...reportDnsFailures(context, traffic)];
+  const failed = failedHosts(traffic);
+  const isExplained = () =>
+    found.length > 0 ||
+    lacksLink(context, traffic) ||
+    pathFaults.some((fault) => hostsWithFault(context, fault).length > 0);
+  const unproved: RawFinding<'traffic-unproved'> = {
+    id: 'traffic-unproved',
+    severity: 'warning',
+    peers: [],
+    title: 'No traffic test passed since a failure',
+    because: traffic.failedBefore
+      ? msg`The last test could not test ${listHosts(traffic.failedBefore)}, where an earlier one failed.`
+      : 'The last test failed. The hosts have changed since, and only a new test can tell whether that has helped.',
+    remedy: msg`Test again: ${consoleCommand('traffic')}`,
+  };
   return [
-    ...groupFailures(traffic).flatMap((found) => {
-      const partners = found.partners && inConfigOrder(context, found.partners);
-      const group = { ...found, hosts: inConfigOrder(context, found.hosts), partners };
-      if (group.hosts.length === 0 || group.partners?.length === 0) return [];
-      const [because, remedy] = diagnose(context, group);
-      return findingAbout([...group.hosts, ...(group.partners ?? [])], {
-        id: FAILURE_IDS[group.failure],
-        severity: 'critical',
-        subject: [`${group.hosts} to ${group.partners ?? 'all'}`],
-        symptom: group.failure === 'none' && !group.partners ? 'cut-off' : undefined,
-        title: failureTitle(group),
-        because,
-        remedy: msg`${remedy} ${TEST_AGAIN}`,
-        ...(lacksLink(context, group) && { isEffect: true }),
-      });
-    }),
-    ...reportDnsFailures(traffic),
+    ...found,
+    ...(failed.length > 0 && !isExplained() ? [unproved] : []),
+    ...reportBlockedPings(context, traffic),
   ];
 };

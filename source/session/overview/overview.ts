@@ -84,7 +84,7 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
       const model = session.snapshot();
       // Nobody reads the lock while a console is open. What is that old must not pass for the present.
       const known = (lockAge(model) < 3 * maxLockAge(model.view) && lock?.view) || null;
-      const facts = { view: model.view, lock: known, lastTraffic: model.traffic.last, isAsking: isAsking() };
+      const facts = { view: model.view, lock: known, isAsking: isAsking() };
       const summary = isRead(model) ? summarizeCluster(facts) : summarizePending(name);
       return {
         ...summary,

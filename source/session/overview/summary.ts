@@ -8,7 +8,6 @@ import {
   type StyledText,
 } from '../../cluster/describe/peer-status.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
-import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { collectFindings, describeHealth } from '../../findings/index.ts';
 import { isKnownVerdict, judgeCluster, type Verdict, verdicts } from '../../findings/verdict.ts';
 import { loginWaitsFor } from '../../host/host-state.ts';
@@ -38,7 +37,7 @@ export type ClusterSummary = {
 export type ClusterFacts = {
   readonly view: ClusterView;
   readonly lock: LockView | null;
-  readonly lastTraffic: TrafficTest | null;
+
   /** Whether a login or sudo waits for a person's answer. */
   readonly isAsking?: boolean;
 };
@@ -96,7 +95,7 @@ const summarizeSilent = ({ cluster: name, peers }: ClusterView, verdict: Verdict
   return summarizeUnknown(name, verdict, headline, errors.slice(0, 1));
 };
 
-const describeWorst = ({ view, lock, lastTraffic }: ClusterFacts, verdict: Verdict): SummaryText => {
+const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryText => {
   const [health, quorum] = [describeHealth(view), describeQuorum(view)];
   const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
   if (worst !== undefined) {
@@ -113,8 +112,7 @@ const describeWorst = ({ view, lock, lastTraffic }: ClusterFacts, verdict: Verdi
   if (health.tone !== 'good') return health;
   if (verdict !== 'healthy')
     return { tone: 'warning', text: quorum.tone === 'good' ? 'not all peers are ready' : quorum.text };
-  const hasFailed = lastTraffic !== null && trafficVerdict(lastTraffic) === 'failed';
-  return hasFailed ? { tone: 'warning', text: `${health.text}, but the last traffic test failed` } : health;
+  return health;
 };
 
 /** Summarizes a cluster whose peers were all asked. */

@@ -1,82 +1,79 @@
-import type { Clock, Millis } from '../../base/time.ts';
-import {
-  isDnsFailure,
-  isFailure,
-  type TestedHost,
-  type TestedPair,
-  type TrafficTest,
-} from '../../cluster/traffic/traffic-test.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import type { ChangingShell, RemoteShell } from '../../ports.ts';
-import { reads, succeeded } from '../../remote/command.ts';
-import { TEST_SUBNETS, testAddress, trafficEndpointCommand } from '../../remote/traffic.ts';
-import { type Endpoint, type EndpointStart, openEndpoint } from './endpoint.ts';
+import type { Millis } from '../../base/time.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { DropSearch } from '../../cluster/traffic/drop.ts';
+import { type DnsResult, isDnsFailure, isFailure } from '../../cluster/traffic/traffic-test.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { parseTestAnswer, type Reach } from '../../remote/traffic.ts';
+import type { TrafficPorts } from './channel.ts';
+import { BROKE_OFF, type Endpoint, openEndpoints, type Participant } from './endpoints.ts';
+import { findDrops, type Trial } from './find-drops.ts';
 
-/** The access to hosts that a traffic test needs. */
-export type TrafficPorts = {
-  readonly read: (id: HostAddress) => RemoteShell;
-  readonly change: (id: HostAddress) => ChangingShell;
-  readonly clock: Clock;
+type Pair = readonly [from: HostAddress, to: HostAddress];
+type Way = { readonly from: Endpoint; readonly to: Endpoint; reach: Reach };
+
+/** What the ends of one test have found, before it is judged. */
+export type Exchange = {
+  readonly withTcp: boolean;
+  readonly hosts: readonly {
+    readonly id: HostAddress;
+    readonly notTested: string | null;
+    readonly dns: DnsResult;
+    readonly isStandIn: boolean;
+    readonly search: DropSearch | undefined;
+  }[];
+  readonly pairs: readonly (Reach & { readonly from: HostAddress; readonly to: HostAddress })[];
 };
 
-/** What the endpoints of one test have found. */
-type Exchange = Pick<TrafficTest, 'pairs' | 'withTcp'> & {
-  readonly hosts: readonly Omit<TestedHost, 'faults'>[];
-};
+/** How many other ends are tested at once, and how long that may take. Each needs 15 s at worst. */
+const batchSize = 32;
+const batchTimeout: Millis = 25_000;
 
-type End = {
-  readonly id: HostAddress;
-  readonly address: string;
-  readonly endpoint: Endpoint;
-  readonly start: EndpointStart;
-};
+const UNKNOWN: Reach = { result: 'unknown', rttMs: null, isPingOnly: false };
 
-/** How long the endpoints may take to start. All start at once, so a large cluster gets more time. */
-const startTimeout = (hosts: number): Millis => 10_000 + hosts * 100;
+/** Returns as few of these ways as leave every host with one that it sends on, and one that it receives on. */
+const fewWays = (ways: readonly Way[]): readonly Way[] => [
+  ...new Set(
+    (['from', 'to'] as const).flatMap((side) => [...new Map(ways.map((way) => [way[side], way])).values()]),
+  ),
+];
 
-/** How long a test waits for a person to type sudo's password, and how often it checks. */
-const passwordTimeout: Millis = 60_000;
-const passwordInterval: Millis = 500;
-
-/** Makes the console ask for sudo's password, which it does only for a command that reads. Resolves with whether sudo works now. */
-const askForRoot = async (id: HostAddress, { read, clock }: TrafficPorts): Promise<boolean> => {
-  for (const began = clock.now(); clock.now() - began < passwordTimeout; ) {
-    const outcome = await read(id).read(reads('sudo', 'true', [], 10_000));
-    if (outcome.kind !== 'unsent' || !outcome.why.waitsForSudo) return succeeded(outcome);
-    await new Promise<void>((resolve) => clock.after(passwordInterval, resolve));
-  }
-  return false;
-};
-
-/**
- * Starts an endpoint on every host, and waits for all. They all start again if another test has the subnet on any host, or once
- * sudo has its password.
- */
-const startEndpoints = async (hosts: readonly HostConfig[], ports: TrafficPorts): Promise<readonly End[]> => {
-  const { change, clock } = ports;
-  for (let attempt = 1; ; attempt += 1) {
-    const subnet = Math.floor(clock.random() * TEST_SUBNETS);
-    const ends = await Promise.all(
-      hosts.map(async (host, index): Promise<End> => {
-        const command = trafficEndpointCommand(host, subnet, index);
-        const endpoint = openEndpoint(change(host.address), command, clock, startTimeout(hosts.length));
-        const start = await endpoint.started;
-        return { id: host.address, address: testAddress(subnet, index), endpoint, start };
-      }),
-    );
-    const refused =
-      attempt === 1 ? ends.filter(({ start }) => start.kind === 'failed' && start.wantsPassword) : [];
-    const hasRootNow = (await Promise.all(refused.map(({ id }) => askForRoot(id, ports)))).includes(true);
-    const isTaken = attempt < TEST_SUBNETS && ends.some(({ start }) => start.kind === 'taken');
-    if (!hasRootNow && !isTaken) return ends;
-    await Promise.all(ends.map(({ endpoint }) => endpoint.close()));
-  }
-};
-
-/** Returns why an endpoint was not there for the whole test. */
-const whyNotTested = ({ start }: End): string => {
-  if (start.kind === 'failed') return start.because;
-  return start.kind === 'up' ? 'its end of the test broke off' : 'too many other tests run there';
+/** Sends the packets that got lost once more, while the hosts at their ends watch their firewalls. */
+const searchFirewalls = (
+  view: ClusterView,
+  ways: readonly Way[],
+  askers: readonly Endpoint[],
+  ports: TrafficPorts,
+) => {
+  const lost = (is: (reach: Reach) => boolean) => fewWays(ways.filter(({ reach }) => is(reach)));
+  const bursts = [
+    ['ping', 'ping', lost(({ result }) => result === 'none' || result === 'lossy')],
+    ['ping', 'large', lost(({ result }) => result === 'no-large')],
+    [
+      'tcp',
+      'tcp',
+      lost(({ result, isPingOnly }) => result === 'no-tcp' || (result === 'none' && !isPingOnly)),
+    ],
+  ] as const;
+  const trials = bursts.flatMap(([packets, word, some]): Trial | [] => {
+    const send = ([from, own]: [Endpoint, Way[]]) =>
+      from.channel.ask(['send', word, ...own.map(({ to }) => to.address)].join(' '), batchTimeout);
+    return some.length > 0
+      ? { packets, send: () => Promise.all([...Map.groupBy(some, ({ from }) => from)].map(send)) }
+      : [];
+  });
+  const lookUp = () => Promise.all(askers.map(({ channel }) => channel.ask('send lookup dns', batchTimeout)));
+  const ends = [...new Set(bursts.flatMap(([, , some]) => some.flatMap(({ from, to }) => [from, to])))];
+  return findDrops(
+    view,
+    [...new Set([...ends, ...askers])].map(({ id }) => id),
+    {
+      ends: ends.map(({ address }) => address),
+      lookups: new Map(askers.flatMap(({ id, asker }) => (asker ? [[id, asker]] : []))),
+      dnsPort: askers[0]?.dnsPort,
+    },
+    askers.length > 0 ? [...trials, { packets: 'lookup', send: lookUp }] : trials,
+    ports,
+  );
 };
 
 /**
@@ -84,58 +81,69 @@ const whyNotTested = ({ start }: End): string => {
  * finished. A failure counts only if both of its ends were still there afterwards.
  */
 export const exchangePackets = async (
-  hosts: readonly HostConfig[],
-  pairs: readonly (readonly [HostAddress, HostAddress])[],
+  view: ClusterView,
+  hosts: readonly Participant[],
+  pairs: readonly Pair[],
   ports: TrafficPorts,
 ): Promise<Exchange> => {
-  const ends = await startEndpoints(hosts, ports);
-  const alive = new Map(ends.flatMap((end) => (end.start.kind === 'up' ? [[end.id, end]] : [])));
-  const withTcp = ends.every(({ start }) => start.kind !== 'up' || start.hasTcp);
-  if (!withTcp) for (const { endpoint } of alive.values()) endpoint.skipTcp();
-  const targetsOf = Map.groupBy(pairs, ([from]) => from);
-  const resultOf = (from: HostAddress, to: HostAddress) =>
-    alive.get(from)?.endpoint.results.get(alive.get(to)?.address ?? '') ?? {
-      result: 'unknown' as const,
-      rttMs: null,
+  const { ready, missing, withTcp, close } = await openEndpoints(hosts, ports);
+  const alive = new Map(ready.map((end) => [end.id, end]));
+  const ways = pairs.map(([from, to]) => ({ from: alive.get(from), to: alive.get(to), reach: UNKNOWN }));
+  const isAlive = (way: (typeof ways)[number]): way is Way =>
+    [way.from, way.to].every((end) => end && alive.has(end.id));
+  const lookups = new Map<Endpoint, DnsResult>();
+  const hasNoDns = (end: Endpoint) => isDnsFailure(lookups.get(end) ?? 'unknown');
+
+  const round = (isWanted: (reach: Reach) => boolean, withDns: (end: Endpoint) => boolean) => {
+    const wanted = Map.groupBy(
+      ways.filter(isAlive).filter(({ reach }) => isWanted(reach)),
+      ({ from }) => from,
+    );
+    const test = async (end: Endpoint, own = wanted.get(end) ?? [], more = withDns(end) ? ['dns'] : []) => {
+      const batch = own.slice(0, batchSize);
+      const targets = [...more, ...batch.map(({ to }) => to.address)];
+      const lines = await end.channel.ask(
+        ['test', ...targets].join(' '),
+        targets[0] ? batchTimeout : undefined,
+      );
+      if (lines === null) return void alive.delete(end.id);
+      const { reach, dns } = parseTestAnswer(lines);
+      for (const way of batch) way.reach = reach.get(way.to.address) ?? UNKNOWN;
+      if (dns) lookups.set(end, dns);
+      if (own.length > batchSize) await test(end, own.slice(batchSize), []);
     };
-  const round = async (
-    isWanted: (result: TestedPair['result']) => boolean,
-    withDns: (end: End) => boolean,
-  ) => {
-    const tests = [...alive.values()].map(async (end) => {
-      const targets = (targetsOf.get(end.id) ?? []).filter(([from, to]) =>
-        isWanted(resultOf(from, to).result),
-      );
-      const isThere = await end.endpoint.test(
-        targets.flatMap(([, to]) => alive.get(to)?.address ?? []),
-        withDns(end),
-      );
-      return isThere ? [] : [end.id];
-    });
-    for (const id of (await Promise.all(tests)).flat()) alive.delete(id);
+    return Promise.all([...alive.values()].map((end) => test(end)));
   };
-  const hasFailure = () =>
-    pairs.some(([from, to]) => isFailure(resultOf(from, to).result)) ||
-    [...alive.values()].some(({ endpoint }) => isDnsFailure(endpoint.dns()));
+  const failing = () => ways.filter(isAlive).filter(({ reach }) => isFailure(reach.result));
+  const hasFailure = () => failing().length > 0 || [...alive.values()].some(hasNoDns);
 
   const [always, never] = [() => true, () => false];
   await round(always, always);
   // A busy moment can cost a few packets. Total silence has had three tries already.
-  if (hasFailure())
-    await round(
-      (result) => isFailure(result) && result !== 'none',
-      ({ endpoint }) => isDnsFailure(endpoint.dns()),
-    );
+  if (hasFailure()) await round(({ result }) => isFailure(result) && result !== 'none', hasNoDns);
+  const searches = hasFailure()
+    ? await searchFirewalls(
+        view,
+        failing().filter(({ from, to }) => !from.isStandIn && !to.isStandIn),
+        [...alive.values()].filter((end) => lookups.get(end) === 'silent'),
+        ports,
+      )
+    : undefined;
   if (hasFailure()) await round(never, never);
-  await Promise.all(ends.map(({ endpoint }) => endpoint.close()));
+  await close();
 
-  const describeEnd = (end: End): Exchange['hosts'][number] =>
-    alive.has(end.id)
-      ? { id: end.id, notTested: null, dns: end.endpoint.dns() }
-      : { id: end.id, notTested: whyNotTested(end), dns: 'unknown' };
   return {
     withTcp,
-    hosts: ends.map(describeEnd),
-    pairs: pairs.map(([from, to]) => ({ from, to, ...resultOf(from, to) })),
+    hosts: hosts.map(({ config: { address: id } }) => {
+      const end = alive.get(id);
+      const notTested = end ? null : (missing.get(id) ?? BROKE_OFF);
+      const dns = (end && lookups.get(end)) ?? 'unknown';
+      return { id, notTested, dns, isStandIn: end?.isStandIn === true, search: searches?.get(id) };
+    }),
+    pairs: pairs.map(([from, to], at) => ({
+      from,
+      to,
+      ...(ways[at] && isAlive(ways[at]) ? ways[at].reach : UNKNOWN),
+    })),
   };
 };

@@ -4,6 +4,7 @@ import { withDetectedSetups } from '../../cluster/host-layout.ts';
 import { hostsWithFault, trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import { choosePairs, type PairChoice } from '../../cluster/traffic/sample.ts';
 import {
+  failedHosts,
   isDnsFailure,
   isFailure,
   NOT_TESTED,
@@ -13,9 +14,11 @@ import {
 } from '../../cluster/traffic/traffic-test.ts';
 import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { TEST_RANGE } from '../../remote/traffic.ts';
+
 import type { Session } from '../model.ts';
-import { exchangePackets, type TrafficPorts } from './exchange.ts';
+import type { TrafficPorts } from './channel.ts';
+import { exchangePackets } from './exchange.ts';
+import { judgeExchange } from './judge.ts';
 
 /** Which hosts a traffic test covers, by default all peers, and which pairs of them. */
 export type TrafficRequest = PairChoice<HostAddress> & { readonly hosts?: readonly HostAddress[] };
@@ -39,8 +42,6 @@ const whyNotTestable = (id: HostAddress, view: ClusterView): string | null => {
   return kind === 'refused' ? NOT_TESTED.stopped : NOT_TESTED.silent;
 };
 
-const DROPS_TEST = `its firewall drops the addresses of the test (${TEST_RANGE}), but not those of containers`;
-
 /**
  * Tests the traffic between hosts, and adds the faults that the hosts themselves show. Hosts that are involved in anything
  * unusual are read again first, so that the cause is as recent as its effect.
@@ -54,50 +55,51 @@ export const testTraffic = async (
   const [began, wall] = [clock.now(), clock.wall()];
   const wanted = request.hosts ?? view.peers.map(({ id }) => id);
   const testable = wanted.filter((id) => whyNotTestable(id, view) === null);
-  const pairs = choosePairs(testable, request, () => clock.random());
-  const involved = new Set(request.only === undefined ? wanted : [request.only, ...pairs.flat()]);
-  const configs = allHosts(view).flatMap(({ peer }) =>
-    involved.has(peer.address) && testable.includes(peer.address) ? peer : [],
+  const failed = (view.traffic?.pairs ?? []).flatMap(({ from, to, result }) =>
+    isFailure(result) ? [[from, to] as const] : [],
   );
-  const found = await exchangePackets(withDetectedSetups(view, configs), pairs, ports);
+  const pairs = choosePairs(testable, { ...request, also: failed }, () => clock.random());
+  const involved = new Set(request.only === undefined ? wanted : [request.only, ...pairs.flat()]);
+  const participants = allHosts(view).flatMap((host) => {
+    const report =
+      involved.has(host.peer.address) && testable.includes(host.peer.address) && currentReport(host);
+    return report ? withDetectedSetups(view, [host.peer]).map((config) => ({ config, report })) : [];
+  });
+  const found = await exchangePackets(view, participants, pairs, ports);
 
   const suspects = new Set([
     // A host without a partner sends no packet, so only its own facts can show a fault.
-    ...(pairs.length === 0 ? configs.map(({ address }) => address) : []),
+    ...(pairs.length === 0 ? found.hosts.map(({ id }) => id) : []),
     ...found.pairs.flatMap(({ from, to, result }) => (isFailure(result) ? [from, to] : [])),
     ...found.hosts.flatMap(({ id, notTested, dns }) => (notTested !== null || isDnsFailure(dns) ? id : [])),
-    ...pathFaults.flatMap((fault) =>
-      hostsWithFault(view, fault).flatMap(({ id }) => (involved.has(id) ? id : [])),
-    ),
+    ...[
+      ...pathFaults.flatMap((fault) => hostsWithFault({ ...view, traffic: undefined }, fault)),
+      ...trafficPaths(view).filter(({ unjudgedFilters }) => unjudgedFilters.length > 0),
+    ].flatMap(({ id }) => (involved.has(id) ? id : [])),
   ]);
-  const after = suspects.size > 0 ? await readAgain([...suspects]) : view;
-  const faulty = pathFaults.map((fault) => ({
-    fault,
-    ids: hostsWithFault(after, fault).map(({ id }) => id),
-  }));
-  const filtered = trafficPaths(after).flatMap(({ id, firewallDropsTest }) => (firewallDropsTest ? id : []));
-  const describeHost = (id: HostAddress): TestedHost => ({
-    ...(found.hosts.find((one) => one.id === id) ?? {
-      id,
-      notTested: whyNotTestable(id, view),
-      dns: 'unknown',
-    }),
-    ...(filtered.includes(id) && { notTested: DROPS_TEST }),
-    // The test looks up its name from the host, which the firewall may treat better than a container.
-    ...(hostsWithFault(after, 'lookups').some((path) => path.id === id) && { dns: 'silent' }),
-    faults: faulty.flatMap(({ fault, ids }) => (ids.includes(id) ? fault : [])),
-  });
+  const judged = judgeExchange(suspects.size > 0 ? await readAgain([...suspects]) : view, found);
+  const hosts = wanted
+    .filter((id) => involved.has(id))
+    .map(
+      (id): TestedHost =>
+        judged.hosts.find((host) => host.id === id) ?? {
+          id,
+          notTested: whyNotTestable(id, view),
+          dns: 'unknown',
+          faults: [],
+        },
+    );
+  const failedBefore = failedHosts(view.traffic).filter((id) =>
+    hosts.some((host) => host.id === id && host.notTested),
+  );
   return {
     wall,
     tookMs: Math.round(clock.now() - began),
     isSample: pairs.length < testable.length * (testable.length - 1),
     withTcp: found.withTcp,
-    hosts: wanted.filter((id) => involved.has(id)).map(describeHost),
-    pairs: found.pairs.map((pair) =>
-      filtered.includes(pair.from) || filtered.includes(pair.to)
-        ? { ...pair, result: 'unknown', rttMs: null }
-        : pair,
-    ),
+    hosts,
+    pairs: judged.pairs,
+    ...(failedBefore.length > 0 && { failedBefore }),
   };
 };
 

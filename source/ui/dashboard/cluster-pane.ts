@@ -75,10 +75,10 @@ const heatMap = memoize((view: ClusterView, columns: number): readonly Line[] =>
 
 /** Returns the pane with what holds for the whole cluster. */
 export function clusterPane(context: ScreenContext, width: number): PaneContent {
-  const { view, traffic } = context.model;
+  const { view } = context.model;
   const room = textWidth(width);
-  const { result, tone } = describeLastTest(traffic.last, context.wall);
-  const hint = traffic.last === null && whyNoTrafficTest(context) === null ? '; t tests it' : '';
+  const { result, tone } = describeLastTest(view, context.wall);
+  const hint = !view.traffic && whyNoTrafficTest(context) === null ? '; t tests it' : '';
   const notes = collectFindings(view).filter(({ severity }) => severity === 'info');
   const fields: readonly Field[] = [
     ...clusterFields(view),

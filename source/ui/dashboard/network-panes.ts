@@ -1,8 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
-import { formatCount } from '../../base/text/formatting.ts';
+import { formatCount, upperFirst } from '../../base/text/formatting.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { describeLastTest, summarizeTraffic } from '../../cluster/traffic/describe.ts';
-import { isFailure, type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { describeLastTest, describeTraffic, summarizeTraffic } from '../../cluster/traffic/describe.ts';
+import { isFailure, type TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
 import { firstLines, type PaneContent, textWidth, thinPane } from '../pane-content.ts';
@@ -63,24 +63,31 @@ const summaryOf = memoize(summarizeTraffic);
 
 /** Returns the pane with the last test of traffic between containers, in at most `room` lines of text. */
 export function trafficPane({ model, wall, can }: ScreenContext, width: number, room: number): PaneContent {
-  const { last } = model.traffic;
+  const last = model.view.traffic;
   const columns = textWidth(width);
-  if (last === null) {
+  if (last === undefined) {
     const text = `Not tested yet. Linked routers don't prove that containers can talk.`;
     const key: Line = [span('t', 'key'), span('  test traffic')];
     const lines = [...paragraph(text, columns, 'dim'), ...(can.testTraffic ? [line(''), key] : [])];
     return thinPane('traffic', width, lines.slice(0, room));
   }
-  const { text } = describeLastTest(last, wall);
-  if (!hasRoomForMatrix(model, width, room))
-    return thinPane(text, width, paragraph(summaryOf(last), columns).slice(0, room));
+  const { text, tone, isStale } = describeLastTest(model.view, wall);
+  // A matrix in which all works must not stand below a test that has failed, or that is stale.
+  const isMisleading = tone !== 'plain' && last.pairs.every(({ result }) => result === 'ok');
+  const says = isStale
+    ? 'Hosts have changed since. t tests again.'
+    : isMisleading
+      ? `${upperFirst(describeTraffic(last).text)}.`
+      : summaryOf(last);
+  if (isMisleading || !hasRoomForMatrix(model, width, room))
+    return thinPane(text, width, paragraph(says, columns).slice(0, room));
   return matrixPane(text, width, peerMatrix(model, columns, trafficSigns(last)), trafficLegend);
 }
 
 /** Returns the pane of traffic if the last test found a fault that the links don't show; otherwise that of the links. */
 export function linksOrTraffic(context: ScreenContext, width: number, room: number): PaneContent {
-  const { view, traffic } = context.model;
+  const { view } = context.model;
   const isLinked = view.peers.every(({ links }) => links.established >= links.expected);
-  const hasFailed = traffic.last !== null && trafficVerdict(traffic.last) === 'failed';
+  const hasFailed = view.traffic?.pairs.some(({ result }) => isFailure(result));
   return (isLinked && hasFailed ? trafficPane : linksPane)(context, width, room);
 }

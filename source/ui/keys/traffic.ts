@@ -22,7 +22,7 @@ export const trafficKey: KeyBinding = {
   help: 'test whether containers can reach other hosts',
   label: ({ context, on }) => {
     const canTest = whyNoTrafficTest(context) === null;
-    const hasResult = context.model.traffic.last !== null;
+    const hasResult = context.model.view.traffic !== undefined;
     if (on === 'traffic') return !canTest ? '' : hasResult ? 'test again' : 'test';
     return (on === 'dashboard' || on === 'findings') && (context.can.testTraffic || hasResult)
       ? 'traffic'

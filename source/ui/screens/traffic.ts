@@ -1,10 +1,12 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatTimeAgo } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
-import type { ClusterView } from '../../cluster/cluster-view.ts';
+
 import { renderForView } from '../../cluster/describe/names.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import {
+  describeStaleness,
+  describeStandIns,
   describeTraffic,
   describeUnchecked,
   describeUntested,
@@ -12,7 +14,7 @@ import {
   testAge,
   trafficTable,
 } from '../../cluster/traffic/describe.ts';
-import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { trafficFindings } from '../../findings/json/traffic-document.ts';
 import type { Drawing } from '../drawing.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';
@@ -26,45 +28,47 @@ import { drawPage } from './page.ts';
 /** Draws the matrix of a test and its legend. `names` has the display name of each of its hosts, one a line. */
 const matrixLines = memoize((test: TrafficTest, names: string, columns: number): readonly Line[] => {
   const nameOf = new Map(names.split('\n').map((name, at) => [test.hosts[at]?.id, name]));
-  const { rows, legend } = trafficTable(test, (id) => nameOf.get(id) ?? id, columns - 1);
+  const { rows, headings = 1, legend } = trafficTable(test, (id) => nameOf.get(id) ?? id, columns - 1);
   const layout = (rows[0] ?? []).map(
     (_, at): Column<readonly StyledText[]> => ({
-      cell: (row) => span(row[at]?.text ?? '', row === rows[0] ? 'strong' : row[at]?.tone),
+      cell: (row) => span(row[at]?.text ?? '', rows.indexOf(row) < headings ? 'strong' : row[at]?.tone),
       padding: [at === 0 ? 1 : 2, 0],
     }),
   );
   return [...drawRows(layout, rows), ...wrapWithLabel(' ', legend, columns)];
 });
 
-/** The findings and the verdict of a test. They are cached, because a stored test needs all findings to be collected again. */
-const assess = memoize((view: ClusterView, test: TrafficTest) => ({
-  findings: trafficFindings(view, test),
-  verdict: describeTraffic(trafficVerdict(test)),
-}));
-
 /** Draws the screen with the last traffic test: its verdict, the findings with their cures, the matrix, and what is not known. */
 export function trafficScreen(context: ScreenContext): Drawing {
   const { model, columns, wall } = context;
   const { view } = model;
-  const { last, isRunning } = model.traffic;
+  const [last, { isRunning }] = [view.traffic, model.traffic];
   const sentences = (texts: readonly Message[]) =>
     texts.flatMap((text) => [blank, ...wrapWithLabel(' ', renderForView(view, text), columns - 1)]);
   const running = isRunning
     ? [line(` ${severityGlyph.info} Sending test packets between the hosts.`, 'info')]
     : [];
   const page = { title: 'TRAFFIC', name: 'the traffic test' };
-  if (last === null) {
+  if (last === undefined) {
     const none = `Traffic was not tested yet. ${whyNoTrafficTest(context) ?? 't tests it.'}`;
     const first = isRunning ? running : wrapWithLabel(' ', none, columns - 1);
     return drawPage(context, { ...page, lines: [...first, ...sentences(describeUnchecked(view))] });
   }
-  const { findings, verdict } = assess(view, last);
+  const findings = trafficFindings(view, last);
+  const stale = describeStaleness(view);
+  const verdict: StyledText =
+    stale.length > 0 ? { tone: 'warning', text: 'the last test is stale' } : describeTraffic(last);
   const target = firstFixTarget(context, findings);
   const names = last.hosts.map(({ id }) => hostDisplayName(view, id)).join('\n');
   const matrix = [blank, ...matrixLines(last, names, columns)];
   const advice = [
     ...findingBlocks(context, findings, target).flatMap((lines) => [blank, ...lines]),
-    ...sentences([...describeUntested(last), ...describeUnchecked(view)]),
+    ...sentences([
+      ...stale,
+      ...describeUntested(last),
+      ...describeStandIns(last),
+      ...describeUnchecked(view),
+    ]),
   ];
   // A long matrix must not push the cure off the screen.
   const isMatrixFirst = matrix.length <= context.height / 2;

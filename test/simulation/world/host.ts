@@ -1,6 +1,6 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
-import { openTestEndpoint } from '../../../source/demo/machine/test-endpoint.ts';
+import { openTestScript } from '../../../source/demo/machine/test-endpoint.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { weaveIsNotRunning } from '../../../source/demo/programs/docker-containers.ts';
 import { runningWeaver, type Weaver } from '../../../source/demo/world/host.ts';
@@ -25,7 +25,7 @@ export const unwrap = (command: Command) => {
 
 /** Whether it changes the cluster, and not just the lock or the link of a traffic test. */
 export const isChange = ({ effect, name }: Command): boolean =>
-  effect === 'changes' && !name.startsWith('lock-') && name !== 'traffic';
+  effect === 'changes' && !name.startsWith('lock-') && name !== 'traffic' && name !== 'trace';
 
 /** What a change may alter on a host, at one moment. */
 export type Settings = { readonly file: string | null; readonly weaver: Weaver | null; readonly mtu: number };
@@ -98,9 +98,9 @@ export class Host {
   }
 
   /** Runs this host's end of a traffic test. Its input goes to `write`, and `end` ends that. */
-  runEndpoint({ args }: Command, say: (line: string) => void, exit: (ended: Result) => void) {
+  runEndpoint({ name, args }: Command, say: (line: string) => void, exit: (ended: Result) => void) {
     const { machine } = this;
-    const [link = '', address = ''] = args.slice(4);
+    const role = name === 'trace' ? name : Number(args[5]);
     let isAlive = true;
     let cancelTimeout = () => {};
     const stop = (ended = result(0)) => {
@@ -112,9 +112,8 @@ export class Host {
       cancelTimeout();
       if (isAlive) cancelTimeout = machine.world.after(20_000, stop);
     };
-    const opened =
-      this.weaver && !this.#lies('lie-done') && openTestEndpoint(machine, link, address, () => isAlive);
-    if (opened) say(typeof opened === 'string' ? opened : 'up tcp');
+    const opened = this.weaver && !this.#lies('lie-done') && openTestScript(machine, role, () => isAlive);
+    if (opened) for (const line of typeof opened === 'string' ? [opened] : opened.start) say(line);
     if (!opened || typeof opened === 'string') {
       stop(opened === null ? weaveIsNotRunning(machine) : result(0));
       return null;

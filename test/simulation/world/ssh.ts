@@ -135,9 +135,9 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
     return outcome;
   }
 
-  /** Two commands keep running: the end of a traffic test, and the lease. */
+  /** Some commands keep running: the scripts of a traffic test, and the lease. */
   open(command: Command, onLine: (line: string) => void): LiveChannel {
-    return command.name === 'traffic'
+    return command.name === 'traffic' || command.name === 'trace'
       ? this.#openEndpoint(command, onLine)
       : this.#openLease(command, onLine);
   }

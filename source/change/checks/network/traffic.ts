@@ -111,7 +111,9 @@ export const describeTrafficFaults = (
   const pathOf = (id: HostAddress) => trafficPaths(view).find((one) => one.id === id);
   const ofHosts = test.hosts.filter(isCutOff).map(({ id, faults }) => {
     const path = pathOf(id);
-    const cause = path && (faults.includes('bridge') ? diagnoseBridge : diagnoseFirewall)(path);
+    const cause =
+      path &&
+      (faults.includes('bridge') ? diagnoseBridge(path) : diagnoseFirewall({ ...view, traffic: test }, path));
     const text = msg`${cutOffTitle([id])}.${cause && msg` ${cause.because}`}`;
     return { on: id, text, commands: cause?.commands };
   });

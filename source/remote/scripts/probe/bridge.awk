@@ -8,6 +8,8 @@
 #              other-containers ID...                    they run without weave
 #              stopped-containers ID...
 #              unlisted-containers COUNT                 the attached ones beyond the first 1024
+#              foreign-name OWNER ADDRESS NAME           a name that this peer has added for an address that is not on this host
+#              exposed ADDRESS,...                       the host's own addresses, by `weave expose`
 #            The last line, `suspects ID...`, is no fact. It lists the unlinked containers for bridge.sh.
 #
 # Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells the container
@@ -96,8 +98,11 @@ function read_allocations(  word, count, at, id) {
   count = split($0, word, "\"")
   for (at = 1; at <= count; at++)
     if (word[at] == "containerid") id = substr(word[at + 2], 1, 12)
-    else if (word[at] ~ /^[0-9.]+\/[0-9]+$/) allocated[id] = add(allocated[id], word[at])
+    else if (word[at] ~ /^[0-9.]+\/[0-9]+$/) { allocated[id] = add(allocated[id], word[at]); hold(word[at]) }
 }
+
+# Notes that these addresses are in use here, or are kept for a container that has just stopped.
+function hold(list,  item, count) { for (count = split(list, item, ","); count > 0; count--) { sub(/\/.*/, "", item[count]); is_held[item[count]] = 1 } }
 
 function print_container(id,  method) {
   method = id in by_plugin ? "plugin" : id in by_proxy ? "proxy" : "attach"
@@ -110,10 +115,10 @@ BEGIN { MOST = 1024 }
 { sub(/\r$/, "") }
 $1 == "@" { section = $2; if (sub(/-known$/, "", $2)) known[$2] = 1; next }
 section == "links" { read_link() }
-section == "names" && NF == 3 && $3 ~ /^[^,]+\.$/ {
+section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
   id = substr($1, 1, 12)
   sub(/\.$/, "", $3)
-  if ($2 == 0) names[id] = add(names[id], $3)
+  if ($2 == 0) { names[id] = add(names[id], $3); entries[$1 " " $4 " " $3] = $4 }
   else removed_names[id] = add(removed_names[id], $3)
 }
 section == "allocated" { read_allocations() }
@@ -141,6 +146,7 @@ END {
   for (at = 1; at <= total; at++) {
     id = running[at]
     if (link[id] addresses[id] != "") {
+      hold(addresses[id])
       if (++attached <= MOST) print_container(id)
       continue
     }
@@ -151,6 +157,8 @@ END {
     suspects = suspects " " id
   }
   for (id in policy) if (!(id in name_of) && length(stopped) < 130 * MOST) stopped = stopped " " id
+  if (known["allocated"]) for (entry in entries) if (!(entries[entry] in is_held) && ++foreign <= MOST) print "= foreign-name", entry
+  if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]
   if (attached > MOST) print "= unlisted-containers", attached - MOST
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped

@@ -2,6 +2,7 @@
 
 bridge_awk=$(cat ./probe/bridge.awk)
 firewall_awk=$(cat ./probe/firewall.awk)
+list_rules=$(cat ./probe/rules.sh)
 
 # running_option NAME: sets $value to the value of an option that the weave script has given to the router. The last one counts.
 running_option() {
@@ -18,9 +19,11 @@ emit_firewall() {
   case $config in *"$nl- --no-dns$nl"*) dns= ;; *) dns=$value ;; esac
   running_option docker-bridge
   docker_bridge=${value:-docker0}
+  running_option port
+  weave_port=${value:-6783}
   running_option ipalloc-range
-  { $sudo $timeout iptables-save -t filter && echo end; } |
-    awk -v proc="$root/proc" -v range="$value" -v test_range="$TEST_RANGE" -v dns="$dns" -v docker_bridge="$docker_bridge" "$firewall_awk"
+  $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
+    awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$firewall_awk"
 }
 
 # Prints the input of bridge.awk. The links come before the containers, so that one that stops in between is in neither list.
@@ -32,7 +35,7 @@ list_links_and_containers() {
     case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac
     echo '@ names'
     curl -q -gsf --noproxy '*' -m 2 "http://$value$DNS_NAMES_PATH" && printf '\n@ names-known\n@ allocated\n' &&
-      curl -q -gsf --noproxy '*' -m 2 "http://$value/ip"
+      curl -q -gsf --noproxy '*' -m 2 "http://$value/ip" && printf '\n@ allocated-known'
     echo
   fi
   case $links in *' vethwl'*)

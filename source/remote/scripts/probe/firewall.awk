@@ -1,12 +1,13 @@
-# Part of probe.sh: follows a new connection between two containers through the FORWARD chain, and a lookup in weaveDNS
-# through INPUT.
+# Part of probe.sh: says what a reading of the host's rules can tell. It follows a new connection between two containers through
+# iptables' chain FORWARD, and a lookup and a new link of weave through INPUT. It names a drop only if that hits every such packet.
 #
-# Variables: proc, the path of /proc; range, weave's address range; test_range, the addresses of the traffic test;
+# Variables: proc, the path of /proc; range, weave's address range; port, weave's port;
 #            dns, the ADDRESS:PORT of weaveDNS, which containers reach over the link docker_bridge.
-# Input:     the output of `iptables-save -t filter`, then `end` if it succeeded.
-# Output:    `firewall VERDICT`, and `firewall-drops-test yes` if only the packets of the traffic test are dropped. VERDICT is
-#            `accepts`, `depends` (on the port, say), `policy` (no rule accepts, and the policy is DROP), or `rule CHAIN NUMBER TARGET`.
-#            `firewall-drops-dns LINK PORT` if lookups are dropped. The rules themselves stay on the host.
+# Input:     the output of probe/rules.sh.
+# Output:    `firewall VERDICT`, where VERDICT is `accepts`, `depends` (on the port, say), `policy` (no rule accepts, and the policy
+#            is DROP), or `rule CHAIN NUMBER TARGET`. If INPUT drops them, `firewall-drops-dns LINK PORT VERDICT` and
+#            `firewall-drops-link tcp|udp VERDICT`. `firewall-unjudged KIND [FAMILY TABLE]` for each filter that may drop packets of
+#            containers, `firewall-ufw yes`, and `firewall-digest` with a checksum of all rules. The rules themselves stay on the host.
 
 function range_start(cidr,  part) {
   split(cidr, part, /[.\/]/)
@@ -17,14 +18,26 @@ function range_size(cidr,  part) { return split(cidr, part, "/") == 2 ? 2 ^ (32 
 
 # A condition, and so a rule, holds for all of the packets (2), for some (1), or for none (0).
 function covers(cidr, network,  from, start) {
-  if (network == "") return 1
+  if (network == "") return cidr !~ /^127\./
   from = range_start(cidr)
   start = range_start(network)
   if (from <= start && start + range_size(network) <= from + range_size(cidr)) return 2
   return from < start + range_size(network) && start < from + range_size(cidr)
 }
 
-function names_link(name) { return name == link || (sub(/\+$/, "", name) && substr(link, 1, length(name)) == name) ? 2 : 0 }
+# Without a link, the packets come from other hosts.
+function names_link(name) {
+  if (link == "") return name != "lo" && name != "weave" && name != docker_bridge
+  return name == link || (sub(/\+$/, "", name) && substr(link, 1, length(name)) == name) ? 2 : 0
+}
+
+function names_port(list,  item, count, end, last) {
+  for (count = split(list, item, ","); count > 0; count--) {
+    last = split(item[count], end, ":")
+    if (to_port >= end[1] + 0 && to_port <= end[last] + 0) return 2
+  }
+  return 0
+}
 
 # Returns for which of the packets that `judge` describes a rule holds. Sets `target` and `is_goto`.
 function matches(rule,  word, count, at, all, one, is_negated) {
@@ -37,9 +50,9 @@ function matches(rule,  word, count, at, all, one, is_negated) {
     if (word[at] !~ /^-/ || word[at] == "-m" || word[at] == "--comment") continue
     if (word[at] ~ /^-[io]$/) one = names_link(word[at + 1])
     else if (word[at] ~ /^-[sd]$/) one = covers(word[at + 1], word[at] == "-s" ? source : destination)
-    else if (word[at] == "-p" && udp_port != "") one = word[at + 1] == "udp" ? 2 : 0
-    else if (word[at] == "--dport" && udp_port != "" && word[at + 1] ~ /^[0-9]+$/) one = word[at + 1] == udp_port ? 2 : 0
-    else if (word[at] ~ /^--(ct)?state$/) one = word[at + 1] ~ /NEW/ ? 2 : 0
+    else if (word[at] == "-p" && protocol != "") one = word[at + 1] == protocol ? 2 : 0
+    else if (word[at] ~ /^--dports?$/ && protocol != "") one = names_port(word[at + 1])
+    else if (word[at] ~ /^--(ct)?state$/) one = word[at + 1] ~ /NEW|UNTRACKED/ ? 1 + (word[at + 1] ~ /NEW/ && !has_notrack) : 0
     else if (word[at] == "--physdev-is-bridged") one = 2
     else one = 1
     if (is_negated) one = 2 - one
@@ -56,10 +69,11 @@ function walk(chain, share, depth,  at, one, verdict, jump, leaves) {
     jump = target
     leaves = jump == "RETURN" || is_goto
     if (jump ~ /^(ACCEPT|NFQUEUE)$/) {
-      if (one == 2 && jump == "ACCEPT") return "accepts"
+      if (one == 2 && jump == "ACCEPT") return some_drop ? "depends" : "accepts"
       some_pass = 1
     } else if (jump ~ /^(DROP|REJECT)$/) {
       if (one == 2) return some_pass ? "depends" : "rule " chain " " at " " jump
+      some_drop = 1
     } else if (jump in size && (verdict = walk(jump, one, depth + 1)) != "") return verdict
     if (leaves && one == 2) break
     if (leaves) share = 1
@@ -67,25 +81,44 @@ function walk(chain, share, depth,  at, one, verdict, jump, leaves) {
   return ""
 }
 
-# Returns the verdict of a built-in chain on the packets on a link from one network to another; with a port, only on UDP to it.
-function judge(chain, on, from, to, port,  verdict) {
-  link = on; source = from; destination = to; udp_port = port; some_pass = 0
-  verdict = walk(chain, 2, 0)
-  return verdict != "" ? verdict : policy[":" chain] != "DROP" ? "accepts" : some_pass ? "depends" : "policy"
+# Returns the verdict of a built-in chain on the packets on a link from one network to another; with a protocol, on those to a port.
+function judge(chain, on, from, to, by, number,  verdict) {
+  link = on; source = from; destination = to; protocol = by; to_port = number + 0; some_pass = some_drop = 0
+  if ((verdict = walk(chain, 2, 0)) != "") return verdict
+  return policy[":" chain] == "DROP" ? (some_pass ? "depends" : "policy") : some_drop ? "depends" : "accepts"
 }
 
-/^:/ { policy[$1] = $2 }
-$1 == "-A" { gsub(/"([^"\\]|\\.)*"/, "text"); rules[$2, ++size[$2]] = $0 }
-$0 == "end" { is_whole = 1 }
+function report_drop(what, verdict) { if (verdict ~ /^(rule|policy)/) print "= firewall-drops-" what, verdict }
+
+BEGIN { filter = "iptables"; digest = "echo = firewall-digest $(cksum)" }
+$0 == "@ known" { is_whole = 1; next }
+$1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
+/^\*/ { table = substr($1, 2) }
+# Docker changes these rules with each container that starts.
+/^#/ || table == "nat" && filter ~ /^ip/ || /^(:|-A )DOCKER/ && !/^(:|-A )DOCKER-USER / || /^-A PREROUTING -d [0-9.]*\/32 ! -i (lo|docker|br-)/ { next }
+/^:/ { $3 = "" }
+/^-A|^:.* DROP/ || filter !~ /^ip/ { print | digest }
+/ -j (NOTRACK|CT --notrack)/ { has_notrack = 1 }
+filter == "iptables" && table == "filter" && $1 != ":OUTPUT" && $2 != "OUTPUT" {
+  if (/^:/) policy[$1] = $2
+  if ($1 == "-A") { gsub(/"([^"\\]|\\.)*"/, "text"); rules[$2, ++size[$2]] = $0 }
+  next
+}
+# Weave's own rules keep containers from its ports and from Docker's bridge.
+tolower($0) ~ /[ \t](drop|reject)([ ;]|$)/ && !/ -i docker0 .*(--dport 678[34]|-o weave) -j DROP|Weave Net control port/ { unjudged[filter] = 1 }
 
 END {
   if (!is_whole) { print "! firewall failed iptables-save"; exit }
   # Without this setting, packets that stay on a bridge never meet iptables.
   getline is_filtered < (proc "/sys/net/bridge/bridge-nf-call-iptables")
-  verdict = is_filtered == 1 ? judge("FORWARD", "weave", range, range) : "accepts"
-  print "= firewall", verdict
-  if (is_filtered == 1 && verdict ~ /^(accepts|depends)$/ && judge("FORWARD", "weave", test_range, test_range) ~ /^(rule|policy)/)
-    print "= firewall-drops-test yes"
-  if (split(dns, server, ":") == 2 && judge("INPUT", docker_bridge, "", server[1], server[2]) ~ /^(rule|policy)/)
-    print "= firewall-drops-dns", docker_bridge, server[2]
+  print is_filtered | digest
+  print "= firewall", verdict = is_filtered == 1 ? judge("FORWARD", "weave", range, range) : "accepts"
+  if (split(dns, server, ":") == 2) report_drop("dns " docker_bridge " " server[2], lookups = judge("INPUT", docker_bridge, "", server[1], "udp", server[2]))
+  report_drop("link tcp", judge("INPUT", "", "", "", "tcp", port))
+  report_drop("link udp", judge("INPUT", "", "", "", "udp", port))
+  if (verdict == "depends" || lookups == "depends") unjudged["iptables"] = 1
+  for (filter in unjudged) print "= firewall-unjudged", filter
+  if (size["ufw-before-input"]) print "= firewall-ufw yes"
+  fflush()
+  close(digest)
 }

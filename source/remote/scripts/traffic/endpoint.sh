@@ -1,17 +1,24 @@
-# One end of a traffic test. It runs in a network namespace without a name, which it links to weave's bridge as a container would.
-# The namespace has no route but that of its own subnet, and it vanishes with its link when this script ends, however it ends.
+# One end of a traffic test. It runs in a network namespace without a name, which it links to weave's bridge and to Docker's, as a
+# container is. The namespace vanishes with its links when this script ends, however it ends. Weave and Docker are asked for nothing.
 #
-# Arguments: weave's control address, the name of the link on the host, the own address with its prefix length, the URL path of
-#            weave's answer about weaveDNS.
-# Input:     `test ADDRESS...` tests these other ends, `dns` looks up a name, `skip-tcp` leaves TCP out, and an empty line is a keep-alive.
-#            It ends with its input, or after 20 s without a line, since a cut SSH connection doesn't end the input.
-# Output:    first `up tcp`, `up icmp` (it can't test TCP), `taken` (another test has a link of this name) or `no-bridge`.
-#            For `test` a line `to ADDRESS RESULT [MILLISECONDS]` for each address, and then `tested`. For `dns` a line `dns RESULT`.
-# Exit code: 0, or 1 if the link can't be made.
+# Arguments: the number of the test, weave's control address, Docker's bridge, the URL path of weave's answer about weaveDNS.
+# Start:     prints `used TEXT` with the addresses that weave has given out, `docker ADDRESS/LENGTH` of Docker's bridge, `dns PORT`,
+#            and `tcp` if it can test TCP. Or it ends with `taken` (another test has this number), `no-bridge` or `awsvpc`.
+# Input:     `join tcp|icmp ADDRESS/LENGTH [ADDRESS/LENGTH]` takes these addresses on weave and on Docker's bridge.
+#            `test TARGET...` prints `to ADDRESS RESULT MILLISECONDS [ping-only]` for each address, and `lookup RESULT` for `dns`.
+#            `send ping|large|tcp|lookup TARGET...` sends ten packets to each, for a trace. An empty line is a keep-alive.
+#            The start and each answer end with `done`. The script ends with its input, or after 20 s without a line, since a cut
+#            SSH connection doesn't end the input.
+# Exit code: 0, or 1 if a link can't be made.
 
-control=$1 link=$2 address=$3 dns_path=$4 skips_tcp=
+number=$1 control=$2 docker_bridge=$3 dns_path=$4 protocol='' from=on_host
 
 on_host() { busybox nsenter -t 1 -n "$@"; }
+ask_weave() { on_host curl -q -gsf --noproxy '*' -m 2 "http://$control$1"; }
+
+# thrice COMMAND...: the first packet may wait for ARP, and weave's sleeve answers the first large one with the MTU of the path.
+thrice() { "$@" || "$@" || "$@"; }
+at_once() { for _ in 1 2 3 4 5 6 7 8 9 10; do "$@" & done; wait; }
 
 # ping_once ADDRESS BYTES: prints the round trip time, or fails. The size is that of the whole packet.
 ping_once() {
@@ -20,71 +27,115 @@ ping_once() {
   echo "${reply%% *}"
 }
 
-# thrice COMMAND...: the first packet may wait for ARP, and weave's sleeve answers the first large one with the MTU of the path.
-thrice() { "$@" || "$@" || "$@"; }
+# fetch ADDRESS BYTES: asks the other end for this many bytes over TCP, and succeeds if all arrive.
+fetch() {
+  [ "$protocol" = tcp ] && reply=$(curl -q -s --noproxy '*' --connect-timeout 1 -m 2 "http://$1/$2") && [ ${#reply} = "$2" ]
+}
+fetch_often() { for _ in 1 2 3 4 5 6 7 8 9 10; do fetch "$1" 1 || return; done; }
 
-# Nothing listens at the other end, so a refusal (7) proves that TCP passes in both directions.
-answers_tcp() { curl -q -s --noproxy '*' -m 1 "http://$1:9/"; [ $? = 7 ]; }
-
-# test_endpoint ADDRESS: prints `ok`, `none`, `lossy`, `no-large` or `no-tcp`, and the shortest round trip time.
-test_endpoint() {
-  thrice ping_once "$1" 84 >/dev/null || { echo none; return; }
-  times=$(for _ in 1 2 3 4 5 6 7 8 9 10; do ping_once "$1" 84 & done | sort -n)
-  # shellcheck disable=SC2086 # One word for each answer.
-  set -- "$1" $times
-  if [ $# -le 9 ]; then echo "lossy $2"
-  elif ! thrice ping_once "$1" "$large" >/dev/null; then echo "no-large $2"
-  elif [ -z "$skips_tcp" ] && ! thrice answers_tcp "$1"; then echo "no-tcp $2"
+# test_address ADDRESS: prints `ok`, `none`, `lossy`, `no-large` or `no-tcp`, and the shortest round trip time or `-`.
+# `ping-only` follows if TCP passes the same trial that the pings have failed.
+test_address() {
+  thrice fetch "$1" 1 &
+  thrice ping_once "$1" 84 >/dev/null
+  has_ping=$?
+  wait $!
+  has_tcp=$?
+  [ $has_ping = 0 ] || { echo "none - $([ $has_tcp != 0 ] || echo ping-only)"; return; }
+  # shellcheck disable=SC2046 # One word for each answer.
+  set -- "$1" $(at_once ping_once "$1" 84 | sort -n)
+  if [ $# -le 9 ]; then echo "lossy ${2:--} $(fetch_often "$1" && echo ping-only)"
+  elif ! thrice ping_once "$1" "$large" >/dev/null; then echo "no-large $2 $(fetch "$1" $((large * 2)) && echo ping-only)"
+  elif [ "$protocol" = tcp ] && [ $has_tcp != 0 ]; then echo "no-tcp $2"
   else echo "ok $2"; fi
 }
 
-# Looks up a name that weaveDNS has, or else one that it must deny. Prints `ok`, `off`, `silent`, `wrong` or `unknown`.
+# look_up TRIES: asks for a name that weaveDNS has, or else for one that it must deny.
+look_up() { $from nslookup -type=a -timeout=1 "-retry=$1" "-port=$dns_port" "$name" "$dns_server" 2>&1; }
+
+# Prints `ok`, `off`, `silent`, `wrong` or `unknown`.
 test_dns() {
-  command -v nslookup >/dev/null && about=$(on_host curl -q -gsf --noproxy '*' -m 2 "http://$control$dns_path") ||
-    { echo unknown; return; }
-  # shellcheck disable=SC2086 # The server, the domain, and some names.
-  set -- $about
-  [ $# -ge 2 ] || { echo off; return; }
-  server=${1%:*}
-  case $server in '' | 0.0.0.0) server=127.0.0.1 ;; esac
-  name=$3
-  case $name in [A-Za-z0-9]*."$2") expected=Name: ;; *) name=weave-console-test.$2 expected=NXDOMAIN ;; esac
-  reply=$(on_host nslookup -type=a -timeout=1 -retry=2 "-port=${1##*:}" "$name" "$server" 2>&1)
-  case $reply in
+  [ -z "$dns_state" ] || { echo "$dns_state"; return; }
+  case $(look_up 2) in
   *"$expected"*) echo ok ;;
   *Name:* | *"can't find"*) echo wrong ;;
   *) echo silent ;;
   esac
 }
 
+# add_link NAME INDEX NAME-ON-HOST BRIDGE: sets $mtu.
+# Weave recognises a container's link by the index of the far end of a bridge port. In a new namespace that index would be 2, and
+# `weave ps` would take the second interface of every container for a weave link. So these ends get an index that none has.
+add_link() {
+  bridge=$(on_host ip -o link show "$4" 2>/dev/null) || return
+  mtu=${bridge#* mtu }
+  mtu=${mtu%% *}
+  if ! error=$(ip link add "$1" index "$2" mtu "$mtu" type veth peer name "$3" mtu "$mtu" netns /proc/1/ns/net 2>&1); then
+    case $error in *'File exists'*) echo taken; exit 0 ;; esac
+    echo "$error" >&2
+    exit 1
+  fi
+  on_host ip link set "$3" master "$4" up && ip link set "$1" up || exit 1
+}
+
+# Takes the addresses, and answers `GET /BYTES` on port 80. All other ends are on the link, even stand-ins of another subnet.
+join() {
+  protocol=$1
+  ip addr add "$2" dev ethwe && ip route add default dev ethwe || exit 1
+  [ -z "$3" ] || { ip addr add "$3" dev eth0 && ip route add "$dns_server" via "${gateway%/*}" dev eth0 && from='env'; }
+  # shellcheck disable=SC2016 # The shell that answers expands these.
+  busybox nc -ll -p 80 -e sh -c 'read -r -t 3 _ size _; while read -r -t 3 line && [ ${#line} -gt 1 ]; do :; done
+case $size in /[1-9] | /[1-9][0-9][0-9][0-9] | /[1-9][0-9][0-9][0-9][0-9]) printf "HTTP/1.0 200 OK\r\nContent-Length: %s\r\n\r\n%0${size#/}d" "${size#/}" 0 ;; esac' >/dev/null 2>&1 &
+}
+
 set -f
-bridge=$(on_host ip -o link show weave 2>/dev/null) || { echo no-bridge; exit 0; }
-mtu=${bridge#* mtu }
-mtu=${mtu%% *}
+# The kernel would remove the links, too, but only a moment later.
+trap '{ ip link del ethwe; ip link del eth0; } 2>/dev/null' EXIT
+[ "$(ask_weave /ipinfo/tracker)" != awsvpc ] || { echo awsvpc; exit 0; }
+add_link ethwe 2000000000 "vethwctest$number" weave || { echo no-bridge; exit 0; }
 # A bridge for sleeve has the largest MTU there is, and weave learns that of the path.
 large=$((mtu == 65535 ? 1500 : mtu))
-
-# Weave recognises a container's link by the index of the far end of a bridge port. In a new namespace that index would be 2, and
-# `weave ps` would take the second interface of every container for a weave link. So this end gets an index that none has.
-if ! error=$(ip link add eth0 index 2000000000 mtu "$mtu" type veth peer name "$link" mtu "$mtu" netns 1 2>&1); then
-  case $error in *'File exists'*) echo taken; exit 0 ;; esac
-  echo "$error" >&2
-  exit 1
-fi
-trap 'ip link del eth0' EXIT
-on_host ip link set "$link" master weave up && ip addr add "$address" dev eth0 && ip link set eth0 up || exit 1
 # Weave needs finished TCP checksums, and turns their offloading off for containers. No tool in its image does that for us, but
 # a rule can fill them in. It exists only in this namespace.
-if iptables -w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill 2>/dev/null; then echo 'up tcp'; else echo 'up icmp'; fi
+! iptables -w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill 2>/dev/null || echo tcp
+ask_weave /ip | tr '}' '\n' | sed 's/^/used /'
 
-# shellcheck disable=SC3045 # The shell of busybox has `read -t`.
-while read -r -t 20 request others; do
+dns_state=unknown
+# shellcheck disable=SC2086 # The server, the domain, and some names.
+if command -v nslookup >/dev/null && about=$(ask_weave "$dns_path") && dns_state=off && set -- $about && [ $# -ge 2 ]; then
+  dns_state='' dns_server=${1%:*} dns_port=${1##*:} name=$3
+  case $name in [A-Za-z0-9]*."$2") expected=Name: ;; *) name=weave-console-test.$2 expected=NXDOMAIN ;; esac
+  gateway=$(on_host ip -o -4 addr show dev "$docker_bridge" 2>/dev/null | awk '{ print $4; exit }')
+  case $dns_server in '' | 0.0.0.0) dns_server=${gateway%/*} ;; esac
+  # Without Docker's bridge, or if weaveDNS listens only on loopback for a forwarder, the host asks in place of a container.
+  case ${dns_server:=127.0.0.1} in 127.*) gateway= ;; esac
+  [ -z "$gateway" ] || { add_link eth0 2000000001 "vethwcdns$number" "$docker_bridge" && echo "docker $gateway"; }
+  echo "dns $dns_port"
+fi
+echo 'done'
+
+# shellcheck disable=SC2086,SC3045 # One word for each argument. The shell of busybox has `read -t`.
+while read -r -t 20 request first more; do
   case $request in
-  skip-tcp) skips_tcp=yes ;;
-  dns) echo "dns $(test_dns)" & ;;
-  test)
-    for other in $others; do echo "to $other $(test_endpoint "$other")" & done
+  '') continue ;;
+  join) join "$first" $more ;;
+  test) (
+    for target in $first $more; do
+      if [ "$target" = dns ]; then echo "lookup $(test_dns)"; else echo "to $target $(test_address "$target")"; fi &
+    done
     wait
-    echo tested ;;
+  ) ;;
+  send) (
+    for target in $more; do
+      case $first in
+      ping) at_once ping_once "$target" 84 ;;
+      large) at_once ping_once "$target" "$large" ;;
+      tcp) at_once fetch "$target" 1 ;;
+      lookup) at_once look_up 1 ;;
+      esac &
+    done
+    wait
+  ) >/dev/null ;;
   esac
+  echo 'done'
 done

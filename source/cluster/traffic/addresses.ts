@@ -1,0 +1,82 @@
+import { formatIpv4, ipv4Range } from '../../host/address.ts';
+import type { PeerReport } from '../../weave/peer-report.ts';
+
+/** How many tests can run at once. Each has a number, by which its links and addresses differ from those of all others. */
+export const MOST_TESTS = 8;
+
+/**
+ * The addresses of stand-ins. No router forwards link-local addresses, and this part of them is far from those that clouds
+ * use for metadata, time and DNS: 169.254.169.x, 169.254.170.x, and 169.254.0.x to 169.254.20.x.
+ */
+export const standInAddress = (test: number, index: number): string =>
+  `169.254.${64 + test * 4 + ((index + 1) >> 8)}.${(index + 1) & 255}/22`;
+
+type Span = readonly [first: number, last: number];
+
+/**
+ * Weave and Docker give out the lowest free address. A test reserves none, so that it can leave none behind: it stays at least
+ * `MARGIN` free addresses ahead of the containers. Within `REACH`, it is still where rules for their addresses apply.
+ */
+const [MARGIN, REACH] = [16, 128];
+
+/** Returns a free address of these ascending spans for the test with this number, and adds it to `used`; null if too few are free. */
+const takeAddress = (spans: readonly Span[], used: Set<string>, test: number): string | null => {
+  let [free, found] = [0, null as string | null];
+  for (const [first, last] of spans)
+    for (let at = first; at <= last && (free < REACH || found === null); at += 1) {
+      if (used.has(formatIpv4(at))) continue;
+      free += 1;
+      if (free > MARGIN && at % MOST_TESTS === test) found = formatIpv4(at);
+    }
+  if (found !== null) used.add(found);
+  return found;
+};
+
+/** Returns the addresses of a subnet that hosts can have. */
+const hostSpan = (subnet: string): Span => {
+  const [first, last] = ipv4Range(subnet) ?? [0, 0];
+  return [first + 1, last - 1];
+};
+
+const withPrefix = (address: string | null, subnet: string) => address && subnet.replace(/^[^/]*/, address);
+
+/** Returns the part of the default subnet that a peer owns. Before prime, nobody owns or uses any of it. */
+const ownSpans = ({ ipam, name }: PeerReport): readonly Span[] => {
+  if (ipam === null) return [];
+  const [from, to] = hostSpan(ipam.defaultSubnet);
+  if (ipam.entries.length === 0) return [[from, to]];
+  return ipam.entries
+    .flatMap(({ owner, token, size }): Span[] => {
+      const [first] = ipv4Range(token) ?? [];
+      if (owner !== name || first === undefined) return [];
+      return [[Math.max(from, first), Math.min(to, first + size - 1)]];
+    })
+    .sort(([a], [b]) => a - b);
+};
+
+/**
+ * Returns an address of weave's range, with its prefix length, for the end of a test on each of these peers; null where none is
+ * left. It is from the peer's own share, or else from that of another one. `used` has the addresses of all their containers.
+ */
+export const chooseWeaveAddresses = (
+  reports: readonly PeerReport[],
+  used: Iterable<string>,
+  test: number,
+): readonly (string | null)[] => {
+  const taken = new Set(used);
+  const shares = reports.map((report) => ({
+    spans: ownSpans(report),
+    subnet: report.ipam?.defaultSubnet ?? '',
+  }));
+  const take = ({ spans, subnet }: (typeof shares)[number]) =>
+    withPrefix(takeAddress(spans, taken, test), subnet);
+  const borrow = () => shares.reduce<string | null>((found, share) => found ?? take(share), null);
+  return shares.map(take).map((own) => own ?? borrow());
+};
+
+/** Returns an address on Docker's bridge, whose own is `gateway`, such as `172.17.0.1/16`; null if none is left. */
+export const chooseDockerAddress = (gateway: string, used: Iterable<string>, test: number): string | null =>
+  withPrefix(
+    takeAddress([hostSpan(gateway)], new Set([...used, gateway.replace(/\/.*/, '')]), test),
+    gateway,
+  );

@@ -1,0 +1,126 @@
+import * as z from 'zod';
+import { listHosts } from '../../base/text/formatting.ts';
+import { type Message, msg } from '../../base/text/message.ts';
+import type { BlockingVerdict, BridgeFacts } from '../../host/bridge-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+
+/** The schema of a drop. Its names go into commands that people paste, so it allows only those that need no quotes. */
+export const dropSchema = z.lazy(() => {
+  const name = z.string().regex(/^[\w/][\w./+-]{0,99}$/);
+  return z.object({
+    /** `link`: the packets between the routers, which carry all others. */
+    packets: z.enum(['ping', 'tcp', 'lookup', 'link']),
+    /** `busy-counter`: the counter rose without the test's packets, too. `reading`: no packet was sent. */
+    seenBy: z.enum(['trace', 'counter', 'busy-counter', 'reading']),
+    /** The program that changes its table. */
+    tool: z.enum(['nft', 'iptables', 'iptables-legacy', 'iptables-nft']),
+    family: z.enum(['ip', 'inet', 'bridge', 'arp', 'netdev']),
+    table: name,
+    chain: name,
+    /** The text of the rule, or only its position; null for the policy of the chain. */
+    rule: z.union([z.string().max(400), z.int()]).nullable(),
+    /** The chain at whose top an exception belongs, and the hook that leads there. */
+    entry: name,
+    hook: z.enum(['prerouting', 'input', 'forward', 'output', 'postrouting']),
+    owner: z.enum(['firewalld', 'ufw', 'docker']).nullable(),
+    /** The file that defines a table of nftables. */
+    file: name.optional(),
+    /** The zones that firewalld uses. */
+    zones: z.array(name).max(100).optional(),
+    /** For a lookup: Docker's bridge, the port of weaveDNS, and the subnet of that bridge. */
+    resolver: z.object({ link: name, port: z.int(), network: name.optional() }).optional(),
+  });
+});
+
+/** A rule or policy of a host's firewall that drops or rejects packets of containers. */
+export type Drop = z.infer<typeof dropSchema>;
+
+/** How a host was searched for rules that drop packets; null if that did not work. */
+export type SearchMethod = 'trace' | 'counters' | null;
+
+/** The result of searching one host for the rules that drop certain packets. */
+export type DropSearch = { readonly method: SearchMethod; readonly drops: readonly Drop[] };
+
+/** Returns whose a rule of iptables is. `signs` names the programs that have chains in its table. */
+export const iptablesOwner = (chain: string, rule: Drop['rule'], signs: readonly string[]): Drop['owner'] => {
+  if (chain.startsWith('ufw-') || (rule === null && signs.includes('ufw'))) return 'ufw';
+  if (chain.startsWith('DOCKER')) return chain === 'DOCKER-USER' ? null : 'docker';
+  // With its backend iptables, firewalld removes all rules but its own.
+  if (signs.includes('firewalld')) return 'firewalld';
+  return rule === null && chain === 'FORWARD' && signs.includes('docker') ? 'docker' : null;
+};
+
+/** Returns the drop that a reading of a host's rules predicts for these packets. */
+export const predictedDrop = (
+  packets: Drop['packets'],
+  verdict: BlockingVerdict,
+  { runsUfw, droppedLookups }: BridgeFacts,
+): Drop => {
+  const hook = packets === 'lookup' || packets === 'link' ? 'input' : 'forward';
+  const [chain, rule] =
+    verdict.kind === 'rule' ? [verdict.chain, verdict.position] : [hook.toUpperCase(), null];
+  return {
+    ...{ packets, hook, chain, rule, entry: chain },
+    ...({ seenBy: 'reading', tool: 'iptables', family: 'ip', table: 'filter' } as const),
+    owner: iptablesOwner(chain, rule, runsUfw ? ['ufw'] : []),
+    ...(packets === 'lookup' &&
+      droppedLookups && { resolver: { link: droppedLookups.link, port: droppedLookups.port } }),
+  };
+};
+
+const PACKETS: Readonly<Record<Drop['packets'], string>> = {
+  ping: 'pings between containers',
+  tcp: 'TCP between containers',
+  lookup: 'the lookups of containers in weaveDNS',
+  link: "the packets between weave's routers",
+};
+
+const describeOwner = ({ owner, file, chain, tool }: Drop): string => {
+  if (owner !== null) return `It belongs to ${owner === 'docker' ? 'Docker' : owner}.`;
+  if (file !== undefined) return `That table is from ${file}.`;
+  if (chain === 'DOCKER-USER') return "Docker leaves that chain to the site's own rules.";
+  return tool === 'nft' ? 'No nftables.conf has that table.' : 'It is not from firewalld, ufw or Docker.';
+};
+
+/** Returns the sentences that quote a rule, and say what it drops and whose it is. `packets` replaces the drop's own kind. */
+export const describeDrop = (drop: Drop, packets = PACKETS[drop.packets]): string => {
+  const { seenBy, tool, family, table, chain, rule } = drop;
+  const place =
+    tool === 'nft'
+      ? `chain ${chain} of nftables table ${family} ${table}`
+      : `chain ${chain} of ${tool} table ${table}`;
+  const what =
+    rule === null
+      ? `The policy of ${place}`
+      : `${typeof rule === 'number' ? `Rule ${rule}` : 'A rule'} in ${place}`;
+  const quote = typeof rule === 'string' ? `: “${rule}”` : '';
+  if (seenBy === 'reading') return `${what} drops ${packets}.${drop.owner ? ` ${describeOwner(drop)}` : ''}`;
+  const doubt =
+    seenBy === 'busy-counter'
+      ? ' Its counter is the only one that rose, but other traffic raises it, too.'
+      : '';
+  return `${what} ${doubt && 'probably '}drops ${packets}${quote}.${doubt} ${describeOwner(drop)}`;
+};
+
+/** Describes each rule once, even if it drops both pings and TCP. */
+export const describeDrops = (drops: readonly Drop[]): string =>
+  [...Map.groupBy(drops, ({ packets: _, seenBy: __, ...rule }) => JSON.stringify(rule)).values()]
+    .flatMap(([first, second]) =>
+      first ? describeDrop(first, second && 'the packets between containers') : [],
+    )
+    .join(' ');
+
+/** Says how these hosts were searched for a rule in vain. */
+export const describeSearch = (
+  hosts: readonly { readonly id: HostAddress; readonly method: SearchMethod }[],
+): Message => {
+  const sentence = (method: SearchMethod, text: (names: Message) => Message) => {
+    const some = hosts.filter((host) => host.method === method);
+    return some.length > 0 ? msg` ${text(listHosts(some))}` : '';
+  };
+  return msg`No rule was found.${sentence('trace', (names) => msg`The kernel's trace on ${names} shows no drop.`)}${sentence(
+    'counters',
+    (names) =>
+      msg`On ${names} no counter of iptables shows a drop; a trace, which also sees nftables and firewalld, needs nft 0.9.9 and Linux 5.12.`,
+  )}${sentence(null, (names) => msg`The firewall of ${names} could not be watched.`)}`;
+};

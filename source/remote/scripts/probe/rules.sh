@@ -1,0 +1,21 @@
+# Part of probe.sh, run as root: prints the rules of every firewall of the host, as the input of firewall.awk.
+#
+# Arguments: the path of /proc.
+
+iptables-save && echo '@ known'
+# iptables keeps its rules either in nf_tables or in the legacy tables. The chains of the other kind are foreign to it.
+own=' PREROUTING INPUT FORWARD OUTPUT POSTROUTING '
+if read -r _ <"$1/net/ip_tables_names"; then
+  case $(iptables -V) in *nf_tables*) echo '@ iptables-legacy'; iptables-legacy-save ;; *) own= ;; esac
+fi
+nft list chains | while read -r word first second _; do
+  case $word in
+  table) family=$first table=$second is_listed= ;;
+  chain) chain=$first ;;
+  type)
+    case $is_listed$family:$table:$own in yes* | ip6:* | *:weave_console_* | ip:*" $chain "*) continue ;; esac
+    is_listed=yes
+    echo "@ nftables $family $table"
+    nft -s -t list table "$family" "$table" || nft -s list table "$family" "$table" ;;
+  esac
+done

@@ -1,0 +1,13 @@
+# Runs this host's end of a traffic test. Changes no setting.
+#
+# Arguments: those of lib/weave-setup.sh, Docker's format for the addresses of a container, the number of the test, and the URL
+#            path of weave's answer about weaveDNS.
+# Output:    `used TEXT` with the addresses that containers have, or ask for when they start. Then that of traffic/endpoint.sh.
+# Input, exit code: those of traffic/endpoint.sh, or Docker's.
+
+. ./lib/in-weave.sh
+
+endpoint=$(cat ./traffic/endpoint.sh)
+# shellcheck disable=SC2046 # One word for each container.
+docker inspect -f "$1" --type container $(docker ps -aq 2>/dev/null) 2>/dev/null
+in_weave -pfn "$endpoint" endpoint "$2" "$WEAVE_HTTP_ADDR" "${DOCKER_BRIDGE:-docker0}" "$3"

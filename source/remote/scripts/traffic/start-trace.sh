@@ -1,0 +1,9 @@
+# Watches which rules of this host's firewall drop certain packets. Changes no setting.
+#
+# Arguments:                those of lib/weave-setup.sh, then those of traffic/trace.sh.
+# Input, output, exit code: those of traffic/trace.sh, or Docker's.
+
+. ./lib/in-weave.sh
+
+trace=$(cat ./traffic/trace.sh)
+in_weave -pf "$trace" trace "$@"

@@ -1,0 +1,116 @@
+# Part of traffic/trace.sh: turns the kernel's trace, and the counters of iptables, into one line for each rule that has dropped packets.
+#
+# Variables: host, the prefix of commands that run on the host; modern, its iptables for nf_tables; ends, asker and peers of trace.sh.
+# Input:     the output of `nft -a monitor trace`, mixed with `@ start METHOD TOOL...` (whose counters to read), `@ report` and `@ end`.
+# Output:    for the start `method METHOD`, and `counts` if it reads counters. For a report, with `-` for none:
+#              drop PACKETS COUNT TOOL FAMILY TABLE CHAIN ENTRY HOOK SIGNS FILE RULE
+#            PACKETS is ping, tcp, lookup or link, and `?` for a counter. ENTRY is the chain by which the packets have entered the
+#            table, or DOCKER-USER. SIGNS lists the programs whose chains the table has, or the active zones of firewalld.
+#            FILE defines the table, and RULE is `policy` or its text. Each answer ends with `done`.
+
+function read_lines(command, list,  line, count) {
+  command = host command " 2>/dev/null"
+  while ((command | getline line) > 0) list[++count] = line
+  close(command)
+  return count
+}
+
+function is_name(text) { return text ~ /^[A-Za-z0-9_][A-Za-z0-9_.\/+-]*$/ }
+function or_none(text) { return text == "" ? "-" : text }
+
+# Returns the sign of the program that a rule of iptables gives away.
+function sign_of(line) {
+  if (line ~ /-A ufw-before-input /) return "ufw,"
+  if (line ~ /-A INPUT .*-j INPUT_direct/) return "firewalld,"
+  return line ~ /-A FORWARD .*-j DOCKER-USER/ ? "docker," : ""
+}
+
+function add_sign(signs, line) { return index(signs, sign_of(line)) ? signs : signs sign_of(line) }
+
+# Prints the rules of a tool that drop packets, and whose counters have risen since the last call.
+function report_counters(tool, is_first,  line, count, at, table, word, key, seen, rise, parent, moved, signs, chain, entry, depth) {
+  count = read_lines(tool "-save -c", line)
+  for (at = 1; at <= count; at++) {
+    if (line[at] ~ /^\*/) table = substr(line[at], 2)
+    split(line[at], word)
+    if (line[at] ~ /^:/ && word[2] == "DROP") { chain = substr(word[1], 2); key = "policy"; rise = substr(word[3], 2) + 0 }
+    else if (word[2] == "-A") { chain = word[3]; key = substr(line[at], length(word[1]) + 2); rise = substr(word[1], 2) + 0 }
+    else continue
+    signs[table] = add_sign(signs[table], key)
+    key = table SUBSEP chain SUBSEP key
+    key = key SUBSEP (++seen[key])
+    rise -= counter[tool, key]
+    counter[tool, key] += rise
+    if (rise <= 0 || is_first) continue
+    if (line[at] ~ /^:| -j (DROP|REJECT)( --reject-with [a-z-]*)?$/) moved[key] = rise
+    else if (match(line[at], / -[jg] [^ ]*$/)) parent[table, substr(line[at], RSTART + 4)] = chain
+  }
+  for (key in moved) {
+    split(key, word, SUBSEP)
+    entry = ""
+    for (chain = word[2]; (word[1], chain) in parent && depth++ < 1000; chain = parent[word[1], chain]) if (chain == "DOCKER-USER") entry = chain
+    print "drop ?", moved[key], tool, "ip", word[1], word[2], entry ? entry : chain, tolower(chain), or_none(signs[word[1]]), "-", word[3]
+  }
+}
+
+# Prints a drop of the trace. A rule that iptables has made is quoted as iptables prints it, which finds it by its position.
+function report_trace(packets, family, table, chain, base, entry, handle, rule,  line, count, at, position, signs, hook, file) {
+  if (family == "ip" && base ~ /^(PREROUTING|INPUT|FORWARD|OUTPUT|POSTROUTING)$/) {
+    count = read_lines("nft -a list chain ip " table " " chain, line)
+    for (at = 1; at <= count; at++) if (line[at] ~ /^\t\t.* # handle [0-9]+$/ && ++position && line[at] ~ " " handle "$") break
+    if (at > count) position = 0
+    count = read_lines(modern " -t " table " -S", line)
+    for (at = 1; at <= count; at++) {
+      signs = add_sign(signs, line[at])
+      if (index(line[at], "-A " chain " ") == 1 && --position == 0) rule = line[at]
+    }
+    if (count) { print "drop", packets, 1, modern, family, table, chain, entry, tolower(base), or_none(signs), "-", rule; return }
+  }
+  count = read_lines("nft -t list chain " family " " table " " base, line)
+  for (at = 1; at <= count && hook == ""; at++) if (match(line[at], / hook [a-z]+/)) hook = substr(line[at], RSTART + 6, RLENGTH - 6)
+  count = table == "firewalld" ? read_lines("firewall-cmd --get-active-zones", line) : 0
+  for (at = 1; at <= count; at++) if (match(line[at], /^[^ ]+/)) signs = signs substr(line[at], 1, RLENGTH) ","
+  read_lines("grep -rlsE '^[^#]*table +([a-z]+ +)?" table "( |$)' /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables /etc/nftables.d", file)
+  print "drop", packets, 1, "nft", family, table, chain, entry, or_none(hook), or_none(signs), or_none(file[1]), rule
+}
+
+# Returns the kind of the packet in this line of the trace; "" if somebody else traces it.
+function packets_of(  at, of_ends, of_peers) {
+  for (at = 8; at <= NF; at++) {
+    if ($at == asker) return "lookup"
+    of_ends += index("," ends ",", "," $at ",") > 0
+    of_peers += index("," peers ",", "," $at ",") > 0
+  }
+  return of_ends > 1 ? ($0 ~ / tcp sport / ? "tcp" : "ping") : of_peers ? "link" : ""
+}
+
+# `trace id ID FAMILY TABLE CHAIN`, then `packet: ...` at each base chain, `rule TEXT # handle N (verdict ...)` or `policy VERDICT`.
+$1 == "trace" && $7 == "packet:" { packets[$3] = packets_of(); base[$3] = entry[$3] = $6; next }
+$1 == "trace" && packets[$3] != "" && is_name($5) && is_name($6) && is_name(base[$3]) {
+  if ($6 == "DOCKER-USER") entry[$3] = $6
+  if ($7 == "policy" && $8 == "drop") { handle = 0; rule = "policy" }
+  else if ($7 == "rule" && match($0, / # handle [0-9]+ \(verdict drop\)/)) {
+    handle = substr($0, RSTART + 10) + 0
+    rule = substr($0, index($0, " rule ") + 6, RSTART - index($0, " rule ") - 6)
+    sub(/counter packets [0-9]+ bytes [0-9]+/, "counter", rule)
+  } else next
+  traced[packets[$3], $4, $5, $6, base[$3], entry[$3], handle] = rule
+}
+
+$1 != "@" { next }
+$2 == "end" { exit }
+$2 == "start" {
+  print "method", $3
+  for (at = 4; at <= NF; at++) { tools[$at] = 1; print "counts" }
+}
+{
+  is_start = $2 == "start"
+  for (tool in tools) report_counters(tool, is_start)
+  for (key in traced) {
+    split(key, part, SUBSEP)
+    report_trace(part[1], part[2], part[3], part[4], part[5], part[6], part[7], traced[key])
+  }
+  split("", traced)
+  print "done"
+  fflush()
+}

@@ -1,0 +1,58 @@
+# Lets the kernel tell which rules drop certain packets: by a trace where the host has nft, and else by the counters of iptables.
+# The trace needs a table that marks the packets, and accepts or drops none. The kernel removes it when the nft that made it ends.
+#
+# Arguments: the addresses of the containers, their TCP port, the address from which they look names up, the port of weaveDNS, the
+#            addresses of the other peers, and weave's port. Lists have commas, and `-` is none.
+# Input:     any word asks for the drops since the last answer, and an empty line is a keep-alive. It ends as traffic/endpoint.sh does.
+# Output:    that of traffic/trace.awk.
+# Exit code: 0.
+
+trace_awk=$(cat ./traffic/trace.awk)
+ends=$1 tcp_port=$2 asker=$3 dns_port=$4 peers=$5 weave_port=$6
+host='busybox nsenter -t 1 -m -n'
+table=weave_console_$(tr -d - </proc/sys/kernel/random/uuid | cut -c 1-8)
+exec 2>/dev/null
+
+# mark LIST MATCH: prints a rule that traces the matching packets, unless the list is empty.
+mark() { [ "$1" = - ] || printf '%s meta nftrace set 1; ' "$2"; }
+
+# Weave's own packets may be many, so only some of them are traced.
+mark_link() { mark "$peers" "ip $1 { $peers } meta l4proto { tcp, udp } th dport $weave_port-$((weave_port + 1)) limit rate 20/second"; }
+
+mark_arriving() {
+  for match in 'ip protocol icmp' "tcp dport $tcp_port" "tcp sport $tcp_port"; do
+    mark "$ends" "ip saddr { $ends } ip daddr { $ends } $match"
+  done
+  mark "$asker" "ip saddr $asker udp dport $dns_port"
+}
+
+# add_table FAMILY ARRIVING LEAVING
+add_table() {
+  echo "add table $1 $table { flags owner; chain arriving { type filter hook prerouting priority -500; $2 }; chain leaving { type filter hook output priority -500; $3 }; }"
+}
+
+# Prints the trace from now on. Fails where nft or the kernel is too old for a table that has an owner.
+start_trace() {
+  $host nft -a monitor trace &
+  {
+    add_table bridge "$(mark_arriving; mark "$ends" "arp saddr ip { $ends } arp daddr ip { $ends }")" ''
+    add_table inet "$(mark_arriving; mark_link saddr)" "$(mark "$asker" "ip daddr $asker udp sport $dns_port"; mark_link daddr)"
+    exec sleep 600
+  } | $host nft -i >/dev/null &
+  for _ in 1 2 3 4 5; do
+    sleep 0.2
+    ! $host nft list table inet "$table" >/dev/null || return 0
+  done
+  return 1
+}
+
+case $($host iptables -V) in *nf_tables*) modern=iptables legacy=iptables-legacy ;; *) modern=iptables-nft legacy=iptables ;; esac
+counted=
+! read -r _ </proc/net/ip_tables_names || counted=$legacy
+if [ "$asker" != - ]; then $host ip -o route show match "$asker" | awk '$1 != "default" && $2 == "dev" { print "resolver", $3, $1 }'; fi
+{
+  if $host nft -v >/dev/null && start_trace; then echo "@ start trace $counted"; else echo "@ start counters $counted $modern"; fi
+  # shellcheck disable=SC3045 # The shell of busybox has `read -t`.
+  while read -r -t 20 request; do [ -z "$request" ] || echo '@ report'; done
+  echo '@ end'
+} | busybox awk -v host="$host " -v modern="$modern" -v ends="$ends" -v asker="$asker" -v peers="$peers" "$trace_awk"

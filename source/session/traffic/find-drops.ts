@@ -1,0 +1,115 @@
+import type { Millis } from '../../base/time.ts';
+import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
+import { withDetectedSetups } from '../../cluster/host-layout.ts';
+import type { Drop, DropSearch } from '../../cluster/traffic/drop.ts';
+import { routersOf } from '../../cluster/traffic/repair.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { type CountedDrop, parseDrops, traceCommand } from '../../remote/trace.ts';
+import { linesOfKind, TEST_PORT } from '../../remote/traffic.ts';
+import { openChannel, startTimeout, type TrafficPorts } from './channel.ts';
+
+/** The packets to look for: those between the containers `ends`, and on each host the lookups from an address on Docker's bridge. */
+type Sought = {
+  readonly ends: readonly string[];
+  readonly lookups: ReadonlyMap<HostAddress, string>;
+  readonly tcpPort?: number;
+  readonly dnsPort?: number;
+};
+
+/** One kind of packets that get lost. `send` sends ten of them at once, and waits about a second for answers. */
+export type Trial = {
+  readonly packets: Exclude<Drop['packets'], 'link'>;
+  readonly send: () => Promise<unknown>;
+};
+
+/** How long the counters are watched without our packets: as long as a trial takes. */
+const quietTime: Millis = 1_000;
+/** How long a report may take. It lists rules, and may ask firewalld. */
+const reportTimeout: Millis = 15_000;
+
+const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
+  `${tool} ${table} ${chain} ${rule}`;
+
+/** Returns the drops of a report that are due to our packets. `noise` is what the counters have done without them. */
+const causedDrops = (
+  report: readonly CountedDrop[],
+  noise: readonly CountedDrop[],
+  sent: Trial['packets'],
+) => {
+  const traced = report.filter(({ drop }) => drop.seenBy === 'trace');
+  if (traced.length > 0) return traced.map(({ drop }) => drop);
+  const possible = report.filter(({ drop }) => sent !== 'lookup' || drop.hook !== 'forward');
+  const clear = possible.filter((one) => {
+    const usual = noise.find((other) => ruleKey(other) === ruleKey(one))?.count ?? 0;
+    // Scanners raise the counters of a host's own chains now and then.
+    return one.count >= (usual === 0 && one.drop.hook === 'forward' ? 1 : 5 + 2 * usual);
+  });
+  if (clear.length > 0) return clear.map(({ drop }) => drop);
+  // The rule that drops our packets may drop those of all containers, too.
+  const [only, other] = possible.filter(({ count, drop }) => count >= 10 && drop.packets === sent);
+  return only && !other ? [{ ...only.drop, seenBy: 'busy-counter' as const }] : [];
+};
+
+/** Watches the firewalls of these hosts during each trial, and returns for each host the rules that have dropped its packets. */
+export const findDrops = async (
+  view: ClusterView,
+  hosts: readonly HostAddress[],
+  { ends, lookups, tcpPort = TEST_PORT, dnsPort = 53 }: Sought,
+  trials: readonly Trial[],
+  { change, clock }: TrafficPorts,
+): Promise<ReadonlyMap<HostAddress, DropSearch>> => {
+  const configs = allHosts(view).flatMap(({ peer }) => (hosts.includes(peer.address) ? peer : []));
+  const watchers = await Promise.all(
+    withDetectedSetups(view, configs).map(async (config) => {
+      const id = config.address;
+      const { peers, port } = routersOf(view, id);
+      const command = traceCommand(config, {
+        ends,
+        tcpPort,
+        asker: lookups.get(id),
+        dnsPort,
+        peers,
+        weavePort: port,
+      });
+      const channel = openChannel(change(id), command, clock, startTimeout(hosts.length));
+      const start = await channel.started;
+      const said = (kind: string) => linesOfKind(start.kind === 'up' ? start.lines : [], kind)[0];
+      const method = (['trace', 'counters'] as const).find((one) => one === said('method')?.[0]) ?? null;
+      const [link, network] = said('resolver') ?? [];
+      const resolver = link ? { link, network, port: dnsPort } : undefined;
+      return {
+        id,
+        channel,
+        method,
+        resolver,
+        counts: said('counts') !== undefined,
+        drops: new Map<string, Drop>(),
+      };
+    }),
+  );
+  const reports = (sent: Trial['packets']) =>
+    Promise.all(
+      watchers.map(async (watcher) => {
+        const lines = watcher.method && (await watcher.channel.ask('report', reportTimeout));
+        if (lines === null) watcher.method = null;
+        return parseDrops(lines ?? [], sent, watcher.resolver);
+      }),
+    );
+
+  let noise: readonly (readonly CountedDrop[])[] = [];
+  if (watchers.some(({ counts }) => counts)) {
+    await reports('ping');
+    await new Promise<void>((resolve) => clock.after(quietTime, resolve));
+    noise = await reports('ping');
+  }
+  for (const { packets, send } of trials) {
+    await send();
+    for (const [at, report] of (await reports(packets)).entries())
+      for (const drop of causedDrops(report, noise[at] ?? [], packets))
+        watchers[at]?.drops.set(JSON.stringify(drop), drop);
+  }
+  await Promise.all(watchers.map(({ channel }) => channel.close()));
+  return new Map(
+    watchers.map(({ id, method, drops }) => [id, { method, drops: [...drops.values()].slice(0, 10) }]),
+  );
+};
