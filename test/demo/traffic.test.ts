@@ -45,6 +45,7 @@ describe('traffic between h3 and h2', () => {
   it.each([
     ['a flushed firewall, until weave restarts', ['flush'], 'none', ['stop', 'start']],
     ['a DROP rule, also after a restart', ['drop-rule', 'stop', 'start'], 'none', ['delete-rule']],
+    ['firewalld', ['firewalld'], 'none', ['open-firewalld']],
     ['a bridge that is down', ['bridge-down'], 'none', ['bridge-up']],
     ['a deleted bridge, until weave restarts', ['delete-bridge'], 'none', ['stop', 'start']],
     ['lost large packets', ['lose-large'], 'no-large', ['pass-large']],
@@ -114,7 +115,7 @@ it("frees the link of a test's end when its input ends", async () => {
   const start = async () => {
     const [peer] = inventoryAt(demo.configFile).hosts;
     if (peer === undefined) throw new Error('The demo has no host.');
-    const line = commandLine(trafficEndpointCommand(peer, 0, 0), { sudo: false });
+    const line = commandLine(trafficEndpointCommand(peer, 0), { sudo: false });
     const env = loginEnvironment(rootOf(demo, peer.address), 'root', process.env.PATH ?? '');
     const child = spawn('/bin/sh', ['-c', line], { env });
     const closed = once(child, 'close');
@@ -126,6 +127,10 @@ it("frees the link of a test's end when its input ends", async () => {
   await first.closed;
   const third = await start();
   third.child.stdin.end();
-  expect([first.said, second.said, third.said]).toEqual(['up tcp\n', 'taken\n', 'up tcp\n']);
+  expect([first, second, third].map(({ said }) => said.trim().split('\n').at(-1))).toEqual([
+    'done',
+    'taken',
+    'done',
+  ]);
   expect(await third.closed).toEqual([0, null]);
 });

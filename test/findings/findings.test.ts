@@ -20,6 +20,7 @@ import type { HostState } from '../../source/host/host-state.ts';
 import type { ConnectionFault } from '../../source/weave/peer-report.ts';
 import { readConnection } from '../../source/weave/read-report.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from '../support/containers.ts';
+import { dropOf, FIREWALLD, NFTABLES, traced } from '../support/drops.ts';
 import {
   all,
   bareHost,
@@ -260,7 +261,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'forward-blocked: by a rule': onPath({
     firewall: known({ kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' }),
   }),
-  'dns-blocked': onPath({ droppedLookups: { link: 'docker0', port: '53' } }),
+  'dns-blocked': onPath({ droppedLookups: { link: 'docker0', port: 53, verdict: { kind: 'policy' } } }),
   'conntrack-full: nearly': onPath({ conntrack: { count: 240_000, max: 262_144 } }),
   'conntrack-full: wholly': onPath({ conntrack: { count: 262_144, max: 262_144 } }),
   'mtu-differs: by itself': onPath({ bridge: known({ state: 'up', mtu: 1376 }) }),
@@ -284,6 +285,48 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'traffic-large-packets': afterTest(failing('no-large', address(1), address(2))),
   'traffic-tcp-blocked': afterTest(failing('no-tcp', address(1))),
   'dns-fails': afterTest(undefined, { [address(1)]: { dns: 'silent' } }),
+  'forward-blocked: by firewalld': afterTest(failing('none', address(1)), {
+    [address(1)]: { search: traced(dropOf(FIREWALLD), dropOf({ ...FIREWALLD, packets: 'tcp' })) },
+  }),
+  'traffic-blocked: by a rule against weave’s ports': afterTest(failing('none', address(1)), {
+    [address(1)]: {
+      search: traced(
+        dropOf({ packets: 'link', hook: 'input', chain: 'INPUT', entry: 'INPUT', rule: null, owner: 'ufw' }),
+      ),
+    },
+  }),
+  'traffic-blocked: no rule was found': afterTest(failing('none', address(1)), {
+    [address(0)]: { search: { method: 'counters', drops: [] } },
+    [address(1)]: { search: traced() },
+    [address(2)]: { search: { method: null, drops: [] } },
+  }),
+  'traffic-tcp-blocked: by a rule, towards one host': afterTest(failing('no-tcp', address(1), address(2)), {
+    [address(1)]: {
+      search: traced(dropOf({ packets: 'tcp', seenBy: 'busy-counter', tool: 'iptables-legacy' })),
+    },
+  }),
+  'dns-blocked: by nftables': afterTest(undefined, {
+    [address(1)]: {
+      dns: 'silent',
+      search: traced(
+        dropOf({ ...NFTABLES, packets: 'lookup', hook: 'input', chain: 'input', entry: 'input' }),
+      ),
+    },
+  }),
+  'traffic-unproved': afterTest(undefined, { [address(1)]: { faults: ['bridge'] } }),
+  'dns-name-dead': view(
+    hosts(1, {
+      0: {
+        path: pathOf(),
+        containers: containersOf([], {
+          foreignNames: [
+            { owner: 'weave:extern', address: '10.32.9.9', name: 'db.weave.local' },
+            { owner: 'a'.repeat(64), address: '10.32.9.10', name: 'web.weave.local' },
+          ],
+        }),
+      },
+    }),
+  ),
   'other-cluster: two hosts of the config': view(
     hosts(
       5,

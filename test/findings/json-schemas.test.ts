@@ -12,9 +12,9 @@ import { freeLock } from '../support/lock-record.ts';
 import { cutOff, lastTest, withContainers } from '../support/traffic-samples.ts';
 
 const at = '2026-11-22T12:00:00.000Z';
-const { view, now } = withContainers();
+const { view, now } = withContainers(lastTest());
 const failed = cutOff();
-const status = statusDocument(view, { at, now, lock: freeLock, lastTraffic: lastTest() });
+const status = statusDocument(view, { at, now, lock: freeLock });
 const jsonSchema = (schema: z.ZodType) => z.toJSONSchema(schema, { target: 'draft-2020-12', io: 'input' });
 
 it.each([
@@ -32,7 +32,7 @@ it.each([
   ['status with a last test', statusSchema, status],
   ['find with a match', findSchema, findDocument(view, findContainers(view, '10.32.0.7'), at)],
   ['find without one', findSchema, findDocument(view, findContainers(view, 'nothing'), at)],
-  ['traffic that fails', trafficSchema, trafficDocument(failed.view, failed.traffic.last ?? lastTest())],
+  ['traffic that fails', trafficSchema, trafficDocument(failed.view, failed.view.traffic ?? lastTest())],
 ])('the output of %s keeps to its schema', (_, schema, document) => {
   const printed: unknown = JSON.parse(JSON.stringify(document));
   expect(violations(printed, jsonSchema(schema) as Parameters<typeof violations>[1], 'output')).toEqual([]);

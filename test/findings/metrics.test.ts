@@ -10,14 +10,10 @@ import { needs } from '../support/requirements.ts';
 import { models } from '../support/samples.ts';
 import { cutOff, lastTest, withContainers } from '../support/traffic-samples.ts';
 
-const measured = (
-  name: string,
-  { view, traffic }: Model,
-  lock: 'free' | 'unknown' = 'free',
-): MeasuredCluster => ({
+const measured = (name: string, { view }: Model, lock: 'free' | 'unknown' = 'free'): MeasuredCluster => ({
   name,
   wall: 1_700_000_000_500,
-  reading: { view, lock, lastTraffic: traffic.last },
+  reading: { view, lock },
 });
 
 /** Returns the samples, without the common beginning of their names and without the label of the cluster `c`. */

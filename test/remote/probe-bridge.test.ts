@@ -49,6 +49,7 @@ const read = ({
 }: Given) => {
   const host = stubHost({
     id: 'echo 0',
+    nft: '',
     systemctl: `[ "$*" != 'show -p UnitPath' ] || echo UnitPath={}/etc/systemd/system`,
     ip: prints(...links),
     curl: `case $* in */ip) echo '${allocated}' ;; *) ${prints(...names)}\n;; esac`,
@@ -151,12 +152,12 @@ describe('the firewall', () => {
       dropsAt('DOCKER-USER', 2),
     ],
     ['returns before it drops', user('-i weave -j RETURN', '-j DROP'), accepts],
-    ['may return before it drops', user('-p tcp -j RETURN', '-j DROP'), accepts],
+    ['may return before it drops', user('-p tcp -j RETURN', '-j DROP'), { kind: 'depends' }],
     ['drops from another interface', user('-i eth+ -j DROP'), accepts],
     ['drops from a wildcard that fits', user('-i wea+ -j DROP'), dropsAt('DOCKER-USER', 1)],
     ['drops from all but another interface', user('! -i eth0 -j DROP'), dropsAt('DOCKER-USER', 1)],
     ["drops weave's range", user('-s 10.0.0.0/8 -j DROP'), dropsAt('DOCKER-USER', 1)],
-    ['drops one container', user('-s 10.32.0.7/32 -j DROP'), accepts],
+    ['drops one container', user('-s 10.32.0.7/32 -j DROP'), { kind: 'depends' }],
     ['drops invalid packets', user('-m conntrack --ctstate INVALID -j DROP'), accepts],
     ['accepts only some ports', user('-p tcp -m tcp --dport 80 -j ACCEPT', '-j DROP'), { kind: 'depends' }],
     [
@@ -170,7 +171,7 @@ describe('the firewall', () => {
       dropsAt('SITE', 1),
     ],
   ])('%s', (_, rules, verdict) => {
-    expect(read({ rules }).path).toMatchObject({ firewall: { value: verdict }, firewallDropsTest: false });
+    expect(read({ rules }).path).toMatchObject({ firewall: { value: verdict } });
   });
 
   it('needs no rule if the policy accepts', () => {
@@ -180,13 +181,6 @@ describe('the firewall', () => {
   it('does not matter if bridged packets bypass iptables', () => {
     const files = { 'proc/sys/net/bridge/bridge-nf-call-iptables': '0\n' };
     expect(read({ files }).path?.firewall).toEqual({ known: true, value: accepts });
-  });
-
-  it('tells if it drops only the addresses of the test', () => {
-    expect(read({ rules: user('! -s 10.32.0.0/12 -j DROP') }).path).toMatchObject({
-      firewall: { value: accepts },
-      firewallDropsTest: true,
-    });
   });
 
   it.each([
@@ -202,6 +196,16 @@ describe('the firewall', () => {
     ["has weave's rule", [':INPUT DROP [0:0]', SSH, DNS], false],
     ['was reloaded without it', [':INPUT DROP [0:0]', SSH, '-A INPUT -i lo -j ACCEPT'], true],
     ['drops the port first', ['-A INPUT -p udp -m udp --dport 53 -j DROP', DNS], true],
+    [
+      'accepts other ports before it rejects',
+      ['-A INPUT -p udp -m udp --dport 6783:6784 -j ACCEPT', '-A INPUT -j REJECT', DNS],
+      true,
+    ],
+    [
+      'accepts the port in a list',
+      [':INPUT DROP [0:0]', '-A INPUT -p udp -m multiport --dports 22,50:60 -j ACCEPT'],
+      false,
+    ],
     ['accepts some sources', [':INPUT DROP [0:0]', '-A INPUT -s 172.16.0.0/12 -j ACCEPT'], false],
     [
       'drops another port',
@@ -210,8 +214,75 @@ describe('the firewall', () => {
     ],
   ])('drops lookups or not: INPUT %s', (_, rules, isDropped) => {
     expect(read({ rules }).path?.droppedLookups).toEqual(
-      isDropped ? { link: 'docker0', port: '53' } : undefined,
+      isDropped ? expect.objectContaining({ link: 'docker0', port: 53 }) : undefined,
     );
+  });
+
+  const ESTABLISHED = '-A INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT';
+  it.each([
+    ['only established connections', [ESTABLISHED, '-A INPUT -i lo -j ACCEPT', DNS], ['tcp', 'udp']],
+    ['only TCP', ['-A INPUT -p tcp -m tcp --dport 6783 -j ACCEPT'], ['udp']],
+    ['some sources', ['-A INPUT -s 10.0.0.0/24 -j ACCEPT'], []],
+    ['one interface', ['-A INPUT -i eth1 -j ACCEPT'], []],
+  ])('drops new links of weave or not: INPUT accepts %s', (_, rules, protocols) => {
+    expect(
+      read({ rules: [':INPUT DROP [0:0]', ...rules] }).path?.droppedLinks.map(({ protocol }) => protocol),
+    ).toEqual(protocols);
+  });
+
+  const nft = (table: string, chain: string, rule: string) => ({
+    stubs: {
+      nft: prints(
+        `table ${table} {`,
+        `\tchain ${chain} {`,
+        '\t\ttype filter hook forward priority 0; policy accept;',
+        `\t\t${rule}`,
+        '\t}',
+        '}',
+      ),
+    },
+  });
+  const legacy = (...lines: string[]) => ({
+    files: { 'proc/net/ip_tables_names': 'filter\n' },
+    stubs: {
+      iptables: "echo 'iptables v1.8.9 (nf_tables)'",
+      'iptables-legacy-save': prints('*filter', ...lines),
+    },
+  });
+  it.each<[string, Given, object[]]>([
+    ['firewalld', nft('inet firewalld', 'filter_FORWARD', 'reject'), [{ kind: 'firewalld' }]],
+    [
+      'a table of nftables',
+      nft('inet site', 'forward', 'ip saddr 10.0.0.0/8 drop'),
+      [{ kind: 'nftables', table: 'inet site' }],
+    ],
+    ['no table that only accepts', nft('inet filter', 'forward', 'accept'), []],
+    ['no chain of iptables itself', nft('ip filter', 'FORWARD', 'drop'), []],
+    ['iptables-legacy', legacy(':FORWARD DROP [0:0]'), [{ kind: 'iptables-legacy' }]],
+    [
+      "no iptables-legacy with only weave's rules",
+      legacy('-A INPUT -d 172.17.0.1/32 -i docker0 -p tcp -m tcp --dport 6783 -j DROP'),
+      [],
+    ],
+    ['a rule for some packets', { rules: user('-p tcp -j DROP') }, [{ kind: 'iptables' }]],
+    [
+      'a rule in another table',
+      { rules: [WEAVE, '*mangle', '-A PREROUTING -j DROP'] },
+      [{ kind: 'iptables' }],
+    ],
+  ])('names what it cannot judge: %s', (_, given, filters) => {
+    expect(read({ rules: [WEAVE], ...given }).path?.unjudgedFilters).toEqual(filters);
+  });
+
+  it('has a checksum that changes with a rule, but not with a counter or a container', () => {
+    const digest = (...more: string[]) => read({ rules: [WEAVE, ...more] }).path?.rulesDigest;
+    const ofContainer = [
+      '-A DOCKER -d 172.17.0.2/32 -j ACCEPT',
+      '*raw',
+      '-A PREROUTING -d 172.17.0.2/32 ! -i docker0 -j DROP',
+    ];
+    expect(digest(':INPUT DROP [1:84]', ...ofContainer)).toBe(digest(':INPUT DROP [0:0]'));
+    expect(digest('-A FORWARD -j LOG')).not.toBe(digest());
   });
 
   it('keeps its rules on the host', () => {
@@ -225,7 +296,10 @@ describe('the containers', () => {
   const files = processFiles(895, `0::/system.slice/docker-${id('a')}.scope`);
 
   it('have their address from /proc, and their names from weaveDNS', () => {
-    const names = [`${id('a')} 0 web.weave.local.`, `${id('a')} 1735000000 old.weave.local.`];
+    const names = [
+      `${id('a')} 0 web.weave.local. 10.32.0.1`,
+      `${id('a')} 1735000000 old.weave.local. 10.32.0.1`,
+    ];
     expect(read({ links, files, names, running: [web, `${short('b')} other "sh" Up 1 hour`] }).list).toEqual({
       attached: [
         {
@@ -308,6 +382,20 @@ describe('the containers', () => {
     expect(read({ links, files, running: [web], docker, options: { attached: true } }).list).toMatchObject({
       attached: [{ restartPolicy: 'always' }],
       stoppedIds: [short('b')],
+    });
+  });
+
+  it('come with the names for addresses that are not on this host', () => {
+    const names = [
+      'weave:extern 0 db.weave.local. 10.32.9.9',
+      'weave:extern 9 old.weave.local. 10.32.9.8',
+      'weave:expose 0 h1.weave.local. 10.32.0.2',
+      `${id('c')} 0 stopping.weave.local. 10.32.0.3`,
+    ];
+    const allocated = `{"owned":[{"containerid":"weave:expose","addrs":["10.32.0.2/12"]},{"containerid":"${id('c')}","addrs":["10.32.0.3/12"]}]}`;
+    expect(read({ names, allocated }).list).toMatchObject({
+      foreignNames: [{ owner: 'weave:extern', address: '10.32.9.9', name: 'db.weave.local' }],
+      exposed: ['10.32.0.2/12'],
     });
   });
 

@@ -1,48 +1,77 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { rangesOverlap } from '../../source/host/address.ts';
-import {
-  parseEndpointLine,
-  TEST_RANGE,
-  TEST_SUBNETS,
-  testAddress,
-  trafficEndpointCommand,
-} from '../../source/remote/traffic.ts';
+import { parseDrops } from '../../source/remote/trace.ts';
+import { parseEndpointFacts, parseTestAnswer, trafficEndpointCommand } from '../../source/remote/traffic.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { needs } from '../support/requirements.ts';
 import { stubHost } from '../support/stub-host.ts';
 
-it('has a subnet for each test, with room for 1000 hosts and far from the metadata address', () => {
-  const addresses = Array.from({ length: TEST_SUBNETS }, (_, subnet) => [
-    testAddress(subnet, 0),
-    testAddress(subnet, 1000),
-  ]).flat();
-  expect(addresses.slice(0, 3)).toEqual(['169.254.64.1', '169.254.67.233', '169.254.68.1']);
-  expect(addresses.filter((address) => !rangesOverlap(`${address}/32`, TEST_RANGE))).toEqual([]);
-  expect(rangesOverlap(TEST_RANGE, '169.254.128.0/17')).toBe(false);
+it('takes the addresses in use from the answers of Docker and weave, and ignores a banner', () => {
+  const lines = [
+    'Welcome to 10.0.0.1',
+    'used 172.17.0.2 &{10.32.0.9 []} "WEAVE_CIDR=ip:10.32.0.5/12"',
+    'used ,{"addrs":["10.32.0.1/12"]',
+    'docker ;reboot',
+  ];
+  expect(parseEndpointFacts(lines)).toEqual({
+    hasTcp: false,
+    used: ['172.17.0.2', '10.32.0.9', '10.32.0.5', '10.32.0.1'],
+    gateway: undefined,
+    dnsPort: 53,
+  });
 });
 
 it.each([
-  ['a banner', 'Welcome! up to date', null],
+  ['a result', 'ok 0.412', { result: 'ok', rttMs: 0.412, isPingOnly: false }],
+  ['a time that is none', 'ok 1e999', { result: 'ok', rttMs: null, isPingOnly: false }],
+  ['lost pings beside TCP that works', 'none - ping-only', { result: 'none', rttMs: null, isPingOnly: true }],
+  ['a result that is none', 'fine', undefined],
+])('parses %s', (_, rest, expected) => {
+  expect(parseTestAnswer([`to 10.32.0.2 ${rest}`]).reach.get('10.32.0.2')).toEqual(expected);
+});
+
+it.each([
   [
-    'a result',
-    'to 169.254.64.2 ok 0.412',
-    { kind: 'to', address: '169.254.64.2', result: 'ok', rttMs: 0.412 },
+    "a policy where Docker's chains are",
+    'ping 1 iptables ip filter FORWARD FORWARD forward docker, - policy',
+    { rule: null, owner: 'docker' },
   ],
   [
-    'a time that is none',
-    'to 169.254.64.2 ok 1e999',
-    { kind: 'to', address: '169.254.64.2', result: 'ok', rttMs: null },
+    'a policy where ufw runs',
+    'ping 1 iptables ip filter FORWARD FORWARD forward docker,ufw, - policy',
+    { owner: 'ufw' },
   ],
-  ['a result that is none', 'to 169.254.64.2 fine', null],
   [
-    'a tool with control characters',
-    'missing \u001b[2Jping',
-    { kind: 'missing', tool: expect.not.stringContaining('\u001b') },
+    "a rule of the site beside ufw's",
+    'ping 1 iptables ip filter FORWARD FORWARD forward ufw, - -A FORWARD -j DROP',
+    { owner: null },
   ],
-])('parses %s', (_, line, expected) => {
-  expect(parseEndpointLine(line)).toEqual(expected);
+  [
+    'a rule of firewalld',
+    'tcp 1 nft inet firewalld a b forward public,docker, - reject',
+    { owner: 'firewalld', zones: ['public', 'docker'] },
+  ],
+  [
+    'a table from a file',
+    'tcp 1 nft inet site a a forward - /etc/nftables.conf drop',
+    { file: '/etc/nftables.conf' },
+  ],
+  [
+    'a counter of INPUT',
+    '? 10 iptables-legacy ip filter INPUT INPUT input - - policy',
+    { packets: 'link', seenBy: 'counter' },
+  ],
+  [
+    'a rule with control characters',
+    'tcp 1 nft inet site a a forward - - \u001b[2Jdrop',
+    { rule: expect.not.stringContaining('\u001b') },
+  ],
+  ['no chain that is not safe in a shell', "tcp 1 nft inet site a a';reboot forward - - drop", undefined],
+])('a trace reports %s', (_, line, expected) => {
+  expect(parseDrops([`drop ${line}`], 'ping')[0]?.drop).toEqual(
+    expected && expect.objectContaining(expected),
+  );
 });
 
 // The script needs `read -t`, which the shell of busybox has in weave's image, and bash here.
@@ -51,43 +80,76 @@ describe('an endpoint', needs('bash'), () => {
     spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim();
   const PONG = "echo '64 bytes from x: seq=0 ttl=64 time=0.412 ms'";
 
-  type Given = { ping?: string; applets?: string; mtu?: number; stubs?: Record<string, string> };
-  const run = (
-    input: string,
-    { ping = PONG, applets = 'unshare nsenter ping', mtu = 65_535, stubs }: Given = {},
-  ) => {
+  type Given = {
+    ping?: string;
+    fetch?: string;
+    dns?: string;
+    tracker?: string;
+    applets?: string;
+    mtu?: number;
+    stubs?: Record<string, string>;
+  };
+  const JOIN = 'join tcp 10.32.0.122/12 172.17.0.122/16\n';
+  const run = (input: string, given: Given = {}) => {
+    const {
+      ping = PONG,
+      fetch = '',
+      applets = 'unshare nsenter ping nc',
+      mtu = 65_535,
+      tracker = '',
+    } = given;
+    const { dns = 'echo 172.17.0.1:53 weave.local. web.weave.local.' } = given;
     const host = stubHost({
+      ...Object.fromEntries(
+        ['sort', 'tr', 'sed', 'awk', 'env'].map((name) => [name, `exec ${which(name)} "$@"`]),
+      ),
       sh: `exec ${which('bash')} "$@"`,
-      sort: `exec ${which('sort')} "$@"`,
       systemctl: '',
       docker: '[ "$1 $2 $3" = "exec -i weave" ] || exit 64; shift 3; exec "$@"',
-      busybox: `case $* in --list) printf '%s\\n' ${applets} ;; 'unshare -n '*) shift 2; exec "$@" ;; 'nsenter -t 1 -n '*) shift 4; exec "$@" ;; 'ping -c 1 -W 1 -s '*' 169.254.72.2') size=$7; ${ping} ;; *) exit 64 ;; esac`,
-      ip: `echo "$*" >>{}/calls; [ "$1" != -o ] || echo '4: weave: <UP> mtu ${mtu} qdisc noqueue'`,
+      busybox: `case $* in --list) printf '%s\\n' ${applets} ;; 'unshare -pfn '*) shift 2; exec "$@" ;; 'nsenter -t 1 -n '*) shift 4; exec "$@" ;; 'ping -c 1 -W 1 -s '*' 10.40.0.2') size=$7; ${ping} ;; *) exit 64 ;; esac`,
+      ip: `echo "$*" >>{}/calls; case $* in '-o link'*) echo '4: br: <UP> mtu ${mtu} qdisc noqueue' ;; -o*) echo '3: docker0 inet 172.17.0.1/16 brd' ;; esac`,
       iptables: '[ "$*" = "-w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill" ]',
-      curl: 'case $* in *:9/) exit 7 ;; *) echo 172.17.0.1:53 weave.local. web.weave.local. ;; esac',
+      curl: `for url; do :; done; size=\${url##*/}
+case $url in */tracker) echo ${tracker} ;; */ip) echo 10.32.0.1/12 ;; *//10.40.0.2/*) ${fetch}
+printf "%0\${size}d" 0 ;; *) ${dns} ;; esac`,
       nslookup: "echo 'Name: web.weave.local'",
-      ...stubs,
+      ...given.stubs,
     });
     onTestFinished(host.remove);
-    const { script, args } = trafficEndpointCommand(inventoryPeer({}), 2, 0);
+    const { script, args } = trafficEndpointCommand(inventoryPeer({}), 2);
     const { stdout } = spawnSync('/bin/sh', ['-c', script, 'traffic', ...args], {
       encoding: 'utf8',
       env: { PATH: `${host.folder}/bin` },
       input,
     });
     const calls = existsSync(`${host.folder}/calls`) ? readFileSync(`${host.folder}/calls`, 'utf8') : '';
-    return { lines: stdout.trimEnd().split('\n'), calls: calls.trimEnd().split('\n') };
+    return {
+      lines: stdout
+        .trimEnd()
+        .split('\n')
+        .map((line) => line.trim()),
+      calls: calls.trimEnd().split('\n'),
+    };
   };
 
-  it('makes one link without a route, whose index no container has, and deletes it when its input ends', () => {
-    expect(run('')).toEqual({
-      lines: ['up tcp'],
+  it('makes a link to each bridge, whose index no container has, and deletes both when its input ends', () => {
+    expect(run(JOIN)).toEqual({
+      lines: ['tcp', 'used 10.32.0.1/12', 'docker 172.17.0.1/16', 'dns 53', 'done', 'done'],
       calls: [
         '-o link show weave',
-        'link add eth0 index 2000000000 mtu 65535 type veth peer name vethwctest2 mtu 65535 netns 1',
+        'link add ethwe index 2000000000 mtu 65535 type veth peer name vethwctest2 mtu 65535 netns /proc/1/ns/net',
         'link set vethwctest2 master weave up',
-        'addr add 169.254.72.1/22 dev eth0',
+        'link set ethwe up',
+        '-o -4 addr show dev docker0',
+        '-o link show docker0',
+        'link add eth0 index 2000000001 mtu 65535 type veth peer name vethwcdns2 mtu 65535 netns /proc/1/ns/net',
+        'link set vethwcdns2 master docker0 up',
         'link set eth0 up',
+        'addr add 10.32.0.122/12 dev ethwe',
+        'route add default dev ethwe',
+        'addr add 172.17.0.122/16 dev eth0',
+        'route add 172.17.0.1 via 172.17.0.1 dev eth0',
+        'link del ethwe',
         'link del eth0',
       ],
     });
@@ -105,45 +167,53 @@ describe('an endpoint', needs('bash'), () => {
       'taken',
     ],
     ['lacks a program', { applets: 'nsenter ping' }, 'missing unshare'],
-    ["can't finish checksums", { stubs: { iptables: 'exit 1' } }, 'up icmp'],
+    ['is in a VPC', { tracker: 'awsvpc' }, 'awsvpc'],
   ])('says that it %s', (_, given, expected) => {
     expect(run('', given).lines).toEqual([expected]);
   });
 
+  it("offers no TCP if it can't finish checksums", () => {
+    expect(run('', { stubs: { iptables: 'exit 1' } }).lines).not.toContain('tcp');
+  });
+
+  const ONCE = `[ ! -e {}/pinged ] || exit 1; : >{}/pinged; ${PONG}`;
+  const upTo = (bytes: number) => `[ $size -lt ${bytes} ] || exit 1`;
   it.each<[string, Given, string]>([
     ['works', {}, 'ok 0.412'],
-    ['is silent', { ping: 'exit 1' }, 'none'],
-    ['answers only at first', { ping: `[ ! -e {}/pinged ] || exit 1; : >{}/pinged; ${PONG}` }, 'lossy'],
-    ['loses packets of 1500 bytes', { ping: `[ $size != 1472 ] || exit 1; ${PONG}` }, 'no-large 0.412'],
+    ['is silent', { ping: 'exit 1', fetch: 'exit 28' }, 'none -'],
+    ['drops only pings', { ping: 'exit 1' }, 'none - ping-only'],
+    ['answers only at first', { ping: ONCE, fetch: 'exit 28' }, 'lossy -'],
+    ['limits only pings', { ping: ONCE }, 'lossy - ping-only'],
+    ['loses packets of 1500 bytes', { ping: `${upTo(1472)}; ${PONG}`, fetch: upTo(1472) }, 'no-large 0.412'],
     [
-      "loses packets of the bridge's size",
-      { mtu: 8916, ping: `[ $size != 8888 ] || exit 1; ${PONG}` },
-      'no-large 0.412',
+      "loses pings of the bridge's size",
+      { mtu: 8916, ping: `${upTo(8888)}; ${PONG}` },
+      'no-large 0.412 ping-only',
     ],
-    ['drops TCP', { stubs: { curl: 'exit 28' } }, 'no-tcp 0.412'],
+    ['drops TCP', { fetch: 'exit 28' }, 'no-tcp 0.412'],
+    ['refuses TCP', { fetch: 'exit 7' }, 'no-tcp 0.412'],
   ])('tests a path that %s', (_, given, expected) => {
-    expect(run('\ntest 169.254.72.2\n', given).lines.map((line) => line.trim())).toEqual([
-      'up tcp',
-      `to 169.254.72.2 ${expected}`,
-      'tested',
+    expect(run(`${JOIN}\ntest 10.40.0.2\n`, given).lines.slice(-2)).toEqual([
+      `to 10.40.0.2 ${expected}`,
+      'done',
     ]);
   });
 
   it('leaves TCP out if it is told to', () => {
-    expect(run('skip-tcp\ntest 169.254.72.2\n', { stubs: { curl: 'exit 28' } }).lines).toContain(
-      'to 169.254.72.2 ok 0.412',
+    expect(run('join icmp 10.32.0.122/12\ntest 10.40.0.2\n', { fetch: 'exit 28' }).lines).toContain(
+      'to 10.40.0.2 ok 0.412',
     );
   });
 
-  const DENIED = `echo "** server can't find x: NXDOMAIN"`;
-  it.each<[string, Record<string, string>, string]>([
+  const DENIED = { nslookup: `echo "** server can't find x: NXDOMAIN"` };
+  it.each<[string, Given, string]>([
     ['knows its name', {}, 'ok'],
-    ['denies its name', { nslookup: DENIED }, 'wrong'],
-    ['has no names, and says so', { curl: 'echo 172.17.0.1:53 weave.local.', nslookup: DENIED }, 'ok'],
-    ['does not answer', { nslookup: "echo ';; connection timed out'" }, 'silent'],
-    ['is turned off', { curl: '' }, 'off'],
-    ['has an address that weave does not tell', { curl: 'exit 7' }, 'unknown'],
-  ])('looks up a name in a weaveDNS that %s', (_, stubs, expected) => {
-    expect(run('dns\ntest\n', { stubs }).lines).toEqual(['up tcp', `dns ${expected}`, 'tested']);
+    ['denies its name', { stubs: DENIED }, 'wrong'],
+    ['has no names, and says so', { dns: 'echo 172.17.0.1:53 weave.local.', stubs: DENIED }, 'ok'],
+    ['does not answer', { stubs: { nslookup: "echo ';; connection timed out'" } }, 'silent'],
+    ['is turned off', { dns: ':' }, 'off'],
+    ['has an address that weave does not tell', { dns: 'exit 7' }, 'unknown'],
+  ])('looks up a name in a weaveDNS that %s', (_, given, expected) => {
+    expect(run('test dns\n', given).lines.slice(-2)).toEqual([`lookup ${expected}`, 'done']);
   });
 });

@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { trafficVerdict } from '../../source/cluster/traffic/traffic-test.ts';
+import { type TrafficTest, trafficVerdict } from '../../source/cluster/traffic/traffic-test.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { ChangingShell } from '../../source/ports.ts';
 import type { Outcome } from '../../source/remote/command.ts';
@@ -19,7 +20,13 @@ type Behaviour = {
   readonly result?: (round: number) => string;
   /** It dies when it has answered so many requests to test. */
   readonly diesAfter?: number;
+  readonly dns?: string;
+  /** What its trace says at its start, and in each report. */
+  readonly method?: string;
+  readonly reports?: readonly string[];
 };
+
+const SILENT = { result: () => 'none -' };
 
 const run = async (
   behaviours: Record<string, Behaviour> = {},
@@ -27,34 +34,50 @@ const run = async (
     states = hosts(3),
     later = states,
     request,
-  }: { states?: HostState[]; later?: HostState[]; request?: TrafficRequest } = {},
+    last,
+  }: { states?: HostState[]; later?: HostState[]; request?: TrafficRequest; last?: TrafficTest } = {},
 ) => {
   const { clock, advance, pending } = fakeClock();
   const events: string[] = [];
   const attempts = new Map<string, number>();
   const change = (id: string): ChangingShell => ({
     change: () => expect.unreachable(),
-    open: (_, say) => {
-      const { first = () => 'up tcp', delay = 0, result = () => 'ok 0.4', diesAfter } = behaviours[id] ?? {};
+    open: ({ name }, say) => {
+      const {
+        first = () => 'tcp\ndone',
+        delay = 0,
+        result = () => 'ok 0.4',
+        diesAfter,
+        ...more
+      } = behaviours[id] ?? {};
       const { promise: ended, resolve } = Promise.withResolvers<Outcome>();
       const exit = (stderr = '') =>
         resolve({ kind: 'exited', code: stderr ? 1 : 0, stdout: '', stderr, took: 0 });
+      const sayAll = (...lines: string[]) => lines.flatMap((text) => text.split('\n')).map(say);
+      if (name === 'trace') {
+        const { method = 'method trace', reports = [] } = more;
+        let count = 0;
+        clock.after(0, () => sayAll(method, 'done'));
+        return { ended, write: (text) => text.trim() && sayAll(reports[count++] ?? '', 'done'), end: exit };
+      }
       attempts.set(id, (attempts.get(id) ?? 0) + 1);
       clock.after(delay, () => {
         const said = first(attempts.get(id) ?? 0);
         events.push(`${id} started`);
-        if (typeof said === 'string') say(said);
-        else if (said) exit(said.stderr);
+        if (typeof said === 'string') sayAll(said);
+        if (said && !`${said}`.endsWith('done')) exit(typeof said === 'string' ? '' : said.stderr);
       });
       let round = 0;
       const answer = ([word, ...others]: string[]) => {
-        if (word) events.push(`${id} ${word}`);
-        if (word === 'dns') say('dns ok');
-        if (word !== 'test') return;
+        if (!word) return;
+        events.push([id, word, ...(word === 'join' ? others : [])].join(' '));
+        if (word !== 'test') return say('done');
         if (round === diesAfter) return exit();
         round += 1;
-        for (const other of others) say(`to ${other} ${result(round)}`);
-        say('tested');
+        sayAll(
+          ...others.map((to) => (to === 'dns' ? `lookup ${more.dns ?? 'ok'}` : `to ${to} ${result(round)}`)),
+          'done',
+        );
       };
       return {
         ended,
@@ -72,7 +95,7 @@ const run = async (
       return { kind: 'exited', code: 0, stdout: '', stderr: '', took: 0 };
     },
   });
-  const view = (some: HostState[]) => buildView('c', some, { now: 1000 });
+  const view = (some: HostState[]) => buildView('c', some, { now: 1000, traffic: last });
   const testing = testTraffic(
     { view: view(states), readAgain: async () => view(later) },
     { clock, change, read },
@@ -84,6 +107,9 @@ const run = async (
   const results = test.pairs.map(({ result }) => result).join(' ');
   return {
     test,
+    findings: collectFindings({ ...view(later), traffic: test })
+      .filter(({ id }) => /^(traffic|forward|dns)-/.test(id))
+      .map(({ id, severity }) => `${severity} ${id}`),
     events,
     results,
     verdict: trafficVerdict(test),
@@ -93,12 +119,12 @@ const run = async (
 
 it('sends no packet before the slowest end is up, and closes no end before all have tested', async () => {
   const { events, verdict } = await run({ [C]: { delay: 3000 } });
-  const kinds = events.map((event) => event.split(' ')[1]).filter((kind) => kind !== 'dns');
+  const kinds = events.map((event) => event.split(' ')[1]);
   expect([
     verdict,
     ...new Set(kinds),
     kinds.join() === kinds.toSorted((a = '', b = '') => kinds.indexOf(a) - kinds.indexOf(b)).join(),
-  ]).toEqual(['ok', 'started', 'test', 'closed', true]);
+  ]).toEqual(['ok', 'started', 'join', 'test', 'closed', true]);
 });
 
 it.each<[string, Behaviour, string]>([
@@ -138,7 +164,7 @@ it('starts no end where weave is stopped', async () => {
 
 it('starts all ends again if another test has the addresses on one host', async () => {
   const { events, verdict } = await run({
-    [B]: { first: (attempt) => (attempt === 1 ? 'taken' : 'up tcp') },
+    [B]: { first: (attempt) => (attempt === 1 ? 'taken' : 'tcp\ndone') },
   });
   expect([verdict, events.filter((event) => event === `${A} closed`).length]).toEqual(['ok', 2]);
 });
@@ -151,20 +177,20 @@ it.each([
 });
 
 it('leaves TCP out everywhere if one end cannot test it', async () => {
-  const { test, events } = await run({ [B]: { first: () => 'up icmp' } });
-  expect([test.withTcp, events.filter((event) => event.endsWith('skip-tcp')).length]).toEqual([false, 3]);
+  const { test, events } = await run({ [B]: { first: () => 'done' } });
+  expect([test.withTcp, events.filter((event) => event.includes('join icmp')).length]).toEqual([false, 3]);
 });
 
 it('asks for the password that sudo wants, and then tests', async () => {
   const first = (attempt: number) =>
-    attempt === 1 ? { stderr: 'sudo: a password is required\n' } : 'up tcp';
+    attempt === 1 ? { stderr: 'sudo: a password is required\n' } : 'tcp\ndone';
   const { events, verdict } = await run({ [B]: { first } });
   expect([verdict, events.includes(`${B} asked for root`)]).toEqual(['ok', true]);
 });
 
 it('takes the cause of a failure from a new reading', async () => {
   const later = hosts(3, { 0: { path: pathOf({ firewall: known({ kind: 'policy' }) }) } });
-  const { test } = await run({ [A]: { result: () => 'none' } }, { later });
+  const { test } = await run({ [A]: SILENT, [B]: SILENT, [C]: SILENT }, { later });
   expect(test.hosts.map(({ faults }) => faults)).toEqual([['firewall'], [], []]);
 });
 
@@ -173,12 +199,95 @@ it('does not report a fault that was mended since the last reading', async () =>
   expect((await run({}, { states, later: hosts(3) })).verdict).toBe('ok');
 });
 
-it('does not know the traffic of a host whose firewall drops only the test', async () => {
-  const states = hosts(2, { 0: { path: pathOf({ firewallDropsTest: true }) } });
-  expect(await run({ [A]: { result: () => 'none' } }, { states })).toMatchObject({
-    verdict: 'unknown',
-    results: 'unknown unknown',
+it('lets packets that arrive overrule a reading of the rules, for as long as these stay', async () => {
+  const path = pathOf({ firewall: known({ kind: 'policy' }), rulesDigest: '1' });
+  const { test, verdict, findings } = await run({}, { states: hosts(3, { 0: { path } }) });
+  expect([verdict, findings]).toEqual(['ok', []]);
+  const changed = buildView('c', hosts(3, { 0: { path: { ...path, rulesDigest: '2' } } }), {
+    now: 1000,
+    traffic: test,
   });
+  expect(collectFindings(changed).map(({ id }) => id)).toEqual(['forward-blocked']);
+});
+
+describe('where weave has no address to spare', () => {
+  const withoutIpam = (states: HostState[]) =>
+    states.map(
+      (host): HostState =>
+        host.poll?.kind === 'report'
+          ? { ...host, poll: { ...host.poll, report: { ...host.poll.report, ipam: null } } }
+          : host,
+    );
+
+  it('stand-ins pass, and the result says so', async () => {
+    const { test, verdict } = await run({}, { states: withoutIpam(hosts(2)) });
+    expect([verdict, test.hosts.map(({ isStandIn }) => isStandIn)]).toEqual(['ok', [true, true]]);
+  });
+
+  it('stand-ins fail no host', async () => {
+    expect(await run({ [A]: SILENT }, { states: withoutIpam(hosts(2)) })).toMatchObject({
+      verdict: 'unknown',
+      results: 'unknown ok',
+    });
+  });
+
+  it('stand-ins overrule no reading of the rules', async () => {
+    const states = withoutIpam(hosts(2, { 0: { path: pathOf({ firewall: known({ kind: 'policy' }) }) } }));
+    expect((await run({}, { states })).verdict).toBe('failed');
+  });
+});
+
+const PING_RULE = 'drop ping 1 iptables ip filter FORWARD FORWARD forward - - -A FORWARD -p icmp -j DROP';
+it.each([
+  ['all pings', 'none - ping-only', [], 'ok', ['info traffic-ping-blocked']],
+  ['large pings by a rule', 'no-large 1 ping-only', [PING_RULE], 'ok', ['info traffic-ping-blocked']],
+  ['large pings without a rule', 'no-large 1 ping-only', [], 'failed', ['critical traffic-large-packets']],
+  ['pings by a rule, and TCP', 'none -', [PING_RULE], 'failed', ['critical forward-blocked']],
+])('judges a path that loses %s', async (_, result, reports, verdict, findings) => {
+  expect(await run({ [A]: { result: () => result, reports } }, { states: hosts(2) })).toMatchObject({
+    verdict,
+    findings,
+  });
+});
+
+const counter = (count: number, chain = 'FORWARD', rule = 'policy') =>
+  `drop ? ${count} iptables ip filter ${chain} ${chain} ${chain.toLowerCase()} - - ${rule}`;
+it.each([
+  ['that rises only with the test', '', counter(10), ['counter']],
+  ['that rises far more with the test', counter(1), counter(11), ['counter']],
+  ['that is the only one to rise, on a busy host', counter(50), counter(58), ['busy-counter']],
+  [
+    'among others that always rise',
+    `${counter(50)}\n${counter(40, 'FORWARD', 'x')}`,
+    `${counter(58)}\n${counter(45, 'FORWARD', 'x')}`,
+    [],
+  ],
+  ['that a scanner raises', '', counter(2, 'INPUT'), []],
+])('judges a counter %s', async (_, noise, report, seenBy) => {
+  const host = { ...SILENT, method: 'method counters\ncounts', reports: ['', noise, report] };
+  const { test } = await run({ [A]: host }, { states: hosts(2) });
+  expect(test.hosts[0]?.search?.drops.map((drop) => drop.seenBy)).toEqual(seenBy);
+});
+
+it('remembers a failure until a test has reached the hosts that failed', async () => {
+  const { test: failed } = await run({ [C]: { dns: 'wrong' } });
+  const unknown = await run({ [C]: { first: () => null } }, { last: failed });
+  const again = await run({ [C]: { first: () => null } }, { last: unknown.test });
+  const other = await run({ [A]: { first: () => null } }, { last: again.test });
+  expect([unknown, again, other].map(({ findings }) => findings)).toEqual([
+    ['warning traffic-unproved'],
+    ['warning traffic-unproved'],
+    [],
+  ]);
+});
+
+it('has the pairs that failed in the next sample', async () => {
+  const { test: last } = await run({ [A]: SILENT }, { states: hosts(40) });
+  const { test } = await run(
+    {},
+    { states: hosts(40), last: { ...last, pairs: [{ from: A, to: C, result: 'none', rttMs: null }] } },
+  );
+  expect(test.pairs.filter(({ from, to }) => from === A && to === C)).toHaveLength(1);
 });
 
 it('involves only 17 of 100 hosts in the test of one', async () => {

@@ -9,12 +9,11 @@ import { silent } from './watches.ts';
 /** What is known of the cluster of a model, under another name. */
 export const factsOf = (
   cluster: string,
-  { view, traffic }: Model,
+  { view }: Model,
   lock: LockView | null = { kind: 'free' },
 ): ClusterFacts => ({
   view: { ...view, cluster },
   lock,
-  lastTraffic: traffic.last,
 });
 
 /** A healthy cluster of five, whose first `count` hosts SSH never reached. */

@@ -25,7 +25,9 @@ export const pathOf = (over: Partial<BridgeFacts> = {}): BridgeFacts => ({
   bridge: known({ state: 'up', mtu: 65_535 }),
   routerLinkFaults: [],
   firewall: known({ kind: 'accepts' }),
-  firewallDropsTest: false,
+  droppedLinks: [],
+  unjudgedFilters: [],
+  runsUfw: false,
   conntrack: { count: 10, max: 262_144 },
   ...over,
 });

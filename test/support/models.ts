@@ -34,7 +34,7 @@ export function modelOf(
     found: trackFindingTimes(view, previous && { view: previous, found: trackFindingTimes(previous) }),
     elections: trackPrimeWaits(new Map(), view, view, now),
     logs: new Map(),
-    traffic: { last: null, isRunning: false },
+    traffic: { isRunning: false },
     now,
     ...rest,
   };

@@ -1,10 +1,9 @@
-import { buildView } from '../../source/cluster/build-view.ts';
 import type { TrafficTest } from '../../source/cluster/traffic/traffic-test.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { Model } from '../../source/session/model.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from './containers.ts';
-import { modelOf, NOW, recorded, WALL } from './models.ts';
+import { modelOf, recorded, WALL } from './models.ts';
 import { known, traceAddress } from './watches.ts';
 
 const names = ['h1', 'h2', 'h3', 'h4', 'h5'];
@@ -57,9 +56,15 @@ export const lastTest = (
   wall: WALL - 190_000,
 });
 
+/** Returns the model with this as its last traffic test. */
+export const tested = (model: Model, traffic: TrafficTest | undefined): Model => ({
+  ...model,
+  view: { ...model.view, traffic },
+});
+
 /** A cluster with containers, whose h5 gives this account no root. */
-export const withContainers = (last: TrafficTest | null = null): Model =>
-  modelOf(hostsWith({ ...someContainers, h5: noRoot }), { traffic: { last, isRunning: false } });
+export const withContainers = (last?: TrafficTest): Model =>
+  tested(modelOf(hostsWith({ ...someContainers, h5: noRoot })), last);
 
 /** A cluster whose h2 has lost weave's rules, after a test in which the end on h5 did not start. */
 export const cutOff = (): Model => {
@@ -69,6 +74,5 @@ export const cutOff = (): Model => {
     [h5]: { notTested: 'it needs root, and sudo wants a password', dns: 'unknown' },
   });
   const hosts = hostsWith({ h2: { path: pathOf({ firewall: known({ kind: 'policy' }) }) } });
-  const view = buildView('prod', hosts, { now: NOW, traffic: last });
-  return { ...modelOf(hosts, { traffic: { last, isRunning: false } }), view };
+  return tested(modelOf(hosts), last);
 };

@@ -8,9 +8,9 @@ import { modelOf } from '../support/models.ts';
 import { changes, locks, models } from '../support/samples.ts';
 import { frame, plain, type Shown, screenContextFor } from '../support/scenes.ts';
 import { openScreen } from '../support/screen.ts';
-import { hostsWith, lastTest, withContainers } from '../support/traffic-samples.ts';
+import { hostsWith, lastTest, tested, withContainers } from '../support/traffic-samples.ts';
 
-const running: Model = { ...withContainers(), traffic: { last: lastTest(), isRunning: true } };
+const running: Model = { ...withContainers(lastTest()), traffic: { isRunning: true } };
 const linesOf = (shown: Shown, columns = 80) => frame(shown, columns, 24).map(plain);
 const headerOf = (shown: Shown, columns: number) =>
   plainText(cutLine(header(screenContextFor(shown, columns, 24)), columns));
@@ -36,11 +36,11 @@ describe('the header', () => {
     for (let columns = 40; columns <= 160; columns += 1)
       for (const model of [models.healthy(), models.dead(), models.partition()])
         for (const view of [locks.held, { kind: 'free' } as const]) {
-          const parts = (last: Model['traffic']['last']) =>
-            headerOf({ model: { ...model, traffic: { last, isRunning: false } }, lock: { view } }, columns)
+          const parts = (last?: Model['view']['traffic']) =>
+            headerOf({ model: tested(model, last), lock: { view } }, columns)
               .split(/ {2,}/)
               .filter((part) => !/^(?:quorum|traffic)/.test(part));
-          expect(parts(lastTest())).toEqual(parts(null));
+          expect(parts(lastTest())).toEqual(parts());
         }
   });
 });

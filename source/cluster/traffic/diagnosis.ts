@@ -81,7 +81,8 @@ export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => 
   const drops =
     seen.length > 0 ? seen : [predictedDrop('ping', verdict, path), predictedDrop('tcp', verdict, path)];
   const diagnosis = diagnoseDrops(view, path.id, drops);
-  if (drops.some(({ rule, tool }) => rule !== null || tool !== 'iptables')) return diagnosis;
+  if (drops.some(({ rule, tool, table }) => rule !== null || tool !== 'iptables' || table !== 'filter'))
+    return diagnosis;
   return {
     ...diagnosis,
     because: `${diagnosis.because} Weave's own rules are missing there. A reload of the firewall does that.`,

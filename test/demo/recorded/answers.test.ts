@@ -10,6 +10,7 @@ import { runWorkload } from '../../../source/demo/workload.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import { pathWithFormat } from '../../../source/remote/report.ts';
+import { parseDrops } from '../../../source/remote/trace.ts';
 import * as traffic from '../../../source/remote/traffic.ts';
 import * as unit from '../../../source/remote/unit.ts';
 import * as weave from '../../../source/remote/weave.ts';
@@ -83,7 +84,10 @@ const helperFiles = ['assemble-script.ts', 'command.ts', 'quote.ts', 'shell-erro
 const helpers: readonly unknown[] = [
   fenceRefusal,
   pathWithFormat,
-  traffic.parseEndpointLine,
+  traffic.linesOfKind,
+  traffic.parseEndpointFacts,
+  traffic.parseTestAnswer,
+  parseDrops,
   unit.guideUnit,
   unit.unitName,
   unit.hasPlainUnitPaths,

@@ -6,6 +6,8 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\/[^\s=]*\/hosts\/h\d/g, ''],
   [/^= (user|uid|tool|file-mode) .*/gm, '= $1'],
   [/^= root-folder .*\n/gm, ''],
+  // Only the addresses in these lines are read.
+  [/^used .*\n/gm, 'used\n'],
   // Docker's own bridges follow its containers, which the demo has only on weave.
   [/^= route .* dev docker_gwbridge .*\n/gm, ''],
   [/(?<=^= route .* dev docker0 .*?) *(?:linkdown *)?$/gm, ''],

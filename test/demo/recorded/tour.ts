@@ -24,7 +24,8 @@ import {
   thenRemoveTombstones,
   weaveRmpeer,
 } from '../../../source/remote/tombstones.ts';
-import { testAddress, trafficEndpointCommand } from '../../../source/remote/traffic.ts';
+import { traceCommand } from '../../../source/remote/trace.ts';
+import { trafficEndpointCommand } from '../../../source/remote/traffic.ts';
 import * as unit from '../../../source/remote/unit.ts';
 import * as upgrade from '../../../source/remote/upgrade.ts';
 import * as weave from '../../../source/remote/weave.ts';
@@ -142,12 +143,21 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   answers['locked: lock-lease'] = await lease.end();
   await ask('not locked', a, readLockCommand(a), fenced);
 
-  const endpoint = (peer: HostConfig) => trafficEndpointCommand(peer, 0, peer === a ? 0 : 1);
+  const endpoint = (peer: HostConfig) => trafficEndpointCommand(peer, 0);
   const testTraffic = async (situation: string) => {
     const [from, to] = [send(hosts, a, endpoint(a)), send(hosts, b, endpoint(b))];
-    await Promise.all([from.firstOutput, to.firstOutput]);
-    await from.say(`\ndns\ntest ${testAddress(0, 1)} ${testAddress(0, 2)}\n`, 'tested');
+    await Promise.all([from.say('', 'done'), to.say('', 'done')]);
+    const ends = ['10.32.0.120', '10.32.0.112'];
+    await from.say(`join tcp ${ends[0]}/12 172.17.0.120/16\n`, 'done');
+    await to.say(`join tcp ${ends[1]}/12\n`, 'done');
+    await from.say(`\ntest dns ${ends[1]} 10.32.0.104\n`, 'done');
     await ask('test runs', a, endpoint(a));
+    const watched = { ends, tcpPort: 80, asker: '172.17.0.120', dnsPort: 53, peers: [], weavePort: 6783 };
+    const trace = send(hosts, b, traceCommand(b, watched));
+    await trace.say('', 'done');
+    for (const packets of ['ping', 'tcp']) await from.say(`send ${packets} ${ends[1]}\n`, 'done');
+    await trace.say('report\n', 'done');
+    answers[`${situation}: trace`] = await trace.end();
     answers[`${situation}: traffic`] = await from.end();
     await to.end();
   };

@@ -5,7 +5,6 @@ import { allocate, handOverAddresses, takeOverAddresses } from '../../../source/
 import {
   donate,
   emptyRing,
-  formatIpv4,
   mergeRings,
   parseRange,
   type Ring,
@@ -13,6 +12,7 @@ import {
   tokensWithSize,
   transfer,
 } from '../../../source/demo/world/ring.ts';
+import { formatIpv4 } from '../../../source/host/address.ts';
 import { Bench, ids } from './build.ts';
 
 const range = parseRange('10.32.0.0/12');

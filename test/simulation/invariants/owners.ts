@@ -1,5 +1,6 @@
-import { formatIpv4, type Ring } from '../../../source/demo/world/ring.ts';
+import type { Ring } from '../../../source/demo/world/ring.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
+import { formatIpv4 } from '../../../source/host/address.ts';
 import type { Console } from '../console.ts';
 import type { Log } from '../log.ts';
 import type { Cluster } from '../world/cluster.ts';
