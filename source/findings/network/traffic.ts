@@ -86,7 +86,7 @@ const diagnose = (context: FindingContext, group: FailureGroup): [because: strin
     case 'none':
       return [
         'No test packet came back, although weave said that its links were up. It notices lost UDP only after a minute.',
-        `Check that the network between the hosts passes ${describeUdpPorts(context, group.hosts)}.`,
+        `Check that the network passes ${describeUdpPorts(context, group.hosts)}.`,
       ];
     case 'lossy':
       return [
