@@ -89,9 +89,12 @@ const runFinders = (context: FindingContext, some: readonly Finder[]): readonly 
 /** Returns all findings of a view, worst first. Each peer that isn't ready is named by at least one. */
 export const collectFindings = memoize((view: ClusterView): readonly Finding[] => {
   const context = createFindingContext(view);
+  const ofRouters = withSymptoms(context, runFinders(context, finders));
+  // What a missing link does to containers is worth a finding only if that of the link seems less serious.
+  const isCritical = ofRouters.some(({ severity }) => severity === 'critical');
   const findings = [
-    ...withSymptoms(context, runFinders(context, finders)),
-    ...runFinders(context, trafficFinders),
+    ...ofRouters,
+    ...runFinders(context, trafficFinders).filter(({ isEffect }) => !(isEffect && isCritical)),
     ...runFinders(context, latentFinders),
   ];
 

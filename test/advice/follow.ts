@@ -81,16 +81,18 @@ export const adviceOfPlan = (
   throw new Error(`This leads nowhere:\n${lines.join('\n')}`);
 };
 
-/** How long weave may take to link again after a cure, in ms. No advice asks for more. */
-const SETTLING = 120_000;
+/** How long a cure may take to show, in ms; and how long weave may wait before it dials a peer again. */
+const [SETTLING, BACKOFF] = [120_000, 540_000];
 
 /** Follows advice, and waits until the findings have changed or weave had its time. */
 export const followAndWait = async (site: Site, advice: Advice): Promise<void> => {
-  const titles = async () => (await site.findings()).map(({ title }) => title);
+  const titles = async () =>
+    (await site.findings()).flatMap(({ id, title }) => (id === 'traffic-unproved' ? [] : title));
+  const isDialling = () => site.session.snapshot().view.missingLinks.length > 0;
   const before = await titles();
   await advice.follow();
   site.followed.push(advice.name);
-  for (let waited = 0; waited < SETTLING; waited += 20_000) {
+  for (let waited = 0; waited < (isDialling() ? BACKOFF : SETTLING); waited += 20_000) {
     await site.pass(20_000);
     const now = await titles();
     if (now.length < Math.max(1, before.length) && now.every((title) => before.includes(title))) break;

@@ -33,6 +33,22 @@ const effects: readonly (readonly [RegExp, Effect])[] = [
     /^sysctl -w net\.netfilter\.nf_conntrack_max=(\d+)$/,
     ({ host: { path } }, max) => Object.assign(path, { conntrack: { ...path.conntrack, max: Number(max) } }),
   ],
+  [
+    /^firewall-cmd (?:--permanent )?--(?:zone=dmz --(change-interface=weave|add-forward)|add-rich-rule=".* port=53 .*")$/,
+    ({ host: { path } }, option) => {
+      const opened =
+        option === undefined
+          ? { answersLookups: true }
+          : { ...(option === 'add-forward' && { forwards: true }) };
+      path.firewalld &&= { ...path.firewalld, ...opened };
+    },
+  ],
+  [
+    /^weave dns-remove ([\d.]+) -h (\S+)$/,
+    ({ host: { path } }, address, name) => {
+      path.foreignNames = path.foreignNames.filter((one) => one.address !== address || one.name !== name);
+    },
+  ],
   [/^weave attach (?:[\d./]+ )*(\S+)$/, attach],
   [/^docker network connect weave (\S+)$/, attach],
   [

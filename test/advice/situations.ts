@@ -16,12 +16,12 @@ export const scenarios: Readonly<Record<ScenarioName, Row>> = {
   healthy: [],
   idle: ['not-primed: prime h1'],
   'waiting-for-quorum': ['tcp-refused: restart h3', 'awaiting-consensus: restart h3'],
-  partition: ['owner-unreachable: fix the network', 'traffic-blocked: see the cause'],
+  partition: ['owner-unreachable: fix the network'],
   'dead-peer': ['owner-unreachable: remove-dead h5'],
   'stopped-peer': ['tcp-refused: restart h5'],
   drift: ['list-drift: sync h1', 'unit-not-enabled: sync h1', 'list-drift: sync h1'],
   'not-uniform': ['not-uniform: adopt'],
-  'seeded-apart': ['seeded-apart: heal', 'traffic-blocked: see the cause'],
+  'seeded-apart': ['seeded-apart: heal'],
   'moved-host': ['not-in-config: move 10.0.0.5 127.78.0.15'],
   clones: [
     'name-collision: systemctl stop weave.service; weave stop; rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id; weave reset --force; systemctl start weave.service',
@@ -37,9 +37,12 @@ export const scenarios: Readonly<Record<ScenarioName, Row>> = {
 
 const ATTACH = 'container-detached: weave attach 10.46.0.1/12 db-2';
 
+const bothWays = (options: string) => [`firewall-cmd ${options}`, `firewall-cmd --permanent ${options}`];
+const DNS_RULE = 'rule priority=-32000 family=ipv4 source address=172.17.0.0/16 port port=53';
+
 /** The faults of the demo's menu, on h2 of three peers with containers. */
 export const faults: Readonly<Record<string, Row>> = {
-  cut: ['owner-unreachable: fix the network', 'traffic-blocked: see the cause'],
+  cut: ['owner-unreachable: fix the network'],
   kill: ['unit-failed: restart h2'],
   stop: ['tcp-refused: restart h2'],
   off: ['owner-unreachable: remove-dead h2'],
@@ -53,6 +56,11 @@ export const faults: Readonly<Record<string, Row>> = {
   upgrade: ['docker-mismatch: upgrade --download 2.9.0'],
   flush: ['forward-blocked: restart h2'],
   'drop-rule': ['forward-blocked: iptables -I DOCKER-USER -i weave -o weave -j ACCEPT'],
+  firewalld: [
+    `forward-blocked: ${['--change-interface=weave', '--add-forward'].flatMap((option) => bothWays(`--zone=dmz ${option}`)).join('; ')}`,
+    `dns-blocked: ${['udp', 'tcp'].flatMap((protocol) => bothWays(`--add-rich-rule="${DNS_RULE} protocol=${protocol} accept"`)).join('; ')}`,
+  ],
+  'dead-name': ['dns-name-dead: weave dns-remove 10.32.9.9 -h web-2.weave.local'],
   'bridge-down': ['bridge-broken: ip link set weave up'],
   'delete-bridge': ['bridge-broken: restart h2'],
   'lose-large': ['traffic-large-packets: let large packets pass'],
@@ -295,11 +303,12 @@ export const notFollowed: Readonly<Record<string, readonly string[]>> = {
     'not-ready',
     'being-changed',
   ],
+  'every row ends with a new traffic test': ['traffic-unproved'],
   'it is mended in the config of the console': ['other-cluster'],
   'another tool runs weave, or a person must rewrite the unit': ['unsupported-setup', 'setup-unclear'],
   'the simulated hosts cannot show it': [
-    'dns-blocked',
     'dns-fails',
+    'traffic-ping-blocked',
     'traffic-lossy',
     'traffic-tcp-blocked',
     'clock-skew',

@@ -6,7 +6,6 @@ import {
   type TrafficTest,
   trafficVerdict,
 } from '../../cluster/traffic/traffic-test.ts';
-import { isPartition } from '../addresses/unreachable-owners.ts';
 import { collectFindings, type Finding } from '../index.ts';
 import { lacksLink } from '../network/traffic.ts';
 import { traitsOf } from '../table.ts';
@@ -16,10 +15,12 @@ import { findingSchema } from './status-schema.ts';
 /** Returns the findings that bear on the traffic of containers, given this test. Missing links do if packets were lost there. */
 export const trafficFindings = (view: ClusterView, traffic: TrafficTest): readonly Finding[] =>
   collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter((finding) => {
-    const { isAboutTraffic, isLinkFault, isUnreachable } = traitsOf(finding);
-    return (
-      isAboutTraffic || ((isLinkFault || isUnreachable || isPartition(finding)) && lacksLink(view, traffic))
-    );
+    const {
+      isAboutTraffic,
+      isLinkFault,
+      explainsLinks = finding.severity === 'critical',
+    } = traitsOf(finding);
+    return isAboutTraffic || ((isLinkFault || explainsLinks) && lacksLink(view, traffic));
   });
 
 /** The schema of `traffic --json`, and the source of schema/traffic.schema.json. Fields may be added, but never removed. */

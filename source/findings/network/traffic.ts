@@ -16,6 +16,7 @@ import {
   isDnsFailure,
   pathFaults,
   type TestedHost,
+  type TestedPair,
   type TrafficFailure,
   type TrafficTest,
 } from '../../cluster/traffic/traffic-test.ts';
@@ -48,15 +49,25 @@ export const lacksLink = (
 ): boolean =>
   test.pairs.some(({ from, to, result }) => result === 'none' && findMissingLink(missingLinks, from, to));
 
-/** Returns the test as weave's links explain it now: they may have been found dead only after it. */
-const givenLinks = (context: FindingContext, test: TrafficTest): TrafficTest => {
-  if (!lacksLink(context, test)) return test;
-  const pairs = test.pairs.map((pair) =>
-    pair.result === 'none' && findMissingLink(context.missingLinks, pair.from, pair.to)
-      ? { ...pair, isUnlinked: true as const }
-      : pair,
-  );
-  return { ...test, pairs };
+/** Groups the failures of a test. Those where weave has no link now are effects, even if it found the link dead only after the test. */
+const groupsGivenLinks = (
+  context: FindingContext,
+  test: TrafficTest,
+): readonly (FailureGroup & { isEffect?: true })[] => {
+  if (!lacksLink(context, test)) return groupFailures(test);
+  const isEffect = ({ from, to, result }: TestedPair) =>
+    result === 'none' && findMissingLink(context.missingLinks, from, to) !== undefined;
+  const others = test.pairs.filter((pair) => !isEffect(pair));
+  const effects = test.pairs
+    .filter((pair) => isEffect(pair) || pair.result === 'ok')
+    .map(({ isUnlinked: _, ...pair }) => pair);
+  return [
+    ...groupFailures({ ...test, pairs: others }),
+    // A rule against weave's ports is a better explanation than the missing link itself.
+    ...groupFailures({ ...test, pairs: effects }).map((group) =>
+      group.drops ? group : { ...group, isEffect: true as const },
+    ),
+  ];
 };
 
 /** Returns those of the hosts that are peers, and whose firewall has not changed since the test. */
@@ -107,12 +118,12 @@ const diagnose = (context: FindingContext, group: FailureGroup): [because: strin
 };
 
 const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
-  groupFailures(givenLinks(context, test)).flatMap((found) => {
+  groupsGivenLinks(context, test).flatMap((found) => {
     const { failure, drops } = found;
     const partners = found.partners && inConfigOrder(context, found.partners);
     const report = (
       hosts: readonly HostAddress[],
-      advice: Pick<RawFinding, 'because' | 'remedy' | 'repair'>,
+      advice: Pick<RawFinding, 'because' | 'remedy' | 'repair' | 'isEffect'>,
     ) =>
       findingAbout(hosts.length === 0 || partners?.length === 0 ? [] : [...hosts, ...(partners ?? [])], {
         id:
@@ -132,6 +143,12 @@ const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
           because: partners ? msg`On ${listHosts(same)}: ${advice.because}` : advice.because,
         }),
       );
+    if (found.isEffect)
+      return report(inConfigOrder(context, found.hosts), {
+        because: 'No test packet came back, and weave has no working link between these hosts.',
+        remedy: msg`Repair that link first. Another finding names the cause. ${TEST_AGAIN}`,
+        isEffect: true,
+      });
     const [because, remedy] = diagnose(context, found);
     return report(inConfigOrder(context, found.hosts), {
       because: msg`${because}${describeSearchOn(test, [...found.hosts, ...(partners ?? [])])}`,

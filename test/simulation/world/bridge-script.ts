@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { listContainers } from '../../../source/demo/programs/docker-containers.ts';
 import { linkName } from '../../../source/demo/programs/network.ts';
@@ -11,6 +12,8 @@ const firewall = ({ path: { blockingRule: rule, hasWeaveRules } }: Host): string
   if (rule) return `rule ${rule.chain} ${rule.position} ${rule.target}`;
   return hasWeaveRules ? 'accepts' : 'policy';
 };
+
+const digest = (host: Host): string => `${crc32(JSON.stringify([firewall(host), host.path.firewalld]))} 100`;
 
 /** Returns the lines that `probe/bridge.sh` prints, without their `= `. `withDetails`: a change asks. */
 export const bridgeFields = (machine: Machine, withDetails: boolean): readonly string[] => {
@@ -34,7 +37,11 @@ export const bridgeFields = (machine: Machine, withDetails: boolean): readonly s
       answers ? `${list(one.dnsNames)} ${list(one.removedDnsNames)}` : '? -',
     ].join(' ');
   return [
-    ...(weaver ? [`firewall ${firewall(host)}`] : []),
+    ...(weaver ? [`firewall ${firewall(host)}`, `firewall-digest ${digest(host)}`] : []),
+    ...(weaver && path.firewalld ? ['firewall-unjudged firewalld'] : []),
+    ...(answers ? path.foreignNames : []).map(
+      ({ owner, address, name }) => `foreign-name ${owner} ${address} ${name}`,
+    ),
     ...(bridge === null && path.hasRouterLink ? ['router-link vethwe-bridge off-bridge'] : []),
     `bridge ${bridge === null ? 'missing' : `${path.isBridgeUp ? 'up' : 'down'} ${path.mtu}`}`,
     `conntrack ${path.conntrack.count} ${path.conntrack.max}`,
