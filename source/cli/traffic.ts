@@ -14,6 +14,7 @@ import type { LockView } from '../session/change/lock-view.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { isClusterName } from './cluster/cluster-argument.ts';
 import { connect } from './cluster/connect.ts';
+import { runConnectionTest } from './connection.ts';
 import { openCluster } from './console/default-command.ts';
 import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
@@ -31,13 +32,26 @@ type Options = CommonOptions & {
 /** Registers `traffic`, which tests with real packets whether containers can reach other hosts. */
 export const trafficCommand = ({ program, start }: CommandLine): void => {
   addClusterArgument(addCommonOptions(program.command('traffic')))
-    .description('test whether containers can reach other hosts')
+    .description('test whether containers can reach other hosts, or FROM can reach TO')
+    .argument('[FROM]', 'test only from this container: its name, address or id')
+    .argument('[TO[:PORT]]', 'a container, DNS name or address; without a port it is pinged')
     .option(
       '--all-pairs',
       `test every pair of hosts (default up to ${MAX_HOSTS_FOR_ALL_PAIRS} peers, else a sample)`,
     )
-    .option('--json', 'as JSON (schema/traffic.schema.json)')
-    .action((target: string | undefined, options: Options) => start(runTraffic, { ...options, target }));
+    .option('--json', 'as JSON (schema/traffic.schema.json; with FROM, connection.schema.json)')
+    .action(
+      (
+        first: string | undefined,
+        second: string | undefined,
+        third: string | undefined,
+        options: Options,
+      ) => {
+        if (first === undefined || second === undefined) start(runTraffic, { ...options, target: first });
+        else if (third === undefined) start(runConnectionTest, { ...options, from: first, to: second });
+        else start(runConnectionTest, { ...options, target: first, from: second, to: third });
+      },
+    );
 };
 
 const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): readonly string[] => {

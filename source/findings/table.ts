@@ -118,6 +118,13 @@ export const findingTable = {
   'traffic-unproved': {},
   // Note: pings between containers are dropped, while TCP works. Remedy: None, if that is meant.
   'traffic-ping-blocked': { isAboutTraffic: true },
+  // Only in the answer to [`traffic FROM TO`](connection.md#the-answers): why one container can't reach another. Remedy: Follow
+  // the advice in the finding.
+  'connection-wrong-name': {},
+  'connection-no-path': {},
+  'connection-rule': {},
+  'connection-not-listening': {},
+  'connection-unexplained': {},
   // The IP range is not divided yet. Remedy: [Prime](changes/prime.md), or [create the cluster](changes/create.md) on new
   // hosts.
   'not-primed': { isElection: true },

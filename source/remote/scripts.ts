@@ -1,4 +1,6 @@
 import { assembleScript } from './assemble-script.ts';
+import connectionInside from './scripts/connection/inside.sh' with { type: 'text' };
+import connection from './scripts/connection.sh' with { type: 'text' };
 import tombstoneAdd from './scripts/files/add-tombstone.sh' with { type: 'text' };
 import tombstoneRemove from './scripts/files/remove-tombstones.sh' with { type: 'text' };
 import fileRetire from './scripts/files/retire.sh' with { type: 'text' };
@@ -70,6 +72,7 @@ import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 
 /** The files that scripts include, by their path in `scripts/`. */
 const includes = {
+  'connection/inside.sh': connectionInside,
   'lib/edit.sh': libEdit,
   'lib/export-settings.sh': libExportSettings,
   'lib/in-weave.sh': libInWeave,
@@ -116,6 +119,7 @@ const assemble = (text: string): string => assembleScript(text, includes);
 /** The shell scripts as they are sent to hosts. The header of each file describes its arguments, output and exit codes. */
 export const scripts = {
   bridgeMtu: assemble(bridgeMtu),
+  connection: assemble(connection),
   fileRetire: assemble(fileRetire),
   fileWrite: assemble(fileWrite),
   history: assemble(history),

@@ -59,6 +59,8 @@ export type AppProps = ChangeSources & {
   readonly shell: (peer: HostConfig) => Promise<string | null>;
   /** Tests the traffic of the cluster; null in a read-only console. The result comes through the session. */
   readonly testTraffic: (() => unknown) | null;
+  /** Tests one connection; missing in a read-only console. */
+  readonly testConnection?: Ui['testConnection'];
   /** Returns the time in milliseconds since 1970. */
   readonly wall: () => number;
   /** Leaves this cluster for the overview of all clusters; null or missing if there is none. */
@@ -135,6 +137,7 @@ export function App(props: AppProps) {
     drawing,
     update,
     testTraffic,
+    testConnection: props.testConnection,
     say: (text) => {
       const { model, change } = currentContext();
       update((state) => ({ ...state, notice: { text, at: model.now, during: changeStateKey(change) } }));

@@ -9,6 +9,7 @@ import { addressesScreen } from './screens/addresses.ts';
 import { changeScreen } from './screens/change.ts';
 import { commandScreen } from './screens/command.ts';
 import { configScreen } from './screens/config.ts';
+import { connectionScreen } from './screens/connection.ts';
 import { questionLines } from './screens/dialog.ts';
 import { eventsScreen, recordScreen } from './screens/events.ts';
 import { findingsScreen } from './screens/findings.ts';
@@ -52,6 +53,8 @@ export function draw(context: ScreenContext): Drawing {
       return findingsScreen(page);
     case 'traffic':
       return trafficScreen(page);
+    case 'connection':
+      return connectionScreen(page, at);
     case 'prime':
       return primeScreen(context, at);
     case 'config':

@@ -8,7 +8,7 @@ import { type Line, span } from './text/spans.ts';
 import type { ScreenName } from './ui-state.ts';
 
 const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
-const essentialOnDashboard: readonly KeyName[] = ['q', 't', '/', 'C'];
+const essentialOnDashboard: readonly KeyName[] = ['q', 't', '/', 'C', 'p'];
 
 /** Returns the keys that work now and have a label. `target` is the peer that the keys act on. */
 export function keyHints(context: ScreenContext, target: HostAddress | null = null): readonly KeyHint[] {

@@ -1,4 +1,6 @@
 import type { Millis } from '../base/time.ts';
+import type { ConnectionRequest } from '../cluster/connection/request.ts';
+import type { ConnectionReport } from '../findings/connection/report.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ChangeRequest } from '../session/change/model.ts';
 import type { Dialog } from './dialogs.ts';
@@ -15,6 +17,8 @@ export type Screen = { readonly scroll?: number } & (
   /** The dashboard while its filter is typed; Esc brings `former` back. */
   | { readonly screen: 'filter'; readonly former: string }
   | { readonly screen: 'peer'; readonly id: HostAddress }
+  /** The test of one connection. `report` is missing while it runs. */
+  | { readonly screen: 'connection'; readonly request: ConnectionRequest; readonly report?: ConnectionReport }
   /** `left`: the first column that is shown. */
   | { readonly screen: 'links'; readonly left?: number }
   /** What `weave prime` waits for on this peer; without `id`, on the peer that waits. */

@@ -306,6 +306,13 @@ export const notFollowed: Readonly<Record<string, readonly string[]>> = {
   'every row ends with a new traffic test': ['traffic-unproved'],
   'it is mended in the config of the console': ['other-cluster'],
   'another tool runs weave, or a person must rewrite the unit': ['unsupported-setup', 'setup-unclear'],
+  'it is the answer to a test of one connection': [
+    'connection-wrong-name',
+    'connection-no-path',
+    'connection-rule',
+    'connection-not-listening',
+    'connection-unexplained',
+  ],
   'the simulated hosts cannot show it': [
     'dns-fails',
     'traffic-ping-blocked',

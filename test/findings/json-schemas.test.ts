@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { findContainers } from '../../source/cluster/containers.ts';
+import { connectionSchema } from '../../source/findings/json/connection-document.ts';
 import { findDocument, findSchema } from '../../source/findings/json/find-document.ts';
 import { historySchema } from '../../source/findings/json/history-document.ts';
 import { statusAllSchema } from '../../source/findings/json/status-all-schema.ts';
@@ -18,6 +19,7 @@ const status = statusDocument(view, { at, now, lock: freeLock });
 const jsonSchema = (schema: z.ZodType) => z.toJSONSchema(schema, { target: 'draft-2020-12', io: 'input' });
 
 it.each([
+  ['connection', connectionSchema],
   ['find', findSchema],
   ['history', historySchema],
   ['status-all', statusAllSchema],

@@ -3,6 +3,7 @@ import xterm from '@xterm/headless';
 import type { Faults } from '../../source/ports.ts';
 import type { ChangeService } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
+import type { ConnectionTester } from '../../source/session/traffic/test-connection.ts';
 import type { Questions } from '../../source/ssh/login/questions.ts';
 import type { ChangeSources } from '../../source/ui/hooks/use-change.ts';
 import { runConsole } from '../../source/ui/run.tsx';
@@ -87,6 +88,7 @@ export type OpenOptions = {
   readonly readLastRecord?: ChangeSources['readLastRecord'];
   readonly questions?: Questions | null;
   readonly testTraffic?: (() => void) | null;
+  readonly testConnection?: ConnectionTester;
   readonly screenReader?: boolean;
   readonly opening?: Opening;
   /** What the terminal echoed before the console read keys. */
@@ -106,6 +108,7 @@ export function openScreen({
   readLastRecord,
   questions = null,
   testTraffic = null,
+  testConnection,
   screenReader = false,
   opening,
   echoed = '',
@@ -132,6 +135,7 @@ export function openScreen({
     now: () => time,
     wall: () => WALL,
     testTraffic,
+    testConnection,
     leave: leaving.signal,
     service,
     readLock,

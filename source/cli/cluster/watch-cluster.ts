@@ -12,6 +12,7 @@ import { createHistoryReader } from '../../session/polling/history.ts';
 import { pollHostOnce } from '../../session/polling/poll-once.ts';
 import type { HostPoller } from '../../session/polling/polling.ts';
 import { openSession } from '../../session/session.ts';
+import { createConnectionTester } from '../../session/traffic/test-connection.ts';
 import { createTrafficTester, type TrafficTester } from '../../session/traffic/test-traffic.ts';
 import { createQuestions } from '../../ssh/login/questions.ts';
 import type { ClusterProps } from '../../ui/run.tsx';
@@ -158,6 +159,9 @@ export const watchCluster = async (
         // In a ticket, a rehearsal must not pass for the real change.
         copy: (text) => copyToClipboard(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),
         testTraffic,
+        testConnection: tester
+          ? createConnectionTester(session, { ...connections, clock: parts.clock })
+          : undefined,
         wall: parts.clock.wall,
       };
     },

@@ -4,6 +4,7 @@ import { dockerStoppedError, releaseImages, releases } from '../releases.ts';
 import { restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import { failure, lines, optionValue, result, type StandIn, unknownCall } from './command.ts';
+import { insideContainer } from './connection.ts';
 import { curl } from './curl.ts';
 import {
   dockerNetwork,
@@ -96,6 +97,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     case 'traffic-script':
       return trafficScript(machine, args);
     case 'exec':
+      if (args[9] === 'connection') return insideContainer(machine, args.slice(10));
       if (args[1] !== 'curl') return unknownCall('docker exec', args);
       return running ? curl(machine, args.slice(2)) : weaveIsNotRunning(machine);
     case 'plugin':

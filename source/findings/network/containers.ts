@@ -76,7 +76,7 @@ export const reportContainerFaults = (context: FindingContext) =>
   trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id));
 
 /** Returns the command that removes a name. `weave dns-remove` knows only those of outside services and of containers that exist. */
-const removeNameCommand = ({ owner, address, name }: DeadName): string =>
+export const removeNameCommand = ({ owner, address, name }: DeadName): string =>
   owner === 'weave:extern'
     ? `weave dns-remove ${address} -h ${quote(name)}`
     : `docker exec weave curl -X DELETE ${quote(`http://127.0.0.1:6784/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`)}`;

@@ -2,6 +2,7 @@ import type { ChangeAction } from '../../change/describe/panel.ts';
 import type { ChangeKind } from '../../change/procedures/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Session } from '../../session/model.ts';
+import type { ConnectionTester } from '../../session/traffic/test-connection.ts';
 import type { Dialog } from '../dialogs.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ChangeControls } from '../hooks/use-change.ts';
@@ -21,6 +22,8 @@ export type Ui = {
   readonly context: () => ScreenContext;
   /** Starts a traffic test; null in a read-only console. */
   readonly testTraffic: (() => unknown) | null;
+  /** Tests one connection; missing in a read-only console. */
+  readonly testConnection?: ConnectionTester;
   /** Returns the screen as it would be drawn now. */
   readonly drawing: () => Drawing;
   /** Changes the UI state, and clears the notice. */
@@ -89,6 +92,7 @@ export const watchScreens: readonly ScreenName[] = [
   'addresses',
   'findings',
   'traffic',
+  'connection',
   'prime',
   'config',
   'events',

@@ -6,6 +6,7 @@ import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts'
 import type { ChangeState } from '../../session/change/model.ts';
 import { recordSubject } from '../drawing.ts';
 import { goHome, showChange, showScreen, toEnd } from '../ui-state.ts';
+import { connectionKey } from './connection.ts';
 import { browseScreens, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
 import { trafficKey } from './traffic.ts';
 
@@ -70,6 +71,7 @@ export const pageKeys: readonly KeyBinding[] = [
     run: showLastChange,
   },
   trafficKey,
+  connectionKey,
   {
     keys: ['m'],
     on: watchScreens,

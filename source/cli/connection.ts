@@ -1,0 +1,52 @@
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import { findSource, parseTarget, planConnection } from '../cluster/connection/request.ts';
+import { reportConnection } from '../findings/connection/report.ts';
+import { connectionDocument } from '../findings/json/connection-document.ts';
+import { testConnection } from '../session/traffic/test-connection.ts';
+import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
+import { connect, withPoll } from './cluster/connect.ts';
+import { print } from './console/terminal.ts';
+import { exitCode } from './exit-code.ts';
+import { readLock } from './lock.ts';
+import type { CommonOptions } from './options.ts';
+import { findingLines } from './status/page.ts';
+
+type Options = CommonOptions & {
+  readonly target?: string;
+  readonly from: string;
+  readonly to: string;
+  readonly allPairs?: boolean;
+  readonly json?: boolean;
+};
+
+const EXIT_CODES = { ok: exitCode.done, failed: exitCode.degraded, unknown: exitCode.resultUnknown };
+
+/** Runs `traffic FROM TO[:PORT]`, which says whether one container can reach a target, and why not. */
+export const runConnectionTest = async (options: Options): Promise<number> => {
+  if (options.allPairs)
+    throw new UsageProblem('--all-pairs tests all hosts. Leave out either it, or FROM and TO.');
+  const target = parseTarget(options.to);
+  const { inventory } = await loadCluster(await withClusterArgument(options));
+  if (inventory.readOnly)
+    throw new UsageProblem(
+      `${inventory.cluster} is read-only here, and this test sends packets from a container and traces them. Nothing was tested.`,
+    );
+  const connections = await connect(inventory);
+  const ports = { ...connections, clock: connections.parts.clock };
+  return withPoll(connections, async (view, read) => {
+    const at = new Date(ports.clock.wall()).toISOString();
+    const test = await testConnection(
+      view,
+      planConnection(view, findSource(view, options.from), target),
+      ports,
+    );
+    const report = reportConnection(view, test);
+    if (options.json) print(JSON.stringify(connectionDocument(view, test, report, at), null, 2));
+    else {
+      const lock = await readLock(inventory, view, read);
+      const findings = report.findings.flatMap((finding) => findingLines(finding, view, lock));
+      print(report.headline, ...report.steps.map((step) => `  ${step}`), ...findings);
+    }
+    return EXIT_CODES[report.verdict];
+  });
+};

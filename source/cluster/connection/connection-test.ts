@@ -1,0 +1,54 @@
+import type { Message } from '../../base/text/message.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ContainerMatch } from '../containers.ts';
+import type { DropSearch } from '../traffic/drop.ts';
+import type { ConnectionRequest } from './request.ts';
+
+/** How a lookup ends. `missing`: there is no such name. `failed`: the server answers with an error. `silent`: it doesn't answer. */
+export const lookupResults = ['found', 'missing', 'failed', 'silent'] as const;
+
+/** The lookup of a name, as a container makes it. */
+export type Lookup = {
+  readonly result: (typeof lookupResults)[number];
+  /** The name server; null if the name is in the container's /etc/hosts. */
+  readonly server: string | null;
+  /** The address from which a failed lookup was sent. */
+  readonly source: string | null;
+  readonly addresses: readonly string[];
+};
+
+/** How an attempt to reach an address ends. In a test without a port, all but `pinged` are the result of TCP after lost pings. */
+export const attemptResults = ['pinged', 'open', 'refused', 'lost', 'unknown'] as const;
+
+/** An attempt to reach one address. */
+export type Attempt = {
+  readonly address: string;
+  readonly result: (typeof attemptResults)[number];
+  /** Null if ARP was not tried. No IP filter sees ARP, so an answer proves that there is a path. */
+  readonly answersArp: boolean | null;
+  readonly source: string | null;
+};
+
+/** Whether an attempt worked as it was meant to, which leaves nothing to explain. */
+export const isSuccess = (result: Attempt['result'], port: number | null): boolean =>
+  result === (port === null ? 'pinged' : 'open');
+
+/** What was found out about an attempt that did not simply work. */
+export type Suspect = Attempt & {
+  /** The container that has the address. */
+  readonly owner: ContainerMatch | undefined;
+  /** The TCP ports on which it listens; null if they are not known. */
+  readonly listeners: readonly { readonly address: string; readonly port: number }[] | null;
+};
+
+/** All that a connection test has seen. `findings/connection/` draws the conclusion. */
+export type ConnectionTest = {
+  readonly request: ConnectionRequest;
+  /** Why the test could not run or finish, as a clause. */
+  readonly notTested?: Message;
+  readonly lookup?: Lookup;
+  readonly attempts?: readonly Attempt[];
+  readonly suspect?: Suspect;
+  /** The search on each host for the rule that stops the lookup, or the packets to the suspect. */
+  readonly searches?: ReadonlyMap<HostAddress, DropSearch>;
+};

@@ -1,0 +1,44 @@
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { rangesOverlap } from '../../host/address.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import type { ContainerMatch } from '../containers.ts';
+import { hostsWithFault } from '../traffic/path-faults.ts';
+
+/** Returns why weave carries no packets between the hosts of two containers; null if nothing is known against it. */
+export const whyHostsAreApart = (
+  view: ClusterView,
+  from: ContainerMatch,
+  to: ContainerMatch,
+): Message | null => {
+  if (from.host === to.host) return null;
+  const ends = view.peers.filter(({ id }) => id === from.host || id === to.host);
+  const stopped = ends.find(({ state }) => state === 'stopped');
+  if (stopped) return msg`Weave is stopped on ${hostRef(stopped.id)}.`;
+  // Weave routes around a missing link, so one counts only if it was an end's last, or the ends don't see each other.
+  const isApart = ends.some(
+    ({ reported }) =>
+      reported && (reported.established.length === 0 || !ends.every(({ id }) => reported.sees.has(id))),
+  );
+  return isApart
+    ? msg`Weave has no link between ${hostRef(from.host)} and ${hostRef(to.host)}, not even through other peers.`
+    : null;
+};
+
+/** Returns why no packet gets from a container to an address of the weave network, as far as the hosts show it; otherwise null. */
+export const whyNoPath = (
+  view: ClusterView,
+  from: ContainerMatch,
+  address: string,
+  to: ContainerMatch | undefined,
+): Message | null => {
+  const ends = to ? [from, to] : [from];
+  const cut = ends.find(({ container }) => container.isCutOff);
+  if (cut)
+    return msg`${cut.container.name} on ${hostRef(cut.host)} ${cut.container.method === null ? 'is detached from weave' : 'has a link that is down, or not on the bridge'}.`;
+  const { name, addresses } = from.container;
+  if (addresses.length > 0 && !addresses.some((own) => rangesOverlap(own, address)))
+    return `${name} has ${addresses.join(' and ')}, and ${address} is in another subnet. Weave keeps subnets apart.`;
+  const broken = hostsWithFault(view, 'bridge').find(({ id }) => ends.some(({ host }) => host === id));
+  if (broken) return msg`The bridge "weave" on ${hostRef(broken.id)}, or its link to the router, is broken.`;
+  return to ? whyHostsAreApart(view, from, to) : null;
+};

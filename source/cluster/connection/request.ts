@@ -1,0 +1,107 @@
+import { clean } from '../../base/text/clean.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { ipv4Range, isIpv4, rangesOverlap } from '../../host/address.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { type ContainerMatch, currentContainers, describeSearchGaps, findContainers } from '../containers.ts';
+import { displayName } from '../describe/peer-status.ts';
+
+/** What a connection test tries to reach: a container, a DNS name or an IPv4 address. Without a port it pings. */
+export type Target = { readonly name: string; readonly port: number | null };
+
+/** A connection test that is ready to run. */
+export type ConnectionRequest = Target & {
+  readonly from: ContainerMatch;
+  /** The containers that the target means, as far as the hosts tell. */
+  readonly named: readonly ContainerMatch[];
+  /** The address to test; null if the name must be looked up. */
+  readonly address: string | null;
+};
+
+/** Whether a word is an IPv4 address that all programs read alike. Some take a leading zero for octal. */
+export const isPlainAddress = (word: string): boolean =>
+  isIpv4(word) && ipv4Range(word) !== null && !/\b0\d/.test(word);
+
+/** Parses `TO[:PORT]`. Throws UsageProblem if it is anything else. */
+export const parseTarget = (word: string): Target => {
+  const [, name = '', port] = /^(\w[\w.-]{0,252})(?::([^:]*))?$/.exec(word.trim().toLowerCase()) ?? [];
+  if (
+    name === '' ||
+    name.includes('..') ||
+    (/^[\d.]+$/.test(name) && name.includes('.') && !isPlainAddress(name))
+  )
+    throw new UsageProblem(
+      `"${clean(word, 100)}" is no container, DNS name or IPv4 address. Write it as db or db:5432.`,
+    );
+  if (port !== undefined && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
+    throw new UsageProblem(`The port in "${clean(word, 100)}" must be a whole number from 1 to 65535.`);
+  return { name, port: port === undefined ? null : Number(port) };
+};
+
+/** Formats a target as it is typed. */
+export const formatTarget = ({ name, port }: Target): string => (port === null ? name : `${name}:${port}`);
+
+const severalMatch = (view: ClusterView, word: string, matches: readonly ContainerMatch[]) => {
+  const choices = matches
+    .slice(0, 8)
+    .map(({ host, container }) => `${container.id} (${container.name} on ${displayName(view, host)})`);
+  return new UsageProblem(
+    `${matches.length} containers match "${word}". Name one by its address or id: ${choices.join(', ')}${matches.length > 8 ? ', …' : '.'}`,
+  );
+};
+
+/** Finds the one container that `word` names exactly, by preference on the host `near`. Throws UsageProblem if there is none, or several. */
+export const findSource = (view: ClusterView, word: string, near?: HostAddress): ContainerMatch => {
+  const search = findContainers(view, clean(word, 300));
+  const exact = search.isExact ? search.matches : [];
+  const [match, ...others] = exact.some(({ host }) => host === near)
+    ? exact.filter(({ host }) => host === near)
+    : exact;
+  if (match !== undefined && others.length > 0) throw severalMatch(view, search.query, [match, ...others]);
+  if (match !== undefined) return match;
+  const similar = search.matches.map(({ container }) => container.name);
+  throw new UsageProblem(
+    [
+      `No ${search.unknown.length > 0 ? 'known' : 'running'} container on the weave network is called "${search.query}".`,
+      ...(similar.length > 0 ? [`Similar: ${listNames(similar)}.`] : []),
+      ...describeSearchGaps(view, search),
+    ].join(' '),
+  );
+};
+
+/** Returns the one of `dnsNames` that a lookup of `name` means, with or without its domain. */
+export const findDnsName = (dnsNames: readonly string[] | null, name: string): string | undefined =>
+  dnsNames?.find((dns) => `${dns.toLowerCase()}.`.startsWith(name.replace(/\.?$/, '.')));
+
+/** Returns the running containers from which this DNS name was removed. */
+export const findRemovedNames = ({ peers }: ClusterView, name: string) =>
+  peers.flatMap(({ id, host }) => {
+    const containers = currentContainers(host);
+    return (containers.known ? containers.value.attached : []).flatMap((container) => {
+      const dnsName = findDnsName(container.removedDnsNames, name);
+      return dnsName === undefined ? [] : { host: id, container, dnsName };
+    });
+  });
+
+/**
+ * Decides how to reach a target. A name is looked up, unless it only names a container and was never its DNS name. Throws
+ * UsageProblem if it names several of those.
+ */
+export const planConnection = (
+  view: ClusterView,
+  from: ContainerMatch,
+  target: Target,
+): ConnectionRequest => {
+  const { matches, isExact, address } = findContainers(view, target.name);
+  const named = isExact ? matches : [];
+  const request = { ...target, from, named, address };
+  const isDnsName =
+    named.some(({ container }) => findDnsName(container.dnsNames, target.name)) ||
+    findRemovedNames(view, target.name).length > 0;
+  if (address !== null || isDnsName) return request;
+  if (named.length > 1) throw severalMatch(view, target.name, named);
+  const own = named[0]?.container.addresses ?? [];
+  const shared = own.find((one) => from.container.addresses.some((mine) => rangesOverlap(mine, one)));
+  return { ...request, address: (shared ?? own[0])?.replace(/\/.*/, '') ?? null };
+};

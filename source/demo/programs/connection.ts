@@ -1,0 +1,61 @@
+import type { Machine } from '../machine/machine.ts';
+import { type Container, type Host, runningWeaver } from '../world/host.ts';
+import { lookUpName, sendPackets } from '../world/traffic.ts';
+import { lines, result, type StandIn } from './command.ts';
+import { weaveIsNotRunning } from './docker-containers.ts';
+
+/** Where the demo's services listen, in the notation of /proc/net/tcp: ports 80, 5432, 6379 and 5672, and 127.0.0.1:8080. */
+const LISTENERS: Readonly<Record<string, string>> = {
+  web: '00000000:0050',
+  db: '00000000:1538',
+  cache: '00000000:18EB',
+  queue: '00000000:1628',
+  report: '0100007F:1F90',
+};
+
+const listenerOf = ({ name }: Container): string => LISTENERS[name.replace(/-.*/, '')] ?? '';
+const addressOf = ({ addresses }: Container): string => addresses[0]?.replace(/\/.*/, '') ?? '-';
+const linkedContainers = (hosts: Iterable<Host>) =>
+  [...hosts].flatMap((host) =>
+    host.containers.flatMap((container) => (container.link === null ? [] : { host, container })),
+  );
+
+const lookUp = ({ world, host }: Machine, name: string): string => {
+  if (lookUpName(host) !== 'ok') return 'lookup silent 172.17.0.1 172.17.0.2';
+  const whole = name.includes('.') ? name.replace(/\.$/, '') : `${name}.weave.local`;
+  const hosts = [...world.hosts.values()].filter(runningWeaver);
+  const found = [
+    ...linkedContainers(hosts).flatMap(({ container }) =>
+      container.dnsNames.includes(whole) ? addressOf(container) : [],
+    ),
+    ...hosts.flatMap(({ path }) =>
+      path.foreignNames.flatMap((one) => (one.name === whole ? one.address : [])),
+    ),
+  ];
+  return ['lookup', found.length > 0 ? 'found' : 'missing', '172.17.0.1 172.17.0.2', ...found].join(' ');
+};
+
+const reach = ({ world, host }: Machine, from: Container, address: string, port: string): string => {
+  const to = linkedContainers(world.hosts.values()).find(({ container }) => addressOf(container) === address);
+  if (to?.container.link !== 'ok' || from.link !== 'ok') return 'lost no';
+  const packets = sendPackets(world, host, to.host);
+  if (packets === 'none') return 'lost -';
+  if (port === '-') return 'pinged -';
+  if (packets === 'no-tcp') return 'lost yes';
+  return Number(port) === Number(listenerOf(to.container).replace('00000000:', '0x'))
+    ? 'open -'
+    : 'refused yes';
+};
+
+/** Answers as `connection/inside.sh` does, but only asks the simulation. No packet is sent. */
+export const insideContainer: StandIn = (machine, [pid, request, first = '', ...addresses]) => {
+  const from = machine.host.containers.find((one) => String(one.pid) === pid);
+  if (from === undefined || runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
+  if (request === 'lookup') return result(0, lines([lookUp(machine, first)]));
+  if (request === 'listeners') return result(0, `listeners ${listenerOf(from)}\n`);
+  if (request !== 'reach') return result(0);
+  return result(
+    0,
+    lines(addresses.map((to) => `to ${to} ${reach(machine, from, to, first)} ${addressOf(from)}`)),
+  );
+};

@@ -1,0 +1,116 @@
+import { endSentence, listNames } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { ConnectionTest } from '../../cluster/connection/connection-test.ts';
+import { formatTarget } from '../../cluster/connection/request.ts';
+import { findContainers } from '../../cluster/containers.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
+import { collectFindings, type Finding } from '../index.ts';
+import { traitsOf } from '../table.ts';
+import { diagnoseConnection } from './diagnose.ts';
+
+const HEADLINES = {
+  works: 'it works',
+  'wrong-name': 'the name is wrong',
+  'no-path': 'there is no path',
+  rule: 'a rule is in the way',
+  'not-listening': 'nothing listens',
+  unexplained: 'it fails, and the cause was not found',
+  unknown: 'not known',
+} as const;
+
+/** The answers to a connection test. */
+export const connectionAnswers = Object.keys(HEADLINES) as (keyof typeof HEADLINES)[];
+
+/** The answer to a connection test, for people and for JSON. */
+export type ConnectionReport = {
+  readonly verdict: 'ok' | 'failed' | 'unknown';
+  readonly answer: keyof typeof HEADLINES;
+  readonly headline: string;
+  /** What was tried, and what came of it. */
+  readonly steps: readonly string[];
+  readonly findings: readonly Finding[];
+};
+
+const RESULTS = {
+  pinged: 'answers pings',
+  open: 'accepts a TCP connection',
+  refused: 'refuses a TCP connection',
+  lost: "doesn't answer TCP",
+  unknown: 'was not tested',
+};
+
+const describeSteps = (
+  view: ClusterView,
+  { request, lookup, attempts = [], notTested }: ConnectionTest,
+): readonly Message[] => {
+  const { name, port, address, named, from } = request;
+  const steps: Message[] = [];
+  if (address !== null && address !== name)
+    steps.push(
+      `${name} is ${named[0]?.container.dnsNames ? 'no' : 'not known as a'} DNS name, so its address is tested.`,
+    );
+  if (lookup?.result === 'found')
+    steps.push(
+      `${name} is ${listNames(lookup.addresses)}, says ${lookup.server === null ? '/etc/hosts' : `the name server ${lookup.server}`}.`,
+    );
+  for (const { address, result } of attempts) {
+    const [owner] = findContainers(view, address).matches;
+    const pings =
+      port === null && result !== 'pinged' && result !== 'unknown' ? "doesn't answer pings, and " : '';
+    steps.push(
+      msg`${formatTarget({ name: address, port })}${owner && msg` (${owner.container.name} on ${hostRef(owner.host)})`} ${pings}${RESULTS[result]}.`,
+    );
+  }
+  if (attempts.length > 0 && (lookup?.addresses.length ?? 0) > attempts.length)
+    steps.push(`Only the first ${attempts.length} addresses were tested.`);
+  const isStopped = view.peers.some(({ id, state }) => id === from.host && state === 'stopped');
+  if (notTested)
+    steps.push(
+      endSentence(
+        msg`Not tested: ${isStopped ? msg`the test needs weave's container, which is stopped on ${hostRef(from.host)}` : notTested}`,
+      ),
+    );
+  return steps;
+};
+
+/** Draws the conclusion from a test. A missing path comes with the findings about its hosts, which have the repair. */
+export const reportConnection = (view: ClusterView, test: ConnectionTest): ConnectionReport => {
+  const { from, named } = test.request;
+  const diagnosis = diagnoseConnection(view, test);
+  const answer = diagnosis?.answer ?? diagnosis?.cause ?? (test.notTested ? 'unknown' : 'works');
+  const peers = [
+    ...new Set([from, ...(test.suspect ? [test.suspect.owner ?? from] : named)].map(({ host }) => host)),
+  ];
+  const own = (diagnosis ? [diagnosis] : []).map(
+    ({ cause, answer: lesser, title, because, ...advice }): Finding => ({
+      id: `connection-${cause}`,
+      key: `connection-${cause}`,
+      severity: lesser ? 'info' : 'critical',
+      peers,
+      title: renderForView(view, title),
+      because: renderForView(view, because),
+      ...advice,
+    }),
+  );
+  const related = (answer === 'no-path' ? collectFindings({ ...view, traffic: undefined }) : []).filter(
+    (finding) => {
+      const { isAboutTraffic, isLinkFault, isStop, isUnreachable } = traitsOf(finding);
+      return (
+        (isAboutTraffic || isLinkFault || isStop || isUnreachable) &&
+        finding.severity !== 'info' &&
+        finding.peers.some((id) => peers.includes(id))
+      );
+    },
+  );
+  return {
+    verdict: answer === 'works' ? 'ok' : answer === 'unknown' ? answer : 'failed',
+    answer,
+    headline: renderForView(
+      view,
+      msg`${from.container.name} on ${hostRef(from.host)} to ${formatTarget(test.request)}: ${HEADLINES[answer]}`,
+    ),
+    steps: describeSteps(view, test).map((step) => renderForView(view, step)),
+    findings: [...own, ...related],
+  };
+};

@@ -1,0 +1,13 @@
+# Runs connection/inside.sh in the network namespace of a container, with the tools of weave's container. Changes nothing.
+#
+# Arguments:         those of lib/weave-setup.sh, the id of the container, then those of connection/inside.sh after its first.
+# Output, exit code: those of connection/inside.sh, or Docker's. The output is `gone` if the container doesn't run.
+
+. ./lib/weave-setup.sh
+
+inside=$(cat ./connection/inside.sh)
+pid=$(docker inspect -f '{{.Id}} {{.State.Pid}}' --type container "$1") || exit
+pid=${pid##* }
+[ "$pid" != 0 ] || { echo gone; exit 0; }
+shift
+exec docker exec "$container" busybox nsenter -t "$pid" -n sh -c "$inside" connection "$pid" "$@"

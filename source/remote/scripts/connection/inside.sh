@@ -1,0 +1,112 @@
+# Asks one question in the network namespace of a container. It sends no payload to any port.
+#
+# Arguments: the pid of the container, then one of these requests.
+# Output:    `lookup NAME`            `lookup RESULT SERVER SOURCE ADDRESS...`; RESULT is found, missing, failed or silent.
+#            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, refused, lost or unknown, and
+#                                     ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries TCP.
+#            `listeners`              `listeners ADDRESS:PORT...`, in the notation of /proc/net/tcp.
+#            `burst FUNCTION ARG...`  nothing. It calls ping_once, connect or query ten times at once, for a trace.
+#            Or `missing TOOL`.
+# Exit code: 0.
+
+etc=/proc/$1/root/etc request=$2 seconds=2
+shift 2
+set -f
+
+needs() { command -v "$1" >/dev/null || { echo "missing $1"; exit 0; }; }
+
+# source_for ADDRESS: prints the address from which packets go there, or `-`.
+source_for() { ip route get "$1" 2>/dev/null | awk '{ for (i = 1; i < NF; i++) if ($i == "src") s = $(i + 1) } END { print s ? s : "-" }'; }
+
+ping_once() { busybox ping -c 1 -W 1 "$1" >/dev/null 2>&1; }
+
+# query SERVER NAME
+query() { nslookup -type=a "-timeout=$seconds" "-retry=$seconds" "$2." "$1" 2>&1; }
+
+# connect ADDRESS PORT: curl looks at telnet options only when it is connected, so an unknown one makes it hang up at once.
+connect() {
+  reply=$(curl -q -gsv --noproxy '*' -m $((seconds * seconds)) -t HANG=UP -w 'took %{time_connect}' "telnet://$1:$2" 2>&1 </dev/null)
+  case "$? ${reply##*took }" in
+  '48 '* | *' '*[1-9]*) echo open ;;
+  '7 '* | '28 '*) case $reply in *'Connection refused'*) echo refused ;; *) echo lost ;; esac ;;
+  *) echo unknown ;;
+  esac
+}
+
+# answers_arp ADDRESS: no IP filter sees ARP, so an answer proves the path. Prints `-` for an address behind a router.
+answers_arp() {
+  route=$(ip route get "$1" 2>/dev/null)
+  case $route in '' | local* | *' via '*) echo -; return ;; esac
+  link=${route#* dev }
+  case $(busybox arping -f -c 2 -w 2 -I "${link%% *}" "$1" 2>&1) in
+  *'reply from'*) echo yes ;;
+  *'Received 0'*) echo no ;;
+  *) echo - ;;
+  esac
+}
+
+# reach ADDRESS PORT
+reach() {
+  if [ "$2" != - ]; then result=$(connect "$1" "$2")
+  elif ping_once "$1" || ping_once "$1" || ping_once "$1"; then result=pinged
+  else result=$(connect "$1" 9); fi
+  case $result in lost | refused) arp=$(answers_arp "$1") ;; *) arp=- ;; esac
+  echo "to $1 $result $arp $(source_for "$1")"
+}
+
+# The container controls its files, so they may be endless, or pipes.
+read_file() { [ ! -f "$etc/$1" ] || head -c 1000000 "$etc/$1"; }
+
+# candidates NAME: prints the names that a resolver tries, in its order. Without a search list it takes the domain of the host name.
+candidates() {
+  { read_file hostname | sed -n 's/^[^.]*\./domain /p'; read_file resolv.conf; } | awk -v name="$1" '
+    $1 == "search" || $1 == "domain" { count = split($0, domains) }
+    $1 == "options" && match($0, /ndots:[0-9]+/) { ndots = substr($0, RSTART + 6, RLENGTH - 6) }
+    END {
+      if (sub(/\.$/, "", name)) { print name; exit }
+      is_first = split(name, labels, ".") > (ndots == "" ? 1 : ndots + 0)
+      if (is_first) print name
+      for (i = 2; i <= count && i <= 7; i++) { sub(/\.$/, "", domains[i]); if (domains[i] != "") print name "." domains[i] }
+      if (!is_first) print name
+    }'
+}
+
+# look_up NAME: a server that is silent or fails gives way to the next, but remains the result unless that one has the name.
+look_up() {
+  found=$(read_file hosts | awk -v name="$1" '{ sub(/#.*/, "") } $1 ~ /^[0-9.]+$/ { for (i = 2; i <= NF; i++) if (tolower($i) == name) printf " %s", $1 }')
+  [ -z "$found" ] || { echo "lookup found - -$found"; return; }
+  needs nslookup
+  servers=$(read_file resolv.conf | awk '$1 == "nameserver" && $2 ~ /^[0-9a-fA-F.:]+$/ && count++ < 3 { print $2 }') first=
+  for server in ${servers:-127.0.0.1}; do
+    result=missing
+    for name in $(candidates "$1"); do
+      reply=$(query "$server" "$name")
+      found=$(echo "$reply" | awk '$1 == "Name:" { named = 1 } named && $1 == "Address:" { printf " %s", $2 }')
+      [ -z "$found" ] || { echo "lookup found $server -$found"; return; }
+      case $reply in
+      *NXDOMAIN* | *'No answer'*) ;;
+      *"can't find"*) result=failed ;;
+      *) result=silent; break ;;
+      esac
+    done
+    # Docker's own resolver passes a lookup on by the default route. Asking for a route sends nothing.
+    case $server in 127.*) via=192.0.2.1 ;; *) via=$server ;; esac
+    first=${first:-$result $server $(source_for "$via")}
+    [ $result != missing ] || break
+  done
+  echo "lookup $first"
+}
+
+case $request in
+lookup) look_up "$1" ;;
+reach)
+  needs curl
+  port=$1
+  shift
+  for address; do reach "$address" "$port" & done ;;
+listeners) echo "listeners$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { printf " %s", $2 }')" ;;
+burst)
+  seconds=1
+  for _ in 1 2 3 4 5 6 7 8 9 10; do "$@" >/dev/null & done ;;
+esac
+wait

@@ -1,0 +1,119 @@
+import { errorMessage } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { type ConnectionTest, isSuccess } from '../../cluster/connection/connection-test.ts';
+import { type ConnectionRequest, findSource, planConnection } from '../../cluster/connection/request.ts';
+import { type ContainerMatch, findContainers } from '../../cluster/containers.ts';
+import { withDetectedSetups } from '../../cluster/host-layout.ts';
+import { type ConnectionReport, reportConnection } from '../../findings/connection/report.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import type { Outcome } from '../../remote/command.ts';
+import {
+  answerLines,
+  connectionCommand,
+  parseAttempt,
+  parseListeners,
+  parseLookup,
+} from '../../remote/connection.ts';
+import { explainShellError } from '../../remote/shell-errors.ts';
+import type { Session } from '../model.ts';
+import { lastLine } from '../transfer.ts';
+import type { TrafficPorts } from './channel.ts';
+import { findDrops, type Trial } from './find-drops.ts';
+
+/** The most addresses of one name that are tried. */
+const MAX_ADDRESSES = 32;
+/** The port that `inside.sh` tries when pings are lost. Hardly anything listens there. */
+const DISCARD_PORT = 9;
+
+const outputOf = (outcome: Outcome): string => ('stdout' in outcome ? outcome.stdout : '');
+
+/** Says why a command gave no answer, as a clause. */
+const whyNoAnswer = (outcome: Outcome, { host, container }: ContainerMatch): Message => {
+  if ('why' in outcome) return outcome.why.text;
+  if (answerLines(outcome.stdout, 'gone').length > 0) return `${container.name} has stopped`;
+  const tool = answerLines(outcome.stdout, 'missing')[0]?.[0];
+  if (tool) return `weave's image lacks the program ${tool}`;
+  const error = lastLine(outcome.stderr);
+  return (
+    explainShellError(outcome.stderr) ??
+    msg`the test gave no result on ${hostRef(host)}${error && ` (${error})`}`
+  );
+};
+
+/** Looks the target up and tries to reach it, from inside a container. If that fails, it searches for the rule. It never rejects. */
+export const testConnection = async (
+  view: ClusterView,
+  request: ConnectionRequest,
+  ports: TrafficPorts,
+): Promise<ConnectionTest> => {
+  const { from, name, port } = request;
+  const peers = withDetectedSetups(
+    view,
+    view.peers.map(({ host }) => host.peer),
+  );
+  const ask = ({ host, container }: ContainerMatch, ...words: readonly string[]) =>
+    ports
+      .read(host)
+      .read(
+        connectionCommand(peers.find(({ address }) => address === host) as HostConfig, container.id, words),
+      );
+  const burst = (packets: Trial['packets'], ...words: readonly string[]) => ({
+    packets,
+    send: () => ask(from, 'burst', ...words),
+  });
+
+  let lookup: ConnectionTest['lookup'];
+  if (request.address === null) {
+    const outcome = await ask(from, 'lookup', name);
+    lookup = parseLookup(outputOf(outcome));
+    if (lookup === undefined) return { request, notTested: whyNoAnswer(outcome, from) };
+    const { result, server, source } = lookup;
+    if (result === 'silent' && server !== null && source !== null) {
+      const watched = { ends: [], lookups: new Map([[from.host, source]]) };
+      const trial = burst('lookup', 'query', server, name.replace(/\.$/, ''));
+      return { request, lookup, searches: await findDrops(view, [from.host], watched, [trial], ports) };
+    }
+    if (result !== 'found') return { request, lookup };
+  }
+
+  const addresses = lookup?.addresses.slice(0, MAX_ADDRESSES) ?? [request.address ?? ''];
+  const outcome = await ask(from, 'reach', String(port ?? '-'), ...addresses);
+  const attempts = addresses.map((address) => parseAttempt(outputOf(outcome), address));
+  const doubtful = attempts.filter(({ result }) => result !== 'unknown' && !isSuccess(result, port));
+  const attempt = doubtful.find(({ result }) => result === 'lost') ?? doubtful[0];
+  const notTested = attempts.some(({ result }) => result === 'unknown')
+    ? whyNoAnswer(outcome, from)
+    : undefined;
+  if (attempt === undefined) return { request, lookup, attempts, notTested };
+
+  const { address, source } = attempt;
+  const [owner] = findContainers(view, address).matches;
+  const watched = { ends: [source ?? [], address].flat(), lookups: new Map(), tcpPort: port ?? DISCARD_PORT };
+  const trials = [
+    ...(port === null ? [burst('ping', 'ping_once', address)] : []),
+    burst('tcp', 'connect', address, String(watched.tcpPort)),
+  ];
+  const [searches, listeners] = await Promise.all([
+    findDrops(view, [...new Set([from.host, owner?.host ?? from.host])], watched, trials, ports),
+    owner && port !== null ? ask(owner, 'listeners').then(outputOf).then(parseListeners) : null,
+  ]);
+  return { request, lookup, attempts, notTested, searches, suspect: { ...attempt, owner, listeners } };
+};
+
+/** Runs a connection test for the console. It never rejects. */
+export type ConnectionTester = (request: ConnectionRequest) => Promise<ConnectionReport>;
+
+/** Returns the tester of a session. It reads the hosts of both ends again first, since containers come and go between two readings. */
+export const createConnectionTester =
+  (session: Session, ports: TrafficPorts): ConnectionTester =>
+  async (request) => {
+    await session.readAgain([...new Set([request.from, ...request.named].map(({ host }) => host))]);
+    const { view } = session.snapshot();
+    try {
+      const from = findSource(view, request.from.container.name, request.from.host);
+      return reportConnection(view, await testConnection(view, planConnection(view, from, request), ports));
+    } catch (error) {
+      return reportConnection(view, { request, notTested: errorMessage(error) });
+    }
+  };

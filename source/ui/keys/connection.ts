@@ -1,0 +1,107 @@
+import { errorMessage, listNames } from '../../base/text/formatting.ts';
+import {
+  type ConnectionRequest,
+  findSource,
+  parseTarget,
+  planConnection,
+} from '../../cluster/connection/request.ts';
+import {
+  type ContainerMatch,
+  currentContainers,
+  findContainers,
+  listContainers,
+} from '../../cluster/containers.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { type Screen, showScreen } from '../ui-state.ts';
+import type { KeyBinding, Ui } from './key-binding.ts';
+
+/** Asks until `parse` accepts the answer, and passes on its result. */
+const askFor = <T>(
+  ui: Ui,
+  about: readonly string[],
+  prompt: string,
+  parse: (text: string) => T,
+  next: (value: T) => void,
+) =>
+  ui.ask({
+    about,
+    prompt,
+    refuse: (text) => {
+      try {
+        parse(text);
+        return null;
+      } catch (error) {
+        return errorMessage(error);
+      }
+    },
+    onAnswer: (text) => next(parse(text)),
+  });
+
+/** Shows that the test runs, and then its answer, also if another screen has been opened on top meanwhile. */
+const start = async (ui: Ui, given: ConnectionRequest) => {
+  const request = { ...given };
+  const running: Screen = { screen: 'connection', request };
+  ui.update((state, viewport) => ({ ...showScreen(running)(state, viewport), at: running }));
+  const report = await ui.testConnection?.(request);
+  const answer = (at: Screen): Screen =>
+    at.screen === 'connection' && at.request === request ? { ...at, report } : at;
+  ui.update((state) => ({ ...state, at: answer(state.at), back: state.back.map(answer) }));
+};
+
+const askForTarget = (ui: Ui, from: ContainerMatch) => {
+  const { view } = ui.context().model;
+  const about = [
+    `What should ${from.container.name} on ${displayName(view, from.host)} reach?`,
+    'Name a container, DNS name or address, as in db:5432. Without a port it is pinged.',
+  ];
+  const plan = (text: string) => planConnection(view, from, parseTarget(text));
+  askFor(ui, about, 'TO[:PORT]', plan, (request) => void start(ui, request));
+};
+
+/** Returns the containers that the screen lists: those of its peer, or those that the filter finds. */
+const shownContainers = ({
+  model: { view },
+  state: { at, filter },
+}: ScreenContext): readonly ContainerMatch[] => {
+  const peer = view.peers.find(({ id }) => at.screen === 'peer' && id === at.id);
+  if (peer === undefined) return findContainers(view, filter).matches;
+  const containers = currentContainers(peer.host);
+  return containers.known
+    ? listContainers(containers.value).map((container) => ({ host: peer.id, container }))
+    : [];
+};
+
+/** Asks for both ends. The source needs no question if the screen shows only one container. */
+const askForEnds = (ui: Ui) => {
+  const [{ view }, { at }, shown] = [ui.context().model, ui.state(), shownContainers(ui.context())];
+  if (shown[0] && shown.length === 1) return askForTarget(ui, shown[0]);
+  const examples = shown.length > 0 ? `: ${listNames(shown.map(({ container }) => container.name))}` : '';
+  const about = ['Test a connection from which container?', `Type its name, address or id${examples}.`];
+  askFor(
+    ui,
+    about,
+    'FROM',
+    (text) => findSource(view, text, at.screen === 'peer' ? at.id : undefined),
+    (from) => askForTarget(ui, from),
+  );
+};
+
+/** The key binding that tests whether one container can reach a target. It works where containers are listed. */
+export const connectionKey: KeyBinding = {
+  keys: ['p'],
+  on: ['dashboard', 'peer', 'connection'],
+  help: 'test whether one container can reach another, or a port',
+  label: ({ context }) => {
+    const { can, state } = context;
+    if (!can.testTraffic) return { no: "This console can't test: it is read-only, or shows a snapshot." };
+    if (state.at.screen === 'connection')
+      return state.at.report ? 'test again' : { no: 'The test is still running.' };
+    return shownContainers(context).length > 0 ? 'test connection' : '';
+  },
+  run: (ui) => {
+    const { at } = ui.state();
+    if (at.screen === 'connection') void start(ui, at.request);
+    else askForEnds(ui);
+  },
+};
