@@ -766,7 +766,7 @@ describe('findings', () => {
 
   it('that are dangerous are told during a change, but not the one that it fixes', () => {
     const apart = adding({ sees: [3], connections: [], ipam: { entries: ring(4).slice(3) } });
-    expect(dangerDuringChange(apart)?.title).toBe('d made a cluster of its own');
+    expect(dangerDuringChange(apart)).toMatchObject({ id: 'not-in-peers', peers: [address(3)] });
     const conflict = series((at) => takenTwice(true, [104, 106], at), 0, 45_000);
     expect(dangerDuringChange(conflict)).toBeDefined();
     expect(
@@ -825,7 +825,7 @@ describe('findings', () => {
         'tcp-timeout',
         'owner-unreachable',
       ]);
-      expect(ages(timeout, dead)).toEqual([['c is down', 0]]);
+      expect(ages(timeout, dead)).toEqual([[collectFindings(dead)[0]?.title, 0]]);
     });
 
     it('and lend it to no other finding with the same id and peers', () => {

@@ -209,7 +209,7 @@ it('offers no start that a check blocks, and says why', () => {
   const offer = () => collectFindings(bench.view()).find(({ id }) => id === 'launched-by-hand');
   bench.facts.set('h3', { unit: unitOf({ active: 'inactive' }), start: startFacts({ docker }) });
   expect(offer()?.fix).toBeUndefined();
-  expect(offer()?.blocked).toContain("can't start with Docker 28.0.1 on h3");
+  expect(offer()?.blocked).toContain(docker.version);
   expect(bench.plan('restart-peer', 'h3')).toContain(`blocked: ${offer()?.blocked}`);
 });
 

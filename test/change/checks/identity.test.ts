@@ -157,7 +157,7 @@ describe('a reinstalled host', () => {
     const bench = clusterOf(3, 1);
     const old = reinstall(bench);
     expect(collectFindings(bench.view())).toMatchObject([
-      { title: 'An old name of h3 owns addresses', fix: { kind: 'reclaim-peer', target: old } },
+      { id: 'owner-unreachable', fix: { kind: 'reclaim-peer', target: old } },
     ]);
     expectOnlyRmpeer(bench.plan('reclaim-peer', old), old);
     expect(bench.plan('reclaim-peer', 'h3')).toContain(

@@ -15,7 +15,7 @@ import { silent, watch } from '../../support/watches.ts';
 import { host } from '../../support/world.ts';
 
 const peersOf = ({ peers }: ClusterView) => peers.map(({ id }) => id);
-const findingsOf = (view: ClusterView) => collectFindings(view).map(({ title }) => title);
+const findingsOf = (view: ClusterView) => collectFindings(view).map(({ id, peers }) => [id, ...peers]);
 
 /** Every choice of some of these, but not of none or all. */
 const subsetsOf = <T>(items: readonly T[]): T[][] =>
@@ -64,7 +64,7 @@ it('waits for a slow host that is linked, but in no list', async () => {
   bench.up(['h4'], [host('h1')]);
   bench.pass(20_000);
   expect(findingsOf(await pollWithSlowHosts(bench.view(), [host('h4')]))).toEqual([
-    'Weave runs on h4, which is no peer',
+    ['not-in-peers', host('h4')],
   ]);
 });
 
@@ -80,7 +80,7 @@ describe('where each host names only the first', () => {
   it('all stay peers while the first is down', () => {
     const bench = without('h1');
     expect(peersOf(bench.view())).toEqual(ids(5).map(host));
-    expect(bench.titles()).toEqual(['h1 is down']);
+    expect(findingsOf(bench.view())).toEqual([['owner-unreachable', host('h1')]]);
     expect(bench.plan('adopt')).not.toContain('The list leaves out');
   });
 

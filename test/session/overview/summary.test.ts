@@ -23,7 +23,7 @@ const rows = [
     /^no peer answers$/,
     '?',
   ],
-  ['degraded', factsOf('split', models.partition()), 'critical', /SPLIT/, 'free'],
+  ['degraded', factsOf('split', models.partition()), 'critical', /h1 h2 h3 h5 \| h4/, 'free'],
   [
     'degraded',
     factsOf('left', models.healthy(), locks.left),
