@@ -38,6 +38,7 @@ import { passwordInUseRule } from './rules/password-rules.ts';
 import { findUnconfiguredPeers } from './rules/peer-list-rules.ts';
 import { createRuleContext, hostsInState, type Rule } from './rules/rule.ts';
 import type { TrafficTest } from './traffic/traffic-test.ts';
+import { trackNewLinks } from './transport.ts';
 import { dropUntrustedAnswers } from './trusted-hosts.ts';
 
 type Options = {
@@ -148,6 +149,7 @@ export function buildView(
       directory,
       links: reported,
       pending: trackPendingLinks(members, reported, memory?.pending),
+      linkedAt: trackNewLinks(peers, previous, now),
       differences: rings.differences,
       settled:
         settled && now - settled.at < SETTLING && lacksLinks && hasOneSidedLink(reported)

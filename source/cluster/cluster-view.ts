@@ -101,6 +101,8 @@ type Memory = {
   /** The links that each peer reports. */
   readonly links: ReadonlyMap<HostAddress, ReportedLinks>;
   readonly pending: PendingLinks;
+  /** When each peer got a link, if that was only seconds ago. */
+  readonly linkedAt: ReadonlyMap<HostAddress, Millis>;
   readonly differences: RingDifferenceTimes;
   /** While only some reports show that a peer came or went: the view before that. Events skip the views in between. */
   readonly settled?: ClusterView;

@@ -5,6 +5,7 @@ import { PROJECTION } from '../remote/report.ts';
 import { renderSummary, SUMMARY_TEMPLATE } from '../weave/report-summary.ts';
 import { type Host, runningWeaver, type Weaver } from './world/host.ts';
 import { buildWeaveReport } from './world/report.ts';
+import { usesFastdp } from './world/transport.ts';
 import type { World } from './world/world.ts';
 
 const templates = new Map([
@@ -13,7 +14,7 @@ const templates = new Map([
 ]);
 
 /** Returns the answer to `DNS_NAMES_TEMPLATE`. A removed name has the time of its removal. */
-const listNames = (world: World, { containers, path }: Host): string =>
+const listNames = (world: World, { containers, path, weaver }: Host): string =>
   [
     ...containers.flatMap(({ id, dnsNames, removedDnsNames, addresses: [cidr = '0.0.0.0'] }) => [
       ...dnsNames.map((name) => `${id} 0 ${name}. ${cidr.split('/')[0]}\n`),
@@ -22,6 +23,9 @@ const listNames = (world: World, { containers, path }: Host): string =>
       ),
     ]),
     ...path.foreignNames.map(({ owner, name, address }) => `${owner} 0 ${name}. ${address}\n`),
+    ...[...(weaver?.ends ?? [])].flatMap((end) =>
+      path.hasFastdp && !usesFastdp(world, end) ? 'uses-sleeve\n' : [],
+    ),
   ].join('');
 
 /** Returns the answer to `/ip`: the addresses that weave keeps for containers. Those of the plugin are not under their id. */

@@ -103,7 +103,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     for (const machine of stage.peers) {
       stage.install(machine);
       machine.files.write(hostPaths.unit, unit);
-      machine.files.write(hostPaths.environmentFile, 'WEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n');
+      machine.files.write(hostPaths.environmentFile, 'CHECKPOINT_DISABLE=1\n');
     }
     await stage.start(stage.peers);
     await primeAndUse(stage, stage.peers);

@@ -70,10 +70,7 @@ export class Stage {
 
   /** Writes PEERS to the environment file. */
   writeList(machine: Machine, addresses: readonly string[] = this.addresses): void {
-    machine.files.write(
-      hostPaths.environmentFile,
-      `PEERS="${addresses.join(' ')}"\nWEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n`,
-    );
+    machine.files.write(hostPaths.environmentFile, `PEERS="${addresses.join(' ')}"\nCHECKPOINT_DISABLE=1\n`);
   }
 
   /** Writes the documented unit and PEERS, and enables the unit. */

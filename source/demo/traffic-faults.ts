@@ -59,6 +59,13 @@ export const trafficFaults = {
     possible: (machine) => hasBridge(machine) && !isClosed(machine),
     run: changePath({ firewalld: { forwards: false, answersLookups: false } }),
   },
+  vxlan: {
+    label: 'Drop UDP port 6784 on *',
+    done: 'Fast datapath to and from * is dropped. After a minute its links use sleeve, but running containers stay cut off.',
+    possible: (machine) =>
+      hasBridge(machine) && machine.host.path.hasFastdp && machine.host.vxlanBlockedAt === null,
+    run: ({ world, host }) => void Object.assign(host, { vxlanBlockedAt: world.now }),
+  },
   'bridge-down': {
     label: 'Take the bridge down on *',
     done: 'The bridge "weave" on * is down.',
@@ -145,6 +152,12 @@ export const trafficCures = {
     done: 'The name that * had added is gone.',
     possible: ({ host }) => host.up && host.path.foreignNames.length > 0,
     run: changePath({ foreignNames: [] }),
+  },
+  'no-vxlan': {
+    label: 'Open UDP port 6784 on *',
+    done: 'The links of * use fast datapath again.',
+    possible: ({ host }) => host.vxlanBlockedAt !== null,
+    run: ({ host }) => void Object.assign(host, { vxlanBlockedAt: null }),
   },
   'bridge-up': {
     label: 'Bring the bridge up on *',

@@ -34,6 +34,7 @@ import { reportRefusedLinks, reportTcpFailures } from './network/broken-links.ts
 import { reportContainerFaults, reportDeadNames } from './network/containers.ts';
 import { reportTrafficFailures } from './network/traffic.ts';
 import { reportPathFaults, reportPendingMtu } from './network/traffic-path.ts';
+import { reportTransports } from './network/transport.ts';
 import type { Absence } from './timeline/view-change.ts';
 
 /**
@@ -101,6 +102,12 @@ export const findingTable = {
   // The bridges have different MTUs, or the files ask for another MTU. Remedy: [Set `WEAVE_MTU`](changes/set.md).
   'mtu-differs': { isAboutTraffic: true },
   'mtu-pending': {},
+  // Links use the slower sleeve although [fast datapath](fast-datapath.md) is wanted. Remedy: Follow the advice in the finding.
+  'link-fallback': { isAboutTraffic: true },
+  'vxlan-down': { isAboutTraffic: true },
+  'fastdp-missing': {},
+  // After such a fallback, running containers still send through VXLAN. Remedy: Run the command in the finding.
+  'flows-stale': { isAboutTraffic: true },
   // A running container has lost the bridge, or its link. Remedy: Run the commands in the finding.
   'container-off-bridge': { isAboutTraffic: true },
   'container-detached': { isAboutTraffic: true },
@@ -280,6 +287,7 @@ export const finders: readonly Finder[] = [
 /** The finders of what keeps containers from talking. Such a fault explains no missing link between routers. */
 export const trafficFinders: readonly Finder[] = [
   reportPathFaults,
+  reportTransports,
   reportTrafficFailures,
   reportContainerFaults,
   reportDeadNames,

@@ -1,4 +1,5 @@
 import { clean } from '../base/text/clean.ts';
+import type { Millis } from '../base/time.ts';
 import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 
 /** The Linux bridge `weave`, to which the containers of a host are linked. */
@@ -25,7 +26,19 @@ export type RouterLinkFault = { readonly link: string; readonly fault: 'down' | 
 /** The path that the traffic of containers takes on one host. */
 export type BridgeFacts = {
   readonly bridge: Known<Bridge>;
+  /** `fastdp`: containers are linked to the datapath itself. Absent for a plain bridge without fast datapath. */
+  readonly kind?: 'bridged_fastdp' | 'fastdp';
   readonly routerLinkFaults: readonly RouterLinkFault[];
+  /** The link through which fast datapath sends, if it is down. */
+  readonly downVxlan?: string;
+  /** For each peer, when the link to it changed to sleeve by weave's log, in ISO 8601. Read only while a link has fallen back. */
+  readonly sleeveSince?: readonly {
+    readonly peer: string;
+    readonly time: string;
+    readonly isRecent: boolean;
+  }[];
+  /** The names of the running containers by their MAC addresses on weave. Read only while a link has fallen back. */
+  readonly containerMacs?: ReadonlyMap<string, string>;
   /** Null while weave is stopped. */
   readonly firewall: Known<FirewallVerdict> | null;
   /** The link and the port of weaveDNS, if the INPUT chain drops the lookups of containers. */
@@ -103,7 +116,34 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
       return kind ? { kind, ...(table && { table: clean(table, 60) }) } : [];
     });
 
-const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)|datapath) (down|off-bridge|missing)$/;
+/** How long a new link may use sleeve before fast datapath is confirmed. */
+export const NEW_LINK: Millis = 15_000;
+
+const readDatapath = (
+  fields: ProbeFields,
+): Pick<BridgeFacts, 'kind' | 'downVxlan' | 'sleeveSince' | 'containerMacs'> => {
+  const [kind, downVxlan = ''] = [fields.first('bridge-kind'), fields.first('vxlan-down')];
+  const now = parseInteger(fields.first('clock-ms')) ?? (parseInteger(fields.first('clock-s')) ?? 0) * 1000;
+  const sleeveSince = fields.all('sleeve-since').flatMap((line) => {
+    const [peer, text] = splitFirstWord(line);
+    const at = Date.parse(text);
+    return Number.isNaN(at)
+      ? []
+      : { peer, time: new Date(at).toISOString(), isRecent: Math.abs(now - at) < NEW_LINK };
+  });
+  const macs = fields
+    .all('container-mac')
+    .map(splitFirstWord)
+    .flatMap(([name, list]) => list.split(',').map((mac) => [mac, clean(name, 200)] as const));
+  return {
+    ...((kind === 'fastdp' || kind === 'bridged_fastdp') && { kind }),
+    ...(/^vxlan-\d{1,5}$/.test(downVxlan) && { downVxlan }),
+    ...(sleeveSince.length > 0 && { sleeveSince }),
+    ...(fields.first('macs-known') === 'yes' && { containerMacs: new Map(macs) }),
+  };
+};
+
+const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)) (down|off-bridge|missing)$/;
 
 /** Reads the facts about the path of traffic from the probe's output; undefined for an older snapshot, which has none. */
 export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined => {
@@ -112,12 +152,17 @@ export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined =>
   const digest = fields.first('firewall-digest');
   return {
     ...readInputDrops(fields),
+    ...readDatapath(fields),
     bridge: readBridge(fields),
     routerLinkFaults: fields.all('router-link').flatMap((line) => {
       const [, link, fault] = ROUTER_LINK.exec(line) ?? [];
       return link ? { link, fault: fault as RouterLinkFault['fault'] } : [];
     }),
-    firewall: readFirewall(fields),
+    // Packets that stay in the datapath never meet the chain FORWARD.
+    firewall:
+      fields.first('bridge-kind') === 'fastdp' && fields.first('firewall')
+        ? knownFact({ kind: 'accepts' })
+        : readFirewall(fields),
     unjudgedFilters: readFilters(fields),
     runsUfw: fields.first('firewall-ufw') === 'yes',
     ...(digest && { rulesDigest: clean(digest, 50) }),

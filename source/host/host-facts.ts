@@ -225,6 +225,8 @@ export type HostFacts = {
   readonly resolves: ReadonlyMap<string, boolean | null>;
   /** Whether this host reaches the weave port of each address. */
   readonly reaches: ReadonlyMap<string, PortReachability>;
+  /** Whether the UDP port of fast datapath was seen to be open, for the addresses that refuse weave's port. */
+  readonly udpReaches?: ReadonlyMap<string, boolean>;
   /** Whether a command of a change still runs there. */
   readonly running: boolean | null;
   /** The addresses at both ends of the SSH connection, as the host sees them, and the routes that lead over weave's bridge. */

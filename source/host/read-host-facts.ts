@@ -216,6 +216,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     start: readStart(fields),
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), parseYesNo),
+    udpReaches: byAddress(fields.all('reaches-udp'), (value) => value === 'yes'),
     reaches: byAddress(fields.all('reaches'), (value) => REACHES.find((one) => one === value) ?? 'unknown'),
     path: readBridgeFacts(fields),
     containers: readContainers(fields),

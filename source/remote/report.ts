@@ -1,9 +1,19 @@
 import type { Millis } from '../base/time.ts';
 import { formatHostPort, type HostConfig } from '../host/inventory.ts';
-import { SUMMARY_TEMPLATE } from '../weave/report-summary.ts';
+import { MOST_FLOWS } from '../weave/report-schema.ts';
+import { IS_SLEEVE, SUMMARY_TEMPLATE } from '../weave/report-summary.ts';
 import { type Command, sudoModeFor } from './command.ts';
 import { scripts } from './scripts.ts';
 import { unitName } from './unit.ts';
+
+/** The part of `PROJECTION` with the flows of fast datapath. They are many, and matter only while a link uses sleeve. */
+const FLOWS = [
+  `{{$s := false}}{{range .Router.Connections}}{{if ${IS_SLEEVE}}}{{$s = true}}{{end}}{{end}}`,
+  '{{if $s}}{{with .Router.OverlayDiagnostics}}{{with .fastdp}}"OverlayDiagnostics":{"fastdp":{"Flows":[',
+  `{{range $i, $f := .Flows}}{{if lt $i ${MOST_FLOWS}}}{{if $i}},{{end}}{"FlowKeys":[""{{range .FlowKeys}}`,
+  '{{if eq (printf "%T" .) "odp.EthernetFlowKey"}},{{json (print .)}}{{end}}{{end}}],"Actions":[{{json (print .Actions)}}]}{{end}}{{end}}',
+  ']}},{{end}}{{end}}{{end}}',
+].join('');
 
 /**
  * A Go text/template for a small report as JSON. It leaves out Peers[].Connections, which grow with the square of the cluster, and
@@ -18,6 +28,8 @@ export const PROJECTION: string = [
   '"ProtocolMaxVersion":{{json .Router.ProtocolMaxVersion}},',
   '"PeerDiscovery":{{json .Router.PeerDiscovery}},',
   '"TerminationCount":{{json .Router.TerminationCount}},',
+  '"Interface":{{json .Router.Interface}},',
+  FLOWS,
   '"Targets":{{json .Router.Targets}},',
   '"Connections":{{json .Router.Connections}},',
   '"Peers":[{{range $i, $p := .Router.Peers}}{{if $i}},{{end}}{"Name":{{json $p.Name}},"NickName":{{json $p.NickName}}}{{end}}',

@@ -16,7 +16,7 @@ const NAMELESS = new Set(
   `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman container container-absent container-debug
   left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
   running-password-digest systemd reclaimed-known tool clock-ms clock-s
-  bridge router-link conntrack containers-known unlisted-containers firewall-drops-test firewall-digest firewall-ufw`.split(
+  bridge router-link conntrack containers-known unlisted-containers firewall-drops-test bridge-kind vxlan-down firewall-digest firewall-ufw`.split(
     /\s+/,
   ),
 );
@@ -76,7 +76,9 @@ const createAlias = (seen: Set<string>): Alias => {
 
 const anonymizeReport = (alias: Alias, json: string): string =>
   JSON.stringify(JSON.parse(json), (key, value) => {
+    if (key === 'OverlayDiagnostics') return undefined;
     if (typeof value !== 'string') return value;
+    if (key === 'Interface') return value.replace(/^\S*/, 'weave');
     if (key === 'Info') return value.replace(NAMED_IN_INFO, alias);
     return ['Version', 'State', 'Range', 'DefaultSubnet', 'Token'].includes(key) ? value : alias(value);
   });

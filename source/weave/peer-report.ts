@@ -45,6 +45,16 @@ export type PeerName = string;
 /** The name and nickname by which reports refer to a peer. */
 export type PeerRef = { readonly name: PeerName; readonly nickname: string };
 
+/** How one end of an established link sends the packets of containers: through the kernel, or through user space. */
+export type Transport = {
+  readonly name: 'fastdp' | 'sleeve';
+  readonly isEncrypted: boolean;
+  readonly mtu: number | null;
+};
+
+/** A flow of fast datapath: the kernel sends frames from this MAC address through VXLAN to these IP addresses. */
+export type Flow = { readonly mac: string; readonly tunnels: readonly string[] };
+
 /** A row of `weave status connections`. */
 export type Connection = {
   /** `IP:PORT`. Inbound connections have ephemeral ports, so this doesn't identify a peer. */
@@ -59,6 +69,7 @@ export type Connection = {
   readonly fault: ConnectionFault | null;
   /** Time of the next try as weave prints it, or `never`. */
   readonly retry: string | null;
+  readonly transport?: Transport;
 };
 
 /** A connection of another peer, known by gossip. */
@@ -120,7 +131,15 @@ export type PeerReport = {
   readonly peers: readonly KnownPeer[];
   /** Null if weave runs without address allocation. */
   readonly ipam: IpamReport | null;
+  /** Whether the peer can use fast datapath; absent in an older snapshot. */
+  readonly hasFastdp?: boolean;
+  /** Its flows to other peers, only while it `usesSleeveAnyway`. */
+  readonly flows?: readonly Flow[];
 };
+
+/** Whether a peer with fast datapath has a link that uses sleeve. */
+export const usesSleeveAnyway = (report: PeerReport | null): boolean =>
+  report?.hasFastdp === true && report.connections.some(({ transport }) => transport?.name === 'sleeve');
 
 /**
  * The phases of address allocation on a peer. `absent`: it has no IPAM. `idle`: nobody ran prime. `awaiting-consensus`: it

@@ -7,10 +7,12 @@ import {
   CONNECTION_STATES,
   type Connection,
   FAULT_PATTERNS,
+  type Flow,
   type IpamReport,
   type KnownPeer,
   type PeerRef,
   type PeerReport,
+  usesSleeveAnyway,
 } from './peer-report.ts';
 import { createReportSchema, type WeaveIpam, type WeavePeer, type WeaveReport } from './report-schema.ts';
 import { type ReportSummary, summarizeReport } from './report-summary.ts';
@@ -51,7 +53,8 @@ export function readReport(bytes: string): ReadReport {
   if (!success) return garbled(error.issues.slice(0, 1).map(wrongType).join());
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');
-  const report = peerReport(data);
+  const plain = peerReport(data);
+  const report = usesSleeveAnyway(plain) ? { ...plain, flows: readFlows(data) } : plain;
   return { kind: 'report', report, summary: summarizeReport(data, report) };
 }
 
@@ -126,6 +129,21 @@ export function readConnection(state: string, info: string): Omit<Connection, 'a
   };
 }
 
+const readTransport = (info: string, mtu: number | null | undefined): Pick<Connection, 'transport'> => {
+  const [, encryption, name] = /^(?:(encrypted|unencrypted) +)?(fastdp|sleeve) /.exec(info) ?? [];
+  if (name !== 'fastdp' && name !== 'sleeve') return {};
+  return { transport: { name, isEncrypted: encryption === 'encrypted', mtu: toCount(mtu) || null } };
+};
+
+/** Returns the flows that carry IPv4 or ARP to other peers. Every link sends some multicast of IPv6, even that of an idle container. */
+const readFlows = ({ Router }: WeaveReport): readonly Flow[] =>
+  (Router?.OverlayDiagnostics?.fastdp?.Flows ?? []).flatMap(({ FlowKeys, Actions }) => {
+    const [, mac] =
+      /EthernetFlowKey\{src: ([0-9a-f:]{17}), dst: (?!33:33|01:00:5e)/.exec(`${FlowKeys}`) ?? [];
+    const tunnels = `${Actions}`.match(/(?<=ipv4dst: )[\d.]{7,15}/g);
+    return mac && tunnels && mac !== '00:00:00:00:00:00' ? { mac, tunnels } : [];
+  });
+
 const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport => ({
   ready: Ready ?? false,
   version: cleanName(Version),
@@ -133,13 +151,15 @@ const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport =
   nickname: cleanName(Router?.NickName),
   encryption: Router?.Encryption ?? null,
   targets: (Router?.Targets ?? []).map(cleanName),
-  connections: (Router?.Connections ?? []).map(({ Address, Outbound, State, Info }) => ({
+  connections: (Router?.Connections ?? []).map(({ Address, Outbound, State, Info, Attrs }) => ({
     address: cleanName(Address),
     outbound: Outbound ?? false,
     ...readConnection(State ?? '', clean(Info ?? '', MAX_INFO)),
+    ...(State === 'established' && readTransport(Info ?? '', Attrs?.mtu)),
   })),
   peers: (Router?.Peers ?? []).map(knownPeer),
   ipam: IPAM ? ipamReport(IPAM) : null,
+  ...(Router?.Interface && { hasFastdp: Router.Interface.endsWith('(via ODP)') }),
 });
 
 const knownPeer = ({ Name, NickName, UID, Connections }: WeavePeer): KnownPeer => ({

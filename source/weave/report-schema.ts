@@ -1,6 +1,9 @@
 import * as z from 'zod';
 import { MAX_GOSSIP_ROWS, MAX_PEER_ROWS, MAX_RING_ROWS } from '../base/limits.ts';
 
+/** The most flows of fast datapath that are read of one peer. */
+export const MOST_FLOWS = 2000;
+
 /** Every field is optional: Go writes `null` for an empty list, and old versions lack some. Only a wrong type is an error. */
 const text = z.string().nullish();
 const flag = z.boolean().nullish();
@@ -19,7 +22,19 @@ const gossipRows = (peers: unknown): number =>
 
 /** Creates the schema of the parts of GET /report that this program uses. It is made on demand, to keep startup fast. */
 export const createReportSchema = () => {
-  const connection = z.object({ Address: text, Outbound: flag, State: text, Info: text });
+  const connection = z.object({
+    Address: text,
+    Outbound: flag,
+    State: text,
+    Info: text,
+    Attrs: z.object({ mtu: number }).nullish(),
+  });
+  const flow = z.object({ FlowKeys: list(z.string()), Actions: list(z.string(), 2 * MAX_PEER_ROWS + 2) });
+  // A busy host may have more flows than are worth reading.
+  const flows = z.preprocess(
+    (all) => (Array.isArray(all) ? all.slice(0, MOST_FLOWS) : null),
+    z.array(flow).nullable(),
+  );
   const gossipLink = z.object({
     Name: text,
     NickName: text,
@@ -34,6 +49,8 @@ export const createReportSchema = () => {
     NickName: text,
     Encryption: flag,
     TerminationCount: number,
+    Interface: text,
+    OverlayDiagnostics: z.object({ fastdp: z.object({ Flows: flows.optional() }).nullish() }).nullish(),
     Targets: list(z.string()),
     Connections: list(connection),
     Peers: atMost(MAX_GOSSIP_ROWS, gossipRows).pipe(list(peer)).optional(),

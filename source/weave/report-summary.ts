@@ -1,16 +1,20 @@
 import { haveSameFields } from '../base/same-fields.ts';
-import { differOnlyInVersions, linkedPeerNames, type PeerReport } from './peer-report.ts';
+import { differOnlyInVersions, linkedPeerNames, type PeerReport, usesSleeveAnyway } from './peer-report.ts';
 import type { WeaveIpam, WeaveReport } from './report-schema.ts';
+
+/** The condition of a Go template that a connection uses sleeve. */
+export const IS_SLEEVE = 'eq (printf "%v" .Attrs.name) "sleeve"';
 
 /**
  * A Go text/template with which weave prints a short summary of its report. If the summary is unchanged, so is the report,
- * and it need not be fetched again. Counts are enough for links, because weave also counts each link that ends.
+ * and it need not be fetched again. Counts are enough for links, because weave also counts each link that ends. Each `s` is one with sleeve.
  * The last line has the usage: the addresses in use, and the version of each range. Nothing else changes when containers
  * stop and start.
  */
 export const SUMMARY_TEMPLATE: string = [
   '{{.Ready}} {{.Version}}',
-  '{{with .Router}} {{.Name}} {{.NickName}} {{.Encryption}} {{.TerminationCount}} {{len .Connections}} {{len .Peers}}',
+  '{{with .Router}} {{.Name}} {{.NickName}} {{.Encryption}} {{.TerminationCount}} {{len .Connections}} {{len .Peers}} ',
+  `{{range .Connections}}{{if eq .State "established"}}{{if ${IS_SLEEVE}}}s{{end}}{{end}}{{end}}`,
   '{{range .Targets}}\n{{.}}{{end}}',
   '{{range .Connections}}{{if ne .State "established"}}\n{{.Address}} {{.State}} {{.Info}}{{end}}{{end}}{{end}}',
   '{{with .IPAM}}\n{{.Range}} {{.DefaultSubnet}} {{len .PendingClaims}} {{len .PendingAllocates}}',
@@ -35,10 +39,21 @@ const ipamLines = (ipam: WeaveIpam): readonly string[] => [
 /** Returns the text that weave prints for `SUMMARY_TEMPLATE` while this is its report. */
 export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): string => {
   const { Name, NickName, Encryption, TerminationCount, Connections, Peers, Targets } = Router ?? {};
+  const sleeves = (Connections ?? []).filter(
+    ({ State, Info }) => State === 'established' && /^(?:\w+ +)?sleeve /.test(Info ?? ''),
+  );
   return [
-    [Ready, Version, Name, NickName, Encryption, TerminationCount, count(Connections), count(Peers)].join(
-      ' ',
-    ),
+    [
+      Ready,
+      Version,
+      Name,
+      NickName,
+      Encryption,
+      TerminationCount,
+      count(Connections),
+      count(Peers),
+      's'.repeat(sleeves.length),
+    ].join(' '),
     ...(Targets ?? []),
     ...(Connections ?? [])
       .filter(({ State }) => State !== 'established')
@@ -86,13 +101,14 @@ export const differsOnlyInUsage = (
 
 /**
  * Returns the summary of a report. Returns null unless the peer is linked to all peers that it knows: those known only by
- * gossip can come and go without a change in the summary. A weave without `ActiveIPs` can't print a summary.
+ * gossip can come and go without a change in the summary, and so can flows. A weave without `ActiveIPs` can't print a summary.
  */
 export const summarizeReport = (raw: WeaveReport, report: PeerReport): ReportSummary | null => {
   const [{ name, peers, ipam }, linked] = [report, linkedPeerNames(report)];
   const isLinkedToAll =
     linked.size === peers.length - 1 && peers.every((peer) => peer.name === name || linked.has(peer.name));
-  if (!isLinkedToAll || (ipam !== null && ipam.activeIps === undefined)) return null;
+  if (!isLinkedToAll || usesSleeveAnyway(report) || (ipam !== null && ipam.activeIps === undefined))
+    return null;
   const split = (summary: string) => {
     const end = ipam === null ? summary.length : summary.lastIndexOf('\n');
     return { state: summary.slice(0, end), usage: summary.slice(end + 1) };

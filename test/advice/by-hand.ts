@@ -29,6 +29,7 @@ const RANGE = /(?<=--ipalloc-range=)\S+/;
 export const byHand: readonly Work[] = [
   { name: 'fix the network', says: /^Fix the network/, work: ({ faults }) => faults.run('heal') },
   { name: 'open UDP', says: /^Open 6783-6784\/udp/, work: cure('no-udp') },
+  { name: 'open UDP 6784', says: /^Open UDP port 6784/, work: cure('no-vxlan') },
   { name: 'let large packets pass', says: /^Correct the MTU of the network/, work: cure('pass-large') },
   {
     name: 'put the range back',

@@ -43,9 +43,11 @@ const toRun = (site: Site, request: ChangeRequest, waiting: readonly string[]): 
   return { name, follow };
 };
 
-const toPaste = (site: Site, lines: readonly string[], on?: string): Advice => ({
+const toPaste = (site: Site, lines: readonly string[], hosts: readonly string[] = ['']): Advice => ({
   name: commandsIn(lines).join('; '),
-  follow: () => site.complete(pasteAll(site, lines, on)),
+  follow: async () => {
+    for (const on of hosts.length > 0 ? new Set(hosts) : ['']) await site.complete(pasteAll(site, lines, on));
+  },
 });
 
 /** Returns what a finding tells a person to do: its key, else its commands, else its work by hand. */
@@ -58,7 +60,8 @@ export const adviceOfFinding = (site: Site, finding: Finding, waiting: readonly 
   const command = printedCommand([blocked ?? '', ...lines]);
   if (command !== undefined) return toRun(site, changeByCommand(site, command), waiting);
   const hand = byHand.find(({ says }) => says.test(remedy));
-  if (hand === undefined && commandsIn(lines).length > 0) return toPaste(site, lines, peers[0]);
+  if (hand === undefined && commandsIn(lines).length > 0)
+    return toPaste(site, lines, finding.repair?.map(({ address }) => address) ?? peers.slice(0, 1));
   if (hand === undefined)
     throw new Error(
       `The advice of ${id} has no key, no command and no row in byHand: ${finding.title}. ${remedy} ${blocked ?? ''}`,

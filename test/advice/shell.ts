@@ -49,6 +49,10 @@ const effects: readonly (readonly [RegExp, Effect])[] = [
       path.foreignNames = path.foreignNames.filter((one) => one.address !== address || one.name !== name);
     },
   ],
+  [
+    /^docker exec weave sh -c .* add-datapath-interface datapath /,
+    ({ host, world }) => host.weaver && Object.assign(host.weaver, { flowsClearedAt: world.now }),
+  ],
   [/^weave attach (?:[\d./]+ )*(\S+)$/, attach],
   [/^docker network connect weave (\S+)$/, attach],
   [

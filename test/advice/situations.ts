@@ -38,6 +38,8 @@ export const scenarios: Readonly<Record<ScenarioName, Row>> = {
 const ATTACH = 'container-detached: weave attach 10.46.0.1/12 db-2';
 
 const bothWays = (options: string) => [`firewall-cmd ${options}`, `firewall-cmd --permanent ${options}`];
+const CLEAR_FLOWS =
+  "docker exec weave sh -c 'ip link add vethwcflows type veth && weaveutil add-datapath-interface datapath vethwcflows; ip link del vethwcflows'";
 const DNS_RULE = 'rule priority=-32000 family=ipv4 source address=172.17.0.0/16 port port=53';
 
 /** The faults of the demo's menu, on h2 of three peers with containers. */
@@ -60,6 +62,7 @@ export const faults: Readonly<Record<string, Row>> = {
     `forward-blocked: ${['--change-interface=weave', '--add-forward'].flatMap((option) => bothWays(`--zone=dmz ${option}`)).join('; ')}`,
     `dns-blocked: ${['udp', 'tcp'].flatMap((protocol) => bothWays(`--add-rich-rule="${DNS_RULE} protocol=${protocol} accept"`)).join('; ')}`,
   ],
+  vxlan: [`flows-stale: ${CLEAR_FLOWS}`, 'link-fallback: open UDP 6784'],
   'dead-name': ['dns-name-dead: weave dns-remove 10.32.9.9 -h web-2.weave.local'],
   'bridge-down': ['bridge-broken: ip link set weave up'],
   'delete-bridge': ['bridge-broken: restart h2'],
@@ -315,6 +318,8 @@ export const notFollowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'the simulated hosts cannot show it': [
     'dns-fails',
+    'vxlan-down',
+    'fastdp-missing',
     'traffic-ping-blocked',
     'traffic-lossy',
     'traffic-tcp-blocked',

@@ -21,6 +21,7 @@ import type { ConnectionFault } from '../../source/weave/peer-report.ts';
 import { readConnection } from '../../source/weave/read-report.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from '../support/containers.ts';
 import { dropOf, FIREWALLD, NFTABLES, traced } from '../support/drops.ts';
+import { fastdpHosts } from '../support/fastdp.ts';
 import {
   all,
   bareHost,
@@ -313,6 +314,9 @@ const problems: Readonly<Record<string, ClusterView>> = {
       ),
     },
   }),
+  'flows-stale': view(fastdpHosts('udp6784-both-ways')),
+  'link-fallback: at one end': view(fastdpHosts('udp6784-one-way', { h3: { containerMacs: new Map() } })),
+  'vxlan-down': view(fastdpHosts('healthy', { h3: { downVxlan: 'vxlan-6784' } })),
   'traffic-unproved': afterTest(undefined, { [address(1)]: { faults: ['bridge'] } }),
   'dns-name-dead': view(
     hosts(1, {

@@ -59,6 +59,7 @@ it('has all that is known of a cluster', () => {
     containers: null,
     addresses: { used: 0, free: 262143 },
     links: { established: 4, expected: 4 },
+    transports: others.map((to) => ({ to, name: 'sleeve', encrypted: false, mtu: 1438 })),
     ipam: { phase: 'ready', quorum: null, known: null, owned: 262144, share: 0.25 },
     drift: [],
     seenBy: others,

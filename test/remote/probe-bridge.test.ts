@@ -95,7 +95,7 @@ describe('the bridge', () => {
       [{ link: 'vethwe-bridge', fault: 'missing' }],
     ],
     [
-      'leads to a fast datapath that is down',
+      'leads to a fast datapath whose own port is down',
       [
         BRIDGE,
         link('vethwe-bridge@vethwe-datapath'),
@@ -103,10 +103,46 @@ describe('the bridge', () => {
         link('datapath', { up: false, master: '' }),
       ],
       { state: 'up', mtu: 65_535 },
-      [{ link: 'datapath', fault: 'down' }],
+      [],
+    ],
+    [
+      'is the datapath itself',
+      [link('weave', { up: false, master: '' }), link('vxlan-6784')],
+      { state: 'up', mtu: 65_535 },
+      [],
     ],
   ])('%s', (_, links, bridge, routerLinkFaults) => {
     expect(read({ links }).path).toMatchObject({ bridge: { value: bridge }, routerLinkFaults });
+  });
+
+  it('comes with the VXLAN link, if that is down', () => {
+    const links = [
+      BRIDGE,
+      ...ROUTER,
+      link('datapath', { master: '' }),
+      link('vxlan-6784', { up: false, master: 'master datapath ' }),
+      link('vxlan-7', { up: false, master: '' }),
+    ];
+    expect(read({ links }).path).toMatchObject({ kind: 'bridged_fastdp', downVxlan: 'vxlan-6784' });
+  });
+
+  it('comes with the time of a fallback and the MAC addresses of containers, but only during one', () => {
+    const using = (time: string, peer: string, name: string) =>
+      `2026-01-01T${time}Z INFO: overlay_switch ->[${peer}(h)] using ${name}`;
+    const log = prints(
+      using('10:00:00', 'aa', 'sleeve'),
+      using('10:00:01', 'aa', 'fastdp'),
+      using('11:00:00', 'bb', 'sleeve'),
+    );
+    const given = {
+      running: [`${short('a')} web "sh" Up 1 hour`],
+      docker: `logs*) ${log}\n;;\nexec*) echo ${short('a')} ethwe 02:01 10.32.0.1/12 ;;`,
+    };
+    expect(read({ ...given, names: ['uses-sleeve'] }).path).toMatchObject({
+      sleeveSince: [{ peer: 'bb', time: '2026-01-01T11:00:00.000Z', isRecent: false }],
+      containerMacs: new Map([['02:01', 'web']]),
+    });
+    expect(read(given).path?.containerMacs).toBeUndefined();
   });
 
   it('is not known if ip fails', () => {

@@ -29,7 +29,7 @@ const forAWhile =
 const repairPath: Handwork = {
   possible: ({ host }) => host.up && host.weaver?.running === true,
   run: ({ host }) => {
-    setUpPath(host, host.weaver?.options.mtu ?? host.defaultMtu);
+    setUpPath(host, host.weaver?.options);
     host.bridge = host.weaver?.name ?? null;
   },
 };

@@ -68,6 +68,7 @@ export class WatchedBench extends Bench {
       at: this.world.now,
       file: { ...file, resolved },
       resolves: new Map(asked.map((entry) => [entry, hostAt(entry) !== null])),
+      udpReaches: new Map(asked.map((entry) => [entry, true])),
       reaches: new Map(asked.map((entry) => [entry, reach(hostAt(entry))])),
       ...this.facts.get(id),
     });

@@ -125,6 +125,7 @@ export const worldOf = (given: {
       links: new Map(),
       pending: new Map(),
       differences: new Map(),
+      linkedAt: new Map(),
     },
   };
   return {

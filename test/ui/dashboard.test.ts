@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeBrokenLinks } from '../../source/cluster/describe/broken-links.ts';
-import { describeDatapath } from '../../source/cluster/describe/datapath.ts';
+import { describeDatapath } from '../../source/cluster/describe/transport.ts';
 import type { Model } from '../../source/session/model.ts';
 import { draw } from '../../source/ui/draw.ts';
 import { findBindings } from '../../source/ui/keys/index.ts';

@@ -117,6 +117,11 @@ const buildChecklist = (
       ...(password && !all.some((id) => lookUpHost(context, id).report?.encryption)
         ? ['Encryption is off now. This turns it on.']
         : []),
+      ...(password && all.some((id) => lookUpHost(context, id).report?.hasFastdp)
+        ? [
+            'Fast datapath encrypts with ESP (IP protocol 50), which must pass between all hosts. Otherwise their links fall back to the slower sleeve.',
+          ]
+        : []),
       ...describeNoRollback(context, all),
     ],
     ...(password && {

@@ -20,6 +20,7 @@ import {
   warnOfOldTrafficFaults,
   withoutContainerFaults,
 } from '../checks/network/traffic.ts';
+import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { endState, type SavedState } from '../saved-state.ts';
 import type { CommandAction } from './action.ts';
 import { checkStep, commandOf, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
@@ -60,7 +61,7 @@ const baselineStep = ({ before }: TrafficScope): Step =>
     why: 'This finds faults that exist before the change.',
     action: { kind: 'check-only', traffic: { hosts: before } },
     preconditions: [warnOfOldTrafficFaults],
-    saveState: captureBaseline,
+    saveState: (context) => ({ ...captureBaseline(context), ...captureFallbacks(context) }),
   });
 
 /** Returns the step that tests a peer after weave has started there. A pause at it frees the lock if one at the `next` step would. */
@@ -76,7 +77,7 @@ const afterStartStep = (
     title: msg`Test traffic of ${hostRef(id)}`,
     why: 'Its traffic must be at least as good as before, and its containers back.',
     action: { kind: 'check-only', traffic: { hosts: after, only: id } },
-    preconditions: [trafficAsBefore, containersAreBack(saved, id, resets)],
+    preconditions: [trafficAsBefore, containersAreBack(saved, id, resets), warnOfNewFallbacks],
     saveState: (context) => keepLostContainers(context, id, resets),
     abandon: { safe: next?.abandon?.safe && 'always', rollsBack: start.abandon?.rollsBack },
   });
@@ -100,7 +101,7 @@ const describeLeftOut = (
 const withFinalTest = (final: Step, saved: SavedState, { after, resets }: TrafficScope): Step => {
   const waiting = after.filter((id) => expectsContainers(saved, id));
   const action = { kind: 'check-only', traffic: { hosts: after } } as const;
-  const preconditions = [...final.preconditions, trafficAsBefore];
+  const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
   return alsoSaving({ ...readingContainers(final, waiting), action, preconditions }, (context) => {
     const lostOn = (id: HostAddress) => describeLostContainers(context, id, resets);
     const test =

@@ -113,6 +113,7 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
   ];
   return new Map([
     ...shown('lookups', 'no DNS'),
+    ...shown('flows', 'traffic fails'),
     ...tested.filter(([id]) => !changed.has(id)),
     ...shown('firewall', 'cut off'),
     ...shown('bridge', 'cut off'),

@@ -27,6 +27,7 @@ const faultsOfHosts = ({ hosts }: TrafficTest): readonly string[] =>
   (
     [
       ['containers are cut off', (host) => isCutOff(host) || host.faults.includes('containers')],
+      ['running containers are cut off', ({ faults }) => faults.includes('flows')],
       ['lookups fail', ({ dns }) => isDnsFailure(dns)],
       ['a name leads nowhere', ({ faults }) => faults.includes('names')],
     ] satisfies [string, (host: TestedHost) => boolean][]

@@ -6,6 +6,7 @@ import { isContainerRunning } from '../../host/host-facts.ts';
 import { currentReading, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { staleFlows } from '../transport.ts';
 import { deadNames } from './dead-names.ts';
 import type { PathFault, TestedHost } from './traffic-test.ts';
 
@@ -85,6 +86,7 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => 
   firewall: (path, view) => blockingVerdict(path) !== null && !isOverruled(view, path, 'firewall'),
   containers: ({ facts }) => cutOffContainers(facts).length > 0,
   lookups: (path, view) => path.droppedLookups !== undefined && !isOverruled(view, path, 'lookups'),
+  flows: ({ id }, view) => staleFlows(view).some((host) => host.id === id),
   names: ({ id }, view) => deadNames(view).some(({ host }) => host === id),
   conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
   mtu: (path, view) =>
@@ -133,7 +135,7 @@ export const changedSinceTest = memoize((view: Tested): readonly TrafficPath[] =
   trafficPaths(view).filter(
     (path) =>
       hasNewRules(view, path) ||
-      (['bridge', 'firewall', 'lookups', 'containers', 'names'] as const).some(
+      (['bridge', 'firewall', 'lookups', 'containers', 'names', 'flows'] as const).some(
         (fault) =>
           testedHosts(view).get(path.id)?.faults.includes(fault) === false && hasFault[fault](path, view),
       ),

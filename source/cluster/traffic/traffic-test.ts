@@ -17,7 +17,7 @@ export const dnsResults = ['ok', 'off', 'silent', 'wrong', 'unknown'] as const;
 /** The result of a lookup in weaveDNS on one host. */
 export type DnsResult = (typeof dnsResults)[number];
 
-/** The kinds of faults that a host shows without a traffic test. `containers`: some have lost their link. `names`: some lead nowhere. */
+/** The kinds of faults that a host shows without a traffic test. `containers`: some have lost their link. `names`: some lead nowhere. `flows`: see `staleFlows`. */
 export const pathFaults = [
   'bridge',
   'firewall',
@@ -26,6 +26,7 @@ export const pathFaults = [
   'mtu',
   'containers',
   'names',
+  'flows',
 ] as const;
 /** A fault on the path of traffic that a host shows at every reading. */
 export type PathFault = (typeof pathFaults)[number];
@@ -97,8 +98,7 @@ export const isCutOff = ({ faults }: TestedHost): boolean =>
 /** Whether a host fails a test by itself, whatever became of the packets between it and others. */
 const failsAlone = (host: TestedHost): boolean =>
   isCutOff(host) ||
-  host.faults.includes('containers') ||
-  host.faults.includes('names') ||
+  host.faults.some((fault) => fault === 'containers' || fault === 'names' || fault === 'flows') ||
   isDnsFailure(host.dns);
 
 /** Returns the hosts that a test has failed, or that have not passed one since an earlier test did. */

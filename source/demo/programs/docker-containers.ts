@@ -42,7 +42,10 @@ const listFormats: Readonly<Record<string, (container: Listed) => string>> = {
 
 /** The simulated `docker ps`. */
 export const dockerPs: StandIn = (machine, args) => {
-  const print = args.includes('-aq') ? shortId : listFormats[optionValue(args, '--format') ?? '{{.Names}}'];
+  const print =
+    args.includes('-aq') || args.includes('-q')
+      ? shortId
+      : listFormats[optionValue(args, '--format') ?? '{{.Names}}'];
   if (print === undefined) return unknownCall('docker ps', args);
   const isAll = args.includes('-a') || args.includes('-aq');
   return result(0, lines(listContainers(machine).flatMap((one) => (isAll || one.pid ? print(one) : []))));

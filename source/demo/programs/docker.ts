@@ -1,7 +1,8 @@
 import { CONTAINER_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
 import { dockerStoppedError, releaseImages, releases } from '../releases.ts';
-import { restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
+import { formatPeer, restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
+import { fellBackAt, macOf } from '../world/transport.ts';
 import type { World } from '../world/world.ts';
 import { failure, lines, optionValue, result, type StandIn, unknownCall } from './command.ts';
 import { insideContainer } from './connection.ts';
@@ -98,6 +99,11 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       return trafficScript(machine, args);
     case 'exec':
       if (args[9] === 'connection') return insideContainer(machine, args.slice(10));
+      if (args[2] === 'container-addrs')
+        return result(
+          0,
+          lines(host.containers.map((one) => `${one.id} ethwe ${macOf(one)} ${one.addresses}`)),
+        );
       if (args[1] !== 'curl') return unknownCall('docker exec', args);
       return running ? curl(machine, args.slice(2)) : weaveIsNotRunning(machine);
     case 'plugin':
@@ -113,12 +119,18 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     case 'logs': {
       if (host.weaver === null) return failure(1, 'Error: No such container: weave');
       const { startedAt } = host.weaver;
-      const lines = host.log
+      const fallbacks = [...host.weaver.ends].flatMap((end) => {
+        const at = fellBackAt(world, end);
+        return at === null
+          ? []
+          : { at, from: 'docker', text: `INFO: overlay_switch ->[${formatPeer(end.peer)}] using sleeve` };
+      });
+      const logged = [...host.log, ...fallbacks]
         .filter(({ at, from }) => from === 'docker' && at >= startedAt)
         .slice(-Number(optionValue(args, '--tail')));
       const time = (at: number) =>
         args.includes('-t') ? `${new Date(world.wallAt(at)).toISOString()} ` : '';
-      return result(0, '', lines.map(({ at, text }) => `${time(at)}${text}\n`).join(''));
+      return result(0, '', logged.map(({ at, text }) => `${time(at)}${text}\n`).join(''));
     }
     case 'version':
       if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');

@@ -18,8 +18,7 @@ const listLinks = (host: Host): readonly string[] => {
   const port = (name: string, state: string) => link(name, path.mtu, state, 'master weave ');
   const faultOf = (name: string) => path.routerLinkFaults.find((one) => one.link === name)?.fault ?? 'ok';
   const toRouter = faultOf('vethwe-bridge');
-  // Only a rehearsal has the links of fast datapath, and only those that are broken.
-  const fastLinks = path.routerLinkFaults.filter((one) => one.link.endsWith('datapath'));
+  const farEnd = path.hasFastdp ? 'vethwe-datapath' : 'vethwe-pcap';
   return [
     'lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN mode DEFAULT group default qlen 1000\\    link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00',
     link('eth0', 1500, 'ok'),
@@ -27,10 +26,12 @@ const listLinks = (host: Host): readonly string[] => {
     ...(!path.hasRouterLink || toRouter === 'missing'
       ? []
       : [
-          link('vethwe-pcap@vethwe-bridge', path.mtu, faultOf('vethwe-pcap')),
-          port('vethwe-bridge@vethwe-pcap', bridge === null ? 'off-bridge' : toRouter),
+          link(`${farEnd}@vethwe-bridge`, path.mtu, faultOf(farEnd)),
+          port(`vethwe-bridge@${farEnd}`, bridge === null ? 'off-bridge' : toRouter),
         ]),
-    ...fastLinks.map((one) => link(one.link, path.mtu, one.fault)),
+    ...(path.hasFastdp
+      ? [link('datapath', path.mtu, 'ok'), link('vxlan-6784', 65_535, 'ok', 'master datapath ')]
+      : []),
     ...containers.flatMap((one) => (one.link === null ? [] : port(`${linkName(one)}@if2`, one.link))),
     ...endpointsOn(host).map((one) => port(`vethwctest${one.test}@if2`, 'ok')),
   ].map((line, index) => `${index + 1}: ${line}`);

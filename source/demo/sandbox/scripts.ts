@@ -33,21 +33,29 @@ const findOnPath = (name: string, path: string): string | undefined =>
     }
   });
 
+/** Returns a bash that sends no packet: UDP is refused at once, and with `isOffline` TCP fails. */
+const bashScript = (path: string, isOffline: boolean): string => `#!/bin/sh
+case $2 in */dev/udp/*) echo 'bash: read error: Connection refused' >&2; exit 1 ;; ${isOffline ? '*/dev/tcp/*) exit 1 ;; ' : ''}esac
+exec ${quote(join(findOnPath('bash', path) ?? '/bin', 'bash'))} "$@"
+`;
+
 /**
- * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, and flock if the
+ * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, bash, and flock if the
  * PATH in `path` has none.
  */
 export const plainScripts = (path: string): ReadonlyMap<string, string> =>
-  new Map([['sudo', sudoScript], ...(findOnPath('flock', path) ? [] : [['flock', flockScript] as const])]);
+  new Map([
+    ['sudo', sudoScript],
+    ['bash', bashScript(path, false)],
+    ...(findOnPath('flock', path) ? [] : [['flock', flockScript] as const]),
+  ]);
 
 /**
  * Returns, by program name, replacement scripts for nc and bash that open no network connection. The port test falls
  * back to these two programs if curl gives no answer, and in a rehearsal the real ones would connect to a real host.
  */
-export const offlineScripts = (path: string): ReadonlyMap<string, string> => {
-  const bash = quote(join(findOnPath('bash', path) ?? '/bin', 'bash'));
-  return new Map([
+export const offlineScripts = (path: string): ReadonlyMap<string, string> =>
+  new Map([
     ['nc', '#!/bin/sh\nexit 1\n'],
-    ['bash', `#!/bin/sh\ncase $2 in */dev/tcp/*) exit 1 ;; esac\nexec ${bash} "$@"\n`],
+    ['bash', bashScript(path, true)],
   ]);
-};

@@ -33,14 +33,16 @@ export type Container = {
   lacksEntryPoint: boolean;
 };
 
-/** The MTU that weave gives a bridge for sleeve. */
-const SLEEVE_MTU = 65_535;
+/** The MTU that weave gives a bridge for sleeve, and one for fast datapath. */
+export const [SLEEVE_MTU, FASTDP_MTU] = [65_535, 1376];
 
 /** The path that the traffic of containers takes on a simulated host. It is in the kernel, so a boot makes it anew. */
 type Path = {
   isBridgeUp: boolean;
   /** The MTU of the bridge, which is set when weave makes it. */
   mtu: number;
+  /** Whether weave has made the bridge with fast datapath. */
+  hasFastdp: boolean;
   /** Whether weave has made the link from the bridge to the router. It outlasts a bridge that is deleted by hand. */
   hasRouterLink: boolean;
   routerLinkFaults: readonly RouterLinkFault[];
@@ -59,6 +61,7 @@ type Path = {
 export const newPath = (): Path => ({
   isBridgeUp: true,
   mtu: SLEEVE_MTU,
+  hasFastdp: false,
   hasRouterLink: false,
   routerLinkFaults: [],
   hasWeaveRules: false,
@@ -80,13 +83,15 @@ export type Host = {
   boots: Millis[];
   /** Drops UDP on 6783 and 6784. */
   udpBlocked: boolean;
+  /** Since when it drops UDP on 6784, which only fast datapath needs; null if it doesn't. */
+  vxlanBlockedAt: Millis | null;
   /** The container `weave`, running or exited. */
   weaver: Weaver | null;
   volume: Volume | null;
   /** MAC of the bridge `weave`. While the bridge exists, this is the peer's name. */
   bridge: PeerName | null;
-  /** The MTU of a new bridge without WEAVE_MTU, which depends on the datapath. */
-  defaultMtu: number;
+  /** The MTU of a new bridge without WEAVE_MTU, where a rehearsal knows it. That of sleeve means a kernel without fast datapath. */
+  defaultMtu: number | null;
   path: Path;
   readonly containers: Container[];
   /** The pid of the container that started last. */
@@ -109,10 +114,11 @@ export const newHost = (id: HostId, address: string, random: Random, name = id):
   up: true,
   boots: [-20_000],
   udpBlocked: false,
+  vxlanBlockedAt: null,
   weaver: null,
   volume: null,
   bridge: null,
-  defaultMtu: SLEEVE_MTU,
+  defaultMtu: null,
   path: newPath(),
   containers: [],
   lastPid: 70_000,
@@ -207,6 +213,8 @@ export type Weaver = {
   readonly pid: number;
   readonly options: LaunchOptions;
   startedAt: Millis;
+  /** When its flows were last deleted by a command. */
+  flowsClearedAt?: Millis;
   running: boolean;
   /** Set by `docker update --restart=no`. */
   staysDown?: boolean;

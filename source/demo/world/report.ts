@@ -2,13 +2,17 @@ import { formatIpv4 } from '../../host/address.ts';
 import { formatPeer, type Weaver } from './host.ts';
 import { tokensWithSize } from './ring.ts';
 import { formatGoTime } from './timeline.ts';
+import { listStaleFlows, usesFastdp } from './transport.ts';
 import type { World } from './world.ts';
 
 /** Returns `Router.Connections` of the report (weave's `status.go`): open connections, then failed and waiting ones. */
 const connections = (world: World, weaver: Weaver) => {
   const encrypted = weaver.options.password !== null;
-  const open = [...weaver.ends].map(({ address, outbound, link, peer }) => {
-    const info = `sleeve ${formatPeer(peer)}`;
+  const open = [...weaver.ends].map((end) => {
+    const { address, outbound, link, peer } = end;
+    const name = usesFastdp(world, end) ? 'fastdp' : 'sleeve';
+    const measured = link.established ? (encrypted ? 1414 : 1438) : 65_535;
+    const info = `${name} ${formatPeer(peer)}`;
     return {
       Address: address,
       Outbound: outbound,
@@ -16,8 +20,8 @@ const connections = (world: World, weaver: Weaver) => {
       Info: encrypted ? `encrypted   ${info}` : info,
       Attrs: {
         ...(encrypted ? { encrypted } : {}),
-        mtu: link.established ? (encrypted ? 1414 : 1438) : 65_535,
-        name: 'sleeve',
+        mtu: name === 'fastdp' ? weaver.host.path.mtu : measured,
+        name,
       },
     };
   });
@@ -49,7 +53,7 @@ const orNull = <T>(items: T[]): T[] | null => (items.length === 0 ? null : items
 /** Builds the report of a simulated weaver, with the fields of `PROJECTION`. The order of the lists is random, as in weave. */
 export const buildWeaveReport = (world: World, weaver: Weaver) => {
   const { election, options, ring } = weaver;
-  const peers = peersOf(weaver);
+  const [peers, flows] = [peersOf(weaver), listStaleFlows(world, weaver)];
   const names = new Set(peers.map(({ name }) => name));
   return {
     Ready: true,
@@ -62,6 +66,8 @@ export const buildWeaveReport = (world: World, weaver: Weaver) => {
       ProtocolMaxVersion: 2,
       PeerDiscovery: true,
       TerminationCount: weaver.terminations,
+      Interface: weaver.host.path.hasFastdp ? 'datapath (via ODP)' : 'vethwe-pcap (via pcap)',
+      ...(flows.length > 0 && { OverlayDiagnostics: { fastdp: { Flows: flows } } }),
       Targets: orNull(world.dice.shuffle(weaver.direct)),
       Connections: orNull(world.dice.shuffle(connections(world, weaver))),
       Peers: world.dice.shuffle(peers).map(({ name, nickname }) => ({ Name: name, NickName: nickname })),

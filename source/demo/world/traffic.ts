@@ -2,6 +2,7 @@ import type { DnsResult, PairResult } from '../../cluster/traffic/traffic-test.t
 import { type Host, isResponsive, type LinkEnd, otherEnd, runningWeaver, type Weaver } from './host.ts';
 import type { Network } from './network.ts';
 import { isConntrackFull, passesPackets } from './path.ts';
+import { losesVxlan } from './transport.ts';
 
 const isInRoutes = (end: LinkEnd): boolean => end.link.established && otherEnd(end).up;
 
@@ -24,7 +25,11 @@ const carries = (world: Network, { owner, peer }: LinkEnd): boolean =>
 export const sendPackets = (world: Network, from: Host, to: Host): PairResult => {
   const [sender, receiver] = [runningWeaver(from), runningWeaver(to)];
   const route = sender && receiver && findRoute(sender, receiver);
-  if (!route?.every((end) => carries(world, end)) || !passesPackets(from) || !passesPackets(to))
+  if (
+    !route?.every((end) => carries(world, end) && !losesVxlan(world, end)) ||
+    !passesPackets(from) ||
+    !passesPackets(to)
+  )
     return 'none';
   const losesLarge = route.some(({ owner, peer }) => world.losesLargePackets(owner.host.id, peer.host.id));
   if (losesLarge || Math.min(from.path.mtu, 1500) > to.path.mtu) return 'no-large';

@@ -79,7 +79,7 @@ export class World extends Network {
       cancelCheck: () => {},
     };
     host.weaver = weaver;
-    setUpPath(host, options.mtu ?? host.defaultMtu);
+    setUpPath(host, options);
     host.bridge = name;
     registerNames(host);
     host.volume = { name, ring: weaver.ring };

@@ -6,8 +6,10 @@ import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { describeFilters } from '../../cluster/traffic/describe.ts';
 import { changedSinceTest, uncheckedPeers, untestedFilters } from '../../cluster/traffic/path-faults.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { endsOf } from '../../cluster/transport.ts';
 import { textWithCountdown } from '../../host/connection-problem.ts';
 import { currentHost } from '../../host/host-state.ts';
+import { compareNumerically } from '../../host/release.ts';
 import { collectFindings, type Finding } from '../index.ts';
 import type { StatusDocument } from './status-schema.ts';
 
@@ -92,6 +94,14 @@ function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDoc
     unit: unit && { active: unit.active, enabled: unit.enabled },
     container: container?.status ?? null,
     links: peer.links,
+    transports: endsOf(view, peer)
+      .toSorted((a, b) => compareNumerically(a.to, b.to))
+      .map(({ to, transport: { name, isEncrypted, mtu } }) => ({
+        to,
+        name,
+        encrypted: isEncrypted,
+        mtu,
+      })),
     ipam: peer.ipam,
     drift: [...peer.drift],
     seenBy: [...peer.seenBy],

@@ -38,6 +38,17 @@ const peer = z.object({
     .describe('null where it is not known'),
   container: z.string().nullable().describe("docker's word, or absent; null where it is not known"),
   links: z.object({ established: count, expected: count }),
+  transports: z
+    .array(
+      z.object({
+        to: z.string(),
+        name: z.enum(['fastdp', 'sleeve']),
+        encrypted: z.boolean(),
+        mtu: count.nullable(),
+      }),
+    )
+    .optional()
+    .describe('How this peer sends on each link that is established'),
   ipam: z.object({
     phase: z.enum([...ipamPhases, 'unknown']),
     quorum: count.nullable(),

@@ -1,7 +1,9 @@
 import { width } from '../../base/text/width.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { describeBrokenLinks } from '../../cluster/describe/broken-links.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
+import { describeTransports } from '../../cluster/describe/transport.ts';
 import { type LinkState, linkState } from '../../cluster/link-states.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -127,11 +129,14 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
   const left = Math.min(at.left ?? 0, maxLeft);
   const table = peerMatrix(model, columns - 1, signOfLink, left).map(indented);
   const lacking = brokenLinkLines(model.view, columns - 1).map(indented);
+  const transports = describeTransports(model.view).flatMap((text) =>
+    wrapWithLabel(' ', renderForView(model.view, text), columns - 1),
+  );
   const joining = describeJoining(model.view);
   const drawn = drawPage(context, {
     title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
     lines: [
-      ...separated(lacking, table, [indented(linkLegend)], groupLines(context)),
+      ...separated(lacking, table, [indented(linkLegend)], groupLines(context), transports),
       ...(joining === null ? [] : [line(` ${joining}`)]),
     ],
     name: 'the links',

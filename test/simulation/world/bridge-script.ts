@@ -4,6 +4,7 @@ import { listContainers } from '../../../source/demo/programs/docker-containers.
 import { linkName } from '../../../source/demo/programs/network.ts';
 import type { Container } from '../../../source/demo/world/host.ts';
 import { type Host, runningWeaver } from '../../../source/demo/world/host.ts';
+import { fellBackAt, macOf } from '../../../source/demo/world/transport.ts';
 
 const list = (items: readonly string[]): string => items.join() || '-';
 const shortId = ({ id }: { readonly id: string }): string => id.slice(0, 12);
@@ -44,7 +45,11 @@ export const bridgeFields = (machine: Machine, withDetails: boolean): readonly s
     ),
     ...(bridge === null && path.hasRouterLink ? ['router-link vethwe-bridge off-bridge'] : []),
     `bridge ${bridge === null ? 'missing' : `${path.isBridgeUp ? 'up' : 'down'} ${path.mtu}`}`,
+    ...(path.hasFastdp ? ['bridge-kind bridged_fastdp'] : []),
     `conntrack ${path.conntrack.count} ${path.conntrack.max}`,
+    ...(answers && [...weaver.ends].some((end) => fellBackAt(machine.world, end) !== null)
+      ? ['macs-known yes', ...attached.map((one) => `container-mac ${one.name} ${macOf(one)}`)]
+      : []),
     'containers-known yes',
     ...attached.map(describe),
     ...unlinked.flatMap((one) => [

@@ -108,6 +108,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): str
     const [entry, address = '', port] = asked.slice(at);
     out += is('resolves', `yes ${entry}`);
     if (port !== '-') out += is('reaches', `${reach(machine, address)} ${entry}`);
+    if (port !== '-' && reach(machine, address) === 'refused') out += is('reaches-udp', `yes ${entry}`);
   }
   return out;
 };

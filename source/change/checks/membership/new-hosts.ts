@@ -34,6 +34,7 @@ import {
 } from '../hosts.ts';
 import type { PeerEntries } from '../network/network.ts';
 import { peerEntriesResolve, portsOpen } from '../network/network.ts';
+import { warnOfClosedVxlanPort } from '../network/transport.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
 
@@ -182,5 +183,6 @@ export const readyForWeave = (
   peerEntriesResolve(hosts, members, entries),
   clocksInSync([...members, ...hosts]),
   portsOpen(hosts, members, entries),
+  warnOfClosedVxlanPort(hosts, members, entries),
   existingUnitsUsable(hosts, members),
 ];

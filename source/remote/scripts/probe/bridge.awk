@@ -1,8 +1,9 @@
 # Part of probe.sh: joins the host's links, Docker's containers and weave's names into one line for each container on weave.
 #
-# Variables: proc, the path of /proc.
+# Variables: proc, the path of /proc; wants_no_bridge, whether weave runs with --no-bridged-fastdp.
 # Input:     sections that begin with `@ NAME`, as list_links_and_containers prints them. `@ NAME-known` follows a complete one.
-# Output:    `bridge STATE MTU`, `router-link NAME FAULT` and `conntrack COUNT MAX`. Then, with `-` for none and `?` for not known:
+# Output:    `bridge STATE MTU`, `bridge-kind KIND` with fast datapath, `router-link NAME FAULT`, `vxlan-down NAME` and `conntrack COUNT MAX`.
+#            While a link has fallen back, `sleeve-since PEER TIME` and `container-mac NAME MAC,...`. Then, with `-` for none and `?` for not known:
 #              attached-container ID NAME METHOD LINK POLICY ADDRESS,... NAME,... REMOVED-NAME,...    LINK is `ok` or `FAULT:NAME`
 #              unlinked-container ID NAME ADDRESS,...    it runs and has no link, although weave has an address for it
 #              other-containers ID...                    they run without weave
@@ -71,13 +72,19 @@ function addresses_of(pid,  file, line, field, count, start, size, is_reversed, 
   return list
 }
 
+# The link `datapath` is only the host's own port, and may be down. Without a bridge, weave calls the datapath `weave`.
 function read_link(  name, fault, id) {
   name = $2
   sub(/[@:].*/, "", name)
   fault = $3 ~ /[<,]UP[,>]/ ? "" : "down"
-  if (name == "weave") bridge = or_else(fault, "up") " " $5
+  if (name == "weave") { bridge = or_else(fault, "up"); mtu = $5 }
+  if (name == "datapath") has_datapath = 1
+  if (name ~ /^vxlan-[0-9]+$/ && $0 ~ / master (weave|datapath) /) {
+    has_vxlan = 1
+    if (fault != "") print "= vxlan-down", name
+  }
   if (name ~ /^vethw(epl|l|e-bridge)/ && $0 !~ / master weave /) fault = "off-bridge"
-  if (name ~ /^(vethwe-(bridge|pcap|datapath)|datapath)$/ && fault != "") print "= router-link", name, fault
+  if (name ~ /^vethwe-(bridge|pcap|datapath)$/ && fault != "") print "= router-link", name, fault
   if (name == "vethwe-bridge") has_router_link = 1
   if (name ~ /^vethwl/) endpoint_link[substr(name, 7)] = fault == "" ? "ok" : fault ":" name
   if (name !~ /^vethwepl[0-9]+$/ || (id = container_of(substr(name, 9))) == "") return
@@ -121,6 +128,8 @@ section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
   if ($2 == 0) { names[id] = add(names[id], $3); entries[$1 " " $4 " " $3] = $4 }
   else removed_names[id] = add(removed_names[id], $3)
 }
+section == "transports" && match($0, /->\[[^(]+/) { sleeve_since[substr($0, RSTART + 3, RLENGTH - 3)] = $NF == "sleeve" ? $1 : "" }
+section == "macs" && NF >= 3 { macs[substr($1, 1, 12)] = add(macs[substr($1, 1, 12)], $3) }
 section == "allocated" { read_allocations() }
 section == "endpoints" && NF == 3 { read_endpoint() }
 section == "weave-ps" && $1 ~ /^[0-9a-f]+$/ { for (at = 3; at <= NF; at++) addresses[$1] = add(addresses[$1], $at) }
@@ -135,9 +144,12 @@ section == "running" && $1 ~ /^[0-9a-f]+$/ {
 }
 
 END {
+  kind = has_datapath ? "bridged_fastdp" : has_vxlan || (wants_no_bridge && !has_router_link) ? "fastdp" : ""
   if (!known["links"]) print "! bridge failed ip link"
-  else print "= bridge", or_else(bridge, "missing")
-  if (bridge != "" && !has_router_link) print "= router-link vethwe-bridge missing"
+  else print "= bridge", bridge == "" ? "missing" : (kind == "fastdp" ? "up" : bridge) " " mtu
+  if (kind != "") print "= bridge-kind", kind
+  if (bridge != "" && !has_router_link && kind != "fastdp") print "= router-link vethwe-bridge missing"
+  for (peer in sleeve_since) if (sleeve_since[peer] != "") print "= sleeve-since", peer, sleeve_since[peer]
   count = first_line(proc "/sys/net/netfilter/nf_conntrack_count")
   if (count != "") print "= conntrack", count, first_line(proc "/sys/net/netfilter/nf_conntrack_max")
   if (!known["running"]) { print "! containers unlisted"; exit }
@@ -159,6 +171,8 @@ END {
   for (id in policy) if (!(id in name_of) && length(stopped) < 130 * MOST) stopped = stopped " " id
   if (known["allocated"]) for (entry in entries) if (!(entries[entry] in is_held) && ++foreign <= MOST) print "= foreign-name", entry
   if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]
+  if (known["macs"]) print "= macs-known yes"
+  for (id in macs) if (id in name_of) print "= container-mac", name_of[id], macs[id]
   if (attached > MOST) print "= unlisted-containers", attached - MOST
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped

@@ -34,9 +34,10 @@ list_links_and_containers() {
     running_option http-addr
     case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac
     echo '@ names'
-    curl -q -gsf --noproxy '*' -m 2 "http://$value$DNS_NAMES_PATH" && printf '\n@ names-known\n@ allocated\n' &&
+    names=$(curl -q -gsf --noproxy '*' -m 2 "http://$value$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
       curl -q -gsf --noproxy '*' -m 2 "http://$value/ip" && printf '\n@ allocated-known'
     echo
+    case $names in *uses-sleeve*) list_fallback_details ;; esac
   fi
   case $links in *' vethwl'*)
     echo '@ endpoints'
@@ -45,6 +46,14 @@ list_links_and_containers() {
   case $extras in *attached*) list_container_details ;; esac
   echo '@ running'
   [ -n "$state$listed" ] && $docker ps --format "$RUNNING_FORMAT" && echo '@ running-known'
+}
+
+# Prints the further input of bridge.awk while a link has fallen back: since when, and the MAC addresses by which flows name containers.
+list_fallback_details() {
+  echo '@ transports'
+  $docker logs -t --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
+  echo '@ macs'
+  $docker exec "$container" weaveutil container-addrs weave $($docker ps -q) && echo '@ macs-known'
 }
 
 # Prints the further input of bridge.awk that a change needs: what `weave ps` sees, and the restart policy of every container.
@@ -58,7 +67,8 @@ list_container_details() {
 emit_bridge() {
   as_root=
   [ ! -d "$root/proc/self" ] || [ -r "$root/proc/1/cgroup" ] || as_root=$sudo
-  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" "$bridge_awk")
+  case $config in *"$nl- --no-bridged-fastdp$nl"*) no_bridge=1 ;; *) no_bridge=0 ;; esac
+  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge "$bridge_awk")
   printf '%s\n' "${text%"$nl"suspects *}"
   case $text in *"$nl"suspects*) ;; *) return ;; esac
   # A container that is just stopping has no link either. Docker answers about it only when it has stopped.

@@ -83,5 +83,13 @@ emit_reach() {
     [ -z "$address" ] || emit resolved "$1 $address" ;;
   *) emit resolves "yes $1" ;;
   esac
-  [ "$3" = - ] || emit reaches "$(port_state "$2" "$3") $1"
+  [ "$3" != - ] || return 0
+  reach=$(port_state "$2" "$3")
+  emit reaches "$reach $1"
+  # Where weave doesn't run yet, a packet to the UDP port of fast datapath is refused if it gets there. Hosts limit such answers.
+  # shellcheck disable=SC2016 # bash expands these.
+  [ "$reach" != refused ] || case $(exec 2>&1; $long_timeout bash -c 'exec 3<>"/dev/udp/$0/$1"
+for _ in 1 2 3 4; do echo >&3 || exit; read -rt 1 <&3; [ $? -gt 128 ] || exit; done' "$2" $(($3 + 1))) in
+  *'Connection refused'*) emit reaches-udp "yes $1" ;;
+  esac
 }

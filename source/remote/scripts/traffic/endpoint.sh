@@ -75,7 +75,9 @@ add_link() {
     echo "$error" >&2
     exit 1
   fi
-  on_host ip link set "$3" master "$4" up && ip link set "$1" up || exit 1
+  # Without a bridge, `weave` is the datapath itself.
+  if on_host ip -d link show "$4" | grep -q '^ *openvswitch '; then on_host weaveutil add-datapath-interface "$4" "$3" && on_host ip link set "$3" up
+  else on_host ip link set "$3" master "$4" up; fi && ip link set "$1" up || exit 1
 }
 
 # Takes the addresses, and answers `GET /BYTES` on port 80. All other ends are on the link, even stand-ins of another subnet.

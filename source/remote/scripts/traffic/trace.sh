@@ -17,7 +17,11 @@ exec 2>/dev/null
 mark() { [ "$1" = - ] || printf '%s meta nftrace set 1; ' "$2"; }
 
 # Weave's own packets may be many, so only some of them are traced.
-mark_link() { mark "$peers" "ip $1 { $peers } meta l4proto { tcp, udp } th dport $weave_port-$((weave_port + 1)) limit rate 20/second"; }
+mark_link() {
+  for match in "meta l4proto { tcp, udp } th dport $weave_port-$((weave_port + 1))" 'ip protocol esp'; do
+    mark "$peers" "ip $1 { $peers } $match limit rate 20/second"
+  done
+}
 
 mark_arriving() {
   for match in 'ip protocol icmp' "tcp dport $tcp_port" "tcp sport $tcp_port"; do

@@ -1,0 +1,67 @@
+import { groupsBy, largestFirst } from '../../base/majority.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { bridgeMtu, trafficPaths } from '../traffic/path-faults.ts';
+import type { Fallback } from '../transport.ts';
+import { findWeavePort } from '../weave-port.ts';
+
+/** Fallbacks that have one host in common, and so probably one cause. */
+type FallbackGroup = {
+  readonly host: HostAddress;
+  readonly partners: readonly HostAddress[];
+  readonly ends: readonly Fallback[];
+};
+
+/** Groups fallbacks around the hosts that most of them involve. */
+export const groupFallbacks = (all: readonly Fallback[]): readonly FallbackGroup[] => {
+  const byHost = all.flatMap((end) => [
+    { host: end.from, partner: end.to, end },
+    { host: end.to, partner: end.from, end },
+  ]);
+  const [busiest] = groupsBy(byHost, ({ host }) => host).sort(largestFirst);
+  if (busiest === undefined) return [];
+  const { host } = busiest[0];
+  return [
+    {
+      host,
+      partners: [...new Set(busiest.map(({ partner }) => partner))],
+      ends: busiest.map(({ end }) => end),
+    },
+    ...groupFallbacks(all.filter(({ from, to }) => from !== host && to !== host)),
+  ];
+};
+
+/** Returns the headline for the links of a host that use sleeve. */
+export const describeFallbacks = (host: HostAddress, partners: readonly HostAddress[]): Message =>
+  msg`The link${partners.length > 1 ? 's' : ''} of ${hostRef(host)} to ${listHosts(partners)} fell back to sleeve`;
+
+/** How many more bytes of the path fast datapath needs than sleeve does, without and with encryption. */
+const EXTRA_OVERHEAD = { plain: -12, encrypted: 1 };
+
+/** Returns the likely reason why these links don't use fast datapath, and its cure. Sleeve has measured the MTU of their path. */
+export const diagnoseFallback = (
+  view: Pick<ClusterView, 'peers'>,
+  ends: readonly Fallback[],
+): { readonly because: Message; readonly remedy: Message } => {
+  const hosts = ends.flatMap(({ from, to }) => [from, to]);
+  const isEncrypted = ends.some(({ transport }) => transport.isEncrypted);
+  const fits =
+    Math.min(...ends.flatMap(({ transport }) => transport.mtu ?? [])) -
+    EXTRA_OVERHEAD[isEncrypted ? 'encrypted' : 'plain'];
+  const mtu = Math.max(
+    0,
+    ...trafficPaths(view).flatMap((path) => (hosts.includes(path.id) && bridgeMtu(path)) || []),
+  );
+  if (fits < mtu)
+    return {
+      because: `The path between these hosts has room for an MTU of ${fits} inside weave, and fast datapath is set to ${mtu}.`,
+      remedy: msg`Raise the MTU of that path, or lower that of weave: ${consoleCommand('set', `WEAVE_MTU=${fits - (fits % 4)}`)}`,
+    };
+  const needed = `UDP port ${findWeavePort(view, ...hosts) + 1}${isEncrypted ? ' and ESP (IP protocol 50)' : ''}`;
+  return {
+    because: `The heartbeats of fast datapath don't arrive. They need ${needed}, which is probably blocked.`,
+    remedy: `Open ${needed} between these hosts, in both directions. The links then return to fast datapath by themselves.`,
+  };
+};

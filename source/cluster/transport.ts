@@ -1,0 +1,114 @@
+import { groupsBy } from '../base/majority.ts';
+import { memoize } from '../base/memoize.ts';
+import type { Millis } from '../base/time.ts';
+import { hostPart } from '../host/address.ts';
+import { NEW_LINK } from '../host/bridge-facts.ts';
+import { currentHost, currentReport } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { type Transport, usesSleeveAnyway } from '../weave/peer-report.ts';
+import type { ClusterView, PeerView } from './cluster-view.ts';
+
+type Peers = Pick<ClusterView, 'peers'>;
+
+/** One end of a link between two members, and how it sends. `address` is that of the other end. */
+export type LinkEnd = {
+  readonly from: HostAddress;
+  readonly to: HostAddress;
+  readonly address: string;
+  readonly transport: Transport;
+};
+
+const peersByName = memoize((peers: Peers['peers']) => new Map(peers.map((peer) => [peer.name, peer])));
+
+/** Returns the ends of links that one peer has. */
+export const endsOf = ({ peers }: Peers, { id, host }: PeerView): readonly LinkEnd[] =>
+  (currentReport(host)?.connections ?? []).flatMap(({ peer, address, transport }) => {
+    const to = peer && peersByName(peers).get(peer.name)?.id;
+    return to && transport ? { from: id, to, address: hostPart(address), transport } : [];
+  });
+
+/** Returns the ends of all links that are established. */
+export const linkEnds = memoize((view: Peers): readonly LinkEnd[] =>
+  view.peers.flatMap((peer) => endsOf(view, peer)),
+);
+
+/** Whether weave on this peer has fast datapath, as far as it last said. */
+export const hasFastdp = ({ host }: PeerView): boolean => host.lastReport?.report.hasFastdp === true;
+
+/**
+ * A link between two peers with fast datapath that uses sleeve at the end `from`. An end gives up fast datapath when no heartbeat
+ * arrives. `isOneSided`: the other end still sends that way, and so in vain.
+ */
+export type Fallback = LinkEnd & { readonly isOneSided: boolean };
+
+/** Returns the ends of links that use sleeve, although both peers have fast datapath. */
+export const fallbacks = memoize((view: Peers): readonly Fallback[] => {
+  const fast = new Map(view.peers.filter(hasFastdp).map((peer) => [peer.id, peer]));
+  const suspects = [...fast.values()].filter(({ host }) => usesSleeveAnyway(currentReport(host)));
+  if (suspects.length === 0) return [];
+  const sendsFast = new Set(
+    linkEnds(view).flatMap(({ from, to, transport }) => (transport.name === 'fastdp' ? `${from} ${to}` : [])),
+  );
+  return suspects
+    .flatMap((peer) => endsOf(view, peer))
+    .filter(({ to, transport }) => transport.name === 'sleeve' && fast.has(to))
+    .map((end) => ({ ...end, isOneSided: sendsFast.has(`${end.to} ${end.from}`) }));
+});
+
+/** Returns what the log of an end's peer says about its change to sleeve; undefined if it was not read. */
+export const loggedFallback = ({ peers }: Peers, { from, to }: LinkEnd) => {
+  const [own, other] = [from, to].map((id) => peers.find((peer) => peer.id === id));
+  return own && currentHost(own.host).facts?.path?.sleeveSince?.find(({ peer }) => peer === other?.name);
+};
+
+/** Returns when each peer last got a link, if that was a moment ago. */
+export const trackNewLinks = (
+  peers: readonly PeerView[],
+  previous: ClusterView | undefined,
+  now: Millis,
+): ReadonlyMap<HostAddress, Millis> => {
+  const before = new Map(previous?.peers.map((peer) => [peer.id, peer]));
+  const recent = [...(previous?.memory.linkedAt ?? [])].filter(([, at]) => now - at < NEW_LINK);
+  const gained = peers.filter(({ id, links }) => {
+    const old = before.get(id);
+    return old?.host.poll && old.host.poll.kind !== 'garbled' && links.established > old.links.established;
+  });
+  return new Map([...recent, ...gained.map(({ id }) => [id, now] as const)]);
+};
+
+/** Returns the fallbacks that have lasted for more than the first seconds of a link. */
+export const lastingFallbacks = memoize((view: Peers & Pick<ClusterView, 'memory'>): readonly Fallback[] =>
+  fallbacks(view).filter((end) => {
+    const logged = loggedFallback(view, end);
+    return logged ? !logged.isRecent : ![end.from, end.to].every((id) => view.memory.linkedAt.has(id));
+  }),
+);
+
+/** Flows in the kernel of a host that still send through VXLAN to peers whose link has fallen back. */
+export type StaleFlows = {
+  readonly id: HostAddress;
+  readonly to: readonly HostAddress[];
+  /** The running containers whose packets take them; null if the host has not said which containers it has. */
+  readonly containers: readonly string[] | null;
+};
+
+/**
+ * Returns the hosts whose running containers have stale flows. Weave deletes flows when its routes change, but not when a link
+ * changes its transport, and a flow that is in use never expires. New containers get new flows, and so does a traffic test.
+ */
+export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
+  groupsBy(fallbacks(view), ({ from }) => from).flatMap((ends) => {
+    const id = ends[0].from;
+    const peer = view.peers.find((one) => one.id === id);
+    const { report, facts } = peer ? currentHost(peer.host) : {};
+    const names = facts?.path?.containerMacs;
+    const flows = (report?.flows ?? []).flatMap(({ mac, tunnels }) =>
+      names && !names.has(mac)
+        ? []
+        : ends.flatMap(({ to, address }) => (tunnels.includes(address) ? { to, mac } : [])),
+    );
+    if (flows.length === 0) return [];
+    const containers = names ? [...new Set(flows.flatMap(({ mac }) => names.get(mac) ?? []))].sort() : null;
+    return { id, to: [...new Set(flows.map(({ to }) => to))].sort(), containers };
+  }),
+);

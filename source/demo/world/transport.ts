@@ -1,0 +1,55 @@
+import type { Millis } from '../../base/time.ts';
+import type { Container, LinkEnd, Weaver } from './host.ts';
+import type { Network } from './network.ts';
+
+/** How long an end waits for a heartbeat of fast datapath before it uses sleeve. */
+const HEARTBEAT_TIMEOUT: Millis = 60_000;
+
+/** Returns since when VXLAN is dropped on a link whose peers both have fast datapath; null if it isn't. */
+const blockedSince = ({ owner, peer }: LinkEnd): Millis | null => {
+  const hosts = [owner.host, peer.host];
+  const times = hosts.flatMap(({ vxlanBlockedAt }) => vxlanBlockedAt ?? []);
+  return times.length > 0 && hosts.every(({ path }) => path.hasFastdp) ? Math.min(...times) : null;
+};
+
+const madeAt = ({ owner, peer }: LinkEnd): Millis => Math.max(owner.startedAt, peer.startedAt);
+
+/** Returns when an end gave up fast datapath; null if it hasn't. A link that is made while VXLAN is dropped never uses it. */
+export const fellBackAt = (world: Network, end: LinkEnd): Millis | null => {
+  const since = blockedSince(end);
+  const at = since === null ? null : madeAt(end) > since ? madeAt(end) : since + HEARTBEAT_TIMEOUT;
+  return at !== null && at <= world.now ? at : null;
+};
+
+/** Whether an end sends by fast datapath. */
+export const usesFastdp = (world: Network, end: LinkEnd): boolean =>
+  end.owner.host.path.hasFastdp && end.peer.host.path.hasFastdp && fellBackAt(world, end) === null;
+
+/** Whether an end sends by fast datapath in vain, because it has not noticed yet that VXLAN is dropped. */
+export const losesVxlan = (world: Network, end: LinkEnd): boolean =>
+  blockedSince(end) !== null && usesFastdp(world, end);
+
+/** Whether the containers at an end keep flows from before its fallback. The start of any peer changes the routes, which clears them. */
+export const hasStaleFlows = (world: Network, end: LinkEnd): boolean => {
+  const { owner } = end;
+  const cleared = Math.max(owner.flowsClearedAt ?? 0, ...[...owner.ends].map(madeAt));
+  return (fellBackAt(world, end) ?? 0) > cleared;
+};
+
+/** Returns the MAC address of a container's link to weave. */
+export const macOf = ({ id }: Container): string => ['02', ...(id.slice(0, 10).match(/../g) ?? [])].join(':');
+
+/** Returns the stale flows of a weaver as its report has them: one from each container to such a peer. */
+export const listStaleFlows = (world: Network, { ends, host }: Weaver) =>
+  [...ends]
+    .filter((end) => hasStaleFlows(world, end))
+    .flatMap(({ peer }) =>
+      host.containers.flatMap((from) =>
+        peer.host.containers.slice(0, 1).map((to) => ({
+          FlowKeys: ['', `EthernetFlowKey{src: ${macOf(from)}, dst: ${macOf(to)}}`],
+          Actions: [
+            `[SetTunnelAction{id: 0000000000077b67, ipv4src: ${host.address}, ipv4dst: ${peer.host.address}, ttl: 64, df: true} OutputAction{vport: 2}]`,
+          ],
+        })),
+      ),
+    );

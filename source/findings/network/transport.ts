@@ -1,0 +1,107 @@
+import { groupsBy } from '../../base/majority.ts';
+import { listHosts, listNames } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { describeFallbacks, diagnoseFallback, groupFallbacks } from '../../cluster/describe/fallbacks.ts';
+import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
+import { hasFastdp, lastingFallbacks, loggedFallback, staleFlows } from '../../cluster/transport.ts';
+import { parseLaunchArguments } from '../../weave/launch-arguments.ts';
+import { type FindingContext, findingAbout, inConfigOrder, repairOn } from '../finding.ts';
+
+const COST = 'Sleeve carries each packet through user space, which is slower and needs more CPU.';
+
+/** Reports the link through which a host sends VXLAN, if it is down. Its links fall back within a minute. */
+const reportDownVxlan = (context: FindingContext) =>
+  groupsBy(
+    trafficPaths(context).filter(({ downVxlan }) => downVxlan !== undefined),
+    ({ downVxlan }) => downVxlan,
+  ).flatMap((same) =>
+    findingAbout(same, {
+      id: 'vxlan-down',
+      title: msg`The link ${same[0].downVxlan} on ${listHosts(same)} is down`,
+      because: `Fast datapath needs it, so weave's links there fall back to sleeve after a minute. ${COST}`,
+      ...repairOn(same, { advice: 'Bring it up there:', commands: [`ip link set ${same[0].downVxlan} up`] }),
+    }),
+  );
+
+/** Reports links that use sleeve although both peers have fast datapath. A VXLAN link that is down has its own finding. */
+const reportFallbacks = (context: FindingContext) => {
+  const explained = [
+    ...context.changing,
+    ...trafficPaths(context).flatMap(({ id, downVxlan }) => (downVxlan ? id : [])),
+  ];
+  const ends = lastingFallbacks(context).filter(
+    ({ from, to }) => !explained.includes(from) && !explained.includes(to),
+  );
+  return groupFallbacks(ends).flatMap(({ host, partners, ends }) => {
+    const { because, remedy } = diagnoseFallback(context, ends);
+    const [since] = ends.flatMap((end) => loggedFallback(context, end)?.time ?? []).sort();
+    const vain = ends.filter(({ isOneSided }) => isOneSided);
+    const cost =
+      vain.length > 0
+        ? msg`The two ends disagree: ${listHosts(
+            inConfigOrder(
+              context,
+              vain.map(({ to }) => to),
+            ),
+          )} still sends by fast datapath, so containers can't reach each other over these links.`
+        : COST;
+    return findingAbout(inConfigOrder(context, [host, ...partners]), {
+      id: 'link-fallback',
+      severity: vain.length > 0 ? 'critical' : 'warning',
+      title: describeFallbacks(host, inConfigOrder(context, partners)),
+      because: msg`${since && `Since ${since.slice(0, 19).replace('T', ' ')} UTC. `}${because} ${cost}`,
+      remedy,
+    });
+  });
+};
+
+/** Deletes all flows of a host: weave does that when its datapath gets a new port. They come back with the next packets. */
+const clearFlows = (datapath: string): string =>
+  `docker exec weave sh -c 'ip link add vethwcflows type veth && weaveutil add-datapath-interface ${datapath} vethwcflows; ip link del vethwcflows'`;
+
+const reportStaleFlows = (context: FindingContext) => {
+  const stale = staleFlows(context);
+  const isBridgeless = trafficPaths(context).some(({ id, kind }) => kind === 'fastdp' && id === stale[0]?.id);
+  const hit = stale.map(({ id, to, containers }): Message => {
+    return msg`${containers ? listNames(containers) : 'containers'} on ${hostRef(id)} to ${listHosts(inConfigOrder(context, to))}`;
+  });
+  return findingAbout(stale, {
+    id: 'flows-stale',
+    severity: 'critical',
+    subject: [],
+    title: msg`Running containers on ${listHosts(stale)} are cut off`,
+    because: msg`Links have fallen back to sleeve, but the kernel keeps the old flows, which send through VXLAN: from ${joinMessages(hit.slice(0, 6), ', from ')}. New containers are not affected.`,
+    ...repairOn(stale, {
+      advice:
+        'Repair fast datapath, as the other finding says. Until then, clear the flows on each of these hosts, which interrupts nothing:',
+      commands: [clearFlows(isBridgeless ? 'weave' : 'datapath')],
+      afterwards: msg`To check one connection: ${consoleCommand('traffic', 'FROM', 'TO')}`,
+    }),
+  });
+};
+
+/** Reports peers without fast datapath whose settings don't turn it off. It is only a note if no peer has it. */
+const reportMissingFastdp = (context: FindingContext) => {
+  const lacking = context.peers.filter(({ report, facts }) => {
+    const running = report?.hasFastdp === false && facts?.setup?.runningArguments;
+    return (
+      running &&
+      parseLaunchArguments(running).every(({ option }) => option !== 'no-fastdp' && option !== 'awsvpc')
+    );
+  });
+  return findingAbout(lacking, {
+    id: 'fastdp-missing',
+    severity: context.peers.some(hasFastdp) ? 'warning' : 'info',
+    title: msg`Weave on ${listHosts(lacking)} has no fast datapath`,
+    because: `No setting turns it off. Either the kernel lacks the module openvswitch, or the bridge was made without it. ${COST}`,
+    remedy: msg`Check there that modprobe openvswitch works, and reboot the host, so that weave makes a new bridge. If sleeve is meant: ${consoleCommand('set', 'WEAVE_NO_FASTDP=1')}`,
+  });
+};
+
+/** Reports links that don't use fast datapath although they should, and what that does to running containers. */
+export const reportTransports = (context: FindingContext) => [
+  ...reportStaleFlows(context),
+  ...reportDownVxlan(context),
+  ...reportFallbacks(context),
+  ...reportMissingFastdp(context),
+];
