@@ -1,6 +1,7 @@
 import type { Millis } from './base/time.ts';
 import type { ConnectionProblem } from './host/connection-problem.ts';
 import type { HostAddress, HostPort } from './host/inventory.ts';
+import type { Slowness } from './host/slowness.ts';
 import type { JournalEntry } from './journal/entry.ts';
 import type { Command, Outcome } from './remote/command.ts';
 
@@ -50,6 +51,8 @@ export interface PeerLink {
   readonly tunnel: Tunnel;
   /** Returns why the system's `ssh` holds the connection; undefined if it doesn't. */
   bySystemSsh?(): string | undefined;
+  /** Returns how slow the host was seen to be; undefined if it is quick. */
+  slowness?(): Slowness | undefined;
 }
 
 /** A command that keeps running, on a channel without a pty. */

@@ -36,6 +36,10 @@ const sharedSettings: Record<SharedName, Setting> = {
     'A list of files with host keys.',
     `${fromSsh} ${hostDefaults.knownHosts.map(code).join(', ')}`,
   ],
+  timeoutMs: [
+    "How long weave's report may take, in milliseconds. [All other time limits](slow-hosts.md) grow with it.",
+    '`5000`',
+  ],
   sudo: [
     'With `passwordless`, the console asks for a password only once sudo needs one. With `prompt` it asks at the start, and with `never` it does not use sudo.',
   ],

@@ -4,7 +4,7 @@ import { handoverFromLock } from '../change/history/handover.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName } from '../cluster/describe/peer-status.ts';
 import { lockMembers } from '../cluster/members/members.ts';
-import { reasonMayBeAlive } from '../host/connection-problem.ts';
+import { type ConnectionProblem, reasonMayBeAlive } from '../host/connection-problem.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import { wasRead } from '../host/peer-state.ts';
 import type { PeerLock } from '../lock/answers.ts';
@@ -55,23 +55,31 @@ export const readLock = async (
   view: ClusterView,
   read: Connections['read'],
 ): Promise<LockView> => {
+  let hasTimedOut = false;
+  const noteProblem = ({ kind, answered }: ConnectionProblem) => {
+    hasTimedOut ||= kind === 'timeout' && answered === true;
+  };
   const readPeer = (id: HostAddress): Promise<PeerLock> | PeerLock => {
     const peer = inventory.hosts.find(({ address }) => address === id);
     const reading = view.peers.find((one) => one.id === id)?.host.reading;
     if (peer === undefined) return notInConfig;
+    if (reading?.kind === 'none') noteProblem(reading.why);
     if (reading?.kind === 'none')
       return {
         kind: reasonMayBeAlive(reading.why) === null ? 'unreachable' : 'unknown',
         why: reading.why.sharedText ?? reading.why.text,
       };
-    return readPeerLock({ read: read(id), folders: peer });
+    return readPeerLock({ read: read(id), folders: peer }, '', noteProblem);
   };
   const members = lockMembers(view);
   const { who, host } = localIdentity();
-  return buildLockView(await readLockStatus(members, members, readPeer), {
+  const lock = buildLockView(await readLockStatus(members, members, readPeer), {
     who: `${who}@${host}`,
     session: null,
   });
+  return hasTimedOut && (lock.kind === 'too-few' || lock.kind === 'unknown')
+    ? { ...lock, timedOut: true }
+    : lock;
 };
 
 /** Returns the lock unchanged, or throws UsageProblem if a later release wrote the lock file. */

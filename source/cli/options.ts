@@ -17,6 +17,8 @@ export type CommonOptions = Overrides & {
   readonly color: boolean;
   /** Whether the config is that of a demo or a rehearsal, which printed commands don't name. */
   readonly isDemo?: boolean;
+  /** In seconds. */
+  readonly timeout?: number;
   readonly ascii?: boolean;
   /** False with `--no-bell`. */
   readonly bell?: boolean;
@@ -114,7 +116,13 @@ export const addCommonOptions = (command: Command): Command =>
         'use these hosts instead of a config file; comma-separated',
         parseList,
       ),
-    ).option('--read-only', 'refuse all changes'),
+    )
+      .option(
+        '--timeout <SECONDS>',
+        'wait this long for weave (default 5); raises all time limits',
+        numberParser('SECONDS', 5, 600, false),
+      )
+      .option('--read-only', 'refuse all changes'),
   );
 
 /** Adds the argument that names the cluster to a command that has no arguments of its own. */

@@ -44,6 +44,7 @@ const settings = {
   jump: jumpSchema.optional(),
   identity: z.array(z.string().min(1)).optional(),
   knownHosts: z.array(z.string().min(1)).optional(),
+  timeoutMs: z.int().min(5_000).max(600_000).optional(),
   sudo: z.enum(['never', 'passwordless', 'prompt']).optional(),
   weave: absolutePath.optional(),
   unit: z

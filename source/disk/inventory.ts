@@ -16,6 +16,7 @@ export type Overrides = Omit<SshTarget, 'host'> & {
   readonly identity?: readonly string[];
   /** The time between two polls, in ms. */
   readonly interval?: number;
+  readonly timeoutMs?: number;
   readonly readOnly?: boolean;
   /** The command-line options that name this cluster, for commands that are suggested to the user. */
   readonly naming?: string;
@@ -99,6 +100,7 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
       ...(given.identity?.some(hasTokens) && { fallbackReason: 'the path of its key has tokens' }),
       ...(settings.jump !== undefined && { hasProxyCommand: false }),
     },
+    ...(value.timeoutMs && { timeout: value.timeoutMs }),
     sudo: value.sudo,
     weave: value.weave,
     unit: value.unit,

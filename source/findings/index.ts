@@ -163,6 +163,12 @@ export const describeHealth = (view: ClusterView): StatusText & { readonly isCou
       return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
     }
     if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };
+    const late = collectFindings(view).flatMap(({ id, peers }) => (id === 'reading-timed-out' ? peers : []));
+    if (late.length > 0) {
+      const hosts =
+        late.length > 3 ? plural(late.length, 'host') : late.map((id) => displayName(view, id)).join(' ');
+      return { tone: 'good', text: `healthy, but reading ${hosts} ran out of time`, short: 'healthy so far' };
+    }
     const upgrade = upgradeProgress(view.peers);
     if (upgrade !== null) return { tone: 'good', text: `upgrade: ${upgrade}` };
     return uncheckedPeers(view).length + untestedFilters(view).length > 0

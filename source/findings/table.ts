@@ -22,6 +22,7 @@ import {
   reportUnknownPeers,
   reportUnlistedHosts,
 } from './membership/non-members.ts';
+import { reportSlowHosts, reportTimedOutReadings } from './membership/slow-hosts.ts';
 import {
   reportHungPeers,
   reportNoCluster,
@@ -241,6 +242,10 @@ export const findingTable = {
     noEventWhile: ['silent', 'down'],
     hasOneEventPerPeer: true,
   },
+  // Note: a host is [slow](slow-hosts.md). It is a warning if weave's report is late. Remedy: Check its load.
+  'host-slow': { isSymptom: true },
+  // Note: the reading of a host [ran out of time](slow-hosts.md), wholly or in part. Remedy: Raise `--timeout`.
+  'reading-timed-out': { isSymptom: true },
   // A host has data from an earlier installation of weave. Remedy: Run the command in the finding.
   leftover: {},
   // Weave is still starting, or runs without address allocation. Remedy: Read its log.
@@ -282,6 +287,8 @@ export const finders: readonly Finder[] = [
   reportTcpFailures,
   reportBlockedUdp,
   reportAddressShortage,
+  reportSlowHosts,
+  reportTimedOutReadings,
 ];
 
 /** The finders of what keeps containers from talking. Such a fault explains no missing link between routers. */

@@ -73,6 +73,8 @@ const readContainer = (line: string): Container | readonly [] => {
 
 /** Reads the containers from the probe's output; undefined for an older snapshot, which has none. */
 export const readContainers = (fields: ProbeFields): Known<HostContainers> | undefined => {
+  // A list that lacks some containers must not pass for the whole one.
+  if (fields.all('timed-out').includes('docker')) return fields.unknown('containers');
   if (fields.first('containers-known') !== 'yes')
     return fields.why('containers') === undefined ? undefined : fields.unknown('containers');
   const ids = (field: string) => (fields.first(field) ?? '').split(' ').filter(isId);

@@ -189,6 +189,8 @@ export type HostFacts = {
   readonly sudo: boolean | null;
   /** What sudo said when it refused. */
   readonly sudoRefusal?: string;
+  /** The programs that ran out of time, such as `docker`. */
+  readonly timedOut?: readonly string[];
   readonly machineId: Known<string>;
   readonly bootId: Known<string>;
   /** Wall clock of the host at the end of the reading, in ms since 1970. */

@@ -4,6 +4,7 @@ import type { ConnectionProblem } from './connection-problem.ts';
 import { type HostHistory, runKey } from './history.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from './host-facts.ts';
 import type { HostAddress, HostConfig } from './inventory.ts';
+import type { Slowness } from './slowness.ts';
 
 /**
  * How a report was read: from weave's status port through the SSH connection, or by `curl` on the host. `weave-report`
@@ -17,6 +18,7 @@ export type PollResult = {
   readonly at: Millis;
   /** Why the system's `ssh` had to connect instead of the built-in client. */
   readonly bySystemSsh?: string;
+  readonly slowness?: Slowness;
 } & (
   | {
       readonly kind: 'report';
@@ -29,7 +31,7 @@ export type PollResult = {
 );
 
 /** The result of running the probe on a host: its facts, or why there are none. */
-export type HostReading = { readonly at: Millis } & (
+export type HostReading = { readonly at: Millis; readonly slowness?: Slowness } & (
   | {
       readonly kind: 'facts';
       readonly facts: HostFacts;
@@ -86,6 +88,10 @@ export const currentHost = ({ peer, poll, reading }: HostState): Host =>
     facts: reading?.kind === 'facts' ? reading.facts : null,
     skew: reading?.kind === 'facts' ? reading.skew : null,
   });
+
+/** Returns how slow a host was at its latest poll or reading; undefined if it was quick. */
+export const slownessOf = ({ poll, reading }: HostState): Slowness | undefined =>
+  (reading && reading.at >= (poll?.at ?? 0) ? reading : poll)?.slowness;
 
 /** Returns what the login to a host waits for; undefined if it doesn't wait. */
 export const loginWaitsFor = (poll: PollResult | null): ConnectionProblem['waitsFor'] =>

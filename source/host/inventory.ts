@@ -100,6 +100,8 @@ export type HostConfig = {
   readonly ssh?: SshOptions;
   /** Set while ssh_config hasn't said how to reach the host. The settings above are guesses then, and nobody connects. */
   readonly unresolved?: ConnectionProblem;
+  /** The time limit of weave's report, if it is not the usual one. All other limits of the host grow with it. */
+  readonly timeout?: Millis;
   readonly sudo: 'never' | 'passwordless' | 'prompt';
   /** Path of the `weave` script on the host. */
   readonly weave: string;

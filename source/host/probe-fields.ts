@@ -17,6 +17,14 @@ export const HOST_BEGIN = 'weave-console-host 1';
 /** The last line of the probe's output. Without it, the output is cut off. */
 export const HOST_END = 'weave-console-host 1 end';
 
+/** The program behind each field that has a time limit. If it ran out of time, that is why the field is not known. */
+const SOURCES: Readonly<Record<string, string>> = {
+  unit: 'systemctl',
+  container: 'docker',
+  containers: 'docker',
+  firewall: 'iptables',
+};
+
 /** The most lines of a file that are accepted. Longer files are too slow to compare. */
 const MAX_FILE_LINES = 1_000;
 /** The most bytes of a file that the probe sends, including the dot that marks its end. */
@@ -75,6 +83,9 @@ export class ProbeFields {
   /** Returns why a field of the probe is not known. Snapshots of earlier releases have a clause in place of a reason. */
   unknown(name: string): Known<never> {
     const given = this.why(name);
+    const source = SOURCES[name];
+    if (source && given !== 'docker-slow' && this.all('timed-out').includes(source))
+      return unknownFact(`${source} ran out of time`);
     const why = given === 'docker does not answer on this host' ? 'docker-down' : (given ?? '');
     const because = describeReason('probe', why);
     return because

@@ -25,6 +25,7 @@ import {
   splitFirstWord,
   unknownFact,
 } from './probe-fields.ts';
+import { PACE_LINE } from './slowness.ts';
 import { readSetup, selectListFile } from './startup/read-setup.ts';
 import { launchPeers } from './startup/startup.ts';
 import type { Tombstone } from './tombstone.ts';
@@ -190,6 +191,9 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     root: fields.first('uid') === '0',
     sudo: parseYesNo(fields.first('sudo')),
     sudoRefusal: clean(fields.all('sudo-said').join(' '), 300) || undefined,
+    ...(fields.first('timed-out') && {
+      timedOut: [...new Set(fields.all('timed-out').map((name) => clean(name, 40)))].sort(),
+    }),
     machineId: fields.text('machine-id'),
     bootId: fields.text('boot-id'),
     clock: readClock(fields),
@@ -236,9 +240,10 @@ const CLOCK_LINES = /^= clock-m?s .*$/gm;
 /** The lines that the probe prints in the background, and so in any order. */
 const UNORDERED_LINES = /^[=!] (?:docker|podman|firewall[a-z-]*|(?:un)?resolved) .*\n/gm;
 
-/** Returns the probe's output without what differs at every reading: the clock, the order of some lines, and a low conntrack count. */
+/** Returns the probe's output without what differs at every reading: pace and clock, the order of some lines, and a low conntrack count. */
 const steadyPart = (stdout: string): string =>
   stdout
+    .replace(PACE_LINE, '')
     .replace(CLOCK_LINES, '')
     .replace(/^= conntrack (\d+) (\d+)$/m, (line, count, max) => (count < max / 2 ? '' : line))
     .replace(UNORDERED_LINES, '') + (stdout.match(UNORDERED_LINES) ?? []).sort().join('');

@@ -19,7 +19,7 @@ export const REASONS = {
     'inspect-failed': 'docker inspect ended with exit code %s',
     'needs-root': 'that needs root',
     'docker-down': 'docker does not answer on this host',
-    'docker-slow': 'docker did not answer within 4 s',
+    'docker-slow': 'docker ran out of time',
     'docker-denied': 'this user may not talk to docker',
     unlisted: 'Docker does not list them for this user',
     'links-hidden': 'this user may not see their links',
@@ -28,7 +28,7 @@ export const REASONS = {
   history: {
     cannot: 'this user may not read it',
     missing: 'there is no journalctl',
-    slow: 'journalctl took more than 4 s',
+    slow: 'journalctl ran out of time',
     'foreign-folder': 'other users can write to its folder',
     'foreign-file': 'its folder has files of other users',
   },

@@ -19,7 +19,12 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   /** Whether its last line of output is shown while it runs. */
   readonly showsOutput?: true;
   readonly effect: Effect;
+  /** Its time limit on a quick host. */
   readonly timeout: Millis;
+  /** The factor for the limits within its script, which gets it as `$slowness`. A command that reads gets at least that of its host. */
+  readonly slowness?: number;
+  /** Whether its first line tells how slow the host is. */
+  readonly measuresHost?: true;
   /** Whether it needs root, and so runs by sudo for other users. `if-possible`: only if the password for sudo is known. */
   readonly privileged: boolean | 'if-possible';
 };
@@ -81,7 +86,9 @@ const sudoWithPassword = `env LC_ALL=C sudo -k -S -p ${sudoMarks.asks} sh -c ${q
 
 /** Returns the exact string that is sent: `sh -c SCRIPT NAME ARG...`, by sudo if the command needs root. */
 export const commandLine = (command: Command, { sudo }: { readonly sudo: SudoMode }): string => {
-  const words = ['sh', '-c', command.script, command.name, ...command.args].map(quote).join(' ');
+  const { slowness = 1 } = command;
+  const script = slowness > 1 ? `slowness=${Math.ceil(slowness)}\n${command.script}` : command.script;
+  const words = ['sh', '-c', script, command.name, ...command.args].map(quote).join(' ');
   if (!sudo || !command.privileged) return words;
   return sudo === 'password' ? `${sudoWithPassword} ${words}` : `sudo -n ${words}`;
 };

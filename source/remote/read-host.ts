@@ -141,6 +141,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
       }),
     ],
     effect: 'reads',
+    measuresHost: true,
     timeout: options ? 60_000 + Math.ceil(ask.length / 16) * 10_000 : 30_000,
     privileged: peer.sudo === 'prompt' && (options ? true : 'if-possible'),
   };

@@ -41,6 +41,9 @@ export const readHost = async (
     return problem('closed', `the command that reads the host was killed by ${clean(outcome.signal, 40)}.`);
   if (raw) raw.facts = outcome.stdout;
   const read = parse(outcome.stdout, peer.environmentFile);
+  // Without sudo, most facts would seem to need root.
+  if (read.kind === 'facts' && read.facts.timedOut?.includes('sudo'))
+    return problem('timeout', 'sudo ran out of time.');
   if (read.kind === 'facts') {
     const remote = readProbeClock(outcome.stdout);
     // The clock is the last thing that the host reads.

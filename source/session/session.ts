@@ -2,6 +2,7 @@ import type { Clock, Millis } from '../base/time.ts';
 import { buildView } from '../cluster/build-view.ts';
 import { allHosts, changedHosts, type RunningChange } from '../cluster/cluster-view.ts';
 import { trackPrimeWaits } from '../cluster/ipam/election.ts';
+import { waitFactor } from '../cluster/slow-hosts.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { trackFindingTimes } from '../findings/index.ts';
 import { viewChanges } from '../findings/timeline/events.ts';
@@ -92,7 +93,7 @@ export const openSession = (parts: SessionParts): Session => {
       const reading = hosts.get(id)?.reading;
       return reading?.kind === 'facts' && reading.at < endedAt;
     });
-    return isOld && clock.now() - endedAt < maxFilesWait ? lastChange.change : null;
+    return isOld && clock.now() - endedAt < maxFilesWait * waitFactor(model.view) ? lastChange.change : null;
   };
   let traffic = parts.lastTraffic ?? undefined;
   let model: Model = {
@@ -253,7 +254,10 @@ export const openSession = (parts: SessionParts): Session => {
         );
       askedAt = since;
       polling.readNow(ids);
-      await waitUntil({ subscribe }, () => isRead() || clock.now() - since > maxReadWait || null);
+      await waitUntil(
+        { subscribe },
+        () => isRead() || clock.now() - since > maxReadWait * waitFactor(model.view) || null,
+      );
     },
     trackTrafficTest: (testing) => {
       publish({ traffic: { isRunning: true } });

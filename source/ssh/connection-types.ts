@@ -1,11 +1,13 @@
 import type { Clock, Millis } from '../base/time.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { HostConfig } from '../host/inventory.ts';
+import { limitFactor } from '../host/slowness.ts';
 import type { HostKeys } from './login/host-keys.ts';
 import type { createKeyring } from './login/login-keys.ts';
 import type { Passwords } from './login/passwords.ts';
 import type { Ask } from './login/questions.ts';
 import type { SshClient } from './ssh-client.ts';
+import type { TimeLimits } from './time-limits.ts';
 
 /** The result of an attempt to log in: an open client, or why there is none. */
 export type LoginResult =
@@ -47,7 +49,12 @@ export interface Connection {
    * Calls `late` after `timeout`, unless cancelled by the returned function. `isAlive`: the server still answers, so only the
    * service behind it is late. A server that is silent twice in a row is disconnected.
    */
-  expectAnswer(client: SshClient, timeout: Millis, late: (isAlive: boolean) => void): () => void;
+  expectAnswer(
+    client: SshClient,
+    timeout: Millis,
+    late: (isAlive: boolean, waited: Millis) => void,
+    limits?: TimeLimits,
+  ): () => void;
   /** Ends the connection at once. What it still had to send is never sent. */
   drop(client: SshClient, why: ConnectionProblem): void;
   /** Returns why this client was disconnected; null if it wasn't. */
@@ -58,10 +65,10 @@ export interface Connection {
 }
 
 /** Returns the time limits in ms for each phase of a login. A host that has accepted the connection gets more time. */
-export const loginTimeouts = ({ ssh }: HostConfig) => ({
+export const loginTimeouts = (peer: HostConfig, { ssh } = peer) => ({
   // Two packets in a row may get lost.
-  connect: ssh?.connectTimeout ?? 4_000,
-  handshake: ssh?.connectTimeout ?? 20_000,
+  connect: (ssh?.connectTimeout ?? 4_000) * limitFactor(peer),
+  handshake: (ssh?.connectTimeout ?? 20_000) * limitFactor(peer),
   // `ssh` waits until sshd gives up: LoginGraceTime.
   login: Math.max(ssh?.connectTimeout ?? 0, 120_000),
 });

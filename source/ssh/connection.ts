@@ -199,23 +199,30 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       return login;
     },
     bySystemSsh: () => (state.kind === 'open' ? state.client.bySystemSsh : undefined),
-    expectAnswer: (client, timeout, late) => {
-      let cancel = clock.after(timeout / 2, () => {
-        const before = client.bytesRead();
-        try {
-          // Every server answers this, if only with "no": nothing was forwarded.
-          client.unforwardIn('', 0, () => {});
-        } catch {
-          // The client is disconnected.
-        }
-        cancel = clock.after(timeout / 2, () => {
-          const isAlive = client.bytesRead() !== before;
-          if (!isAlive && silentAtByte.get(client) === before)
-            drop(client, timeoutProblem(where, 'open', timeout / 1000));
-          if (!isAlive) silentAtByte.set(client, before);
-          late(isAlive);
+    expectAnswer: (client, timeout, late, limits) => {
+      let cancel = () => {};
+      // A slow host gets several rounds, and must give a sign of life in each.
+      const round = (waited: Millis): void => {
+        const time = timeout * (limits?.silenceFactor() ?? 1);
+        cancel = clock.after(time / 2, () => {
+          const before = client.bytesRead();
+          try {
+            // Every server answers this, if only with "no": nothing was forwarded.
+            client.unforwardIn('', 0, () => {});
+          } catch {
+            // The client is disconnected.
+          }
+          cancel = clock.after(time / 2, () => {
+            const isAlive = client.bytesRead() !== before;
+            if (isAlive && waited + time < timeout * (limits?.factor() ?? 1)) return round(waited + time);
+            if (!isAlive && silentAtByte.get(client) === before)
+              drop(client, timeoutProblem(where, 'open', time / 1000));
+            if (!isAlive) silentAtByte.set(client, before);
+            late(isAlive, isAlive ? waited + time : time);
+          });
         });
-      });
+      };
+      round(0);
       return () => cancel();
     },
     drop,

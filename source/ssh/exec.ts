@@ -21,6 +21,7 @@ import type { Passwords } from './login/passwords.ts';
 import type { Questions } from './login/questions.ts';
 import { createProblem, markAnswered, passwordExpiredProblem } from './ssh-problems.ts';
 import { createSudo } from './sudo.ts';
+import type { TimeLimits } from './time-limits.ts';
 
 /** How to feed, read and time out one command. */
 type ExecOptions = Omit<ExecSessionOptions, 'onSend'> & {
@@ -35,6 +36,7 @@ type ExecParts = {
   readonly clock: Clock;
   /** A second connection to the host, for when it opens no further session on the first one (MaxSessions). */
   readonly spare: Connection;
+  readonly limits: TimeLimits;
   readonly passwords: Passwords;
   readonly questions?: Questions;
 };
@@ -43,7 +45,7 @@ type ExecParts = {
 const sessionRetryEvery = 200;
 const sessionRetryFor = 3_000;
 
-type Limit = Pick<Command, 'name' | 'timeout'>;
+type Limit = Pick<Command, 'name' | 'timeout' | 'measuresHost'>;
 
 /**
  * Creates the function that runs every command on one host. It deals with sudo, csh and MaxSessions, and tells commands
@@ -52,7 +54,7 @@ type Limit = Pick<Command, 'name' | 'timeout'>;
 export const createExec = (
   connection: Connection,
   peer: HostConfig,
-  { clock, spare, passwords, questions }: ExecParts,
+  { clock, spare, limits, passwords, questions }: ExecParts,
 ): Exec & { readonly retry: () => void } => {
   const { where } = connection;
   let usualSudo = sudoModeFor(peer);
@@ -78,7 +80,7 @@ export const createExec = (
     let via = connection;
     const began = clock.now();
     const name = `\`${command.name}\``;
-    const inTime = `within ${Math.round(command.timeout / 100) / 10} s`;
+    const inTime = () => `within ${Math.round((command.timeout * limits.factor()) / 100) / 10} s`;
     const unsent = (kind: 'no-shell' | 'closed' | 'timeout', text: string): Outcome => ({
       kind: 'unsent',
       why: behindJump(createProblem(kind, text)),
@@ -86,7 +88,7 @@ export const createExec = (
     let cancelTimeout = () => {};
     const timeout = new Promise<'timeout'>((resolve) => {
       if (options.onTimeout === 'none') return;
-      cancelTimeout = clock.after(command.timeout, () => resolve('timeout'));
+      cancelTimeout = limits.after(command.timeout, () => resolve('timeout'));
     });
 
     while (true) {
@@ -96,7 +98,14 @@ export const createExec = (
         hasShell = true;
       };
       sessions += 1;
-      const session = startExecSession(client, line, { ...options, onSend });
+      const onStart = (channel: ClientChannel) => {
+        options.onStart(channel);
+        const measure = () => {
+          if (limits.noteProbe(session.stdout(), clock.now() - began)) channel.off('data', measure);
+        };
+        if (command.measuresHost) channel.on('data', measure);
+      };
+      const session = startExecSession(client, line, { ...options, onSend, onStart });
       void session.ended.then(() => {
         sessions -= 1;
       });
@@ -113,7 +122,7 @@ export const createExec = (
         const other = via === connection ? spare : connection;
         const second = await Promise.race([other.open(), timeout]);
         if (second === 'timeout')
-          return unsent('timeout', `${where} opened no session for ${name} ${inTime}.`);
+          return unsent('timeout', `${where} opened no session for ${name} ${inTime()}.`);
         if (second.kind === 'open') [via, client] = [other, second.client];
         continue;
       }
@@ -135,7 +144,7 @@ export const createExec = (
         return unsent('no-shell', `${where} does not let this account run commands; ${name} was not run.`);
       if (end === 'timeout' && options.onTimeout === 'leave' && !isSent) {
         // ssh2 would send the command as soon as the server opens the session, however late that is.
-        const text = `${where} opened no session for ${name} ${inTime}. It was not run. The connection was closed, so that it won't be.`;
+        const text = `${where} opened no session for ${name} ${inTime()}. It was not run. The connection was closed, so that it won't be.`;
         via.drop(client, createProblem('timeout', text));
         return unsent('timeout', text);
       }
@@ -143,7 +152,7 @@ export const createExec = (
         return unsent('closed', `The SSH connection to ${where} was closed before ${name} was sent.`);
       const why =
         end === 'timeout'
-          ? createProblem('timeout', `${name} on ${where} did not end ${inTime}; it may still run there.`)
+          ? createProblem('timeout', `${name} on ${where} did not end ${inTime()}; it may still run there.`)
           : (via.lostBecause(client) ??
             markAnswered(
               createProblem('closed', `${where} closed the channel of ${name} without saying how it ended.`),
@@ -171,7 +180,8 @@ export const createExec = (
   const send = async (command: Command, options: ExecOptions, sudo: SudoMode): Promise<Outcome> => {
     let line: string;
     try {
-      line = commandLine(command, { sudo });
+      const slowness = Math.max(command.slowness ?? 1, command.effect === 'reads' ? limits.factor() : 1);
+      line = commandLine({ ...command, slowness }, { sudo });
     } catch (error) {
       const text = `\`${command.name}\` can't be sent to ${where}: ${(error as Error).message}.`;
       return { kind: 'unsent', why: createProblem('protocol', text) };

@@ -9,6 +9,7 @@ import { createKeyring } from './login/login-keys.ts';
 import { createPasswords } from './login/passwords.ts';
 import { createChangingShell, createShell } from './shells.ts';
 import { formatDestination } from './ssh-problems.ts';
+import { createTimeLimits } from './time-limits.ts';
 import { createTunnel } from './tunnel.ts';
 
 /** The most concurrent logins to one sshd. It drops logins from the 10th on (MaxStartups), and others log in, too. */
@@ -69,13 +70,15 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
     const connection = createConnection(peer, { ...parts, questions, jump });
     // Nobody is asked again because a host allows few sessions.
     const spare = createConnection(peer, { ...parts, jump });
-    const exec = createExec(connection, peer, { ...parts, questions, spare });
+    const limits = createTimeLimits(peer, clock);
+    const exec = createExec(connection, peer, { ...parts, questions, spare, limits });
     const read: Exec = (...args) => reading(() => exec(...args));
     return {
       where: peer.unresolved ? null : connection.where,
       link: {
         shell: createShell(read),
-        tunnel: createTunnel(connection),
+        tunnel: createTunnel(connection, limits, clock),
+        slowness: limits.slowness,
         bySystemSsh: connection.bySystemSsh,
       },
       changing: createChangingShell(exec),

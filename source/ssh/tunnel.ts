@@ -1,6 +1,7 @@
 import http, { type Agent, type ClientRequestArgs, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MAX_REPORT_BYTES } from '../base/limits.ts';
+import type { Clock } from '../base/time.ts';
 import type { ConnectionProblemKind } from '../host/connection-problem.ts';
 import { weaveProblem } from '../host/connection-problem.ts';
 import { formatHostPort } from '../host/inventory.ts';
@@ -9,6 +10,7 @@ import { administrativelyProhibited, type ChannelError, openChannel } from './ch
 import type { Connection } from './connection-types.ts';
 import type { SshClient } from './ssh-client.ts';
 import { createProblem, type SshError, timeoutProblem } from './ssh-problems.ts';
+import type { TimeLimits } from './time-limits.ts';
 
 type Options = ClientRequestArgs & { readonly client: SshClient };
 
@@ -26,7 +28,7 @@ const channelAgent = (): Agent =>
   });
 
 /** Creates the tunnel that sends HTTP GET requests to a host's local ports, by port forwarding over its SSH connection. */
-export const createTunnel = (connection: Connection): Tunnel => {
+export const createTunnel = (connection: Connection, limits: TimeLimits, clock: Clock): Tunnel => {
   const { where } = connection;
   const agent = channelAgent();
 
@@ -46,15 +48,20 @@ export const createTunnel = (connection: Connection): Tunnel => {
         request.destroy();
       };
       const notWeave = (why: string) => fail('protocol', `did not answer as weave does: ${why}.`);
-      const cancel = connection.expectAnswer(client, timeout, (isAlive) => {
-        const seconds = Math.round(timeout / 100) / 10;
-        if (!isAlive) settle({ kind: 'failed', why: timeoutProblem(where, 'open', seconds) });
-        // If the server lives, weave is to blame.
-        fail(
-          'timeout',
-          `takes connections but gave no answer within ${seconds} s: it hangs or is overloaded.`,
-        );
-      });
+      const cancel = connection.expectAnswer(
+        client,
+        timeout,
+        (isAlive, waited) => {
+          const seconds = Math.round(waited / 100) / 10;
+          if (!isAlive) settle({ kind: 'failed', why: timeoutProblem(where, 'open', seconds) });
+          // If the server lives, weave is to blame.
+          fail(
+            'timeout',
+            `takes connections but gave no answer within ${seconds} s: it hangs or is overloaded.`,
+          );
+        },
+        limits,
+      );
 
       const onResponse = (response: IncomingMessage) => {
         const pieces: Buffer[] = [];
@@ -99,8 +106,10 @@ export const createTunnel = (connection: Connection): Tunnel => {
   return {
     get: async (to, request) => {
       while (true) {
+        const began = clock.now();
         const login = await connection.open();
         if (login.kind === 'problem') return { kind: 'failed', why: login.why };
+        limits.noteLogin(clock.now() - began);
         const answer = await ask(login.client, to, request);
         if (answer !== 'stale') return answer;
       }

@@ -152,7 +152,7 @@ describe('what is unknown', () => {
     ['[ "$1" = ps ] && { echo other; exit 0; }; exit 1', null],
     ['[ "$1" = ps ] && { echo weave; exit 0; }; exit 1', 'docker inspect ended with exit code 1'],
     ['exit 1', 'docker does not answer on this host'],
-    ['sleep 50', 'docker did not answer within 4 s'],
+    ['sleep 50', 'docker ran out of time'],
     ['echo hello', 'docker inspect did not print JSON'],
   ])('is the container if docker does this: %s', (docker, because) => {
     const facts = read({ stubs: stubs({ docker, systemctl: 'exit 1' }) });

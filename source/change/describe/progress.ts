@@ -1,6 +1,7 @@
 import { endSentence, formatDuration, formatTimeout, lowerFirst } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { succeeded } from '../../remote/command.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
@@ -92,8 +93,9 @@ const waitingAdvice = (
   step: Step,
   { outcome, heldSince, since }: PhaseOf<'verifying'>,
   now: Millis,
+  factor: number,
 ): string => {
-  const most = step.wait.timeout + step.wait.stableFor;
+  const most = step.wait.timeout * factor + step.wait.stableFor;
   const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(most)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
   const hasFailed = outcome !== null && !succeeded(outcome);
@@ -130,7 +132,9 @@ export const verifyingPanel = (
     ? `${says} ended${onHost(run, step)}. ${doing}.`
     : msg`${doing}: ${lowerFirst(step.title)}.`;
   const how = start ? ' (R)' : help?.start ? ' by hand, with systemctl' : '';
-  const next = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now);
+  const next = run.pausing
+    ? 'Pauses when this is true.'
+    : waitingAdvice(step, phase, now, run.context ? waitFactor(run.context.view) : 1);
   return panel(
     'busy',
     'verifying',

@@ -1,5 +1,6 @@
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { buildConfirmation } from '../describe/question.ts';
 import { optionalReason, type Step } from '../steps/step.ts';
@@ -53,7 +54,12 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > maxContextAge)
     return withEffects(run);
   if (step.confirmWord !== undefined && event.typed !== step.confirmWord) return withEffects(run);
-  const old = renewReadingsEffects(step, { ...run.context, now }, phase.since, maxReadingAge);
+  const old = renewReadingsEffects(
+    step,
+    { ...run.context, now },
+    phase.since,
+    maxReadingAge * waitFactor(run.context.view),
+  );
   if (old.length > 0) return [run, old];
   const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
   const confirmedGroup = (event.group || event.rest) && step.confirmWord === undefined ? shown : null;

@@ -2,6 +2,7 @@ import { clean } from '../../base/text/clean.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { describeFence, describeOutputLine } from '../../host/reasons.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
@@ -136,7 +137,8 @@ export const verifyStep = (
 ): RunUpdate => {
   const { now } = context;
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying);
-  const isLate = now - phase.since > verifyTimeout(step, phase.outcome) + step.wait.stableFor;
+  const isLate =
+    now - phase.since > verifyTimeout(step, phase.outcome) * waitFactor(context.view) + step.wait.stableFor;
   // If only the operator's confirmation shows the result, there is nothing to wait for.
   const isRead =
     (step.action.kind === 'human' && step.postconditions.length === 0) ||

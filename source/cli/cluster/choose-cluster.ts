@@ -23,9 +23,10 @@ const listClusterNames = (entries: readonly ConfigEntry[]) =>
 
 /** Returns the options of the command line that override settings of the config. */
 const configOverrides = (options: CommonOptions): Overrides => {
-  const { user, port, jump, identity, interval, readOnly } = options;
+  const { user, port, jump, identity, interval, readOnly, timeout } = options;
+  const timeoutMs = timeout && Math.round(timeout * 1000);
   const naming = options.isDemo ? undefined : formatClusterOptions(options) || undefined;
-  const given = Object.entries({ user, port, jump, identity, interval, readOnly, naming });
+  const given = Object.entries({ user, port, jump, identity, interval, timeoutMs, readOnly, naming });
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 };
 

@@ -17,6 +17,8 @@ export type Connections = {
   readonly parts: SessionParts;
   readonly read: (id: HostAddress) => RemoteShell;
   readonly change: (id: HostAddress) => ChangingShell;
+  /** Gets the view of the reports alone, again and again while `withPoll` waits for the readings. */
+  readonly onReports?: (view: ClusterView) => void;
 };
 
 /** Prints to stderr why a command takes long, but only in a terminal: scripts get nothing. */
@@ -63,9 +65,9 @@ export const withPoll = async <T>(
   work: (view: ClusterView, read: Connections['read']) => T | Promise<T>,
   ...wanted: readonly string[]
 ): Promise<T> => {
-  const { parts, read } = 'parts' in hosts ? hosts : await connect(hosts);
+  const { parts, read, onReports } = 'parts' in hosts ? hosts : await connect(hosts);
   try {
-    return await work(await pollOnce(parts.inventory, parts.pollerOf, parts.clock, wanted), read);
+    return await work(await pollOnce(parts.inventory, parts.pollerOf, parts.clock, wanted, onReports), read);
   } finally {
     await parts.close();
   }

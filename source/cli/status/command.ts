@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../../disk/clock.ts';
@@ -25,7 +26,7 @@ import {
 } from '../options.ts';
 import { replaySnapshot, snapshotOption } from '../snapshot/replay.ts';
 import { printAllClusters } from './all-clusters.ts';
-import { statusPage } from './page.ts';
+import { earlyStatusLines, statusPage } from './page.ts';
 import { readStatus, refuseTestIfReadOnly, runningAdd, toDocument, toMeasured } from './read-status.ts';
 
 const formats = ['text', 'json', 'prometheus'] as const;
@@ -103,13 +104,27 @@ const runStatus = async (given: Options): Promise<number> => {
   );
 };
 
+/**
+ * Returns a function that prints the state once, while the details are still being read. It goes to stderr, so that stdout stays
+ * one whole answer. A script gets it only after 5 s, because cron mails whatever is printed.
+ */
+const createEarlyPrinter = () => {
+  let due = systemClock.now() + (process.stderr.isTTY ? 0 : 5_000);
+  return (view: ClusterView): void => {
+    if (view.at < due) return;
+    due = Number.POSITIVE_INFINITY;
+    process.stderr.write(`${earlyStatusLines(view).join('\n')}\n\n`);
+  };
+};
+
 const printStatus = async (
   connections: Connections,
   format: Options['format'],
   withTest = false,
 ): Promise<number> => {
   const { copy } = connections.parts.inventory;
-  const status = await readStatus(connections, withTest ? {} : undefined);
+  const onReports = format === 'text' ? createEarlyPrinter() : undefined;
+  const status = await readStatus({ ...connections, onReports }, withTest ? {} : undefined);
   if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
   else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
   else print(...(copy?.kind === 'snapshot' ? [`Snapshot of ${copy.takenAt}`] : []), ...statusPage(status));

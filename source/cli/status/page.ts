@@ -7,12 +7,19 @@ import { resetPeer } from '../../change/procedures/reset.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
 import { renderForView, viewNames } from '../../cluster/describe/names.ts';
-import { describeQuorum, describeRow } from '../../cluster/describe/peer-status.ts';
+import { describeQuorum, describeRow, displayName } from '../../cluster/describe/peer-status.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest, describeStaleness, describeUnchecked } from '../../cluster/traffic/describe.ts';
 import { type Fix, fixCommand } from '../../findings/finding.ts';
 import { describeHealth, type Finding, findingsInWorkOrder } from '../../findings/index.ts';
-import { adviceGivenLock, isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
+import { currentReport } from '../../host/host-state.ts';
+import {
+  adviceGivenLock,
+  groupMessagesByText,
+  isLocked,
+  type LockView,
+  lockLine,
+} from '../../session/change/lock-view.ts';
 import { formatTable } from '../text-table.ts';
 import type { Status } from './read-status.ts';
 
@@ -41,9 +48,22 @@ export const findingLines = (finding: Finding, view: ClusterView, lock: LockView
   ];
 };
 
+/** Returns what `status` can say from weave's reports alone. Why a peer gave none takes a reading of its host. */
+export const earlyStatusLines = (view: ClusterView): readonly string[] => {
+  const states = view.peers.map((peer) => {
+    const state = currentReport(peer.host) ? describeRow(view, peer).state.text : 'no report';
+    return [displayName(view, peer.id), state] as const;
+  });
+  return [
+    `${view.cluster} so far: ${groupMessagesByText(states).join('; ')}`,
+    describeQuorum(view).text,
+    'Still reading config, containers, firewall and lock.',
+  ];
+};
+
 /** Returns the lines that `status` prints for one cluster. */
 export const statusPage = ({ view, lock, clock }: Status): readonly string[] => [
-  `${view.cluster}: ${describeHealth(view).text}`,
+  `${view.cluster}: ${describeHealth(view).text}${'timedOut' in lock ? '; reading the lock ran out of time' : ''}`,
   describeQuorum(view).text,
   lockLine(lock, viewNames(view)),
   '',

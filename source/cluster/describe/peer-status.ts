@@ -7,6 +7,7 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { isFresh } from '../members/members.ts';
 import { hasStaleData } from '../members/removed-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
+import { isOnlySlow, timedOutReadings } from '../slow-hosts.ts';
 import { groupFailures } from '../traffic/failures.ts';
 import { changedSinceTest, hostsWithFault } from '../traffic/path-faults.ts';
 import { isDnsFailure, type PathFault } from '../traffic/traffic-test.ts';
@@ -66,6 +67,7 @@ export type PeerStatus =
   | 'reading-ssh-config'
   | 'logging-in'
   | 'down'
+  | 'slow'
   | 'not-installed';
 
 const stateWords: Readonly<Record<PeerStatus, StyledText>> = {
@@ -83,6 +85,7 @@ const stateWords: Readonly<Record<PeerStatus, StyledText>> = {
   'reading-ssh-config': { tone: 'plain', text: 'reading ssh_config' },
   'logging-in': { tone: 'plain', text: 'logging in' },
   down: { tone: 'critical', text: 'down' },
+  slow: { tone: 'warning', text: 'slow' },
   'not-installed': { tone: 'plain', text: 'not installed' },
 };
 
@@ -94,6 +97,7 @@ export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
   if (loginWaitsFor(poll) === 'ssh_config') return 'reading-ssh-config';
   if (loginWaitsFor(poll) === 'host') return 'logging-in';
   if (appearsDown(peer, view)) return 'down';
+  if (isOnlySlow(peer)) return 'slow';
   return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
@@ -178,9 +182,12 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
     : linked('warning', '', `: a change stopped ${stopped}`);
 };
 
-const describeFiles = ({ drift, host: { reading } }: PeerView): StyledText => {
+const describeFiles = ({ drift, host }: PeerView): StyledText => {
+  const { reading } = host;
   const words = drift.map((kind) => driftRules.find((one) => one.kind === kind)?.word);
   if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
+  if (timedOutReadings(host).some((what) => what === 'all' || what === 'systemctl'))
+    return { tone: 'info', text: 'timed out' };
   if (reading?.kind === 'none' && reading.why.kind === 'no-shell') return { tone: 'info', text: 'no shell' };
   return reading?.kind === 'facts' ? { tone: 'plain', text: 'same' } : { tone: 'info', text: 'not known' };
 };

@@ -112,6 +112,8 @@ export const uncheckedPeers = memoize(
         return reading.why.kind === 'no-shell' ? { id, because: "this account can't run commands" } : [];
       const { bridge, firewall } = reading.facts.path ?? {};
       const { container, setup } = reading.facts;
+      if (firewall === null && !container.known && reading.facts.timedOut?.includes('docker'))
+        return { id, because: container.because };
       if (
         firewall === null &&
         (!container.known || setup?.platform === 'kubernetes' || setup?.platform === 'plugin')

@@ -6,6 +6,7 @@ import { createCluster } from '../../change/procedures/create.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { linkedHosts } from '../../cluster/members/members.ts';
+import { isOnlySlow } from '../../cluster/slow-hosts.ts';
 import type { ConnectionProblemKind } from '../../host/connection-problem.ts';
 import { describeUnitFailure, isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
@@ -66,7 +67,7 @@ export const reportNoCluster = (context: FindingContext) =>
 
 /** Reports peers on which weave runs, but doesn't answer. */
 export const reportHungPeers = (context: FindingContext) => {
-  const peers = membersWhere(context, ({ state }) => state === 'hung');
+  const peers = membersWhere(context, (peer) => peer.state === 'hung' && !isOnlySlow(peer));
   return findingAbout(peers, {
     id: 'weaver-hangs',
     severity: 'critical',

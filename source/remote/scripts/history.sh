@@ -20,7 +20,7 @@ exec 2>/dev/null </dev/null
 . ./lib/lock-folder.sh
 
 timeout=
-! command -v timeout >/dev/null || timeout='timeout 4'
+! command -v timeout >/dev/null || timeout="timeout $((4 * ${slowness:-1}))"
 
 # emit_lines FIELD: prints the lines of its input. The length of each is limited.
 emit_lines() { awk -v field="$1" 'NF { print "= " field " " substr($0, 1, 2000) }'; }

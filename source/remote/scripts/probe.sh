@@ -16,11 +16,13 @@
 #            Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
 #            With `-` as PORT only the name is checked.
 #
-# Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script.
+# Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script. $slowness is the factor
+#            for time limits, if the host is known to be slow.
 #
 # Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a fact is unknown. Every line of remote content
 #            gets its `= FIELD ` here, so it can't pass for another field. Secrets are replaced by salted digests, which are
 #            enough to compare hosts. Some facts are only read if weave doesn't run.
+#            Before all that comes `= pace`, which tells how slow the host is.
 # Exit code: 0.
 #
 # This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text, functions
@@ -63,15 +65,14 @@ while :; do
   shift 2
 done
 
-# Prints who and where we are. Sets $host_name, $uid and $sudo.
+# Prints who and where we are. Sets $host_name and $sudo.
 emit_account() {
   host_name=$(hostname || uname -n)
   emit hostname "$host_name"
-  uid=$(id -u)
   emit user "${LOGNAME:-$(id -un || id -u)}"
   emit uid "$uid"
   [ "$sudo_mode" = sudo ] && [ "$uid" != 0 ] || return
-  if error=$($timeout sudo -n true 2>&1); then
+  if error=$(timed sudo $timeout sudo -n true 2>&1); then
     sudo='sudo -n'
     emit sudo yes
   else
@@ -153,5 +154,5 @@ main() {
   emit_clock
 }
 
-output=$(main "$@")
+output=$(main "$@" 3>&1)
 printf '%s\n' '' 'weave-console-host 1' "$output" 'weave-console-host 1 end'

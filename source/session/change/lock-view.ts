@@ -32,7 +32,12 @@ type NotFreeLock =
   /** `isNewer`: a later release wrote it, so it can't be unlocked here. */
   | { readonly kind: 'broken'; readonly why: string; readonly isNewer?: true }
   /** `summary`: `why` without the reason of each peer. */
-  | { readonly kind: 'too-few' | 'unknown'; readonly why: string; readonly summary?: string };
+  | {
+      readonly kind: 'too-few' | 'unknown';
+      readonly why: string;
+      readonly summary?: string;
+      readonly timedOut?: true;
+    };
 
 /** Whether the lock keeps new changes out: it is held, was left by an unfinished change, or is unreadable. */
 export const isLocked = (lock: LockView): boolean => ['held', 'left-behind', 'broken'].includes(lock.kind);
@@ -169,7 +174,10 @@ export const lockLine = (view: LockView, names: Names & { readonly host: HostNam
     case 'broken':
       return `LOCK UNREADABLE, it counts as locked: ${view.why}`;
     default:
-      return render(msg`lock not known (to see why: ${consoleCommand('lock')})`, names);
+      return render(
+        msg`lock not known${view.timedOut ? ': it ran out of time' : ''} (to see why: ${consoleCommand('lock')})`,
+        names,
+      );
   }
 };
 

@@ -10,6 +10,7 @@ import {
 } from '../../change/procedures/index.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
 import { FORCE_UNLOCK } from '../../lock/note.ts';
@@ -30,7 +31,12 @@ const filesReadTimeout = 20_000;
 /** Waits until the PEERS files were read, since they say who is a member, but at most for `filesReadTimeout`. */
 const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => {
   const { promise: tooLate, resolve } = Promise.withResolvers<boolean>();
-  const cancel = clock.after(filesReadTimeout, () => resolve(false));
+  let cancel = clock.after(filesReadTimeout, () => {
+    // By now it is known whether a host is slow.
+    const more = filesReadTimeout * (waitFactor(session.snapshot().view) - 1);
+    if (more > 0) cancel = clock.after(more, () => resolve(false));
+    else resolve(false);
+  });
   await waitUntil(session, () => session.filesRead() || null, tooLate);
   cancel();
 };

@@ -3,9 +3,10 @@ import type { Run } from '../../change/engine/run.ts';
 import { stateToRecord } from '../../change/engine/run-steps.ts';
 import { buildStages, stagePosition } from '../../change/engine/stages.ts';
 import { buildHandover } from '../../change/history/handover.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
-import type { HeldLock } from '../lock/held-lock.ts';
+import { ANNOUNCE_TIMEOUT, type HeldLock } from '../lock/held-lock.ts';
 
 /** How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway. */
 const announceDelay: Millis = 1_000;
@@ -43,15 +44,18 @@ export const createStepAnnouncer = (
     last = [step, sent];
     if (lock === undefined) return false;
     const { run, entries } = current();
-    return lock.announce({
-      index: run.at + 1,
-      of: run.phases.length,
-      place: stagePosition(buildStages(run), run.at),
-      id: step,
-      sent,
-      notes: boundedNotes(stateToRecord(run)),
-      handover: buildHandover(run, entries),
-    });
+    return lock.announce(
+      {
+        index: run.at + 1,
+        of: run.phases.length,
+        place: stagePosition(buildStages(run), run.at),
+        id: step,
+        sent,
+        notes: boundedNotes(stateToRecord(run)),
+        handover: buildHandover(run, entries),
+      },
+      ANNOUNCE_TIMEOUT * (run.context ? waitFactor(run.context.view) : 1),
+    );
   };
 
   return {

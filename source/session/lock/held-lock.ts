@@ -23,6 +23,9 @@ type Fence =
   | { readonly ok: true; readonly wrap: (command: Command<'changes'>) => Command<'changes'> }
   | { readonly ok: false; readonly why: string };
 
+/** How long quick hosts may take to store a step. */
+export const ANNOUNCE_TIMEOUT: Millis = 15_000;
+
 /** The handle of a cluster lock that this session has taken. */
 export interface HeldLock {
   report(): LockReport;
@@ -111,7 +114,7 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     taken: waitUntil<LockResult | 'held'>(events, () => (kind === 'held' ? kind : result())),
     report: () => buildLockReport(state, now()),
     subscribe: reports.subscribe,
-    announce: (step, limit = 15_000) => {
+    announce: (step, limit = ANNOUNCE_TIMEOUT) => {
       const ends = now() + limit;
       dispatch({ kind: 'step', step });
       const wanted = state.revision;

@@ -1,4 +1,5 @@
 import { MAX_LOCK_BYTES } from '../../base/limits.ts';
+import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   type PeerLock,
@@ -38,8 +39,12 @@ export const notInConfig = { kind: 'unknown', why: 'it is not in the config' } a
 export const readPeerLock = async (
   { read, folders }: Pick<LockPeerPorts, 'read' | 'folders'>,
   token = '',
-): Promise<PeerLock> =>
-  parsePeerLock(await read.read(readLockCommand(folders, token), { maxBytes: MAX_LOCK_BYTES }));
+  onProblem?: (why: ConnectionProblem) => void,
+): Promise<PeerLock> => {
+  const outcome = await read.read(readLockCommand(folders, token), { maxBytes: MAX_LOCK_BYTES });
+  if ('why' in outcome) onProblem?.(outcome.why);
+  return parsePeerLock(outcome);
+};
 
 /** Formats a line for `lock.log` on the peer. */
 export type NoteFormatter = (did: LockNote['did'], record: LockRecord) => string;

@@ -3,6 +3,7 @@ import { withDetectedSetup } from '../../cluster/host-layout.ts';
 import type { PollResult } from '../../host/host-state.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { createFactsReader } from '../../host/read-host-facts.ts';
+import { USUAL_TIMEOUT } from '../../host/slowness.ts';
 import type { PeerLink } from '../../ports.ts';
 import { readHostCommand } from '../../remote/read-host.ts';
 import { summaryPath } from '../../remote/report.ts';
@@ -12,7 +13,7 @@ import { readHost, readHostLog } from '../read-host.ts';
 import { askByCurl, askStatusPort, type ReportAnswer } from './ask-report.ts';
 import type { HostPoller } from './polling.ts';
 
-const timeout: Millis = 5_000;
+const timeout = USUAL_TIMEOUT;
 /** How long an answer of a command on the host is reused, if another one would be costly or say the same. */
 const reuseTime: Millis = 30_000;
 /** With fewer peers, a summary saves too little. */
@@ -130,9 +131,12 @@ export const createHostPoller = (
     return { kind: 'silent', at: clock.now(), why };
   };
 
+  const withSlowness = <T>(answer: T, slowness = link.slowness?.()): T =>
+    slowness ? { ...answer, slowness } : answer;
+
   return {
     poll: async (onlyWatching = false) => {
-      const result = await poll(onlyWatching);
+      const result = withSlowness(await poll(onlyWatching));
       const bySystemSsh = link.bySystemSsh?.();
       return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
     },
@@ -140,7 +144,7 @@ export const createHostPoller = (
       const command = readHostCommand({ ...peer, unit: detected.unit }, salt());
       const reading = await readHost(link.shell, peer, command, clock, { raw, parse });
       if (reading.kind === 'facts') detected = withDetectedSetup(peer, reading.facts);
-      return reading;
+      return withSlowness(reading);
     },
     log: (lines) => readHostLog(link.shell, detected, lines),
   };

@@ -4,16 +4,26 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { hostsForChange } from '../../cluster/members/members.ts';
 import { isIp } from '../../host/address.ts';
-import { type HostState, newHostState, updateHost } from '../../host/host-state.ts';
+import { type HostState, newHostState, type PollResult, updateHost } from '../../host/host-state.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { HostPoller } from './polling.ts';
 
-/** Fetches weave's report and the facts of one host, once and in parallel. */
-export const pollHostOnce = async (host: HostConfig, poller: HostPoller): Promise<HostState> => {
+/** Fetches weave's report and the facts of one host, once and in parallel. `onPolled` gets the state before the facts. */
+export const pollHostOnce = async (
+  host: HostConfig,
+  poller: HostPoller,
+  onPolled?: (state: HostState) => void,
+): Promise<HostState> => {
   const id = host.address;
-  const [result, reading] = await Promise.all([poller.poll(), poller.read()]);
-  const polled = updateHost(newHostState(host), { kind: 'polled', id, result });
-  return updateHost(polled, { kind: 'read', id, reading });
+  const after = (result: PollResult) => updateHost(newHostState(host), { kind: 'polled', id, result });
+  const [polling, readings] = [poller.poll(), poller.read()];
+  let result = await polling;
+  onPolled?.(after(result));
+  const reading = await readings;
+  // The report had too little time if the host has only now turned out to be slow.
+  if (result.kind === 'silent' && result.why.kind === 'timeout' && reading.slowness && !result.slowness)
+    result = { ...(await poller.poll()), at: reading.at };
+  return updateHost(after(result), { kind: 'read', id, reading });
 };
 
 /** How often to check whether only spares are missing. Nobody waits for a spare that is switched off. */
@@ -22,16 +32,19 @@ const spareCheckInterval: Millis = 1_500;
 /**
  * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member, and each host that is linked
  * with one, until its own timeout. It waits for a spare only if it may be one of `wanted`, which are addresses or names. A
- * name that no host has reported yet may be that of any spare.
+ * name that no host has reported yet may be that of any spare. `onReports` gets the view of the reports alone, at each check
+ * that finds all peers polled and some not read yet.
  */
 export const pollOnce = async (
   { cluster, hosts, naming }: Inventory,
   pollerOf: (host: HostConfig) => HostPoller,
   clock: Clock,
   wanted: readonly string[] = [],
+  onReports?: (view: ClusterView) => void,
 ): Promise<ClusterView> => {
   const states = new Map(hosts.map((host) => [host.address, newHostState(host)]));
   const view = () => buildView(cluster, [...states.values()], { now: clock.now(), naming });
+  const polled = new Map(states);
   let cancel = () => {};
   const enough = new Promise<void>((resolve) => {
     const wait = (): void => {
@@ -42,13 +55,20 @@ export const pollOnce = async (
         const needed = [...states].filter(
           ([id]) => hasUnknownName || found.includes(id) || linked.includes(id),
         );
-        if (needed.every(([, { reading }]) => reading !== null)) resolve();
-        else wait();
+        if (needed.every(([, { reading }]) => reading !== null)) return resolve();
+        wait();
+        const early = onReports && buildView(cluster, [...polled.values()], { now: clock.now(), naming });
+        if (early?.peers.every(({ host }) => host.poll !== null)) onReports?.(early);
       });
     };
     wait();
   });
-  const all = hosts.map(async (host) => states.set(host.address, await pollHostOnce(host, pollerOf(host))));
+  const all = hosts.map(async (host) =>
+    states.set(
+      host.address,
+      await pollHostOnce(host, pollerOf(host), (state) => polled.set(host.address, state)),
+    ),
+  );
   await Promise.race([Promise.all(all), enough]);
   cancel();
   return view();

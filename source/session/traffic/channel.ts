@@ -58,13 +58,14 @@ const describeEarlyEnd = (outcome: Outcome, lines: readonly string[]): ChannelSt
 /** Returns how long the scripts on this many hosts may take to start. All start at once, so a large cluster gets more time. */
 export const startTimeout = (hosts: number): Millis => 10_000 + hosts * 100;
 
-/** Starts a script by `command`. If it isn't up within `startLimit`, it counts as failed. */
+/** Starts a script by `command`. If it isn't up within `startLimit`, it counts as failed. All limits grow with the command's slowness. */
 export const openChannel = (
   shell: ChangingShell,
   command: Command<'changes'>,
   clock: Clock,
   startLimit: Millis,
 ): Channel => {
+  const slowness = Math.ceil(command.slowness ?? 1);
   let lines: string[] = [];
   let answer = Promise.withResolvers<readonly string[]>();
   let isGone = false;
@@ -76,7 +77,7 @@ export const openChannel = (
   /** Resolves like `work`, or with `instead` after `limit`. */
   const within = <T>(limit: Millis, work: Promise<T>, instead: T): Promise<T> => {
     const late = Promise.withResolvers<T>();
-    const cancel = clock.after(limit, () => late.resolve(instead));
+    const cancel = clock.after(limit * slowness, () => late.resolve(instead));
     return Promise.race([work, late.promise]).finally(cancel);
   };
 
@@ -93,7 +94,7 @@ export const openChannel = (
     answer.promise.then((said): ChannelStart => ({ kind: 'up', lines: said })),
     channel.ended.then((outcome) => describeEarlyEnd(outcome, lines)),
   ]);
-  const because = `its end of the test did not start within ${formatTimeout(startLimit)}`;
+  const because = `its end of the test did not start within ${formatTimeout(startLimit * slowness)}`;
   const started = within(startLimit, upOrEnded, { kind: 'failed', because });
   return {
     started,

@@ -50,13 +50,13 @@ const askForRoot = async (id: HostAddress, { read, clock }: TrafficPorts): Promi
 };
 
 /** Starts the script on every host. They all start again if another test has the number on any host, or once sudo has its password. */
-const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts) => {
+const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts, slowness: number) => {
   const { change, clock } = ports;
   for (let attempt = 1; ; attempt += 1) {
     const test = Math.floor(clock.random() * MOST_TESTS);
     const scripts = await Promise.all(
       hosts.map(async ({ config, report }) => {
-        const command = trafficEndpointCommand(config, test);
+        const command = { ...trafficEndpointCommand(config, test), slowness };
         const channel = openChannel(change(config.address), command, clock, startTimeout(hosts.length));
         return { id: config.address, report, channel, start: await channel.started };
       }),
@@ -73,12 +73,13 @@ const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts) 
 
 const bare = (cidr: string): string => cidr.replace(/\/.*/, '');
 
-/** Starts an end of a test on every host, and gives each its addresses. */
+/** Starts an end of a test on every host, and gives each its addresses. All get the same `slowness`, since they wait for each other. */
 export const openEndpoints = async (
   hosts: readonly Participant[],
   ports: TrafficPorts,
+  slowness: number,
 ): Promise<Endpoints> => {
-  const { test, scripts, close } = await startScripts(hosts, ports);
+  const { test, scripts, close } = await startScripts(hosts, ports, slowness);
   const up = scripts.flatMap(({ start, ...script }) =>
     start.kind === 'up' ? { ...script, ...parseEndpointFacts(start.lines) } : [],
   );

@@ -1,5 +1,6 @@
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { DropSearch } from '../../cluster/traffic/drop.ts';
 import { type DnsResult, isDnsFailure, isFailure } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -86,7 +87,7 @@ export const exchangePackets = async (
   pairs: readonly Pair[],
   ports: TrafficPorts,
 ): Promise<Exchange> => {
-  const { ready, missing, withTcp, close } = await openEndpoints(hosts, ports);
+  const { ready, missing, withTcp, close } = await openEndpoints(hosts, ports, waitFactor(view));
   const alive = new Map(ready.map((end) => [end.id, end]));
   const ways = pairs.map(([from, to]) => ({ from: alive.get(from), to: alive.get(to), reach: UNKNOWN }));
   const isAlive = (way: (typeof ways)[number]): way is Way =>

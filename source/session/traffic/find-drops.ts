@@ -1,6 +1,7 @@
 import type { Millis } from '../../base/time.ts';
 import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { withDetectedSetups } from '../../cluster/host-layout.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { Drop, DropSearch } from '../../cluster/traffic/drop.ts';
 import { routersOf } from '../../cluster/traffic/repair.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -71,7 +72,12 @@ export const findDrops = async (
         peers,
         weavePort: port,
       });
-      const channel = openChannel(change(id), command, clock, startTimeout(hosts.length));
+      const channel = openChannel(
+        change(id),
+        { ...command, slowness: waitFactor(view) },
+        clock,
+        startTimeout(hosts.length),
+      );
       const start = await channel.started;
       const said = (kind: string) => linesOfKind(start.kind === 'up' ? start.lines : [], kind)[0];
       const method = (['trace', 'counters'] as const).find((one) => one === said('method')?.[0]) ?? null;
@@ -99,7 +105,7 @@ export const findDrops = async (
   let noise: readonly (readonly CountedDrop[])[] = [];
   if (watchers.some(({ counts }) => counts)) {
     await reports('ping');
-    await new Promise<void>((resolve) => clock.after(quietTime, resolve));
+    await new Promise<void>((resolve) => clock.after(quietTime * waitFactor(view), resolve));
     noise = await reports('ping');
   }
   for (const { packets, send } of trials) {

@@ -5,6 +5,7 @@ import { type ConnectionTest, isSuccess } from '../../cluster/connection/connect
 import { type ConnectionRequest, findSource, planConnection } from '../../cluster/connection/request.ts';
 import { type ContainerMatch, findContainers } from '../../cluster/containers.ts';
 import { withDetectedSetups } from '../../cluster/host-layout.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type ConnectionReport, reportConnection } from '../../findings/connection/report.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import type { Outcome } from '../../remote/command.ts';
@@ -53,11 +54,10 @@ export const testConnection = async (
     view.peers.map(({ host }) => host.peer),
   );
   const ask = ({ host, container }: ContainerMatch, ...words: readonly string[]) =>
-    ports
-      .read(host)
-      .read(
-        connectionCommand(peers.find(({ address }) => address === host) as HostConfig, container.id, words),
-      );
+    ports.read(host).read({
+      ...connectionCommand(peers.find(({ address }) => address === host) as HostConfig, container.id, words),
+      slowness: waitFactor(view),
+    });
   const burst = (packets: Trial['packets'], ...words: readonly string[]) => ({
     packets,
     send: () => ask(from, 'burst', ...words),

@@ -46,7 +46,7 @@ const simulated = async (release: Release): Promise<Hosts> => {
 };
 
 /** Fields of the probe that real hosts were not asked for yet, such as `kernel`. The comparison leaves them out. */
-const notRecordedYet: readonly string[] = [];
+const notRecordedYet: readonly string[] = ['pace', 'timed-out'];
 
 const forms = (answers: Answers) =>
   Object.fromEntries(

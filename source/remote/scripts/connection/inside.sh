@@ -9,7 +9,7 @@
 #            Or `missing TOOL`.
 # Exit code: 0.
 
-etc=/proc/$1/root/etc request=$2 seconds=2
+etc=/proc/$1/root/etc request=$2 seconds=2 slowness=${slowness:-1}
 shift 2
 set -f
 
@@ -18,14 +18,14 @@ needs() { command -v "$1" >/dev/null || { echo "missing $1"; exit 0; }; }
 # source_for ADDRESS: prints the address from which packets go there, or `-`.
 source_for() { ip route get "$1" 2>/dev/null | awk '{ for (i = 1; i < NF; i++) if ($i == "src") s = $(i + 1) } END { print s ? s : "-" }'; }
 
-ping_once() { busybox ping -c 1 -W 1 "$1" >/dev/null 2>&1; }
+ping_once() { busybox ping -c 1 -W "$slowness" "$1" >/dev/null 2>&1; }
 
 # query SERVER NAME
-query() { nslookup -type=a "-timeout=$seconds" "-retry=$seconds" "$2." "$1" 2>&1; }
+query() { nslookup -type=a "-timeout=$((seconds * slowness))" "-retry=$seconds" "$2." "$1" 2>&1; }
 
 # connect ADDRESS PORT: curl looks at telnet options only when it is connected, so an unknown one makes it hang up at once.
 connect() {
-  reply=$(curl -q -gsv --noproxy '*' -m $((seconds * seconds)) -t HANG=UP -w 'took %{time_connect}' "telnet://$1:$2" 2>&1 </dev/null)
+  reply=$(curl -q -gsv --noproxy '*' -m $((seconds * seconds * slowness)) -t HANG=UP -w 'took %{time_connect}' "telnet://$1:$2" 2>&1 </dev/null)
   case "$? ${reply##*took }" in
   '48 '* | *' '*[1-9]*) echo open ;;
   '7 '* | '28 '*) case $reply in *'Connection refused'*) echo refused ;; *) echo lost ;; esac ;;
@@ -38,7 +38,7 @@ answers_arp() {
   route=$(ip route get "$1" 2>/dev/null)
   case $route in '' | local* | *' via '*) echo -; return ;; esac
   link=${route#* dev }
-  case $(busybox arping -f -c 2 -w 2 -I "${link%% *}" "$1" 2>&1) in
+  case $(busybox arping -f -c 2 -w $((2 * slowness)) -I "${link%% *}" "$1" 2>&1) in
   *'reply from'*) echo yes ;;
   *'Received 0'*) echo no ;;
   *) echo - ;;

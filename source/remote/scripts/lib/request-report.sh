@@ -4,7 +4,7 @@
 # Sets:  $code, the exit code of curl.
 
 for at in "$4" "$5"; do
-  $prefix curl -q -sS -g --noproxy "*" --max-time "$1" -H "$2" -w "\n%{http_code} $at\n" "http://$at$3"
+  $prefix curl -q -sS -g --noproxy "*" --max-time "$(($1 * ${slowness:-1}))" -H "$2" -w "\n%{http_code} $at\n" "http://$at$3"
   code=$?
   [ "$code" = 7 ] || break
 done

@@ -22,7 +22,7 @@ emit_firewall() {
   running_option port
   weave_port=${value:-6783}
   running_option ipalloc-range
-  $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
+  timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
     awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$firewall_awk"
 }
 
@@ -34,8 +34,8 @@ list_links_and_containers() {
     running_option http-addr
     case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac
     echo '@ names'
-    names=$(curl -q -gsf --noproxy '*' -m 2 "http://$value$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
-      curl -q -gsf --noproxy '*' -m 2 "http://$value/ip" && printf '\n@ allocated-known'
+    names=$(curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$value$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
+      curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$value/ip" && printf '\n@ allocated-known'
     echo
     case $names in *uses-sleeve*) list_fallback_details ;; esac
   fi

@@ -17,9 +17,37 @@ redact_awk=$AWK_PATTERNS$nl$redact_awk$nl
 # has PROGRAM
 has() { command -v "$1" >/dev/null; }
 
-# The prefixes for commands that could hang.
+# Sets $now to the uptime in hundredths of a second, without starting a program. It is 0 where there is no /proc.
+read_uptime() { read -r now _ </proc/uptime || now=0.00; now=$((${now%.*} * 100 + 1${now#*.} - 100)); }
+
+# Sets $uid, and $pace to the hundredths of a second that this small program takes. A slow start counts only three times in a row.
+pace=999999
+for _ in 1 2 3; do
+  read_uptime; began=$now; uid=$(id -u); read_uptime
+  [ $((now - began)) -ge "$pace" ] || pace=$((now - began))
+  [ "$pace" -ge 3 ] || break
+done
+load= processors=0
+read -r load _ </proc/loadavg
+while read -r word _; do case $word in cpu) ;; cpu*) processors=$((processors + 1)) ;; *) break ;; esac; done </proc/stat
+# This line leaves at once, so that the console can give a slow host more time. host/slowness.ts reads it.
+printf '\n= pace %s %s %s\n' "$pace" "$load" "$processors"
+
+# The factor for all time limits, and the prefixes for commands that could hang.
+: "${slowness:=1}"
+[ "$pace" -lt 3 ] || [ "$pace" -le "$slowness" ] || [ "$slowness" -ge 10 ] || slowness=$((pace < 10 ? pace : 10))
 timeout= long_timeout=
-! has timeout || timeout='timeout 4' long_timeout='timeout 20'
+! has timeout || timeout="timeout $((4 * slowness))" long_timeout="timeout $((20 * slowness))"
+
+# timed NAME COMMAND...: runs a command that has a time limit, and tells if it ran out. Descriptor 3 is the output of the probe.
+timed() {
+  timed_name=$1
+  shift
+  "$@" 3>&-
+  timed_code=$?
+  case $timed_code in 124 | 137 | 143) emit timed-out "$timed_name" >&3 ;; esac
+  return $timed_code
+}
 
 if has sha256sum; then sha256=sha256sum
 elif has openssl; then sha256='openssl dgst -sha256 -r'

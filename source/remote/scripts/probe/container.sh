@@ -15,7 +15,7 @@ use_unit_settings() {
   done
   # An ordinary user may have chosen another Docker than the unit's.
   case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
-  docker="$sudo $timeout ${docker:+env}$docker docker"
+  docker="timed docker $sudo $timeout ${docker:+env}$docker docker"
 }
 
 # Prints the state of the container, or why there is none. Sets $state (JSON) and $config (a line for each argument and variable).

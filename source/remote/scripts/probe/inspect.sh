@@ -18,7 +18,7 @@ emit_unit_files() {
   for need in $needs; do
     case $need in
     /*) $sudo test -e "$root$need" ;;
-    *) [ "$($timeout systemctl show "$need" -p LoadState)" = LoadState=loaded ] ;;
+    *) [ "$(timed systemctl $timeout systemctl show "$need" -p LoadState)" = LoadState=loaded ] ;;
     esac && emit has "yes $need" || emit has "no $need"
   done
   [ -n "$fragment" ] && $sudo test -f "$fragment" && can_access r "$fragment" || return

@@ -60,7 +60,7 @@ try_connect() {
 port_state() {
   case $1 in *:*) url="telnet://[$1]:$2" ;; *) url=telnet://$1:$2 ;; esac
   # curl looks at telnet options only when it is connected. So an unknown one makes it hang up at once, with exit code 48.
-  reply=$(exec 2>&1; $timeout curl -q -gsv --noproxy '*' -m 3 -t HANG=UP -w '\nconnected-after %{time_connect}\n' "$url")
+  reply=$(exec 2>&1; $timeout curl -q -gsv --noproxy '*' -m $((3 * slowness)) -t HANG=UP -w '\nconnected-after %{time_connect}\n' "$url")
   code=$?
   case $reply in *'connected-after '*) took=${reply##*connected-after }; took=${took%%"$nl"*} ;; *) took= ;; esac
   case "$code $took" in

@@ -15,7 +15,7 @@ list_vars= value_vars= used_vars=
 # Sets $unit_dirs and $root.
 find_unit_dirs() {
   [ -z "$unit_dirs" ] || return
-  unit_dirs=$($timeout systemctl show -p UnitPath)
+  unit_dirs=$(timed systemctl $timeout systemctl show -p UnitPath)
   case $unit_dirs in UnitPath=/*) unit_dirs=${unit_dirs#*=} ;; *) unit_dirs=/nowhere ;; esac
   for dir in $unit_dirs; do case $dir in */etc/systemd/system) root=${dir%/etc/systemd/system}; break ;; esac; done
 }
@@ -30,7 +30,7 @@ parse_unit() {
 # Sets $unit, the variables above, and $rank: 0 if it doesn't launch weave, otherwise 1, plus 2 if enabled, plus 4 if active.
 read_unit() {
   unit=$1 fragment= dropins= needs_reload= parsed= unit_text= launcher= rank=0
-  unit_state=$($timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
+  unit_state=$(timed systemctl $timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
   show_code=$?
   IFS=$nl
   for line in $unit_state; do

@@ -9,12 +9,13 @@
 #            `send ping|large|tcp|lookup TARGET...` sends ten packets to each, for a trace. An empty line is a keep-alive.
 #            The start and each answer end with `done`. The script ends with its input, or after 20 s without a line, since a cut
 #            SSH connection doesn't end the input.
+#            All times are multiplied by $slowness, so that a starved host doesn't look like lost packets.
 # Exit code: 0, or 1 if a link can't be made.
 
-number=$1 control=$2 docker_bridge=$3 dns_path=$4 protocol='' from=on_host
+number=$1 control=$2 docker_bridge=$3 dns_path=$4 protocol='' from=on_host slowness=${slowness:-1}
 
 on_host() { busybox nsenter -t 1 -n "$@"; }
-ask_weave() { on_host curl -q -gsf --noproxy '*' -m 2 "http://$control$1"; }
+ask_weave() { on_host curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$control$1"; }
 
 # thrice COMMAND...: the first packet may wait for ARP, and weave's sleeve answers the first large one with the MTU of the path.
 thrice() { "$@" || "$@" || "$@"; }
@@ -22,14 +23,14 @@ at_once() { for _ in 1 2 3 4 5 6 7 8 9 10; do "$@" & done; wait; }
 
 # ping_once ADDRESS BYTES: prints the round trip time, or fails. The size is that of the whole packet.
 ping_once() {
-  reply=$(busybox ping -c 1 -W 1 -s $(($2 - 28)) "$1" 2>/dev/null) || return
+  reply=$(busybox ping -c 1 -W "$slowness" -s $(($2 - 28)) "$1" 2>/dev/null) || return
   reply=${reply##*time=}
   echo "${reply%% *}"
 }
 
 # fetch ADDRESS BYTES: asks the other end for this many bytes over TCP, and succeeds if all arrive.
 fetch() {
-  [ "$protocol" = tcp ] && reply=$(curl -q -s --noproxy '*' --connect-timeout 1 -m 2 "http://$1/$2") && [ ${#reply} = "$2" ]
+  [ "$protocol" = tcp ] && reply=$(curl -q -s --noproxy '*' --connect-timeout "$slowness" -m $((2 * slowness)) "http://$1/$2") && [ ${#reply} = "$2" ]
 }
 fetch_often() { for _ in 1 2 3 4 5 6 7 8 9 10; do fetch "$1" 1 || return; done; }
 
@@ -51,7 +52,7 @@ test_address() {
 }
 
 # look_up TRIES: asks for a name that weaveDNS has, or else for one that it must deny.
-look_up() { $from nslookup -type=a -timeout=1 "-retry=$1" "-port=$dns_port" "$name" "$dns_server" 2>&1; }
+look_up() { $from nslookup -type=a "-timeout=$slowness" "-retry=$1" "-port=$dns_port" "$name" "$dns_server" 2>&1; }
 
 # Prints `ok`, `off`, `silent`, `wrong` or `unknown`.
 test_dns() {
@@ -86,7 +87,7 @@ join() {
   ip addr add "$2" dev ethwe && ip route add default dev ethwe || exit 1
   [ -z "$3" ] || { ip addr add "$3" dev eth0 && ip route add "$dns_server" via "${gateway%/*}" dev eth0 && from='env'; }
   # shellcheck disable=SC2016 # The shell that answers expands these.
-  busybox nc -ll -p 80 -e sh -c 'read -r -t 3 _ size _; while read -r -t 3 line && [ ${#line} -gt 1 ]; do :; done
+  busybox nc -ll -p 80 -e sh -c "limit=$((3 * slowness)); "'read -r -t $limit _ size _; while read -r -t $limit line && [ ${#line} -gt 1 ]; do :; done
 case $size in /[1-9] | /[1-9][0-9][0-9][0-9] | /[1-9][0-9][0-9][0-9][0-9]) printf "HTTP/1.0 200 OK\r\nContent-Length: %s\r\n\r\n%0${size#/}d" "${size#/}" 0 ;; esac' >/dev/null 2>&1 &
 }
 
@@ -117,7 +118,7 @@ fi
 echo 'done'
 
 # shellcheck disable=SC2086,SC3045 # One word for each argument. The shell of busybox has `read -t`.
-while read -r -t 20 request first more; do
+while read -r -t $((20 * slowness)) request first more; do
   case $request in
   '') continue ;;
   join) join "$first" $more ;;

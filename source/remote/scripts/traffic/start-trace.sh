@@ -6,4 +6,4 @@
 . ./lib/in-weave.sh
 
 trace=$(cat ./traffic/trace.sh)
-in_weave -pf "$trace" trace "$@"
+in_weave -pf "slowness=${slowness:-1}; $trace" trace "$@"

@@ -8,7 +8,7 @@
 # Exit code: 0.
 
 trace_awk=$(cat ./traffic/trace.awk)
-ends=$1 tcp_port=$2 asker=$3 dns_port=$4 peers=$5 weave_port=$6
+ends=$1 tcp_port=$2 asker=$3 dns_port=$4 peers=$5 weave_port=$6 slowness=${slowness:-1}
 host='busybox nsenter -t 1 -m -n'
 table=weave_console_$(tr -d - </proc/sys/kernel/random/uuid | cut -c 1-8)
 exec 2>/dev/null
@@ -41,10 +41,10 @@ start_trace() {
   {
     add_table bridge "$(mark_arriving; mark "$ends" "arp saddr ip { $ends } arp daddr ip { $ends }")" ''
     add_table inet "$(mark_arriving; mark_link saddr)" "$(mark "$asker" "ip daddr $asker udp sport $dns_port"; mark_link daddr)"
-    exec sleep 600
+    exec sleep $((600 * slowness))
   } | $host nft -i >/dev/null &
   for _ in 1 2 3 4 5; do
-    sleep 0.2
+    sleep "$((slowness / 5)).$((slowness % 5 * 2))"
     ! $host nft list table inet "$table" >/dev/null || return 0
   done
   return 1
@@ -57,6 +57,6 @@ if [ "$asker" != - ]; then $host ip -o route show match "$asker" | awk '$1 != "d
 {
   if $host nft -v >/dev/null && start_trace; then echo "@ start trace $counted"; else echo "@ start counters $counted $modern"; fi
   # shellcheck disable=SC3045 # The shell of busybox has `read -t`.
-  while read -r -t 20 request; do [ -z "$request" ] || echo '@ report'; done
+  while read -r -t $((20 * slowness)) request; do [ -z "$request" ] || echo '@ report'; done
   echo '@ end'
 } | busybox awk -v host="$host " -v modern="$modern" -v ends="$ends" -v asker="$asker" -v peers="$peers" "$trace_awk"

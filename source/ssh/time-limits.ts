@@ -1,0 +1,47 @@
+import type { Clock, Millis } from '../base/time.ts';
+import type { HostConfig } from '../host/inventory.ts';
+import { limitFactor, MAX_SLOWNESS, measureSlowness, PACE_LINE, type Slowness } from '../host/slowness.ts';
+
+/** How long a host counts as slow after it was seen to be, even if it is quick in between. */
+const memoryTime: Millis = 120_000;
+
+/** The time limits of one host. They follow what the host is seen to need. */
+export type TimeLimits = ReturnType<typeof createTimeLimits>;
+
+/** Creates the time limits of a host. Every probe measures the host; until the first one has, its login stands in. */
+export const createTimeLimits = (peer: HostConfig, clock: Clock) => {
+  let seen: { readonly at: Millis; readonly slowness: Slowness | undefined } | null = null;
+  let ofLogin = 1;
+  const needed = () => (seen ? (seen.slowness?.factor ?? 1) : ofLogin);
+  const factor = () => limitFactor(peer, needed());
+  return {
+    factor,
+    /** The factor for how long sshd may be silent. It stays small, so that a slow host that dies is noticed soon. */
+    silenceFactor: () => limitFactor(peer, Math.min(3, needed())),
+    slowness: () => seen?.slowness,
+    /** Notes how long a request had to wait for its login. */
+    noteLogin: (took: Millis): void => {
+      ofLogin = Math.min(MAX_SLOWNESS, Math.max(ofLogin, Math.floor(took / 1_000)));
+    },
+    /** Notes the output that a probe has printed within `delay`. Returns whether that had its first line. */
+    noteProbe: (output: string, delay: Millis): boolean => {
+      const line = PACE_LINE.exec(output);
+      if (line === null) return false;
+      const [at, slowness] = [clock.now(), measureSlowness(line, delay)];
+      const wasSlower = (seen?.slowness?.factor ?? 1) > (slowness?.factor ?? 1);
+      if (!seen || !wasSlower || at - seen.at > memoryTime) seen = { at, slowness };
+      return true;
+    },
+    /** Like `Clock.after`, for `limit` times the factor. A factor that rises meanwhile still counts. */
+    after: (limit: Millis, run: () => void): (() => void) => {
+      let cancel = () => {};
+      const wait = (done: number): void => {
+        const part = Math.min(1, factor() - done);
+        if (part <= 0) run();
+        else cancel = clock.after(limit * part, () => wait(done + part));
+      };
+      wait(0);
+      return () => cancel();
+    },
+  };
+};
