@@ -18,6 +18,7 @@ import { peersComeFromFile } from '../checks/config/startup.ts';
 import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
 import { canRunAsRoot, dockerRuns, hostsReachable, weaveFullyRemoved } from '../checks/hosts.ts';
 import { peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers } from '../checks/membership/peers.ts';
+import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtReset } from '../checks/network/containers.ts';
 import { noPartition, stoppedPeerGoneFromMesh } from '../checks/network/links.ts';
 import { reachesRunningPeers } from '../checks/network/network.ts';
@@ -80,6 +81,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
           combineChecks('under-unit', msg`The unit runs weave on ${names}`, reset.map(managedBySystemd)),
           peersComeFromFile(reset, { isComplete: false }),
           ...willStart(reset),
+          warnOfClosedPorts(reset, all),
           onlyInPlan(reachesRunningPeers(reset, kept)),
           peerNamesUnique(all),
           ...sameNetworkSettings(kept),

@@ -26,6 +26,7 @@ import {
   type ResetTarget,
 } from '../checks/membership/reset.ts';
 import { hasNoTombstone, tombstonedNames } from '../checks/membership/tombstones.ts';
+import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtReset } from '../checks/network/containers.ts';
 import {
   fullMesh,
@@ -93,6 +94,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
             ? [
                 ...joinChecks(restart),
                 ...willStart([id]),
+                warnOfClosedPorts([id], all),
                 peerNamesUnique(all),
                 ...sameNetworkSettings(all),
                 checkRule(passwordRule, all),

@@ -19,6 +19,7 @@ import {
   unlessOnlyPeer,
   warnOfAbsentPeers,
 } from '../checks/membership/peers.ts';
+import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
@@ -52,6 +53,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         ...comeBackChecks(restart),
         ...willStart([id]),
         warnOfRiskyStart([id]),
+        warnOfClosedPorts([id], all),
         managedBySystemd(id),
         lockHeldOn(id),
         ...present,

@@ -23,6 +23,7 @@ import {
 } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
+import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { checkRule } from '../checks/reports.ts';
 import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
@@ -217,6 +218,7 @@ const checklistBuilder =
           ),
           ...targetStartChecks(changed, target),
           warnOfRiskyStart(changed),
+          warnOfClosedPorts(changed, all),
           hasRoomForImages(changed, target),
           ...(place === 'old' ? [targetScriptPresent(changed, target)] : []),
           withReads(

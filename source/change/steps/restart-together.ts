@@ -16,6 +16,7 @@ import {
   warnOfAbsentPeers,
   weaveAnswers,
 } from '../checks/membership/peers.ts';
+import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
@@ -126,6 +127,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
         peerNamesUnique(all),
         ...willStart(all),
         warnOfRiskyStart(all),
+        warnOfClosedPorts(all, all),
         ...all.map(restartsWithSameVersion),
         warnOfContainerOutage(all, { mayReboot: false, isTogether: true }),
       ].map((one) => unlessPeerIsAway(all, one)),

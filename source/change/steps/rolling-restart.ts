@@ -9,6 +9,7 @@ import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
+import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
@@ -63,6 +64,7 @@ export const rollingRestart = (
       ),
       ...willStart(all),
       warnOfRiskyStart(all),
+      warnOfClosedPorts(all, all),
       ...all.flatMap(restartWarnings),
       warnOfContainerOutage(all, { mayReboot: pauseForReboot }),
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),

@@ -1,0 +1,103 @@
+import { memoize } from '../../../base/memoize.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
+import { commandLines, hostRef, type Message, msg } from '../../../base/text/message.ts';
+import type { ClusterView } from '../../../cluster/cluster-view.ts';
+import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { predictedDrop } from '../../../cluster/traffic/drop.ts';
+import { repairFor } from '../../../cluster/traffic/repair.ts';
+import { findWeavePort, firewallPorts, udpPorts } from '../../../cluster/weave-port.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { type Check, type CheckContext, checkOn, mergeIssues, warn } from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
+
+/** Returns for each member the peer that tries a new connection to it: the next in turn that has a link with it now. */
+const chooseWitnesses = memoize(({ reports }: ClusterView, members: readonly HostAddress[]) => {
+  const reportOf = new Map(reports.map(({ id, report }) => [id, report]));
+  const isLinked = (id: HostAddress, other: HostAddress) =>
+    reportOf.has(other) &&
+    reportOf
+      .get(id)
+      ?.connections.some(
+        ({ state, peer }) => state === 'established' && peer?.name === reportOf.get(other)?.name,
+      );
+  const others = (at: number) => [...members.slice(at + 1), ...members.slice(0, at)];
+  return new Map(members.map((id, at) => [id, others(at).find((other) => isLinked(id, other))]));
+});
+
+/** Returns the protocols for which a peer takes no new connection, and how that is known. A real attempt overrules a reading of rules. */
+const findClosedPorts = (context: CheckContext, members: readonly HostAddress[], id: HostAddress) => {
+  const { view } = context;
+  const [witness, path] = [chooseWitnesses(view, members).get(id), lookUpHost(context, id).facts?.path];
+  const reach =
+    (witness && lookUpHost(context, witness).facts?.reaches.get(listEntryFor(view, id))) ?? 'unknown';
+  const rules = path?.droppedLinks.filter(({ protocol }) => protocol === 'udp' || reach !== 'open') ?? [];
+  const hasFailed = reach !== 'open' && reach !== 'unknown';
+  const protocols = new Set([...(hasFailed ? ['tcp'] : []), ...rules.map(({ protocol }) => protocol)]);
+  return { id, path, rules, protocols, attempt: hasFailed ? { witness, reach } : null };
+};
+
+type ClosedPorts = ReturnType<typeof findClosedPorts>;
+
+/**
+ * Says what a restart does to a closed peer. Weave connects from both ends, so a link stays down only if both are closed.
+ * The kernel remembers a UDP flow for two or three minutes, so that outlasts a short stop.
+ */
+const describeEffect = ({ id, protocols }: ClosedPorts, all: readonly ClosedPorts[]): Message => {
+  const closedTo = (protocol: string) =>
+    all.filter((other) => other.id !== id && protocols.has(protocol) && other.protocols.has(protocol));
+  const [tcp, udp] = [closedTo('tcp'), closedTo('udp')];
+  const [alike, verb] = tcp.length > 0 ? [tcp, 'will'] : [udp, 'may'];
+  if (alike.length === 0) return 'After the restart it gets only the links that it opens itself.';
+  if (alike.length === all.length - 1) return `So do all other peers, and the restart ${verb} cut it off.`;
+  return msg`So ${alike.length > 1 ? 'do' : 'does'} ${listHosts(alike)}, and the restart ${verb} end its direct ${alike.length > 1 ? 'links' : 'link'} there.`;
+};
+
+const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly ClosedPorts[]) => {
+  const { id, path, rules, protocols, attempt } = closed;
+  const port = findWeavePort(view, id);
+  const ports =
+    protocols.size > 1 ? firewallPorts(port) : protocols.has('tcp') ? `${port}/tcp` : udpPorts(port);
+  const evidence = attempt
+    ? msg`tried from ${hostRef(attempt.witness)}: ${attempt.reach}`
+    : 'by the rules of its chain INPUT';
+  const drops = path ? rules.map(({ verdict }) => predictedDrop('link', verdict, path)) : [];
+  if (path && attempt && path.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
+    drops.push({ ...predictedDrop('link', { kind: 'policy' }, path), owner: 'firewalld', tool: 'nft' });
+  const repairs = drops.map((drop) => repairFor(view, id, drop));
+  const commands = [...new Set(repairs.flatMap((repair) => repair.commands))];
+  const because = msg`${hostRef(id)} refuses new connections to ${ports} (${evidence}). ${describeEffect(closed, all)}`;
+  if (repairs[0] === undefined)
+    return warn(
+      msg`${because} Open ${firewallPorts(port)} for the peers first, in its firewall or on the way.`,
+    );
+  return {
+    ...warn(because),
+    details: [msg`To let the peers in, run on ${hostRef(id)}:${commandLines(commands)}${repairs[0].lasting}`],
+  };
+};
+
+/**
+ * Warns if one of the hosts `ids` refuses new connections to weave's ports. A firewall that accepts established connections
+ * hides that until weave restarts. Each of the `members` is tried by one other.
+ */
+export const warnOfClosedPorts = (ids: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  checkOn(
+    members.map((host) => ({
+      host,
+      entries: (view) =>
+        new Map(
+          members.flatMap((id) =>
+            view && chooseWitnesses(view, members).get(id) === host
+              ? [[listEntryFor(view, id), findWeavePort(view, id)]]
+              : [],
+          ),
+        ),
+    })),
+    'links-return',
+    "No firewall is known to refuse weave's ports",
+    (context) => {
+      const all = members.map((id) => findClosedPorts(context, members, id));
+      const closed = all.filter(({ id, protocols }) => ids.includes(id) && protocols.size > 0);
+      return mergeIssues(closed.map((one) => toWarning(context, one, all)));
+    },
+  );
