@@ -90,7 +90,7 @@ const tcpFault = {
  * docs/findings.md from each comment and the ids below it.
  */
 export const findingTable = {
-  // [Containers can't reach other hosts](traffic.md#causes), because of the bridge or the firewall. Remedy: Run the command
+  // [Containers can't reach other hosts](traffic.md), because of the bridge or the firewall. Remedy: Run the command
   // in the finding, or restart weave.
   'bridge-broken': { isAboutTraffic: true },
   'forward-blocked': { isAboutTraffic: true },
