@@ -3,6 +3,7 @@ import { rangesOverlap } from '../../host/address.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { ContainerMatch } from '../containers.ts';
 import { hostsWithFault } from '../traffic/path-faults.ts';
+import { staleFlows } from '../transport.ts';
 
 /** Returns why weave carries no packets between the hosts of two containers; null if nothing is known against it. */
 export const whyHostsAreApart = (
@@ -40,5 +41,12 @@ export const whyNoPath = (
     return `${name} has ${addresses.join(' and ')}, and ${address} is in another subnet. Weave keeps subnets apart.`;
   const broken = hostsWithFault(view, 'bridge').find(({ id }) => ends.some(({ host }) => host === id));
   if (broken) return msg`The bridge "weave" on ${hostRef(broken.id)}, or its link to the router, is broken.`;
+  const stale = staleFlows(view).find(
+    ({ id, to: targets, containers }) =>
+      ends.some(({ host }) => targets.includes(host)) &&
+      ends.some(({ host, container }) => host === id && containers?.includes(container.name) !== false),
+  );
+  if (stale)
+    return msg`The link between the hosts has fallen back to sleeve, and an old flow on ${hostRef(stale.id)} still sends these packets through VXLAN.`;
   return to ? whyHostsAreApart(view, from, to) : null;
 };

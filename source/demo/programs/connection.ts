@@ -1,6 +1,7 @@
 import type { Machine } from '../machine/machine.ts';
 import { type Container, type Host, runningWeaver } from '../world/host.ts';
 import { lookUpName, sendPackets } from '../world/traffic.ts';
+import { hasStaleFlows } from '../world/transport.ts';
 import { lines, result, type StandIn } from './command.ts';
 import { weaveIsNotRunning } from './docker-containers.ts';
 
@@ -39,7 +40,10 @@ const reach = ({ world, host }: Machine, from: Container, address: string, port:
   const to = linkedContainers(world.hosts.values()).find(({ container }) => addressOf(container) === address);
   if (to?.container.link !== 'ok' || from.link !== 'ok') return 'lost no';
   const packets = sendPackets(world, host, to.host);
-  if (packets === 'none') return 'lost -';
+  const isStale = [...(host.weaver?.ends ?? [])].some(
+    (end) => end.peer.host === to.host && hasStaleFlows(world, end),
+  );
+  if (packets === 'none' || isStale) return 'lost -';
   if (port === '-') return 'pinged -';
   if (packets === 'no-tcp') return 'lost yes';
   return Number(port) === Number(listenerOf(to.container).replace('00000000:', '0x'))

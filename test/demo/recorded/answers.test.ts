@@ -8,6 +8,7 @@ import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import { runWorkload } from '../../../source/demo/workload.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
+import * as connection from '../../../source/remote/connection.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import { pathWithFormat } from '../../../source/remote/report.ts';
 import { parseDrops } from '../../../source/remote/trace.ts';
@@ -46,7 +47,7 @@ const simulated = async (release: Release): Promise<Hosts> => {
 };
 
 /** Fields of the probe that real hosts were not asked for yet, such as `kernel`. The comparison leaves them out. */
-const notRecordedYet: readonly string[] = ['pace', 'timed-out'];
+const notRecordedYet: readonly string[] = ['timed-out'];
 
 const forms = (answers: Answers) =>
   Object.fromEntries(
@@ -88,6 +89,10 @@ const helpers: readonly unknown[] = [
   traffic.parseEndpointFacts,
   traffic.parseTestAnswer,
   parseDrops,
+  connection.answerLines,
+  connection.parseAttempt,
+  connection.parseListeners,
+  connection.parseLookup,
   unit.guideUnit,
   unit.unitName,
   unit.hasPlainUnitPaths,

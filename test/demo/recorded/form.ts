@@ -4,7 +4,7 @@ import type { Result } from '../../../source/demo/programs/command.ts';
 const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\/[^\s=]*\/hosts\/h\d\/bin\//g, '/usr/local/bin/'],
   [/\/[^\s=]*\/hosts\/h\d/g, ''],
-  [/^= (user|uid|tool|file-mode) .*/gm, '= $1'],
+  [/^= (user|uid|tool|file-mode|pace) .*/gm, '= $1'],
   [/^= root-folder .*\n/gm, ''],
   // Only the addresses in these lines are read.
   [/^used .*\n/gm, 'used\n'],

@@ -4,6 +4,7 @@ import { historyParts } from '../../../source/host/history.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { setBridgeMtu } from '../../../source/remote/bridge.ts';
 import type { Command } from '../../../source/remote/command.ts';
+import { connectionCommand } from '../../../source/remote/connection.ts';
 import {
   retireEnvironmentFile,
   writeEnvironmentFile,
@@ -169,6 +170,11 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   await hosts.byHand(b, 'run-containers');
   await change('containers', readHostCommand(b));
   await testTraffic('containers');
+  const [, web = ''] =
+    /^= attached-container (\w+) web-2 /m.exec(`${answers['containers: probe']?.stdout}`) ?? [];
+  await ask('lookup', b, connectionCommand(b, web, ['lookup', 'db-2.weave.local']));
+  await ask('no such name', b, connectionCommand(b, web, ['lookup', 'nobody.weave.local']));
+  await ask('nobody there', b, connectionCommand(b, web, ['reach', '80', '10.32.0.104']));
   await change('containers, weave stopped', unit.unitStop(b), endpoint(b));
   await change('containers, weave started', unit.unitStart(b));
   await change('containers, weave restarted', unit.unitRestart(b));
