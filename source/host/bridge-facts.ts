@@ -17,7 +17,7 @@ export type FirewallVerdict = { readonly kind: 'accepts' } | { readonly kind: 'd
 /** A filter that may drop packets of containers, and whose rules tell too little. `table` is one of nftables: `inet site`. */
 export type UnjudgedFilter = { readonly kind: (typeof FILTER_KINDS)[number]; readonly table?: string };
 
-const FILTER_KINDS = ['firewalld', 'nftables', 'iptables-legacy', 'iptables'] as const;
+const FILTER_KINDS = ['firewalld', 'nftables', 'iptables-legacy', 'iptables-nft', 'iptables'] as const;
 
 /** A link between the bridge and the router that doesn't work. */
 export type RouterLinkFault = { readonly link: string; readonly fault: 'down' | 'off-bridge' | 'missing' };

@@ -30,6 +30,7 @@ type Match = {
   readonly protocol?: 'tcp' | 'udp';
   readonly ports?: readonly number[];
   readonly isReply?: boolean;
+  readonly isArp?: true;
 };
 
 const isLeaving = ({ hook }: Drop): boolean => hook === 'output' || hook === 'postrouting';
@@ -43,10 +44,14 @@ const matchesOf = (drop: Drop, { peers, port }: Routers): readonly Match[] => {
       { peers, protocol: 'udp', ports: [port, port + 1] },
     ];
   if (packets === 'lookup')
-    return (['udp', 'tcp'] as const).map((protocol) => ({
-      [side]: family === 'bridge' ? 'veth*' : resolver.link,
-      ...{ protocol, ports: [resolver.port], isReply: isLeaving(drop) },
-    }));
+    return [
+      ...(['udp', 'tcp'] as const).map((protocol) => ({
+        [side]: family === 'bridge' ? 'veth*' : resolver.link,
+        ...{ protocol, ports: [resolver.port], isReply: isLeaving(drop) },
+      })),
+      // The family bridge also sees the ARP that comes before a lookup.
+      ...(family === 'bridge' ? [{ [side]: 'veth*', isArp: true as const }] : []),
+    ];
   // The family bridge sees the ports of a bridge, and not the bridge.
   const link = family === 'bridge' ? 'vethw*' : 'weave';
   return [hook === 'forward' ? { from: link, to: link } : { [side]: link }];
@@ -63,12 +68,13 @@ const iptablesRule = (drop: Drop, { from, to, peers, protocol, ports, isReply }:
     '-j ACCEPT',
   );
 
-const nftRule = (drop: Drop, { from, to, peers, protocol, ports, isReply }: Match): string =>
+const nftRule = (drop: Drop, { from, to, peers, protocol, ports, isReply, isArp }: Match): string =>
   words(
     from && `iifname "${from}"`,
     to && `oifname "${to}"`,
     peers && `ip ${isLeaving(drop) ? 'd' : 's'}addr { ${peers.join(', ')} }`,
     ports && `${protocol} ${isReply ? 's' : 'd'}port ${ports.join('-')}`,
+    isArp && 'ether type arp',
     'accept',
   );
 

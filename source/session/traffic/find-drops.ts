@@ -30,21 +30,29 @@ const reportTimeout: Millis = 15_000;
 const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
   `${tool} ${table} ${chain} ${rule}`;
 
+/** Whether a drop has hit a copy of an ARP request that nobody needs. A bridge gives one to each of its ports, and to its host. */
+const isStrayCopy = ({ family, packets, hook }: Drop): boolean =>
+  family === 'bridge' && hook === (packets === 'lookup' ? 'forward' : 'input');
+
 /** Returns the drops of a report that are due to our packets. `noise` is what the counters have done without them. */
 const causedDrops = (
   report: readonly CountedDrop[],
   noise: readonly CountedDrop[],
   sent: Trial['packets'],
 ) => {
-  const traced = report.filter(({ drop }) => drop.seenBy === 'trace');
+  const traced = report.filter(({ drop }) => drop.seenBy === 'trace' && !isStrayCopy(drop));
   if (traced.length > 0) return traced.map(({ drop }) => drop);
-  const possible = report.filter(({ drop }) => sent !== 'lookup' || drop.hook !== 'forward');
+  const possible = report.filter(
+    ({ drop }) => drop.seenBy !== 'trace' && (sent !== 'lookup' || drop.hook !== 'forward'),
+  );
   const clear = possible.filter((one) => {
     const usual = noise.find((other) => ruleKey(other) === ruleKey(one))?.count ?? 0;
     // Scanners raise the counters of a host's own chains now and then.
     return one.count >= (usual === 0 && one.drop.hook === 'forward' ? 1 : 5 + 2 * usual);
   });
-  if (clear.length > 0) return clear.map(({ drop }) => drop);
+  // What a host drops of its own beside our packets are the answers of a rule that rejects them.
+  const direct = clear.filter(({ drop }) => drop.packets === sent);
+  if (clear.length > 0) return (direct.length > 0 ? direct : clear).map(({ drop }) => drop);
   // The rule that drops our packets may drop those of all containers, too.
   const [only, other] = possible.filter(({ count, drop }) => count >= 10 && drop.packets === sent);
   return only && !other ? [{ ...only.drop, seenBy: 'busy-counter' as const }] : [];

@@ -36,6 +36,12 @@ function hex_address(hex, is_reversed,  at, sum) {
   return sum
 }
 
+# Some builds of busybox have no logarithms.
+function prefix_length(addresses_in_it,  bits) {
+  for (bits = 32; addresses_in_it > 1; bits--) addresses_in_it /= 2
+  return bits
+}
+
 # Returns the id of the container of a process: the last 64 hex digits in the path of its control group.
 function container_of(pid,  file, line, count, part, id) {
   file = proc "/" pid "/cgroup"
@@ -65,7 +71,7 @@ function addresses_of(pid,  file, line, field, count, start, size, is_reversed, 
     split(address, octet, ".")
     number = ((octet[1] * 256 + octet[2]) * 256 + octet[3]) * 256 + octet[4]
     for (at = 1; at <= count; at++) if (number >= start[at] && number < start[at] + size[at])
-      list = add(list, address "/" int(32.5 - log(size[at]) / log(2)))
+      list = add(list, address "/" prefix_length(size[at]))
   }
   close(file)
   return list

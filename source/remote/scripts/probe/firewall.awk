@@ -14,7 +14,12 @@ function range_start(cidr,  part) {
   return ((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4]
 }
 
-function range_size(cidr,  part) { return split(cidr, part, "/") == 2 ? 2 ^ (32 - part[2]) : 1 }
+# Some builds of busybox have no powers.
+function range_size(cidr,  part, count) {
+  count = 1
+  if (split(cidr, part, "/") == 2) while (part[2]++ < 32) count *= 2
+  return count
+}
 
 # A condition, and so a rule, holds for all of the packets (2), for some (1), or for none (0).
 function covers(cidr, network,  from, start) {
@@ -42,7 +47,7 @@ function names_port(list,  item, count, end, last) {
 # Returns for which of the packets that `judge` describes a rule holds. Sets `target` and `is_goto`.
 function matches(rule,  word, count, at, all, one, is_negated) {
   all = 2
-  target = ""
+  target = is_goto = ""
   count = split(rule, word)
   for (at = 3; at <= count && target == ""; at++) {
     is_negated = word[at - 1] == "!"
@@ -52,7 +57,7 @@ function matches(rule,  word, count, at, all, one, is_negated) {
     else if (word[at] ~ /^-[sd]$/) one = covers(word[at + 1], word[at] == "-s" ? source : destination)
     else if (word[at] == "-p" && protocol != "") one = word[at + 1] == protocol ? 2 : 0
     else if (word[at] ~ /^--dports?$/ && protocol != "") one = names_port(word[at + 1])
-    else if (word[at] ~ /^--(ct)?state$/) one = word[at + 1] ~ /NEW|UNTRACKED/ ? 1 + (word[at + 1] ~ /NEW/ && !has_notrack) : 0
+    else if (word[at] ~ /^--(ct)?state$/) one = word[at + 1] ~ state ? 2 - has_notrack : word[at + 1] ~ /UNTRACKED/
     else if (word[at] == "--physdev-is-bridged") one = 2
     else one = 1
     if (is_negated) one = 2 - one
@@ -90,7 +95,7 @@ function judge(chain, on, from, to, by, number,  verdict) {
 
 function report_drop(what, verdict) { if (verdict ~ /^(rule|policy)/) print "= firewall-drops-" what, verdict }
 
-BEGIN { filter = "iptables"; digest = "echo = firewall-digest $(cksum)" }
+BEGIN { state = "NEW"; filter = "iptables"; digest = "echo = firewall-digest $(cksum)" }
 $0 == "@ known" { is_whole = 1; next }
 $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
 /^\*/ { table = substr($1, 2) }
@@ -116,6 +121,8 @@ END {
   if (split(dns, server, ":") == 2) report_drop("dns " docker_bridge " " server[2], lookups = judge("INPUT", docker_bridge, "", server[1], "udp", server[2]))
   report_drop("link tcp", judge("INPUT", "", "", "", "tcp", port))
   report_drop("link udp", judge("INPUT", "", "", "", "udp", port))
+  state = "ESTABLISHED"
+  if (verdict == "accepts" && is_filtered == 1 && judge("FORWARD", "weave", range, range) != "accepts") verdict = "depends"
   if (verdict == "depends" || lookups == "depends") unjudged["iptables"] = 1
   for (filter in unjudged) print "= firewall-unjudged", filter
   if (size["ufw-before-input"]) print "= firewall-ufw yes"

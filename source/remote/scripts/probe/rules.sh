@@ -6,7 +6,7 @@ iptables-save && echo '@ known'
 # iptables keeps its rules either in nf_tables or in the legacy tables. The chains of the other kind are foreign to it.
 own=' PREROUTING INPUT FORWARD OUTPUT POSTROUTING '
 if read -r _ <"$1/net/ip_tables_names"; then
-  case $(iptables -V) in *nf_tables*) echo '@ iptables-legacy'; iptables-legacy-save ;; *) own= ;; esac
+  case $(iptables -V) in *nf_tables*) echo '@ iptables-legacy'; iptables-legacy-save ;; *) echo '@ iptables-nft'; iptables-nft-save || own= ;; esac
 fi
 nft list chains | while read -r word first second _; do
   case $word in

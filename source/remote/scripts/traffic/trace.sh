@@ -35,11 +35,12 @@ add_table() {
 start_trace() {
   $host nft -a monitor trace &
   {
-    add_table bridge "$(mark_arriving; mark "$ends" "arp saddr ip { $ends } arp daddr ip { $ends }")" ''
+    add_table bridge "$(mark_arriving; mark "$ends" "arp saddr ip { $ends } arp daddr ip { $ends }"; mark "$asker" "arp saddr ip $asker")" \
+      "$(mark "$asker" "arp daddr ip $asker")"
     add_table inet "$(mark_arriving; mark_link saddr)" "$(mark "$asker" "ip daddr $asker udp sport $dns_port"; mark_link daddr)"
     exec sleep 600
   } | $host nft -i >/dev/null &
-  for _ in 1 2 3 4 5; do
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
     sleep 0.2
     ! $host nft list table inet "$table" >/dev/null || return 0
   done
