@@ -37,6 +37,10 @@ command -v curl >/dev/null || missing+=(curl)
 command -v flock >/dev/null || missing+=(util-linux)
 for tool in fish zsh tcsh git python3 shellcheck; do command -v $tool >/dev/null || missing+=("$tool"); done
 command -v sudo >/dev/null || missing+=(sudo)
+command -v ip >/dev/null || missing+=(iproute2)
+command -v nft >/dev/null || missing+=(nftables)
+command -v iptables-legacy >/dev/null || missing+=(iptables)
+command -v nslookup >/dev/null || missing+=(bind9-dnsutils)
 ls /lib/*/security/pam_google_authenticator.so >/dev/null 2>&1 || missing+=(libpam-google-authenticator)
 # The shell of busybox-static prefers tools of its own to those on PATH, by which tests stand in for a host's.
 by_path() { [ "$(PATH=/nowhere "$1" sh -c 'cat /dev/null 2>/dev/null || echo yes')" = yes ]; }

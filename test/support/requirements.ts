@@ -49,6 +49,19 @@ export const requirements = {
   tcsh: program('tcsh'),
   python3: program('python3'),
   sudo: program('sudo'),
+  nslookup: program('nslookup', 'bind9-dnsutils'),
+  'firewall tools': {
+    isMet: () =>
+      succeeds(
+        'PATH=$PATH:/usr/sbin:/sbin; for one in ip nft iptables-nft iptables-legacy; do command -v $one || exit; done',
+      ),
+    remedy: 'install iproute2, nftables and iptables',
+  },
+  // The shell of busybox-static prefers tools of its own to those on PATH.
+  busybox: {
+    isMet: () => succeeds(`"$(command -v busybox)" sh -c 'PATH=/nowhere; ! cat /dev/null'`),
+    remedy: 'install busybox, not busybox-static',
+  },
   'one-time codes': {
     isMet: () => succeeds('ls /lib/*/security/pam_google_authenticator.so'),
     remedy: 'install libpam-google-authenticator',
@@ -65,6 +78,10 @@ export const requirements = {
     isOptional: true,
   },
   mounts: { isMet: () => succeeds('unshare -m true'), remedy: 'run as a root who may mount' },
+  'filtered bridges': {
+    isMet: () => succeeds('unshare -npf --mount-proc test -e /proc/sys/net/bridge/bridge-nf-call-iptables'),
+    remedy: 'run as a root who may make network namespaces, after modprobe br_netfilter',
+  },
   'user namespaces': {
     isMet: () => succeeds('unshare -rm true'),
     remedy: 'allow unshare -r',

@@ -1,0 +1,69 @@
+# The first process of a host's namespaces. It gives the host what Docker and weave would, and one plain container.
+# When its input ends, so does this script, and the kernel removes all processes, links, rules and mounts with it.
+#
+# Arguments: the host's address, its container's address on weave, its iptables (`nft` or `legacy`), its awk (`busybox` or `system`),
+#            `nft` if it has that program, Node.js, and services.ts.
+# Output:    `up`.
+set -eu
+[ $$ = 1 ]
+address=$1 container=$2 iptables=$3 awk=$4 has_nft=$5 node=$6 services=$7
+
+# The real programs stay in /run/real, for the test. The console finds those of /run/bin first.
+busybox=$(command -v busybox) nft=$(command -v nft)
+mount -t tmpfs tmpfs /run
+mkdir /run/bin /run/real
+cp "$nft" /run/real/nft
+[ "$has_nft" = nft ] || mount --bind /dev/null "$nft"
+ln -s "$busybox" /run/bin/sh
+[ "$awk" != busybox ] || ln -s "$busybox" /run/bin/awk
+for suffix in '' -save; do ln -s "$(command -v "iptables-$iptables")" "/run/bin/iptables$suffix"; done
+ln -s /bin/false /run/bin/systemctl
+cat >/run/bin/docker <<'END'
+#!/run/bin/sh
+case $* in
+'exec -i weave '*) shift 3; exec "$@" ;;
+'inspect '*' container weave')
+  echo '{"Status":"running","Running":true,"ExitCode":0} {"Name":"no"}'
+  printf -- '- %s\n' --port 6783 --docker-bridge docker0 --ipalloc-range 10.32.0.0/12 --dns-listen-address 172.17.0.1:53 ;;
+esac
+END
+# The probe's time limits would take a busy machine for a host that hangs.
+printf '#!/run/bin/sh\nshift\nexec "$@"\n' >/run/bin/timeout
+chmod +x /run/bin/docker /run/bin/timeout
+
+# Without IPv6 and multicast snooping, no packet moves a counter unless somebody sends it.
+quiet='[ ! -d /proc/sys/net/ipv6 ] || echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6'
+eval "$quiet"
+echo 1 >/proc/sys/net/ipv4/ip_forward
+touch /run/container
+unshare --net=/run/container sh -c "$quiet"
+ip -batch - <<END
+link set lo up
+link add eth0 arp off type veth peer name nowhere
+link set nowhere up
+link set eth0 up
+addr add $address/24 dev eth0
+route add default dev eth0
+link add weave address 02:00:00:00:00:01 mtu 1376 type bridge mcast_snooping 0
+link add docker0 address 02:00:00:00:00:02 type bridge mcast_snooping 0
+addr add 172.17.0.1/16 dev docker0
+link add vethweplplain mtu 1376 type veth peer name ethwe mtu 1376 netns /run/container
+link add veth0plain type veth peer name eth0 netns /run/container
+link set vethweplplain master weave up
+link set veth0plain master docker0 up
+link set weave up
+link set docker0 up
+END
+echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables
+nsenter --net=/run/container ip -batch - <<END
+addr add $container/12 dev ethwe
+addr add 172.17.0.2/16 dev eth0
+link set lo up
+link set ethwe up
+link set eth0 up
+END
+
+echo answered >/run/index.html
+nsenter --net=/run/container busybox httpd -p 80 -h /run
+exec 3<&0
+"$node" "$services" "$container" <&3
