@@ -107,7 +107,7 @@ describe('an endpoint', needs('bash'), () => {
       systemctl: '',
       docker: '[ "$1 $2 $3" = "exec -i weave" ] || exit 64; shift 3; exec "$@"',
       busybox: `case $* in --list) printf '%s\\n' ${applets} ;; 'unshare -pfn '*) shift 2; exec "$@" ;; 'nsenter -t 1 -n '*) shift 4; exec "$@" ;; 'ping -c 1 -W 1 -s '*' 10.40.0.2') size=$7; ${ping} ;; *) exit 64 ;; esac`,
-      ip: `echo "$*" >>{}/calls; case $* in '-o link'*) echo '4: br: <UP> mtu ${mtu} qdisc noqueue' ;; -o*) echo '3: docker0 inet 172.17.0.1/16 brd' ;; esac`,
+      ip: `echo "$*" >>{}/calls; case $* in '-o -d link'*) echo '4: br: <UP> mtu ${mtu} qdisc noqueue' ;; -o*) echo '3: docker0 inet 172.17.0.1/16 brd' ;; esac`,
       iptables: '[ "$*" = "-w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill" ]',
       curl: `for url; do :; done; size=\${url##*/}
 case $url in */tracker) echo ${tracker} ;; */ip) echo 10.32.0.1/12 ;; *//10.40.0.2/*) ${fetch}
@@ -136,12 +136,12 @@ printf "%0\${size}d" 0 ;; *) ${dns} ;; esac`,
     expect(run(JOIN)).toEqual({
       lines: ['tcp', 'used 10.32.0.1/12', 'docker 172.17.0.1/16', 'dns 53', 'done', 'done'],
       calls: [
-        '-o link show weave',
+        '-o -d link show weave',
         'link add ethwe index 2000000000 mtu 65535 type veth peer name vethwctest2 mtu 65535 netns /proc/1/ns/net',
         'link set vethwctest2 master weave up',
         'link set ethwe up',
         '-o -4 addr show dev docker0',
-        '-o link show docker0',
+        '-o -d link show docker0',
         'link add eth0 index 2000000001 mtu 65535 type veth peer name vethwcdns2 mtu 65535 netns /proc/1/ns/net',
         'link set vethwcdns2 master docker0 up',
         'link set eth0 up',

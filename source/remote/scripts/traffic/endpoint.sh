@@ -68,7 +68,7 @@ test_dns() {
 # Weave recognises a container's link by the index of the far end of a bridge port. In a new namespace that index would be 2, and
 # `weave ps` would take the second interface of every container for a weave link. So these ends get an index that none has.
 add_link() {
-  bridge=$(on_host ip -o link show "$4" 2>/dev/null) || return
+  bridge=$(on_host ip -o -d link show "$4" 2>/dev/null) || return
   mtu=${bridge#* mtu }
   mtu=${mtu%% *}
   if ! error=$(ip link add "$1" index "$2" mtu "$mtu" type veth peer name "$3" mtu "$mtu" netns /proc/1/ns/net 2>&1); then
@@ -77,8 +77,10 @@ add_link() {
     exit 1
   fi
   # Without a bridge, `weave` is the datapath itself.
-  if on_host ip -d link show "$4" | grep -q '^ *openvswitch '; then on_host weaveutil add-datapath-interface "$4" "$3" && on_host ip link set "$3" up
-  else on_host ip link set "$3" master "$4" up; fi && ip link set "$1" up || exit 1
+  case $bridge in
+  *' openvswitch '*) on_host weaveutil add-datapath-interface "$4" "$3" && on_host ip link set "$3" up ;;
+  *) on_host ip link set "$3" master "$4" up ;;
+  esac && ip link set "$1" up || exit 1
 }
 
 # Takes the addresses, and answers `GET /BYTES` on port 80. All other ends are on the link, even stand-ins of another subnet.
