@@ -33,7 +33,8 @@ add_table() {
 
 # Prints the trace from now on. Fails where nft or the kernel is too old for a table that has an owner.
 start_trace() {
-  $host nft -a monitor trace &
+  # nft writes a line in pieces, and a request must not get between them.
+  $host nft -a monitor trace | busybox awk '{ print; fflush() }' &
   {
     add_table bridge "$(mark_arriving; mark "$ends" "arp saddr ip { $ends } arp daddr ip { $ends }"; mark "$asker" "arp saddr ip $asker")" \
       "$(mark "$asker" "arp daddr ip $asker")"
