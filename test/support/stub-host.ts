@@ -9,6 +9,7 @@ const FOLDERS = [...(process.env.PATH?.split(':') ?? []), '/usr/bin', '/bin', '/
 const USUAL = [
   'awk',
   'cat',
+  'cksum',
   'date',
   'dirname',
   'env',
