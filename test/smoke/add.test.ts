@@ -13,9 +13,7 @@ it('adds a sixth peer with at most 8 keys, of which 4 confirm a step', { timeout
     expect(steps).toBeLessThanOrEqual(4);
     const list = [1, 2, 3, 4, 5, 6].map((n) => `127.77.0.1${n}`);
     for (const address of list)
-      expect(environmentFile(demo, address)).toBe(
-        `PEERS="${list.join(' ')}"\nWEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n`,
-      );
+      expect(environmentFile(demo, address)).toBe(`PEERS="${list.join(' ')}"\nCHECKPOINT_DISABLE=1\n`);
     await screen.until(/quorum ok: 6 of 6/);
     expect(await statusAfter(demo)).toMatchObject({
       members: list,

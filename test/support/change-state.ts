@@ -9,7 +9,7 @@ import { readStatus } from './status.ts';
 
 /** The environment file of the demo with this list in it, byte for byte. */
 export const environmentOf = (addresses: readonly string[]): string =>
-  `PEERS="${addresses.join(' ')}"\nWEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n`;
+  `PEERS="${addresses.join(' ')}"\nCHECKPOINT_DISABLE=1\n`;
 
 const rangeSize = 2 ** 20;
 

@@ -16,10 +16,11 @@ export const live = (to: number, state: 'established' | 'pending' = 'established
   peer: { name: name(to), nickname: nickname(to) },
   fault: null,
   retry: null,
+  ...(state === 'established' && { transport: { name: 'sleeve', isEncrypted: false, mtu: 1438 } }),
 });
 
 export const failed = (to: number, fault: Connection['fault'], info: string): Connection => ({
-  ...live(to),
+  ...live(to, 'pending'),
   state: 'failed',
   info,
   peer: null,

@@ -142,6 +142,7 @@ export const unasked = {
   unitFile: { path: '', digest: null, content: null, mode: null, unread: null },
   resolves: new Map(),
   reaches: new Map(),
+  udpReaches: new Map(),
   running: null,
 } as const;
 

@@ -129,7 +129,7 @@ it('takes no path, command or address to connect to from a snapshot', async () =
     .replace('script-version ', '$&$(planted)')
     .replace('PEERS=\\"', '$&$(planted) --nickname=`planted` ')
     .replace('Restart=no', 'Restart=;planted')
-    .replace('WEAVE_NO_FASTDP=1', 'BASH_ENV=/planted');
+    .replace('CHECKPOINT_DISABLE=1', 'BASH_ENV=/planted');
   const { demo, cluster, real } = await copyOf(snapshotOf(text));
   const { inventory } = cluster;
   const { files } = demo.stage.machine('h1');

@@ -2,8 +2,7 @@ import { FASTDP_MTU, type Host, type LaunchOptions, SLEEVE_MTU } from './host.ts
 
 /** Does to the path what a start of weave does. Its options count only if the host has no bridge yet. */
 export const setUpPath = ({ bridge, path, defaultMtu }: Host, options?: LaunchOptions): void => {
-  // A weave without variables replays a recording, and all of those use sleeve.
-  const { variables = { WEAVE_NO_FASTDP: '1' }, typed = [], mtu } = options ?? {};
+  const { variables = {}, typed = [], mtu } = options ?? {};
   const hasFastdp = defaultMtu !== SLEEVE_MTU && !variables.WEAVE_NO_FASTDP && !typed.includes('--no-fastdp');
   const usual = hasFastdp ? (defaultMtu ?? FASTDP_MTU) : SLEEVE_MTU;
   if (bridge === null)

@@ -58,9 +58,12 @@ export const send = (hosts: Hosts, peer: HostConfig, command: Command) => {
     say: async (text: string, last: string): Promise<void> => {
       const from = output.stdout.length;
       child.stdin.write(text);
-      const ended = closed.then(() => Promise.reject(new Error(`${command.name} ended early: ${output.stdout}${output.stderr}`)));
+      const ended = closed.then(() =>
+        Promise.reject(new Error(`${command.name} ended early: ${output.stdout}${output.stderr}`)),
+      );
       ended.catch(() => {});
-      while (!output.stdout.includes(`${last}\n`, from)) await Promise.race([once(child.stdout, 'data'), ended]);
+      while (!output.stdout.includes(`${last}\n`, from))
+        await Promise.race([once(child.stdout, 'data'), ended]);
     },
     end: async (): Promise<Result> => {
       child.stdin.end();

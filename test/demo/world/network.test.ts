@@ -63,7 +63,7 @@ it('leaves connections pending while UDP is blocked, and reopens them every minu
   const pending = () =>
     (bench.report('h3').Router.Connections ?? []).filter(({ State }) => State === 'pending');
   bench.world.blockUdp('h3', true);
-  bench.up(ids(3));
+  bench.up(ids(3), ['--no-fastdp', ...bench.addresses]);
   expect(pending().map(({ Attrs }) => Attrs)).toEqual(Array(2).fill({ mtu: 65535, name: 'sleeve' }));
   bench.pass(70);
   expect(pending()).toHaveLength(2);
