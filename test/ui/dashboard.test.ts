@@ -6,10 +6,10 @@ import { draw } from '../../source/ui/draw.ts';
 import { findBindings } from '../../source/ui/keys/index.ts';
 import { filterItems, type MenuItem, menuItems } from '../../source/ui/screens/menu.ts';
 import type { ScreenName } from '../../source/ui/ui-state.ts';
-import type { PeerReport } from '../../source/weave/peer-report.ts';
 import { models, screens } from '../support/samples.ts';
 import { frame, plain, type Shown, screenContextFor } from '../support/scenes.ts';
 import { cutOff, lastTest, withContainers } from '../support/traffic-samples.ts';
+import { reportOf } from '../support/watches.ts';
 import { host } from '../support/world.ts';
 
 const titles = (model: Model, columns: number, rows: number) =>
@@ -76,11 +76,8 @@ it.each([
   ['mixed', ['fastdp a(h2)', 'sleeve b(h3)']],
   ['-', []],
 ])('the datapath is %s', (wanted, infos) => {
-  expect(
-    describeDatapath({
-      connections: infos.map((info) => ({ state: 'established', info })),
-    } as unknown as PeerReport),
-  ).toBe(wanted);
+  const Connections = infos.map((Info) => ({ State: 'established', Info }));
+  expect(describeDatapath(reportOf(JSON.stringify({ Router: { Connections } })))).toBe(wanted);
 });
 
 describe('menus', () => {

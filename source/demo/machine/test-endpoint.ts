@@ -31,7 +31,7 @@ const traceLines = ({ path: { blockingRule: rule, hasWeaveRules, firewalld } }: 
   const rejected = (chain: string, hook: string) =>
     `nft inet firewalld ${chain} ${chain} ${hook} public, - reject with icmpx admin-prohibited`;
   const { chain = 'FORWARD', target } = rule ?? {};
-  const inIptables = `iptables ip filter ${chain} ${chain} forward docker, - ${rule ? `-A ${chain} -j ${target}` : 'policy'}`;
+  const inIptables = `iptables ip filter ${chain} ${chain} forward - - ${rule ? `-A ${chain} -j ${target}` : 'policy'}`;
   const forward =
     rule || !hasWeaveRules
       ? inIptables

@@ -33,7 +33,9 @@ const lookUp = ({ world, host }: Machine, name: string): string => {
       path.foreignNames.flatMap((one) => (one.name === whole ? one.address : [])),
     ),
   ];
-  return ['lookup', found.length > 0 ? 'found' : 'missing', '172.17.0.1 172.17.0.2', ...found].join(' ');
+  return found.length > 0
+    ? `lookup found 172.17.0.1 - ${found.join(' ')}`
+    : 'lookup missing 172.17.0.1 172.17.0.2';
 };
 
 const reach = ({ world, host }: Machine, from: Container, address: string, port: string): string => {

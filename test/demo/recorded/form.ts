@@ -6,8 +6,9 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\/[^\s=]*\/hosts\/h\d/g, ''],
   [/^= (user|uid|tool|file-mode|pace) .*/gm, '= $1'],
   [/^= root-folder .*\n/gm, ''],
-  // Only the addresses in these lines are read.
-  [/^used .*\n/gm, 'used\n'],
+  // Only the addresses in these lines are read, of which a simulated end has those on weave.
+  [/^used\b.*\n/gm, ''],
+  [/(?<=^to .*) $/gm, ''],
   // Docker's own bridges follow its containers, which the demo has only on weave.
   [/^= route .* dev docker_gwbridge .*\n/gm, ''],
   [/(?<=^= route .* dev docker0 .*?) *(?:linkdown *)?$/gm, ''],
