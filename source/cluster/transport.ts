@@ -95,9 +95,13 @@ export type StaleFlows = {
 /**
  * Returns the hosts whose running containers have stale flows. Weave deletes flows when its routes change, but not when a link
  * changes its transport, and a flow that is in use never expires. New containers get new flows, and so does a traffic test.
+ * Where the ends disagree, packets are lost whatever the flows, so clearing them would not help.
  */
 export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
-  groupsBy(fallbacks(view), ({ from }) => from).flatMap((ends) => {
+  groupsBy(
+    fallbacks(view).filter(({ isOneSided }) => !isOneSided),
+    ({ from }) => from,
+  ).flatMap((ends) => {
     const id = ends[0].from;
     const peer = view.peers.find((one) => one.id === id);
     const { report, facts } = peer ? currentHost(peer.host) : {};

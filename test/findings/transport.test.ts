@@ -21,7 +21,7 @@ it.each<[string, Parameters<typeof fastdpHosts>, string[]]>([
     ['udp6784-both-ways', NO_CONTAINERS],
     ['warning link-fallback'],
   ],
-  ['UDP 6784 dropped one way', ['udp6784-one-way', NO_CONTAINERS], ['critical link-fallback']],
+  ['UDP 6784 dropped one way', ['udp6784-one-way'], ['critical link-fallback']],
   [
     'the VXLAN link down',
     ['vxlan-down', { h3: { downVxlan: 'vxlan-6784' } }],

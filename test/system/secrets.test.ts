@@ -46,7 +46,7 @@ const others = [
   'BLOB=aG9yc2Utc3RhcGxlLTQy',
   'PROXY=http://ann:url-walrus@10.0.0.9/',
   'OPTS="-p option-badger"',
-  'WEAVE_NO_FASTDP=1',
+  'CHECKPOINT_DISABLE=1',
   '',
 ].join('\n');
 const unit = documentedUnit.replace(

@@ -228,7 +228,7 @@ describe('set', () => {
       three.map(() => 1300),
     ]);
     await run(anna, request('set', { unset: ['WEAVE_MTU'] }), anyWarning);
-    expect(mtus()).toEqual(three.map(() => 65_535));
+    expect(mtus()).toEqual(three.map(() => 1376));
   });
 
   it('hands over which of the MTU and the restart is done', async () => {

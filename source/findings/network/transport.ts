@@ -1,5 +1,5 @@
 import { groupsBy } from '../../base/majority.ts';
-import { listHosts, listNames } from '../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts, listNames } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { describeFallbacks, diagnoseFallback, groupFallbacks } from '../../cluster/describe/fallbacks.ts';
 import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
@@ -38,12 +38,14 @@ const reportFallbacks = (context: FindingContext) => {
     const vain = ends.filter(({ isOneSided }) => isOneSided);
     const cost =
       vain.length > 0
-        ? msg`The two ends disagree: ${listHosts(
+        ? msg`The two ends disagree: ${hostsWithVerb(
             inConfigOrder(
               context,
               vain.map(({ to }) => to),
             ),
-          )} still sends by fast datapath, so containers can't reach each other over these links.`
+            'still sends',
+            'still send',
+          )} by fast datapath, so containers can't reach each other over these links.`
         : COST;
     return findingAbout(inConfigOrder(context, [host, ...partners]), {
       id: 'link-fallback',
