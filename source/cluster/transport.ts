@@ -2,7 +2,7 @@ import { groupsBy } from '../base/majority.ts';
 import { memoize } from '../base/memoize.ts';
 import type { Millis } from '../base/time.ts';
 import { hostPart } from '../host/address.ts';
-import { NEW_LINK } from '../host/bridge-facts.ts';
+
 import { currentHost, currentReport } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { type Transport, usesSleeveAnyway } from '../weave/peer-report.ts';
@@ -61,6 +61,9 @@ export const loggedFallback = ({ peers }: Peers, { from, to }: LinkEnd) => {
   return own && currentHost(own.host).facts?.path?.sleeveSince?.find(({ peer }) => peer === other?.name);
 };
 
+/** How long a new link may use sleeve before fast datapath is confirmed. `probe/bridge.sh` calls the same time recent. */
+const NEW_LINK: Millis = 15_000;
+
 /** Returns when each peer last got a link, if that was a moment ago. */
 export const trackNewLinks = (
   peers: readonly PeerView[],
@@ -79,6 +82,8 @@ export const trackNewLinks = (
 /** Returns the fallbacks that have lasted for more than the first seconds of a link. */
 export const lastingFallbacks = memoize((view: Peers & Pick<ClusterView, 'memory'>): readonly Fallback[] =>
   fallbacks(view).filter((end) => {
+    // Only a link that has used fast datapath has left flows behind.
+    if (hasStaleFlows(view, end)) return true;
     const logged = loggedFallback(view, end);
     return logged ? !logged.isRecent : ![end.from, end.to].every((id) => view.memory.linkedAt.has(id));
   }),
@@ -116,3 +121,7 @@ export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
     return { id, to: [...new Set(flows.map(({ to }) => to))].sort(), containers };
   }),
 );
+
+/** Whether running containers have stale flows at this end of a link. */
+export const hasStaleFlows = (view: Peers, end: LinkEnd): boolean =>
+  staleFlows(view).some(({ id, to }) => id === end.from && to.includes(end.to));

@@ -1,5 +1,4 @@
 import { clean } from '../base/text/clean.ts';
-import type { Millis } from '../base/time.ts';
 import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 
 /** The Linux bridge `weave`, to which the containers of a host are linked. */
@@ -116,20 +115,14 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
       return kind ? { kind, ...(table && { table: clean(table, 60) }) } : [];
     });
 
-/** How long a new link may use sleeve before fast datapath is confirmed. */
-export const NEW_LINK: Millis = 15_000;
-
 const readDatapath = (
   fields: ProbeFields,
 ): Pick<BridgeFacts, 'kind' | 'downVxlan' | 'sleeveSince' | 'containerMacs'> => {
   const [kind, downVxlan = ''] = [fields.first('bridge-kind'), fields.first('vxlan-down')];
-  const now = parseInteger(fields.first('clock-ms')) ?? (parseInteger(fields.first('clock-s')) ?? 0) * 1000;
   const sleeveSince = fields.all('sleeve-since').flatMap((line) => {
-    const [peer, text] = splitFirstWord(line);
+    const [peer = '', text = '', recent] = line.split(' ');
     const at = Date.parse(text);
-    return Number.isNaN(at)
-      ? []
-      : { peer, time: new Date(at).toISOString(), isRecent: Math.abs(now - at) < NEW_LINK };
+    return Number.isNaN(at) ? [] : { peer, time: new Date(at).toISOString(), isRecent: recent === 'recent' };
   });
   const macs = fields
     .all('container-mac')

@@ -75,7 +75,7 @@ it.each<[string, Parameters<typeof status>, number, string[], string[]]>([
     'asks for a new test after a repair',
     [firewalld('2'), failed],
     3,
-    ['No traffic test passed'],
+    ['The last traffic test failed'],
     ['cut off', 'firewall-cmd'],
   ],
   ['finds a dead name', [named('10.32.9.9')], 3, ['weave dns-remove 10.32.9.9 -h db.weave.local'], []],

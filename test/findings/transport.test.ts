@@ -38,9 +38,7 @@ it.each<[string, Parameters<typeof fastdpHosts>, string[]]>([
 
 it('names the containers that have stale flows', () => {
   const paths = { ...NO_CONTAINERS, h3: { containerMacs: new Map([['52:39:85:41:56:25', 'c3']]) } };
-  expect(collectFindings(viewOf('udp6784-both-ways', paths))[0]?.because).toContain(
-    'from c3 on h3 to h1 h2.',
-  );
+  expect(collectFindings(viewOf('udp6784-both-ways', paths))[0]?.because).toContain('VXLAN: c3 on h3.');
 });
 
 it.each([

@@ -136,7 +136,7 @@ describe('the bridge', () => {
     );
     const given = {
       running: [`${short('a')} web "sh" Up 1 hour`],
-      docker: `logs*) ${log}\n;;\nexec*) echo ${short('a')} ethwe 02:01 10.32.0.1/12 ;;`,
+      docker: `*--since*) ;;\nlogs*) ${log}\n;;\nexec*) echo ${short('a')} ethwe 02:01 10.32.0.1/12 ;;`,
     };
     expect(read({ ...given, names: ['uses-sleeve'] }).path).toMatchObject({
       sleeveSince: [{ peer: 'bb', time: '2026-01-01T11:00:00.000Z', isRecent: false }],

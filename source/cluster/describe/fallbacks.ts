@@ -4,7 +4,7 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { bridgeMtu, trafficPaths } from '../traffic/path-faults.ts';
-import type { Fallback } from '../transport.ts';
+import { type Fallback, fallbacks, hasStaleFlows } from '../transport.ts';
 import { findWeavePort } from '../weave-port.ts';
 
 /** Fallbacks that have one host in common, and so probably one cause. */
@@ -32,6 +32,10 @@ export const groupFallbacks = (all: readonly Fallback[]): readonly FallbackGroup
     ...groupFallbacks(all.filter(({ from, to }) => from !== host && to !== host)),
   ];
 };
+
+/** Groups the fallbacks over which stale flows send. */
+export const groupStaleLinks = (view: Pick<ClusterView, 'peers'>): readonly FallbackGroup[] =>
+  groupFallbacks(fallbacks(view).filter((end) => hasStaleFlows(view, end)));
 
 /** Returns the headline for the links of a host that use sleeve. */
 export const describeFallbacks = (host: HostAddress, partners: readonly HostAddress[]): Message =>

@@ -11,6 +11,7 @@ import { isOnlySlow, timedOutReadings } from '../slow-hosts.ts';
 import { groupFailures } from '../traffic/failures.ts';
 import { changedSinceTest, hostsWithFault } from '../traffic/path-faults.ts';
 import { isDnsFailure, type PathFault } from '../traffic/traffic-test.ts';
+import { groupStaleLinks } from './fallbacks.ts';
 
 /** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
 export type Severity = 'info' | 'warning' | 'critical';
@@ -117,7 +118,7 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
   ];
   return new Map([
     ...shown('lookups', 'no DNS'),
-    ...shown('flows', 'traffic fails'),
+    ...groupStaleLinks(view).map(({ host }) => [host, 'traffic fails'] as const),
     ...tested.filter(([id]) => !changed.has(id)),
     ...shown('firewall', 'cut off'),
     ...shown('bridge', 'cut off'),

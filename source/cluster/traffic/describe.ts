@@ -69,7 +69,7 @@ export const describeStaleness = (view: Pick<ClusterView, 'peers' | 'traffic'>):
   const changed = view.traffic && trafficVerdict(view.traffic) === 'ok' ? changedSinceTest(view) : [];
   if (changed.length === 0) return [];
   return [
-    msg`The firewall or the bridge of ${listHosts(changed)} has changed since the last test. To test again: ${consoleCommand('traffic')}`,
+    msg`Since the last test, the rules on ${listHosts(changed)} have changed, or a new fault has appeared there. To test again: ${consoleCommand('traffic')}`,
   ];
 };
 
@@ -85,6 +85,10 @@ export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: Tr
   const [failed, unknown] = [count(isFailure), count((result) => result === 'unknown')];
   return [
     `${count((result) => result === 'ok')} of ${plural(pairs.length, 'direction')} between ${tested < hosts.length && tested > 0 ? `${tested} of ` : ''}${plural(hosts.length, 'host')} work`,
+    hosts.some(({ faults }) => faults.includes('flows') || faults.includes('containers'))
+      ? ' for new containers'
+      : '',
+    hosts.some(({ faults, dns }) => faults.includes('names') || isDnsFailure(dns)) ? ' by address' : '',
     failed > 0 ? `, ${failed} fail` : '',
     unknown > 0 ? `, ${unknown} not known` : '',
     isSample ? ' (a sample)' : '',

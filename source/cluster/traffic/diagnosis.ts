@@ -85,7 +85,7 @@ export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => 
     return diagnosis;
   return {
     ...diagnosis,
-    because: `${diagnosis.because} Weave's own rules are missing there. A reload of the firewall does that.`,
+    because: `${diagnosis.because} Weave's own rules are missing there, as happens when a firewall is reloaded.`,
     advice: 'Restart weave there, which adds all its rules again. Or, without a restart:',
     afterwards: "Docker's own rules come back only when Docker restarts.",
     needsRestart: true,

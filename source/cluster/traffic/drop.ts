@@ -79,7 +79,9 @@ const describeOwner = ({ owner, file, chain, tool }: Drop): string => {
   if (owner !== null) return `It belongs to ${owner === 'docker' ? 'Docker' : owner}.`;
   if (file !== undefined) return `That table is from ${file}.`;
   if (chain === 'DOCKER-USER') return "Docker leaves that chain to the site's own rules.";
-  return tool === 'nft' ? 'No nftables.conf has that table.' : 'It is not from firewalld, ufw or Docker.';
+  return tool === 'nft'
+    ? 'No nftables.conf has that table.'
+    : "It doesn't belong to firewalld, ufw or Docker.";
 };
 
 /** Returns the sentences that quote a rule, and say what it drops and whose it is. `packets` replaces the drop's own kind. */

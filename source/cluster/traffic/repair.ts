@@ -127,7 +127,7 @@ export const repairFor = (view: Pick<ClusterView, 'peers'>, id: HostAddress, dro
           ),
         ),
       ),
-      lasting: 'With --permanent, that lasts over a reload and a reboot.',
+      lasting: `With --permanent, that lasts over a reload and a reboot.${tool === 'nft' && !matches[0]?.ports ? ' That zone has no other use there. It also decides which services containers reach at an address of weave expose.' : ''}`,
     };
   if (isAfterUfwRules(drop))
     return {

@@ -118,7 +118,10 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       return result(0, 'weave\n');
     case 'logs': {
       if (host.weaver === null) return failure(1, 'Error: No such container: weave');
-      const { startedAt } = host.weaver;
+      const since = Math.max(
+        host.weaver.startedAt,
+        optionValue(args, '--since') === '15s' ? world.now - 15_000 : 0,
+      );
       const fallbacks = [...host.weaver.ends].flatMap((end) => {
         const at = fellBackAt(world, end);
         return at === null
@@ -126,7 +129,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
           : { at, from: 'docker', text: `INFO: overlay_switch ->[${formatPeer(end.peer)}] using sleeve` };
       });
       const logged = [...host.log, ...fallbacks]
-        .filter(({ at, from }) => from === 'docker' && at >= startedAt)
+        .filter(({ at, from }) => from === 'docker' && at >= since)
         .slice(-Number(optionValue(args, '--tail')));
       const time = (at: number) =>
         args.includes('-t') ? `${new Date(world.wallAt(at)).toISOString()} ` : '';

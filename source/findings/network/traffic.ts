@@ -96,7 +96,7 @@ const diagnose = (context: FindingContext, group: FailureGroup): [because: strin
   switch (group.failure) {
     case 'none':
       return [
-        'No test packet came back, although weave said that its links were up. It notices lost UDP only after a minute.',
+        'No test packet came back, although weave said at that time that its links were up. It takes a minute to notice lost UDP.',
         `Check that the network passes ${describeUdpPorts(context, group.hosts)}.`,
       ];
     case 'lossy':
@@ -106,7 +106,7 @@ const diagnose = (context: FindingContext, group: FailureGroup): [because: strin
       ];
     case 'no-large':
       return [
-        'Small packets pass and large ones vanish, so connections open and then hang. The MTU of the network is smaller than weave has measured.',
+        'Small packets pass and large ones vanish, so connections open and then hang. The MTU of the network is probably smaller than weave has measured.',
         'Correct the MTU of the network between the hosts, or the filter that drops large UDP packets. If you cannot, restart weave on one side, so that it measures the path again.',
       ];
     case 'no-tcp':
@@ -223,10 +223,10 @@ export const reportTrafficFailures = (context: FindingContext) => {
     id: 'traffic-unproved',
     severity: 'warning',
     peers: [],
-    title: 'No traffic test passed since a failure',
+    title: `${traffic.failedBefore ? 'An earlier' : 'The last'} traffic test failed`,
     because: traffic.failedBefore
       ? msg`The last test could not test ${listHosts(traffic.failedBefore)}, where an earlier one failed.`
-      : 'The last test failed. The hosts have changed since, and only a new test can tell whether that has helped.',
+      : 'The hosts have changed since, and only a new test can tell whether that has helped.',
     remedy: msg`Test again: ${consoleCommand('traffic')}`,
   };
   return [

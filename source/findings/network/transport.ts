@@ -1,7 +1,12 @@
 import { groupsBy } from '../../base/majority.ts';
 import { hostsWithVerb, listHosts, listNames } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
-import { describeFallbacks, diagnoseFallback, groupFallbacks } from '../../cluster/describe/fallbacks.ts';
+import { consoleCommand, hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import {
+  describeFallbacks,
+  diagnoseFallback,
+  groupFallbacks,
+  groupStaleLinks,
+} from '../../cluster/describe/fallbacks.ts';
 import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import { hasFastdp, lastingFallbacks, loggedFallback, staleFlows } from '../../cluster/transport.ts';
 import { parseLaunchArguments } from '../../weave/launch-arguments.ts';
@@ -64,18 +69,22 @@ const clearFlows = (datapath: string): string =>
 const reportStaleFlows = (context: FindingContext) => {
   const stale = staleFlows(context);
   const isBridgeless = trafficPaths(context).some(({ id, kind }) => kind === 'fastdp' && id === stale[0]?.id);
-  const hit = stale.map(({ id, to, containers }): Message => {
-    return msg`${containers ? listNames(containers) : 'containers'} on ${hostRef(id)} to ${listHosts(inConfigOrder(context, to))}`;
-  });
+  const hit = stale.map(
+    ({ id, containers }) => msg`${containers ? listNames(containers) : 'containers'} on ${hostRef(id)}`,
+  );
+  const [first, ...more] = groupStaleLinks(context);
+  const between =
+    first && more.length === 0
+      ? msg`between ${hostRef(first.host)} and ${listHosts(inConfigOrder(context, first.partners))}`
+      : msg`between some of ${listHosts(stale)}`;
   return findingAbout(stale, {
     id: 'flows-stale',
     severity: 'critical',
     subject: [],
-    title: msg`Running containers on ${listHosts(stale)} are cut off`,
-    because: msg`Links have fallen back to sleeve, but the kernel keeps the old flows, which send through VXLAN: from ${joinMessages(hit.slice(0, 6), ', from ')}. New containers are not affected.`,
+    title: msg`Running containers are cut off ${between}`,
+    because: msg`These links fell back to sleeve. New containers work, but running ones keep flows that send through VXLAN: ${joinMessages(hit.slice(0, 6), '; ')}${hit.length > 6 ? ', and more' : ''}.`,
     ...repairOn(stale, {
-      advice:
-        'Repair fast datapath, as the other finding says. Until then, clear the flows on each of these hosts, which interrupts nothing:',
+      advice: msg`Until fast datapath works again, clear the flows on ${listHosts(stale)}, which interrupts nothing:`,
       commands: [clearFlows(isBridgeless ? 'weave' : 'datapath')],
       afterwards: msg`To check one connection: ${consoleCommand('traffic', 'FROM', 'TO')}`,
     }),

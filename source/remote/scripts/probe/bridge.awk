@@ -3,7 +3,7 @@
 # Variables: proc, the path of /proc; wants_no_bridge, whether weave runs with --no-bridged-fastdp.
 # Input:     sections that begin with `@ NAME`, as list_links_and_containers prints them. `@ NAME-known` follows a complete one.
 # Output:    `bridge STATE MTU`, `bridge-kind KIND` with fast datapath, `router-link NAME FAULT`, `vxlan-down NAME` and `conntrack COUNT MAX`.
-#            While a link has fallen back, `sleeve-since PEER TIME` and `container-mac NAME MAC,...`. Then, with `-` for none and `?` for not known:
+#            While a link has fallen back, `sleeve-since PEER TIME [recent]` and `container-mac NAME MAC,...`. Then, with `-` for none and `?` for not known:
 #              attached-container ID NAME METHOD LINK POLICY ADDRESS,... NAME,... REMOVED-NAME,...    LINK is `ok` or `FAULT:NAME`
 #              unlinked-container ID NAME ADDRESS,...    it runs and has no link, although weave has an address for it
 #              other-containers ID...                    they run without weave
@@ -134,7 +134,7 @@ section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
   if ($2 == 0) { names[id] = add(names[id], $3); entries[$1 " " $4 " " $3] = $4 }
   else removed_names[id] = add(removed_names[id], $3)
 }
-section == "transports" && match($0, /->\[[^(]+/) { sleeve_since[substr($0, RSTART + 3, RLENGTH - 3)] = $NF == "sleeve" ? $1 : "" }
+section ~ /transports$/ && match($0, /->\[[^(]+/) { sleeve_since[substr($0, RSTART + 3, RLENGTH - 3)] = $NF == "sleeve" ? $1 (section == "transports" ? "" : " recent") : "" }
 section == "macs" && NF >= 3 { macs[substr($1, 1, 12)] = add(macs[substr($1, 1, 12)], $3) }
 section == "allocated" { read_allocations() }
 section == "endpoints" && NF == 3 { read_endpoint() }

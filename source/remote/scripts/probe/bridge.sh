@@ -52,6 +52,8 @@ list_links_and_containers() {
 list_fallback_details() {
   echo '@ transports'
   $docker logs -t --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
+  echo '@ recent-transports'
+  $docker logs -t --since 15s --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
   echo '@ macs'
   $docker exec "$container" weaveutil container-addrs weave $($docker ps -q) && echo '@ macs-known'
 }
