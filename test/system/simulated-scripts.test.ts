@@ -88,8 +88,9 @@ const changeTour = async (by: 'script' | 'model') => {
   const plain = (key: string, value: unknown) => {
     if (LOCAL.includes(key)) return undefined;
     if (['images', 'stoppedIds'].includes(key) && Array.isArray(value)) return value.toSorted();
-    // The model has its own digest of the unit's other lines.
+    // The model has its own digests of the unit's other lines, and of the firewall.
     if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
+    if (key === 'rulesDigest') return value !== undefined;
     if (value instanceof Secret) return value.reveal();
     if (value instanceof Map) return Object.fromEntries(value);
     return typeof value === 'string' ? value.replaceAll(files.root, '') : value;

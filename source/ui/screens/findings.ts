@@ -23,6 +23,7 @@ import {
   span,
   withRight,
   wrap,
+  wrapCommand,
   wrapWithLabel,
 } from '../text/spans.ts';
 import { findingAge } from '../timeline.ts';
@@ -61,7 +62,9 @@ export function findingLines(
     ...between,
     ...wrapWithLabel('  ', finding.because, columns),
     ...between,
-    ...renderLines(remedy, viewNames(context.model.view)).flatMap((one) => paragraph(one.text, columns)),
+    ...renderLines(remedy, viewNames(context.model.view)).flatMap(({ text, isCommand }) =>
+      isCommand ? wrapCommand(text, columns).map((part) => line(part)) : paragraph(text, columns),
+    ),
     ...(finding.blocked && whyChangeCannotStart(context) === null
       ? paragraph(`Blocked now: ${finding.blocked}`, columns)
       : []),
