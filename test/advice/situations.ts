@@ -307,6 +307,7 @@ export const notFollowed: Readonly<Record<string, readonly string[]>> = {
     'being-changed',
   ],
   'every row ends with a new traffic test': ['traffic-unproved'],
+  'it passes when the load of the host does': ['host-slow', 'reading-timed-out'],
   'it is mended in the config of the console': ['other-cluster'],
   'another tool runs weave, or a person must rewrite the unit': ['unsupported-setup', 'setup-unclear'],
   'it is the answer to a test of one connection': [

@@ -131,6 +131,8 @@ while read -r -t $((20 * slowness)) request first more; do
     wait
   ) ;;
   send) (
+    # The trace can see ARP only if it is sent now, and not after the pause of an attempt that has begun.
+    ip neigh flush nud incomplete
     for target in $more; do
       case $first in
       ping) at_once ping_once "$target" 84 ;;
