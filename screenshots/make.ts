@@ -152,7 +152,8 @@ const sessions: readonly Session[] = [
     demo: ['partition'],
     env: { NO_COLOR: '1' },
     isUnchecked: true,
-    go: shows('no-color', /quorum ok: 3 of 5[\s\S]*h6[\s\S]*h7/),
+    // A peer whose host is not read yet has no uptime.
+    go: shows('no-color', /^(?![\s\S]*2\.8\.1 +- +\?)[\s\S]*quorum ok: 3 of 5[\s\S]*h6[\s\S]*h7/),
   },
 ];
 
