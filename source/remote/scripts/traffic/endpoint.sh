@@ -28,16 +28,16 @@ ping_once() {
   echo "${reply%% *}"
 }
 
-# fetch ADDRESS BYTES: asks the other end for this many bytes over TCP, and succeeds if all arrive.
-fetch() {
+# download ADDRESS BYTES: asks the other end for this many bytes over TCP, and succeeds if all arrive.
+download() {
   [ "$protocol" = tcp ] && reply=$(curl -q -s --noproxy '*' --connect-timeout "$slowness" -m $((2 * slowness)) "http://$1/$2") && [ ${#reply} = "$2" ]
 }
-fetch_often() { for _ in 1 2 3 4 5 6 7 8 9 10; do fetch "$1" 1 || return; done; }
+download_often() { for _ in 1 2 3 4 5 6 7 8 9 10; do download "$1" 1 || return; done; }
 
 # test_address ADDRESS: prints `ok`, `none`, `lossy`, `no-large` or `no-tcp`, and the shortest round trip time or `-`.
 # `ping-only` follows if TCP passes the same trial that the pings have failed.
 test_address() {
-  thrice fetch "$1" 1 &
+  thrice download "$1" 1 &
   thrice ping_once "$1" 84 >/dev/null
   has_ping=$?
   wait $!
@@ -45,8 +45,8 @@ test_address() {
   [ $has_ping = 0 ] || { echo "none - $([ $has_tcp != 0 ] || echo ping-only)"; return; }
   # shellcheck disable=SC2046 # One word for each answer.
   set -- "$1" $(at_once ping_once "$1" 84 | sort -n)
-  if [ $# -le 9 ]; then echo "lossy ${2:--} $(fetch_often "$1" && echo ping-only)"
-  elif ! thrice ping_once "$1" "$large" >/dev/null; then echo "no-large $2 $(fetch "$1" $((large * 2)) && echo ping-only)"
+  if [ $# -le 9 ]; then echo "lossy ${2:--} $(download_often "$1" && echo ping-only)"
+  elif ! thrice ping_once "$1" "$large" >/dev/null; then echo "no-large $2 $(download "$1" $((large * 2)) && echo ping-only)"
   elif [ "$protocol" = tcp ] && [ $has_tcp != 0 ]; then echo "no-tcp $2"
   else echo "ok $2"; fi
 }
@@ -137,7 +137,7 @@ while read -r -t $((20 * slowness)) request first more; do
       case $first in
       ping) at_once ping_once "$target" 84 ;;
       large) at_once ping_once "$target" "$large" ;;
-      tcp) at_once fetch "$target" 1 ;;
+      tcp) at_once download "$target" 1 ;;
       lookup) at_once look_up 1 ;;
       esac &
     done
