@@ -64,14 +64,16 @@ it('waits 15 s with a link that it saw come up', () => {
   expect([found(first), found(later)]).toEqual([[], ['warning link-fallback']]);
 });
 
+const encrypted = (sleeveMtu: number) => (text: string) =>
+  text.replaceAll('"Info":"sleeve', '"Info":"encrypted   sleeve').replaceAll('1438', `${sleeveMtu}`);
+
 it.each([
   ['a port', (text: string) => text, 'Open UDP port 6784 between'],
-  [
-    'ESP',
-    (text: string) => text.replaceAll('"Info":"sleeve', '"Info":"encrypted   sleeve'),
-    'ESP (IP protocol 50)',
-  ],
-  ['the MTU of the path', (text: string) => text.replaceAll('1438', '1338'), 'WEAVE_MTU=1348'],
+  ['ESP', encrypted(1414), 'ESP (IP protocol 50)'],
+  ['ESP, on a path of 1460 bytes, which just fits', encrypted(1374), 'ESP (IP protocol 50)'],
+  ['an encrypted path of 1459 bytes', encrypted(1373), 'WEAVE_MTU=1372'],
+  ['an encrypted path of 1400 bytes', encrypted(1314), 'WEAVE_MTU=1316'],
+  ['a path of 1400 bytes', (text: string) => text.replaceAll('1438', '1338'), 'WEAVE_MTU=1348'],
 ])('takes %s for the likely reason', (_, edit, advice) => {
   const view = viewOf('udp6784-both-ways', NO_CONTAINERS, edit);
   expect(renderForView(view, collectFindings(view)[0]?.remedy ?? '')).toContain(advice);

@@ -41,8 +41,12 @@ export const groupStaleLinks = (view: Pick<ClusterView, 'peers'>): readonly Fall
 export const describeFallbacks = (host: HostAddress, partners: readonly HostAddress[]): Message =>
   msg`The link${partners.length > 1 ? 's' : ''} of ${hostRef(host)} to ${listHosts(partners)} fell back to sleeve`;
 
-/** How many more bytes of the path fast datapath needs than sleeve does, without and with encryption. */
-const EXTRA_OVERHEAD = { plain: -12, encrypted: 1 };
+/**
+ * Returns the largest MTU of fast datapath on a path where sleeve has measured `sleeveMtu`. Sleeve takes 62 bytes of each packet
+ * and VXLAN 50. With encryption they take 86 and 84, and ESP pads to a multiple of 4.
+ */
+const largestFastdpMtu = (sleeveMtu: number, isEncrypted: boolean): number =>
+  isEncrypted ? Math.floor((sleeveMtu + 86 - 84) / 4) * 4 : sleeveMtu + 62 - 50;
 
 /** Returns the likely reason why these links don't use fast datapath, and its cure. Sleeve has measured the MTU of their path. */
 export const diagnoseFallback = (
@@ -51,9 +55,10 @@ export const diagnoseFallback = (
 ): { readonly because: Message; readonly remedy: Message } => {
   const hosts = ends.flatMap(({ from, to }) => [from, to]);
   const isEncrypted = ends.some(({ transport }) => transport.isEncrypted);
-  const fits =
-    Math.min(...ends.flatMap(({ transport }) => transport.mtu ?? [])) -
-    EXTRA_OVERHEAD[isEncrypted ? 'encrypted' : 'plain'];
+  const fits = largestFastdpMtu(
+    Math.min(...ends.flatMap(({ transport }) => transport.mtu ?? [])),
+    isEncrypted,
+  );
   const mtu = Math.max(
     0,
     ...trafficPaths(view).flatMap((path) => (hosts.includes(path.id) && bridgeMtu(path)) || []),
