@@ -6,7 +6,10 @@ type Edit = { readonly file: string; readonly right: string; readonly wrong: str
 /** `unguard`: switches off what would refuse the fault in the plan. */
 export type Plant = Edit & { readonly unguard?: Edit };
 
-/** Faults that the search must find. Each replaces one piece of the product's source in the bundle. */
+/**
+ * Faults that the search must find, which shows that the invariants can fail. Each replaces one piece of the product's source
+ * in the bundle. `rest-after-fault` is found only by a fixed schedule, in `simulate.test.ts`.
+ */
 export const plants = {
   'half-lock': {
     file: 'source/lock/votes.ts',

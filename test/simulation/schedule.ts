@@ -1,3 +1,21 @@
+// A schedule is a header and a list of events, separated by semicolons or newlines.
+//
+// A header looks like `seed 7 peers 3 spares 2 encrypted`. The hosts are h1, h2 and so on. Those after the last peer are
+// spares, of which there is one by default.
+//
+// An event is `WHEN VERB [WHO] [HOSTS] [TIME]`, where TIME is how long it lasts. WHEN is a time, or a trigger that may have a
+// delay, as in `ran:change#3+11s`:
+//
+//   12s                   12 s after the start of the run
+//   logged:change#2       just before the second command is sent
+//   sent:weave-rmpeer#1   when the first command of that name is sent
+//   ran:change#3          when the third command has run
+//   seen:step#4           when a console comes to the fourth step of the run
+//   seen:stop#2           when a console comes to the second step of that name
+//
+// `change` matches any command except those of the lock and `traffic`. After a trigger, WHO may be `sender` and HOSTS may be
+// `receiver`: the console and the host of that command.
+
 export const people = ['anna', 'ben', 'cleo'] as const;
 
 /** The changes that name hosts, and those of all peers. `changes.ts` says what they mean. */
@@ -36,7 +54,21 @@ export type Lie = (typeof lies)[number];
 /** The faults that cut the containers of a host off, while its router stays linked. */
 export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as const;
 
-/** The verbs by what follows them. docs/development/simulation.md says what they do. */
+/**
+ * The verbs by what follows them. `replace anna h2,h4` names the old host first. These need a word:
+ *
+ * - `restore` switches a change of settings to its rollback, and `give-up` ends an upgrade where it is.
+ * - `crash`, `freeze`, `suspend`: a console is killed, it gets SIGSTOP, or its laptop sleeps.
+ * - `cut`, `mute`: the SSH connections of a console are reset, or fall silent.
+ * - `slow`, `stall`: packets to a host take up to 3 s, or commands wait there before they start.
+ * - `split`, `reboot`, `die`: hosts are cut off from the others, lose power for a while, or lose it for good.
+ * - `kill`, `hang`: weave gets SIGKILL or SIGSTOP.
+ * - `reinstall`: a host is installed again, half of the time with its old machine id.
+ * - `offline`, `drift`: a host can't pull images, or somebody edits its config files.
+ * - `allocate`, `containers`: a container gets an address, or four start through the proxy, `weave attach` and the plugin.
+ * - `lie-stale`, `lie-garbage`, `lie-done`: a host repeats old answers, truncates them, or reports a command that it didn't run.
+ * - `lie-peers`, `lie-unlocked`: a host shows a PEERS that lists only itself, or a free lock.
+ */
 const forms = {
   'WHO HOSTS': hostChanges,
   WHO: [...clusterChanges, 'resume', 'unlock', 'pause', 'give-up', 'restore', 'crash'],
@@ -62,7 +94,15 @@ export type Event = {
   readonly lasts: number;
 };
 
-/** What is special about a run. docs/development/simulation.md says what these mean. */
+/**
+ * What is special about a run.
+ *
+ * - `new`: no host has weave's unit or environment file yet.
+ * - `apart`: the smaller half of the peers was seeded apart from the others.
+ * - `moved`: the last peer has a new address, which only the config of `cleo` has.
+ * - `encrypted`: the peers have a password.
+ * - `strict`: operators are patient and skip no step that is stuck, and the invariant `complete` must hold.
+ */
 const traits = ['new', 'apart', 'moved', 'encrypted', 'strict'] as const;
 
 /** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */

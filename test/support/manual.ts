@@ -10,8 +10,6 @@ export type Example = {
   readonly line: string;
   /** The arguments of weave-console, up to the first pipe or redirection. */
   readonly args: readonly string[];
-  /** The scenario of the demo that the page has named last. */
-  readonly scenario: string;
   /** The lines that the page shows as its output. */
   readonly output: readonly string[];
 };
@@ -24,18 +22,16 @@ export const splitWords = (line: string): readonly string[] =>
 
 const examplesOn = (page: string): readonly Example[] => {
   const found: Example[] = [];
-  let scenario = 'containers';
   let fence: string | null = null;
   let output: string[] = [];
   for (const text of readFileSync(page, 'utf8').split('\n')) {
     const language = /^ *```(\w*)/.exec(text)?.[1];
     if (language !== undefined) fence = fence === null ? language : null;
-    scenario = /weave-console demo [^`]*--scenario ([a-z-]+)/.exec(text)?.[1] ?? scenario;
     const isCode = fence === null ? text.startsWith('    ') : fence !== 'text';
     const line = /^ *(?:\$ )?(weave-console(?: .*)?)$/.exec(text.replace(/ +#.*/, ''))?.[1];
     if (isCode && line !== undefined) {
       output = [];
-      found.push({ page, line, args: splitWords(line).slice(1), scenario, output });
+      found.push({ page, line, args: splitWords(line).slice(1), output });
     } else if (language !== undefined) output = [];
     else if (fence === 'console') output.push(text);
   }

@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, readFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'vitest';
 import { changeKindsByCommand } from '../../source/cli/change/plan.ts';
@@ -11,13 +11,34 @@ import { type Example, examples } from '../support/manual.ts';
 /** Commands that need a terminal, or never end. */
 const interactive =
   /^weave-console(?: (?:demo|resume|open|rehearse|config edit)\b|$)| --watch| --ask-password/;
-/** Shell syntax, placeholders, and names from the reader's own cluster. */
-const notForTheDemo = /[|<>$]| [A-Z]+(?= |$)|\b(?:prod|web1|10\.0\.0\.)/;
+/** Shell syntax and placeholders, and a cluster that would be added to the config or reached through a bastion. */
+const notForTheDemo = /[|<>$]| [A-Z]+(?= |$)|config add|ops@|--jump/;
+
+/** The scenario for the commands of a page, where a healthy cluster with containers won't do. */
+const scenarios: Readonly<Record<string, ScenarioName>> = {
+  'docs/changes/adopt.md': 'not-uniform',
+  'docs/changes/create.md': 'fresh-hosts',
+  'docs/changes/heal.md': 'seeded-apart',
+  'docs/changes/move.md': 'moved-host',
+  'docs/changes/prime.md': 'idle',
+  'docs/changes/remove-dead.md': 'dead-peer',
+  'docs/changes/replace.md': 'dead-peer',
+  'docs/changes/reset.md': 'returned-peer',
+  'docs/changes/sync.md': 'drift',
+  'docs/changes/upgrade.md': 'old-weave',
+};
+
+/** Puts the demo's hosts in the place of those of the manual's cluster. */
+const inDemo = (text: string): string =>
+  text
+    .replace(/\bweb(?=\d)/g, 'h')
+    .replaceAll('10.0.0.', '127.77.0.')
+    .replaceAll('10.0.1.', '127.78.0.');
 
 /** Returns the arguments to run. A change needs a terminal, so its plan stands for it. */
 const argumentsOf = ({ args }: Example, folder: string): readonly string[] => [
   ...(changeKindsByCommand.has(args[0] ?? '') ? ['plan'] : []),
-  ...args.map((word) => (word.endsWith('.json') ? join(folder, word) : word)),
+  ...args.map((word) => (word.endsWith('.json') ? join(folder, word) : inDemo(word))),
 ];
 
 /** Returns the first line of the page that the output lacks. They must come in order, and `…` stands for any text. */
@@ -27,7 +48,9 @@ const findMissingLine = (shown: readonly string[], printed: string): string | un
   return shown
     .filter((line) => line !== '' && line !== '…')
     .find((line) => {
-      const parts = line.split('…').map((part) => part.replace(/[^\w ]/g, '\\$&'));
+      const parts = inDemo(line)
+        .split('…')
+        .map((part) => part.replace(/[^\w ]/g, '\\$&').replace(/ +/g, ' +'));
       const pattern = new RegExp(`^${parts.join('.*')}$`);
       next = lines.findIndex((one, at) => at >= next && pattern.test(one)) + 1;
       return next === 0;
@@ -43,17 +66,19 @@ const acceptMovedHosts = (configFile: string): void => {
 const runnable = examples.filter(({ line }) => !interactive.test(line) && !notForTheDemo.test(line));
 
 describe.concurrent('the commands of the manual', () => {
-  it.for([...Map.groupBy(runnable, ({ scenario }) => scenario)])(
+  it.for([...Map.groupBy(runnable, ({ page }) => scenarios[page] ?? 'containers')])(
     'work on the demo: $0',
     async ([scenario, all], { expect }) => {
-      const demo = await startDemo({ scenario: scenario as ScenarioName, seed: 7 });
+      const demo = await startDemo({ scenario, seed: 7 });
       const { path, remove } = temporaryFolder();
       try {
         acceptMovedHosts(demo.configFile);
-        cpSync(demo.configFile, join(path, 'weave-console/config.json'));
         cpSync('test/fixtures/released/15eb60d/journal', join(path, 'weave-console/journal'), {
           recursive: true,
         });
+        const config = JSON.parse(readFileSync(demo.configFile, 'utf8'));
+        config.clusters = { prod: Object.values(config.clusters)[0] };
+        writeFileSync(join(path, 'weave-console/config.json'), JSON.stringify(config));
         const runs = new Map<string, Awaited<ReturnType<typeof runCli>>>();
         for (const example of all) {
           const args = argumentsOf(example, path);

@@ -19,7 +19,18 @@ const inUse = (weave: Replay): void => {
   weave.shows(GOSSIP, '03-primed-5of5/b-with-ips');
 };
 
-/** What was done to the real clusters. docs/development/decisions/demo.md explains each exception. */
+/**
+ * What was done to the real clusters. The direction of a connection, ports and retry times are random, and are not compared.
+ * The exceptions in the stories come from these differences:
+ *
+ * - Real weave gives first shares to 3, 4 or 5 of 5 peers, by a race, and the simulation to 4. So late votes are held back.
+ * - Real weave asks a random peer for space, weighted by what it has, and the simulation the one with the most. So only the
+ *   recorded peer answers.
+ * - A real host notices its own firewall in 3 s, and its dials hang. In the simulation every cut is like one at the switch.
+ * - After its power cut, the recorded host still sent TCP resets. A simulated one is silent, which takes 34 to 53 s to notice.
+ * - The links of peers that refuse each other come and go in another rhythm, so the recorded moment may take two minutes.
+ * - Simulated containers never free their addresses.
+ */
 const stories: Record<string, (weave: Replay) => void> = {
   'prime waits for a quorum': (weave) => {
     weave.start(ids(2), five);

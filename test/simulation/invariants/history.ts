@@ -1,3 +1,18 @@
+// The exceptions to the invariants of docs/development/simulation.md.
+//
+// A change is no longer half done after a force unlock or `give-up`, and neither is a paused upgrade that has started every
+// weave that it stopped.
+//
+// - `one-change`, `resumable`: a peer that lies about its lock can hide a change that has no majority without it.
+// - `peers-kept`: the PEERS of a dead peer's successor may lack that peer early, as long as weave doesn't run there.
+// - `one-owner`: a finding is due 60 s after the problem began and the last fault that blinded the console, and may then be
+//   missing for 2.5 s. None is due for the target of a running change.
+// - `result`: it doesn't apply to a host on which a step was skipped. A chosen password that reached no host may be replaced
+//   by a generated one, after a warning.
+// - `resumable`: a resumed change may stop at a check for the reasons in `needsRepair`, and a console whose config has the
+//   old address of a moved host can't resume a change that was begun with the new one. The last operator first does by hand
+//   what the console advises: she starts weave after an incomplete reset, and stops one that a reboot has started.
+
 import { memoize } from '../../../source/base/memoize.ts';
 import type { Weaver } from '../../../source/demo/world/host.ts';
 import type { Wish } from '../changes.ts';
