@@ -11,8 +11,7 @@ const common = {
   format: 'esm',
   platform: 'node',
   target: 'node22',
-  // With DEV, Ink looks for files of its package.
-  define: { 'process.env.NODE_ENV': '"production"', 'process.env.DEV': '""' },
+  define: { 'process.env.NODE_ENV': '"production"' },
   plugins: [patchPackages],
   logLevel: 'warning',
 } satisfies BuildOptions;

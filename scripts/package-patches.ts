@@ -17,6 +17,12 @@ const unused = 'module.exports = {};';
 export const patches: Readonly<Record<string, Patch>> = {
   // Features that this program never turns on. Leaving them out makes the bundle smaller.
   'ink-devtools': { module: /^react-devtools-core$/, importer: '/ink/', code: unused },
+  // With DEV=true in the environment, Ink would look for files of its package.
+  'ink-dev': {
+    module: /^node:process$/,
+    importer: '/ink/build/reconciler',
+    code: 'export default { env: {} };',
+  },
   'conf-schemas': { module: /^ajv/, importer: '/conf/', code: unused },
   'conf-migrations': { module: /^semver/, importer: '/conf/', code: unused },
   'ssh2-http-agents': { module: /^\.\/http-agents\.js$/, importer: '/ssh2/', code: unused },

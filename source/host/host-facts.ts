@@ -233,6 +233,8 @@ export type HostFacts = {
   readonly running: boolean | null;
   /** The addresses at both ends of the SSH connection, as the host sees them, and the routes that lead over weave's bridge. */
   readonly sshPath?: { readonly ends: readonly string[]; readonly weaveRoutes: readonly string[] };
+  /** The ports that programs have opened, as in `22/tcp`, and the links with an address that may be a bridge of Docker. */
+  readonly inUse?: { readonly ports: readonly string[]; readonly links: readonly string[] };
   readonly upgrade?: UpgradeFacts;
   /** The version of Docker that an update of the packages would install. */
   readonly dockerUpdate?: string;

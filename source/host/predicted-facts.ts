@@ -5,7 +5,7 @@ import { effectiveDirectives, parseDirectives } from './files/unit-directives.ts
 import type { FileState, HostFacts, Setup, UnitFacts } from './host-facts.ts';
 import { knownFact } from './probe-fields.ts';
 import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
-import { environmentFiles } from './startup/startup.ts';
+import { environmentFiles, launchVariable } from './startup/startup.ts';
 
 // Predicts the facts of a host as a change would leave them. The results have secrets in plain text, so only checks may read
 // them.
@@ -67,11 +67,17 @@ const withContent = (file: FileState, text: string | null): FileState => ({
  * Returns the facts as they will be once the environment file `name` has this text, or is deleted if `text` is null. A
  * file that is not in `facts` yet is not added. The result has secrets in plain text.
  */
-export const withEnvironmentFile = (facts: HostFacts, name: string, text: string | null): HostFacts =>
-  reparseFiles(
+export const withEnvironmentFile = (facts: HostFacts, name: string, text: string | null): HostFacts => {
+  const next = reparseFiles(
     facts,
     environmentFiles(facts).map((file) => (file.name === name ? withContent(file, text) : file)),
   );
+  const [before, after] = [withSecretsRevealed(facts), next].map((one) =>
+    launchVariable(one, 'WEAVE_DOCKER_ARGS'),
+  );
+  const isApiPassed = after?.includes('DOCKER_API_VERSION') === true;
+  return before === after ? next : { ...next, start: { ...next.start, isApiPassed } };
+};
 
 /** Returns the facts with a changed state of the unit. An unknown state stays unknown. */
 export const withUnitState = (facts: HostFacts, change: Partial<UnitFacts>): HostFacts =>

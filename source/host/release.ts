@@ -40,6 +40,10 @@ export const LAST_WITH_LEGACY = '2.8.10';
 export const iptablesBackend = (version: string): 'nft' | 'legacy' =>
   /^2\.8\.[23](?!\d)/.test(version) || !isOlderVersion(version, '2.9.0') ? 'nft' : 'legacy';
 
+/** Whether the script of a release sets CHECKPOINT_DISABLE itself, whatever the files say. */
+export const disablesCheckpoint = (version: string | null): boolean =>
+  isVersion(version) && !isOlderVersion(version, '2.8.6');
+
 /** Returns the URL of the weave script of a release on GitHub. */
 export const downloadUrl = (version: string): string =>
   `https://github.com/${isOlderVersion(version, FORK_SINCE) ? 'weaveworks' : 'rajch'}/weave/releases/download/v${version}/weave`;

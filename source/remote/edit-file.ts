@@ -17,7 +17,10 @@ const editCommand = (name: string, script: string, args: readonly string[], base
   return changes(name, script, args, 60_000, { input });
 };
 
-type WithFile = Pick<HostConfig, 'environmentFile'>;
+/** An environment file. `hidesBackup` gives its backup a name that no wildcard matches. */
+type WithFile = Pick<HostConfig, 'environmentFile'> & { readonly hidesBackup?: boolean };
+
+const backupArguments = ({ hidesBackup }: WithFile) => (hidesBackup ? ['hidden'] : []);
 
 /** The modes that a new file can get. */
 export type FileMode = '600' | '640' | '644';
@@ -27,21 +30,28 @@ export type FileMode = '600' | '640' | '644';
  * `id` is the id of the change, and names the backup. `mode` is for a new file; `private` also gives an existing one mode 600.
  */
 export const writeEnvironmentFile = (
-  { environmentFile: path }: WithFile,
+  file: WithFile,
   base: string,
   id: string,
   text: Secret,
   mode: FileMode | 'private' = '600',
 ): Command<'changes'> =>
-  editCommand('write-environment', scripts.fileWrite, [path, requireChangeId(id), mode], base, text);
+  editCommand(
+    'write-environment',
+    scripts.fileWrite,
+    [file.environmentFile, requireChangeId(id), mode, ...backupArguments(file)],
+    base,
+    text,
+  );
 
 /** Builds the command that renames the environment file of a removed host, so that weave doesn't start with it. */
-export const retireEnvironmentFile = (
-  { environmentFile: path }: WithFile,
-  base: string,
-  id: string,
-): Command<'changes'> =>
-  editCommand('retire-environment', scripts.fileRetire, [path, requireChangeId(id)], base);
+export const retireEnvironmentFile = (file: WithFile, base: string, id: string): Command<'changes'> =>
+  editCommand(
+    'retire-environment',
+    scripts.fileRetire,
+    [file.environmentFile, requireChangeId(id), ...backupArguments(file)],
+    base,
+  );
 
 /** Builds the command that replaces the unit file and reloads systemd. The parameters are as for `writeEnvironmentFile`. */
 export const writeUnit = (

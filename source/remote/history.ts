@@ -10,17 +10,18 @@ const uptimeFile = ({ bootIdFile }: HostConfig): string =>
 
 /**
  * Builds the command that reads these parts of a host's history. It runs by sudo only if that is known to work, as
- * `hasSudo` says, or if the password was given. So it neither fails nor asks for lack of root.
+ * `hasSudo` says, or if the password was given. So it neither fails nor asks for lack of root. `container` is WEAVE_CONTAINER_NAME.
  */
 export const readHistoryCommand = (
   peer: HostConfig,
   parts: readonly HistoryPart[],
   hasSudo: boolean,
+  container: string | null = null,
 ): Command<'reads'> =>
   reads(
     'history',
     scripts.history,
-    [unitName(peer.unit), peer.stateDir, uptimeFile(peer), parts.join()],
+    [unitName(peer.unit), peer.stateDir, uptimeFile(peer), parts.join(), ...(container ? [container] : [])],
     30_000,
     {
       privileged: peer.sudo === 'prompt' ? 'if-possible' : hasSudo,

@@ -41,7 +41,7 @@ export type ProbeOptions = {
   readonly upgrade?: boolean;
   /** Which Docker an update would install. */
   readonly packages?: boolean;
-  /** The arguments and the password of the running weave, to write a unit for it. */
+  /** The arguments and the password of the running weave, to write a unit for it, and the ports in use. */
   readonly launch?: boolean;
   /** The addresses at both ends of the SSH connection. */
   readonly ssh?: boolean;

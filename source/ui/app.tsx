@@ -1,4 +1,4 @@
-import { useApp, useIsScreenReaderEnabled, useWindowSize } from 'ink';
+import { useIsScreenReaderEnabled, useWindowSize } from 'ink';
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import { memoize } from '../base/memoize.ts';
 import { errorMessage } from '../base/text/formatting.ts';
@@ -20,6 +20,7 @@ import { type Frame, useFrame } from './hooks/use-frame.ts';
 import { useKeys } from './hooks/use-keys.ts';
 import { useLatest } from './hooks/use-latest.ts';
 import { useLoginQuestions } from './hooks/use-login-questions.ts';
+import { useSuspend } from './hooks/use-suspend.ts';
 import { pendingQuestionKey } from './keys/change.ts';
 import type { Ui } from './keys/key-binding.ts';
 import { openChangePlan } from './keys/open-plan.ts';
@@ -88,7 +89,7 @@ export function App(props: AppProps) {
   const { at } = state;
   const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
   const maintenance = useChange(props, baseScreen === 'lock');
-  const { suspendTerminal } = useApp();
+  const suspend = useSuspend();
   const columns = useIsScreenReaderEnabled()
     ? Math.min(terminalColumns, screenReaderColumns)
     : terminalColumns;
@@ -156,12 +157,12 @@ export function App(props: AppProps) {
     shell: (id) => {
       const peer = session.snapshot().view.peers.find((one) => one.id === id)?.host.peer;
       if (peer === undefined) return;
-      void suspendTerminal(async () => {
+      suspend(async () => {
         const problem = await props.shell(peer);
         if (problem !== null) ui.say(problem);
       });
     },
-    suspend: () => void suspendTerminal(props.suspend),
+    suspend: () => suspend(props.suspend),
     redraw: props.repair,
     showClusters: props.onClusters ?? null,
     quit: props.onQuit,

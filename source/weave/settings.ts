@@ -12,6 +12,8 @@ export type WeaveSetting = {
   readonly rollout: Rollout;
   /** Why it needs more than a restart. */
   readonly why?: string;
+  /** Set if it has no effect, so that the plan blocks. It stays here, so that a change which an earlier release has begun can be resumed. */
+  readonly isIgnored?: true;
   /** Where the running weave shows it: as a `variable` of its container, or as an `option` that the script makes of it. */
   readonly shownAs?: 'variable' | 'option';
   /** Its values: a whole number between two limits, or a `switch` that any value turns on. */
@@ -26,7 +28,7 @@ export const weaveSettings: ReadonlyMap<string, WeaveSetting> = new Map<string, 
   ['DOCKER_API_VERSION', { rollout: 'restart' }],
   ['DOCKER_BRIDGE', { rollout: 'restart', shownAs: 'variable' }],
   ['DOCKER_CLIENT_ARGS', { rollout: 'restart' }],
-  ['IPTABLES_BACKEND', { rollout: 'reboot', why: 'The rules in the old backend stay until a reboot.' }],
+  ['IPTABLES_BACKEND', { rollout: 'reboot', isIgnored: true }],
   ['WEAVE_DEBUG', { rollout: 'restart', shownAs: 'variable', takes: 'switch' }],
   ['WEAVE_DOCKER_ARGS', { rollout: 'restart' }],
   ['WEAVE_HTTP_ADDR', { rollout: 'restart', shownAs: 'variable' }],

@@ -28,7 +28,7 @@ import { willStart, willStillStart } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { completePeerListStep } from '../steps/correct-peer-lists.ts';
-import { joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
+import { joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
 import { joinChecks, startWeaveFields, stopStep } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, perPeerFields, preCheck, requireHost } from '../steps/step.ts';
 import { type HealParams, healParams } from './params/heal.ts';
@@ -59,8 +59,10 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
     mandatory(sameRing(kept, { byTokens: true })),
     noPartition(kept),
   ];
-  const canJoin = (peer: HostConfig) =>
-    joinChecks({ peer, others: kept, absent: reset.filter((id) => id !== peer.address) });
+  const canJoin = (peer: HostConfig) => [
+    ...joinChecks({ peer, others: kept, absent: reset.filter((id) => id !== peer.address) }),
+    ...joinAfterWipeChecks(peer.address, kept),
+  ];
   return {
     title: 'Heal the split',
     about: [msg`Reset ${names}. Keep ${listHosts(kept)}, where weave keeps running.`],

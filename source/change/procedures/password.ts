@@ -14,10 +14,12 @@ import {
   linksEncrypted,
   passwordInUse,
   passwordReachesWeave,
+  startsWithPassword,
   warnOfOpenNetwork,
   warnOfWeakEncryption,
 } from '../checks/config/password.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { exceptPresentSettings } from '../checks/service/start.ts';
 import { defineParams } from '../params.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
@@ -71,8 +73,9 @@ const buildChecklist = (
   const check = preCheck({
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
-      ...restart.preconditions,
+      ...exceptPresentSettings(restart.preconditions),
       passwordReachesWeave(all, wanted),
+      startsWithPassword(all, wanted),
       ...(password ? [warnOfWeakEncryption(all), warnOfShortPassword(password)] : [warnOfOpenNetwork(all)]),
     ],
     saveState: (context) => ({

@@ -49,7 +49,7 @@ import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
-import { joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
+import { joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
 import { joinChecks, stopStep } from '../steps/restart.ts';
 import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
@@ -93,6 +93,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           ...(member
             ? [
                 ...joinChecks(restart),
+                ...joinAfterWipeChecks(id, others),
                 ...willStart([id]),
                 warnOfClosedPorts([id], all),
                 peerNamesUnique(all),
@@ -132,7 +133,12 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       }),
       member
         ? joinAfterWipeStep(restart, {
-            preconditions: [...othersAreSound, weaveFullyRemoved(id), ...joinChecks(restart)],
+            preconditions: [
+              ...othersAreSound,
+              weaveFullyRemoved(id),
+              ...joinChecks(restart),
+              ...joinAfterWipeChecks(id, others),
+            ],
             title: msg`Start weave on ${hostRef(id)} to rejoin the cluster`,
             label: msg`start ${hostRef(id)}`,
             why: msg`${hostRef(id)} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,

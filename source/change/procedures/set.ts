@@ -7,6 +7,7 @@ import { compareNumerically } from '../../host/release.ts';
 import { assignVariables } from '../../host/startup/settings-edit.ts';
 import { type Rollout, weaveSettings } from '../../weave/settings.ts';
 import { readsOn, withReads } from '../checks/check.ts';
+import { valuesWork } from '../checks/config/new-values.ts';
 import {
   hasValuesInUse,
   valuesInUse,
@@ -14,6 +15,7 @@ import {
   warnOfDoubtfulValues,
 } from '../checks/config/settings.ts';
 import { checkRule } from '../checks/reports.ts';
+import { exceptPresentSettings } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
@@ -126,9 +128,10 @@ const buildChecklist = ({ id: run, members: given, params }: ProcedureInput<Sett
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
       warnOfDoubtfulValues(all, values),
-      ...restart.preconditions,
+      ...exceptPresentSettings(restart.preconditions),
       ...(isRolling ? [] : [checkRule(passwordRule, all)]),
       withReads(readsOn(all, 'launch'), valuesReachWeave(all, values)),
+      { ...valuesWork(all, values), precedesLookAhead: true },
     ],
     saveState: (context) => ({
       ...restart.saveState(context),

@@ -10,7 +10,7 @@ import { type FilePart, redactEnvironmentFile } from '../../host/files/redaction
 import { type FileState, type HostFacts, hasByteOrderMark } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { withEnvironmentFile } from '../../host/predicted-facts.ts';
-import type { Assignments } from '../../host/startup/settings-edit.ts';
+import { type Assignments, mustHideBackup } from '../../host/startup/settings-edit.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
 import type { Command } from '../../remote/command.ts';
 import { fileUnchangedCodes, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
@@ -88,6 +88,8 @@ export const environmentFileEdit = (
       ? { ...file, diff: { ...file.diff, lines: [...lines, `- (mode ${own.mode})`, '+ (mode 600)'] } }
       : file;
   });
+  const hidesBackup = (context: CheckContext, file: FileState) =>
+    [lookUpHost(context, id).facts, like?.(context)?.facts].some((facts) => mustHideBackup(facts, file, run));
   const command = (context: CheckContext): Command<'changes'> | null => {
     const [newFile, own] = [written(context), currentFile(context)];
     if (newFile === null || own === undefined) return null;
@@ -95,7 +97,7 @@ export const environmentFileEdit = (
     const isShared = newFile.diff.hidden.length === 0 && (usual === '640' || usual === '644');
     const mode = isPrivate?.(newFile, context) ? 'private' : isShared ? usual : '600';
     return writeEnvironmentFile(
-      { environmentFile: own.name },
+      { environmentFile: own.name, hidesBackup: hidesBackup(context, own) },
       own.digest ?? 'missing',
       run,
       newFile.text,
@@ -113,7 +115,9 @@ export const environmentFileEdit = (
       return undoByHand(msg`On ${hostRef(id)}, copy back the file whose name ends in .weave-console-${run}.`);
     return undoByCommands(
       id,
-      ...(own?.state === 'missing' ? [deleteFileCommand(peer, name)] : restoreFileCommands(peer, name, run)),
+      ...(own?.state === 'missing'
+        ? [deleteFileCommand(peer, name)]
+        : restoreFileCommands(peer, name, run, own && hidesBackup(context, own))),
     );
   };
   const diff = (context: CheckContext) => written(context)?.diff ?? null;
@@ -213,6 +217,10 @@ export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): S
   const id = target.address;
   const currentFile = (context: CheckContext) =>
     findFile(lookUpHost(context, id).facts, target.environmentFile);
+  const hidesBackup = (context: CheckContext) => {
+    const file = currentFile(context);
+    return file && mustHideBackup(lookUpHost(context, id).facts, file, run);
+  };
   return step({
     id: 'retire-file',
     title: msg`Rename the config file on ${hostRef(id)}`,
@@ -225,7 +233,13 @@ export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): S
       kind: 'command',
       command: (context) => {
         const file = currentFile(context);
-        return file?.digest ? retireEnvironmentFile({ environmentFile: file.name }, file.digest, run) : null;
+        return file?.digest
+          ? retireEnvironmentFile(
+              { environmentFile: file.name, hidesBackup: hidesBackup(context) },
+              file.digest,
+              run,
+            )
+          : null;
       },
       unchanged: fileUnchangedCodes,
       file: { path: target.environmentFile },
@@ -238,7 +252,12 @@ export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): S
     undo: (context) =>
       undoByCommands(
         id,
-        ...restoreFileCommands(target, currentFile(context)?.path ?? target.environmentFile, run),
+        ...restoreFileCommands(
+          target,
+          currentFile(context)?.path ?? target.environmentFile,
+          run,
+          hidesBackup(context),
+        ),
       ),
   });
 };

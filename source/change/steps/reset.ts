@@ -1,11 +1,12 @@
 import { hostRef, msg } from '../../base/text/message.ts';
-import type { HostConfig } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, weaveWipe } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
-import { warningsAs } from '../checks/check.ts';
+import { type Check, warningsAs } from '../checks/check.ts';
 import { weaveFullyRemoved } from '../checks/hosts.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
+import { dialsPortOfOthers, takesDataOfOthers } from '../checks/membership/rejoin.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { lockHeldOn, unitRuns } from '../checks/service/service.ts';
 import { commandAction } from './action.ts';
@@ -36,6 +37,12 @@ export const wipeStep = (
     ...given,
   });
 };
+
+/** Returns the checks that a peer's files let it join the `others` once its data is gone. */
+export const joinAfterWipeChecks = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
+  takesDataOfOthers(id, others),
+  dialsPortOfOthers(id, others),
+];
 
 /** Returns the step that starts a peer without data, and verifies that it has got the address data of the others. */
 export const joinAfterWipeStep = (restart: Restart, given: StepFields<'preconditions'>): Step => {

@@ -26,6 +26,7 @@ import {
   unlessOnlyPeer,
   weaveAnswers,
 } from '../checks/membership/peers.ts';
+import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
 import { notRemovedAsDead } from '../checks/membership/tombstones.ts';
 import { linkedWithAllPeers, stoppedPeerGoneFromMesh } from '../checks/network/links.ts';
 import {
@@ -91,7 +92,7 @@ export const joinChecks = ({ peer: { address: id }, others, absent = [] }: Resta
 
 /**
  * Returns the checks that the peer will come back as the same peer, with its addresses. `password: false` leaves out the
- * check of its password.
+ * checks of its password and port.
  */
 export const comeBackChecks = (
   { peer, peer: { address: id }, others, absent }: Restart,
@@ -99,7 +100,12 @@ export const comeBackChecks = (
 ): readonly Check[] => [
   ...canRunAsRoot(id),
   ...joinChecks({ peer, others, absent }),
-  ...(password ? [unlessOnlyPeer(others, onlyInPlan(restartsWithSamePassword(id, others)))] : []),
+  ...(password
+    ? [
+        unlessOnlyPeer(others, onlyInPlan(restartsWithSamePassword(id, others))),
+        dialsPortOfOthers(id, others),
+      ]
+    : []),
   hasWeaveData(id, others),
   notRemovedAsDead(id),
 ];

@@ -9,6 +9,7 @@ import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { findSilentPeers } from '../checks/host-lookup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
+import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { checkRule } from '../checks/reports.ts';
@@ -60,7 +61,11 @@ export const rollingRestart = (
       combineChecks(
         'come-back',
         'Every peer can be stopped, and comes back as it is',
-        turns.flatMap((turn) => [...stopChecks(turn), ...comeBackChecks(turn, { password: false })]),
+        turns.flatMap((turn) => [
+          ...stopChecks(turn),
+          ...comeBackChecks(turn, { password: false }),
+          dialsPortOfOthers(turn.peer.address, turn.others),
+        ]),
       ),
       ...willStart(all),
       warnOfRiskyStart(all),

@@ -9,6 +9,7 @@ import {
   replaceHost,
 } from '../../base/text/message.ts';
 import { pathOnHost } from '../../cluster/host-layout.ts';
+import { backupPath } from '../../host/files/environment-paths.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
 
@@ -64,12 +65,13 @@ export const restoreFileCommands = (
   { layout }: HostConfig,
   given: string,
   run: string,
+  isHidden = false,
 ): readonly string[] => {
   const path = pathOnHost(given, layout?.root);
   const at = path.lastIndexOf('/');
   const name = path.slice(at + 1).replace(/^-/, './-');
   return [
     `cd ${quote(path.slice(0, at) || '/')}`,
-    `cp -p ${quote(`${name}.weave-console-${run}`)} ${quote(name)}`,
+    `cp -p ${quote(backupPath(name, run, isHidden))} ${quote(name)}`,
   ];
 };

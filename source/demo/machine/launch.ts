@@ -1,5 +1,5 @@
 import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
-import { parseEnvironmentPaths } from '../../host/files/environment-paths.ts';
+import { matchesFilePattern, parseEnvironmentPaths } from '../../host/files/environment-paths.ts';
 import {
   type Directive,
   effectiveDirectives,
@@ -99,6 +99,16 @@ export const parseWeaverOptions = (
   };
 };
 
+/** Returns the files that a path stands for, sorted by name. As in systemd, a wildcard matches no name that begins with a dot. */
+const expandWildcard = (files: HostFiles, pattern: string): readonly string[] => {
+  if (!/[*?]/.test(pattern)) return [pattern];
+  const folder = pattern.replace(/\/[^/]*$/, '');
+  return files
+    .list(folder)
+    .flatMap((name) => (name.startsWith('.') ? [] : `${folder}/${name}`))
+    .filter((path) => matchesFilePattern(pattern, path));
+};
+
 /** Returns the options with which a unit launches weave. Null if it has no `weave launch` line, or a required file is missing. */
 export const unitLaunchOptions = (files: HostFiles, unit: Unit, hostname: string): LaunchOptions | null => {
   const assigned = unit.directives.flatMap(({ key, value }) =>
@@ -108,9 +118,10 @@ export const unitLaunchOptions = (files: HostFiles, unit: Unit, hostname: string
     assigned.map(({ text }) => [text.replace(/=.*/s, ''), text.replace(/^[^=]*=/, '')]),
   );
   for (const { path, optional } of unit.environmentFiles) {
-    const text = files.read(path);
-    if (text === null && !optional) return null;
-    for (const { name, value } of parseEnvironmentFile(text ?? '').entries) variables.set(name, value);
+    const texts = expandWildcard(files, path).flatMap((one) => files.read(one) ?? []);
+    if (texts.length === 0 && !optional) return null;
+    for (const { name, value } of texts.flatMap((text) => parseEnvironmentFile(text).entries))
+      variables.set(name, value);
   }
   const [launch] = findWeaveCalls(unit.directives, 'launch');
   return launch ? parseWeaverOptions(expandWords(launch.words, variables, hostname), variables) : null;

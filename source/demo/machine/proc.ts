@@ -37,6 +37,8 @@ export class ProcFiles {
     this.#set('1/cgroup', '0::/init.scope');
     // No real host has this file. It spares the demo a call of nft at every reading.
     this.#set('net/nftables', path.firewalld ? 'firewalld' : '');
+    // Of the ports in use, only that of sshd is listed.
+    this.#set('net/tcp', '0: 00000000:0016 00000000:0000 0A');
     this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
     this.#set('sys/net/netfilter/nf_conntrack_count', String(path.conntrack.count));
     this.#set('sys/net/netfilter/nf_conntrack_max', String(path.conntrack.max));

@@ -1,3 +1,4 @@
+import { disablesCheckpoint } from '../../host/release.ts';
 import type { Weaver } from '../world/host.ts';
 
 /** Returns the arguments with which the weave script starts the router's container. */
@@ -20,9 +21,10 @@ export const containerArguments = ({ options, host }: Weaver): readonly string[]
 };
 
 /** Returns the variables of the router's container. One that the script hands on without a value has only its name. */
-export const containerVariables = ({ options }: Weaver): readonly string[] => {
+export const containerVariables = ({ options, version }: Weaver): readonly string[] => {
   const values: Readonly<Record<string, string | null>> = {
     ...options.variables,
+    ...(disablesCheckpoint(version) && { CHECKPOINT_DISABLE: '1' }),
     WEAVE_PASSWORD: options.password,
   };
   return [

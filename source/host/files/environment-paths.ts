@@ -44,3 +44,7 @@ export const matchesFilePattern = (pattern: string, path: string): boolean => {
   );
   return new RegExp(`${signs.join('')}$`).test(path);
 };
+
+/** Returns the path of the backup that the change `run` keeps of a file. No wildcard matches a hidden one. */
+export const backupPath = (path: string, run: string, isHidden = false): string =>
+  `${isHidden ? path.replace(/[^/]*$/, '.old.$&') : path}.weave-console-${run}`;

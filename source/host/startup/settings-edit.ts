@@ -2,6 +2,7 @@ import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import { withLaunchOption, withoutVariable, withVariable } from '../files/environment-edit.ts';
 import { parseEnvironmentFile } from '../files/environment-file.ts';
+import { backupPath, matchesFilePattern } from '../files/environment-paths.ts';
 import type { FileState, HostFacts } from '../host-facts.ts';
 import { withEnvironmentFile, withSecretsRevealed } from '../predicted-facts.ts';
 import { analyzeStartup } from './startup.ts';
@@ -52,11 +53,24 @@ export const assignPassword =
     );
   };
 
+/**
+ * Whether the usual backup of a file would match a wildcard of `EnvironmentFile=`, so that systemd would read its old values.
+ * Only such a backup is hidden, because earlier releases look for no other name.
+ */
+export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileState, run: string): boolean =>
+  (facts?.setup?.patterns ?? []).some(({ path: pattern }) =>
+    [file.name, file.path].some((path) =>
+      matchesFilePattern(pattern.replace(/\[.+?\]/g, '?'), backupPath(path, run)),
+    ),
+  );
+
 /** Returns the edit that brings back what a file was before the change `run`. The host must have been read with its backups. */
 export const restoreBackup =
   (run: string): SettingsEdit =>
   (facts, file) => {
-    const backup = facts.setup?.unitFiles.find(({ name }) => name === `${file.path}.weave-console-${run}`);
+    const backup = facts.setup?.unitFiles.find(({ name }) =>
+      [false, true].some((isHidden) => name === backupPath(file.path, run, isHidden)),
+    );
     const source = backup?.state === 'missing' ? file : backup;
     return source?.content?.reveal().replace(BYTE_ORDER_MARK, '') ?? null;
   };

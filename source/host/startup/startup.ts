@@ -67,6 +67,8 @@ export type Startup = {
   /** The variables that stand for arguments of `weave launch`. */
   readonly holders: readonly string[];
   readonly options: readonly Argument[];
+  /** The names of the options that follow a peer. Within the variable that has the list, the order is not known. */
+  readonly optionsAfterPeers: readonly string[];
   readonly list: ListSource;
   /** The peers that weave is launched with; null if that is not known. */
   readonly peers: readonly string[] | null;
@@ -154,6 +156,12 @@ const expandArguments = (launch: WeaveCall, variables: Startup['variables']) => 
     return { option, value, holder: first?.holder, valueFrom: first?.valueFrom };
   });
   return { holders, all };
+};
+
+/** Returns the names of the options that follow a peer. */
+export const namesAfterPeers = (all: readonly Argument[]): readonly string[] => {
+  const first = all.findIndex(({ option, value }) => option === null && value !== '');
+  return first < 0 ? [] : all.slice(first).flatMap(({ option }) => option ?? []);
 };
 
 const isComputed = ({ option, value }: Argument): boolean =>
@@ -259,6 +267,7 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
     variables,
     holders,
     options,
+    optionsAfterPeers: namesAfterPeers(all),
   };
   const hasNoUnit =
     unit.known && unit.value.load === 'not-found' && container.known && container.value.status !== 'absent';

@@ -4,13 +4,14 @@
 #              past     earlier boots, and when weave lost and found other peers
 #              unit     what systemd did with weave's unit
 #              changes  the end of `lock.log`
+#            Last comes the name of weave's container, if it has another than `weave`.
 # Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a part is unknown. Every line of remote
 #            content gets its `= FIELD ` here, so it can't pass for another field.
 # Exit code: 0.
 #
 # shellcheck disable=SC2086 # $timeout is split into words on purpose.
 
-unit=$1 state=$2 uptime_file=$3 parts=$4
+unit=$1 state=$2 uptime_file=$3 parts=$4 container=${5:-weave}
 
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C
@@ -32,7 +33,7 @@ emit_boots() {
 
 # Prints `TIME lost|found NAME(NICKNAME)` for each peer that weave could no longer reach, and for its next connection.
 emit_contacts() {
-  $timeout docker logs -t --tail 5000 weave 2>&1 | awk '
+  $timeout docker logs -t --tail 5000 "$container" 2>&1 | awk '
     / Removed unreachable peer / { lost[$NF] = 1; print $1, "lost", $NF }
     /\]: connection added/ {
       peer = $0; sub(/\]: connection added.*/, "", peer); sub(/.*\|/, "", peer)

@@ -8,7 +8,7 @@
 #            A ninth argument also reads what a change needs: the files as they are, and leftovers. It is `-`, or a list of:
 #              attached  the restart policies of the containers, and what `weave ps` sees
 #              starts    the images and the disk
-#              launch    the arguments of the running weave, with their secrets
+#              launch    the arguments of the running weave, with their secrets, and the ports in use
 #              ssh       the addresses at both ends of this SSH connection
 #              upgrade, packages  see probe-upgrade.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks for a

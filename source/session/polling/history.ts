@@ -6,6 +6,7 @@ import { withDetectedSetup } from '../../cluster/host-layout.ts';
 import { type HistoryPart, type HostHistory, historyParts, readHistory, runKey } from '../../host/history.ts';
 import { currentReading, type HostReading, type HostState } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { launchVariable } from '../../host/startup/startup.ts';
 import type { RemoteShell } from '../../ports.ts';
 import { readHistoryCommand } from '../../remote/history.ts';
 
@@ -22,7 +23,8 @@ export type HistoryReader = (
 export const createHistoryReader =
   (shellOf: (id: HostAddress) => RemoteShell, clock: Clock): HistoryReader =>
   async (peer, { facts, skew }, parts) => {
-    const command = readHistoryCommand(withDetectedSetup(peer, facts), parts, facts.sudo === true);
+    const container = launchVariable(facts, 'WEAVE_CONTAINER_NAME');
+    const command = readHistoryCommand(withDetectedSetup(peer, facts), parts, facts.sudo === true, container);
     const outcome = await shellOf(peer.address).read(command, { maxBytes: MAX_COMMAND_BYTES });
     if ('why' in outcome) return { problem: 'the command did not get through' };
     const history = readHistory(outcome.stdout, parts, { wall: clock.wall(), skew, facts });

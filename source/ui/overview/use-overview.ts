@@ -1,7 +1,8 @@
-import { useApp, useInput, usePaste } from 'ink';
+import { useInput, usePaste } from 'ink';
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { Overview, OverviewRow } from '../../session/overview/overview.ts';
 import { useLatest } from '../hooks/use-latest.ts';
+import { useSuspend } from '../hooks/use-suspend.ts';
 import { type KeyName, parseKeys, SingleKey } from '../keys/key-names.ts';
 import type { Display } from '../run.tsx';
 
@@ -41,7 +42,7 @@ export function useOverview(controls: OverviewControls, page: number) {
   const cursor = useLatest(controls.initialCluster);
   const [showsHelp, setShowsHelp] = useState(false);
   const [singleKey] = useState(() => new SingleKey());
-  const { suspendTerminal } = useApp();
+  const suspend = useSuspend();
   const settledOn = rows.every(({ verdict }) => verdict !== null) ? rows[0]?.name : undefined;
   useEffect(() => {
     if (cursor.current() === null && settledOn !== undefined) cursor.set(settledOn);
@@ -60,7 +61,7 @@ export function useOverview(controls: OverviewControls, page: number) {
     if (name === 'enter' && row.canOpen) singleKey.whenAlone(() => onOpen(row.name), ignore);
     if (name === 'r') overview.checkAgain(row.name);
     if (name === 'ctrl-l') controls.repair();
-    if (name === 'ctrl-z') void suspendTerminal(controls.suspend);
+    if (name === 'ctrl-z') suspend(controls.suspend);
     setShowsHelp(name === '?' && !showsHelp);
     if (name === 'q' || name === 'ctrl-c' || (name === 'esc' && !showsHelp)) onQuit();
   };

@@ -5,6 +5,7 @@ import { containerLaunch } from '../../../cluster/adoption.ts';
 import { hostPart, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
 import {
   assignPassword,
   factsAfterEdit,
@@ -26,6 +27,7 @@ import {
 } from '../check.ts';
 import { checkFactsOfEach, hostsWhere, lookUpHost } from '../host-lookup.ts';
 import { checkAllReports } from '../reports.ts';
+import { obstaclesToIssues } from '../service/start.ts';
 
 // Checks for a change of the password. They compare passwords in memory, and never put one into a result.
 
@@ -45,6 +47,18 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
     );
     if (unaffected.length === 0) return null;
     return msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
+  });
+
+/** Checks that weave on every host takes its options together with the wanted password. */
+export const startsWithPassword = (ids: readonly HostAddress[], wanted: PasswordLookup): Check =>
+  checkOn(ids, 'values-work', 'Weave starts with the new settings', (context) => {
+    const edit = assignPassword(wanted(context) ?? null);
+    const found = ids.map((id) => {
+      const { facts } = lookUpHost(context, id);
+      const after = facts && factsAfterEdit(facts, edit);
+      return [id, after && launchObstacle(after, 'After this change, weave')] as const;
+    });
+    return mergeIssues(obstaclesToIssues(found));
   });
 
 /** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */

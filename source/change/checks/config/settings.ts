@@ -13,6 +13,7 @@ import { portSuffix } from '../../../host/address.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
+import { disablesCheckpoint } from '../../../host/release.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from '../../../host/startup/container-launch.ts';
 import { pendingSettings } from '../../../host/startup/pending-settings.ts';
 import {
@@ -21,6 +22,7 @@ import {
   factsAfterEdit,
   nextPassword,
 } from '../../../host/startup/settings-edit.ts';
+import { nextVersion } from '../../../host/startup/start-obstacles.ts';
 import { analyzeStartup, launchOption, launchPeers, passedVariables } from '../../../host/startup/startup.ts';
 import { nearestSetting, weaveSettings } from '../../../weave/settings.ts';
 import {
@@ -45,6 +47,16 @@ const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
   iprange: 'Weave would delete its address data. Create a new cluster instead.',
   name: 'A peer under another name loses its addresses.',
   nickname: 'Every peer needs a name of its own.',
+  host: 'Every peer has an address of its own. Edit each host by hand.',
+  awsvpc: 'Peers with and without it carry no traffic for each other. Create a new cluster instead.',
+  'db-prefix': 'Weave would no longer find its address data.',
+  'expect-npc': 'It is for Kubernetes, whose policy controller must then allow all traffic of containers.',
+  ...Object.fromEntries(
+    ['weave-bridge', 'datapath', 'host-root', 'proc-path', 'docker-api'].map((option) => [
+      option,
+      'The weave script works only with its own value.',
+    ]),
+  ),
   ...Object.fromEntries(
     Object.entries(FROM_VARIABLE).flatMap(([option, name]) =>
       weaveSettings.get(name)?.rollout === 'restart'
@@ -70,6 +82,14 @@ const findObstacle = (facts: HostFacts, values: Assignments): Message | undefine
   for (const [name, value] of values) {
     if ((variables.get(name)?.value ?? null) !== value)
       return `the unit sets ${name} itself. Take it out of the unit by hand first.`;
+    const passer = ['WEAVE_DOCKER_ARGS', 'WEAVEEXEC_DOCKER_ARGS'].find((one) =>
+      variables
+        .get(one)
+        ?.value.split(/\s+/)
+        .some((word) => word.startsWith(`${name}=`)),
+    );
+    if (passer && weaveSettings.get(name)?.shownAs)
+      return `${passer} sets ${name}, and wins. Take it out of there first.`;
     const own = options.findLast(({ option }) => option === optionOf(name));
     if (own && own.valueFrom !== name)
       return `weave is launched with --${own.option}, which wins over ${name}. Take that option out by hand first.`;
@@ -137,6 +157,8 @@ const runsWith = (facts: HostFacts, name: string, value: string | null): boolean
   const running = containerLaunch(facts);
   const { shownAs, takes } = weaveSettings.get(name) ?? {};
   if (running === null || shownAs === undefined) return null;
+  const versions = [nextVersion(facts), facts.scriptVersion.known ? facts.scriptVersion.value : null];
+  if (name === 'CHECKPOINT_DISABLE' && versions.some(disablesCheckpoint)) return true;
   const usual = BY_SCRIPT[optionOf(name) ?? ''] ?? '';
   const own = (shownAs === 'variable' ? running.environment.get(name) : running.variables[name]) || usual;
   return takes === 'switch' ? (own !== '') === (value !== null) : own === (value || usual);

@@ -6,6 +6,7 @@ import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
 import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
 import {
   copiedApiObstacle,
   describeDockerUpdate,
@@ -114,6 +115,9 @@ const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as co
 const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, (facts, _, source) =>
   dockerObstacle(facts, source),
 );
+const takesSettings = obstacleCheck('settings-valid', 'Weave takes its options and variables', (facts) =>
+  launchObstacle(facts),
+);
 const usesHostIptables = obstacleCheck(...IPTABLES_CHECK, (facts) => iptablesObstacle(facts));
 const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
 const imagesPresent = obstacleCheck('images', 'The images of weave are there', imageObstacle);
@@ -153,6 +157,7 @@ const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readon
   ownPeerListResolves(ids),
   predictable(routeCheck),
   predictable(mandatory(systemdReadsWholeFile(ids))),
+  predictable(takesSettings(ids)),
 ];
 
 /** Checks that the installed weave version has its script and images, and works with the host's Docker. */
@@ -167,6 +172,10 @@ export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
   ...installedVersionStarts(ids),
   ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
 ];
+
+/** Returns the checks without the one that judges the present settings, for a change that judges its new ones instead. */
+export const exceptPresentSettings = (checks: readonly Check[]): readonly Check[] =>
+  checks.filter(({ id }) => id !== 'settings-valid');
 
 /** Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start doesn't matter. */
 export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [

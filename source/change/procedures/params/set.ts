@@ -115,7 +115,7 @@ export const setParams: ParamsSpec<SettingsChange> = {
   prompt: {
     about: () => [
       'Change settings of weave on all peers. Type NAME=VALUE for each, or --unset NAME.',
-      `Weave reads ${[...weaveSettings.keys()].join(', ')}.`,
+      `Weave reads ${[...weaveSettings].flatMap(([name, { isIgnored }]) => (isIgnored ? [] : name)).join(', ')}.`,
     ],
     label: 'Setting',
     toArguments: (answer) =>

@@ -1,10 +1,10 @@
-# Renames a file to FILE.weave-console-ID, if it is still what the console has seen.
+# Renames a file to the name of its backup, if it is still what the console has seen.
 #
-# Arguments: the file, id of the change.
+# Arguments: the file, id of the change, and perhaps `hidden`.
 # Input:     the sha256 that the file must have (or `missing`) on one line.
 # Output and exit codes: see lib/edit.sh.
 
-file=$1 id=$2 mode=
+file=$1 id=$2 backup_kind=$3 mode=
 
 . ./lib/edit.sh
 

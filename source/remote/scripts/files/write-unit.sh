@@ -5,7 +5,7 @@
 # Input:     as for files/write.sh.
 # Output and exit codes: see lib/edit.sh. If the reload fails, the exit code is that of systemctl.
 
-unit=$1 id=$2 mode=$3 file=
+unit=$1 id=$2 mode=$3 file= backup_kind=
 
 . ./lib/write.sh
 

@@ -1,10 +1,10 @@
 # Replaces or creates a file, if it is still what the console has seen.
 #
-# Arguments: the file, id of the change, mode of a new file or `private`.
+# Arguments: the file, id of the change, mode of a new file or `private`, and perhaps `hidden`.
 # Input:     the sha256 that the file must have (or `missing`), and the number of bytes, each on a line. Then the content.
 # Output and exit codes: see lib/edit.sh.
 
-file=$1 id=$2 mode=$3
+file=$1 id=$2 mode=$3 backup_kind=$4
 
 . ./lib/write.sh
 

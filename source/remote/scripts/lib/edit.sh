@@ -2,9 +2,9 @@
 #
 # - A rename in the folder of the real file replaces it: symlinks stay, and no reader sees half a file.
 # - The new file starts as a copy of the old one, with mode, owner and ACL. So nobody else can read it at any time.
-# - The old file is kept as FILE.weave-console-ID.
+# - The old file is kept as FILE.weave-console-ID, or as .old.FILE.weave-console-ID where a wildcard of systemd would match that.
 #
-# Needs:      $file, $id (of the change), $mode (for a new file).
+# Needs:      $file, $id (of the change), $mode (for a new file), $backup_kind (`hidden` for the second name).
 # Input:      $base on one line. As an argument, all users of the host could read it, and guess the password in the file by it.
 # Output:     a reason, if it fails.
 # Exit codes: 65 if the file is unchanged, 70 if it may have been replaced.
@@ -38,6 +38,7 @@ check_file() {
   # shellcheck disable=SC2034 # Only lib/write.sh needs it.
   new=$dir/.${real##*/}.weave-console-$id
   backup=$real.weave-console-$id
+  [ "$backup_kind" != hidden ] || [ -e "$backup" ] || backup=$dir/.old.${backup##*/}
   [ -n "$(digest </dev/null)" ] || refuse 65 no-checksum-tool
   [ "$base" != missing ] || [ -z "$mode" ] || (umask 022; mkdir -p -- "$dir") 2>/dev/null
   [ -d "$dir" ] || refuse 65 no-folder "$dir"

@@ -52,8 +52,6 @@ emit_running_password() {
   IFS=$nl
   for line in $config; do case $line in WEAVE_PASSWORD=*) value=${line#*=}; break ;; esac; done
   unset IFS
-  # Drop blanks and tabs at the end, as environment.awk does.
-  while :; do case $value in *' ' | *'	') value=${value%?} ;; *) break ;; esac; done
   [ -n "$value" ] || return
   hash_text "$value"
   emit running-password-digest "$digest"

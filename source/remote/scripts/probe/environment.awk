@@ -17,7 +17,9 @@ function contains(all, name) { return index(all " ", " " name " ") }
 # Ends the assignment of `key`: adds what may be shown of it to `shown`, and notes its secret and its flaws.
 # `raw` is the value as written, `value` is what systemd passes on, and `meant` is that without a trailing comment.
 function end_assignment(  name, bytes, removed, sign) {
-  sub(/[ \t]+$/, "", key); sub(/[ \t]+$/, "", value)
+  sub(/[ \t]+$/, "", key)
+  # Blanks at the end count only if they are quoted or escaped, as the first `kept` characters may be.
+  bytes = substr(value, kept + 1); sub(/[ \t]+$/, "", bytes); value = substr(value, 1, kept) bytes
   # Take out all valid UTF-8 characters of more than one byte.
   bytes = key "=" value
   gsub("[\302-\337][\200-\277]|(\340[\240-\277]|[\341-\354\356\357][\200-\277]|\355[\200-\237])[\200-\277]|(\360[\220-\277]|[\361-\363][\200-\277]|\364[\200-\217])[\200-\277][\200-\277]", "", bytes)
@@ -57,7 +59,7 @@ END {
       else if (!blank) { key = c; began = row; hidden = hides; state = "key" }
     } else if (state == "key") {
       if (newline) { shown = shown "(unparsable line)\n"; key = ""; state = "prekey" }
-      else if (c == "=") { raw = value = ""; state = "prevalue" }
+      else if (c == "=") { raw = value = ""; kept = 0; state = "prevalue" }
       else key = key c
     } else if (state == "comment") {
       if (newline) { shown = shown c; state = "prekey" }
@@ -69,7 +71,7 @@ END {
         if (c == "\047") state = "single"; else if (c == "\"") state = "double"
         else if (c == "\\") state = "escape"; else if (!blank) { value = value c; state = "value" }
       } else if (state == "value") { if (c == "\\") state = "escape"; else value = value c }
-      else if (state == "escape") { if (!newline) value = value c; state = "value" }
+      else if (state == "escape") { if (!newline) value = value c; state = "value"; kept = length(value) }
       else if (state == "single") { if (c == "\047") state = "prevalue"; else value = value c }
       else if (state == "double") {
         if (c == "\"") state = "prevalue"; else if (c == "\\") state = "doublescape"; else value = value c
@@ -77,6 +79,7 @@ END {
         if (c != "\n") value = value (c ~ /["\\$\140]/ ? "" : "\\") c
         state = "double"
       }
+      if (state == "single" || state == "double") kept = length(value)
     }
   }
   if (state == "key") shown = shown "(unparsable line)\n"

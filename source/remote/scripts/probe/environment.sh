@@ -90,7 +90,10 @@ emit_env_files() {
     seen=$seen$file$nl
     emit_env_file "$file"
     # A backup has no say in how weave starts, so it is read as it is, like a file of systemd.
-    [ -z "$backups_of" ] || read_file unit "$real.weave-console-$backups_of"
+    [ -n "$backups_of" ] || continue
+    backup=${real%/*}/.old.${real##*/}.weave-console-$backups_of
+    path_exists "$backup" || backup=$real.weave-console-$backups_of
+    read_file unit "$backup"
   done
   unset IFS
   emit file end

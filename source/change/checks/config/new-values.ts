@@ -1,0 +1,161 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import { consoleCommand, type Message, msg } from '../../../base/text/message.ts';
+import { isIpv4, isLoopback, rangesOverlap } from '../../../host/address.ts';
+import { referencedVariable } from '../../../host/files/unit-directives.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
+import { LAST_WITH_LEGACY } from '../../../host/release.ts';
+import {
+  launchObstacle,
+  listeners,
+  nextOptions,
+  runningOptions,
+} from '../../../host/startup/launch-obstacles.ts';
+import { type Assignments, assignVariables, factsAfterEdit } from '../../../host/startup/settings-edit.ts';
+import {
+  dockerObstacle,
+  fatalObstacle,
+  type Obstacle,
+  possibleObstacle,
+} from '../../../host/startup/start-obstacles.ts';
+import { analyzeStartup } from '../../../host/startup/startup.ts';
+import { parseArguments } from '../../../weave/launch-arguments.ts';
+import { weaveSettings } from '../../../weave/settings.ts';
+import { whyOptionInvalid, whyValueInvalid } from '../../../weave/valid-values.ts';
+import { type Check, checkOn, mergeIssues, readsOn } from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
+import { obstaclesToIssues } from '../service/start.ts';
+
+// Checks whether weave works with the values that `set` is given. The plan does this, not the parser of the arguments, because a
+// change that an earlier release began with such a value must still be resumed and rolled back.
+
+/** A host before and after the edit of its files. */
+type Edited = {
+  readonly peer: HostConfig | undefined;
+  readonly before: HostFacts;
+  readonly after: HostFacts;
+  readonly values: Assignments;
+};
+
+/** Returns why a variable can have this value on no host; undefined if it can. */
+const whyRefused = ([name, value]: readonly [string, string | null]): Message | undefined => {
+  if (weaveSettings.get(name)?.isIgnored)
+    return msg`The router ignores ${name}: its release decides which iptables it uses. For legacy, use weave ${LAST_WITH_LEGACY}: ${consoleCommand('upgrade', '--download', LAST_WITH_LEGACY)}. For a later one, switch the hosts to iptables-nft and reboot them.`;
+  const why = whyValueInvalid(name, value ?? '');
+  return why && `${name} ${why}.`;
+};
+
+/** Judges the variables that the unit gives to an option as its value. Without one, the option takes the next word. */
+const optionValueObstacle = ({ after, values }: Edited): Obstacle | null => {
+  const [why] = parseArguments(analyzeStartup(after).launch?.words ?? []).flatMap(
+    ({ option, value, words }) => {
+      const name = referencedVariable(value) ?? '';
+      if (option === null || !values.has(name)) return [];
+      const text = values.get(name) ?? '';
+      const fault = !text && words.length > 1 ? `--${option} needs a value` : whyOptionInvalid(option, text);
+      return fault ? `passes ${name} to weave, and ${fault}` : [];
+    },
+  );
+  return why ? fatalObstacle((on) => msg`The unit on ${on} ${why}.`, '') : null;
+};
+
+/** Judges the ports and addresses on which weave would newly listen. */
+const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
+  const [old, next] = [listeners(runningOptions(before)), listeners(nextOptions(after))];
+  const routes = after.routes.known ? after.routes.value : null;
+  const foreign = next.find(
+    ({ host }) =>
+      isIpv4(host) &&
+      !isLoopback(host) &&
+      !old.some((one) => one.host === host) &&
+      routes?.every((route) => !rangesOverlap(route, host)),
+  );
+  if (foreign)
+    return fatalObstacle(
+      (on) => msg`Weave can't listen on ${foreign.host}, which is no address of ${on}.`,
+      '',
+    );
+  const ports = next.flatMap(({ port }) => (old.some((one) => one.port === port) ? [] : port));
+  const taken = ports.filter((port) => after.inUse?.ports.includes(port));
+  if (taken.length > 0)
+    return fatalObstacle(
+      (on) => msg`Another program on ${on} has port ${listNames(taken)}, so weave would exit.`,
+      'Choose a free port. ss -lntup there names the program.',
+    );
+  return ports.length > 0 && !after.inUse
+    ? possibleObstacle(
+        (on) => msg`Whether ${listNames(ports)} is free on ${on} is not known.`,
+        'Check it with ss -lntu.',
+      )
+    : null;
+};
+
+/** Judges a new Docker bridge, whose address the script needs for weaveDNS. */
+const bridgeObstacle = ({ before, after }: Edited): Obstacle | null => {
+  const bridge = nextOptions(after)('docker-bridge') ?? '';
+  return bridge === runningOptions(before)('docker-bridge') || after.inUse?.links.includes(bridge) !== false
+    ? null
+    : fatalObstacle(
+        (on) => msg`Weave can't start on ${on}: ${bridge} is no bridge of Docker with an address there.`,
+        'ip -4 address there lists the links.',
+      );
+};
+
+/** Judges a new limit of connections. A peer must be able to link with all others. */
+const limitObstacle = ({ before, after }: Edited, others: number): Obstacle | null => {
+  const [old, limit = 0] = [before, after].map((facts) => Number(nextOptions(facts)('conn-limit')));
+  return limit !== old && limit > 0 && limit < others
+    ? fatalObstacle(
+        (on) => msg`With --conn-limit ${limit}, weave on ${on} can't link with all ${others} other peers.`,
+        `Allow at least ${2 * others}, because both ends of a link may dial.`,
+      )
+    : null;
+};
+
+/** Judges whether the console still finds the APIs of weave, at the ports in its config. */
+const configObstacle = ({ peer, before, after }: Edited): Obstacle | null => {
+  const apis = [
+    ['http-addr', 'controlAddress'],
+    ['status-addr', 'statusAddress'],
+  ] as const;
+  const isAway = ([option, key]: (typeof apis)[number]) =>
+    peer !== undefined && !nextOptions(after)(option)?.endsWith(`:${peer[key].port}`);
+  const moved = apis.filter(
+    (api) => isAway(api) && nextOptions(after)(api[0]) !== nextOptions(before)(api[0]),
+  );
+  if (moved.length === 0) return null;
+  const keys = listNames(moved.map(([, key]) => key));
+  const because = (on: Message) => msg`Weave on ${on} would no longer answer at the ${keys} of your config.`;
+  return apis.every(isAway)
+    ? fatalObstacle(
+        because,
+        'The console could not verify the change. Move one address at a time, and correct the config in between.',
+      )
+    : possibleObstacle(because, 'Correct the config after this change.');
+};
+
+/** Checks that weave on every host starts and works with the new values. */
+export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Check =>
+  checkOn(readsOn(ids, 'launch'), 'values-work', 'Weave starts with the new settings', (context) => {
+    const refused = mergeIssues([...values].map((one) => whyRefused(one) ?? null));
+    if (refused) return refused;
+    const found = ids.map((id) => {
+      const { facts, state } = lookUpHost(context, id);
+      const after = facts && factsAfterEdit(facts, assignVariables(values));
+      if (!facts || !after) return [id, null] as const;
+      const edited = { peer: state?.peer, before: withSecretsRevealed(facts), after, values };
+      const docker = dockerObstacle(after);
+      const all = [
+        optionValueObstacle(edited),
+        launchObstacle(after, 'After this change, weave'),
+        docker?.weight === 'fatal' && dockerObstacle(facts)?.weight !== 'fatal' ? docker : null,
+        listenerObstacle(edited),
+        bridgeObstacle(edited),
+        limitObstacle(edited, ids.length - 1),
+        configObstacle(edited),
+      ];
+      return [id, all.find((one) => one?.weight === 'fatal') ?? all.find(Boolean) ?? null] as const;
+    });
+    return mergeIssues(obstaclesToIssues(found));
+  });

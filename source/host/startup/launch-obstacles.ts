@@ -1,0 +1,128 @@
+import { memoize } from '../../base/memoize.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
+import { REDACTED } from '../../base/text/secret.ts';
+import { parseLaunchArguments, parseLaunchOptions } from '../../weave/launch-arguments.ts';
+import { SCRIPT_OPTION, whyContainerArgsFail, whyOptionInvalid } from '../../weave/valid-values.ts';
+import { isIpv4Range, rangesOverlap } from '../address.ts';
+import { listValue } from '../files/environment-file.ts';
+import type { HostFacts } from '../host-facts.ts';
+import { withSecretsRevealed } from '../predicted-facts.ts';
+import { isOlderVersion, isVersion, NEWEST_VERSION } from '../release.ts';
+import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
+import { nextLaunch, nextRange } from './next-launch.ts';
+import { fatalObstacle, nextVersion, type Obstacle } from './start-obstacles.ts';
+import { analyzeStartup, launchOption, launchVariable, namesAfterPeers } from './startup.ts';
+
+// Finds the launch options and variables in a host's files at which weave exits.
+
+/** The options of the router, each of which is the last value that it gets; null if it gets none. */
+type OptionLookup = (option: string) => string | null;
+
+/** Returns the options that the router gets at its next start: from the launch line, a variable, or the script's defaults. */
+export const nextOptions =
+  (facts: HostFacts): OptionLookup =>
+  (option) =>
+    launchOption(facts, option) ??
+    launchVariable(facts, FROM_VARIABLE[option] ?? '') ??
+    BY_SCRIPT[option] ??
+    null;
+
+/** Returns the options that the router runs with. If it doesn't run, they are those of its next start. */
+export const runningOptions = memoize((facts: HostFacts): OptionLookup => {
+  const all = parseLaunchOptions(facts.setup?.containerArguments ?? '');
+  return all.length === 0
+    ? nextOptions(facts)
+    : (option) => all.findLast((one) => one.option === option)?.value ?? null;
+});
+
+/** A port that the router opens, such as `6783/tcp`, and what for. An empty `host` stands for all addresses. */
+type Listener = { readonly port: string; readonly host: string; readonly use: string };
+
+const LISTEN_OPTIONS = {
+  'http-addr': 'its control API',
+  'status-addr': 'its status API',
+  'metrics-addr': 'its metrics',
+  H: 'its Docker proxy',
+};
+
+const isOn = (value: string | null): boolean => value !== null && !/^(?:false|f|0)$/i.test(value);
+
+/** Returns the ports that a router with these options opens. */
+export const listeners = (option: OptionLookup): readonly Listener[] => {
+  const at = (address: string | null, use: string, ...protocols: readonly string[]) => {
+    const [, host = '', port] =
+      /^(?:tcp:\/\/)?(?:0\.0\.0\.0|\[::\]|([^/]*)):(\d+)$/.exec(address ?? '') ?? [];
+    return port ? protocols.map((protocol) => ({ port: `${port}/${protocol}`, host, use })) : [];
+  };
+  const [host, port] = [option('host') ?? '', Number(option('port'))];
+  const dns = isOn(option('no-dns')) ? null : (option('dns-listen-address') ?? 'docker0:53');
+  return [
+    ...at(`${host}:${port}`, 'its peers', 'tcp', 'udp'),
+    ...at(`${host}:${port + 1}`, 'fast datapath', 'udp'),
+    ...at(dns, 'weaveDNS', 'tcp', 'udp'),
+    ...Object.entries(LISTEN_OPTIONS).flatMap(([name, use]) => at(option(name), use, 'tcp')),
+  ];
+};
+
+const whyPortsCollide = (all: readonly Listener[]): string | undefined =>
+  all.flatMap((one, at) => {
+    const other = all
+      .slice(at + 1)
+      .find(({ port, host }) => port === one.port && (host === one.host || !host || !one.host));
+    return other ? `it would need port ${one.port} both for ${one.use} and for ${other.use}` : [];
+  })[0];
+
+/** Returns why the router refuses options that are each valid alone. `isKnown`: all words of the launch line are known. */
+const whyOptionsConflict = (facts: HostFacts, isKnown: boolean): string | undefined => {
+  const { password, peers, optionsAfterPeers } = analyzeStartup(facts);
+  const [option, range] = [nextOptions(facts), nextRange(facts)];
+  const subnet = option('ipalloc-default-subnet') ?? '';
+  const list = parseLaunchArguments(listValue(facts.file.content?.reveal() ?? '', facts.file.variable));
+  const late = [...optionsAfterPeers, ...namesAfterPeers(list)].filter((name) => !SCRIPT_OPTION.test(name));
+  const hasVpc = isOn(option('awsvpc'));
+  const conflicts: readonly (readonly [found: unknown, why: string])[] = [
+    [hasVpc && password?.value, "--awsvpc doesn't work with a password"],
+    [hasVpc && isOn(option('no-masq-local')), "--awsvpc doesn't work with --no-masq-local"],
+    [
+      range === '' && (hasVpc || subnet || option('ipalloc-init')),
+      '--awsvpc, --ipalloc-init and --ipalloc-default-subnet need an --ipalloc-range',
+    ],
+    [
+      range && isIpv4Range(subnet) && !rangesOverlap(range, subnet),
+      `--ipalloc-default-subnet is outside the IP range ${range}`,
+    ],
+    [isOn(option('resume')) && peers?.length, "--resume doesn't work with a list of peers"],
+    [
+      isKnown && late.length,
+      `it takes ${listNames(late.map((name) => `--${name}`))} for a peer, because options must come before the peers`,
+    ],
+  ];
+  return conflicts.find(([found]) => found)?.[1];
+};
+
+/** Returns why weave exits at its next start with the files of a host, without a full stop; undefined if nothing is known. */
+const whyLaunchFails = memoize((given: HostFacts): string | undefined => {
+  const facts = withSecretsRevealed(given);
+  const [next, version] = [nextLaunch(facts), nextVersion(facts)];
+  // Other releases, and a site's own script, may take other options.
+  const isKnown =
+    isVersion(version) && !isOlderVersion(version, '2.8') && !isOlderVersion(NEWEST_VERSION, version);
+  const dockerArgs = launchVariable(facts, 'WEAVE_DOCKER_ARGS') ?? REDACTED;
+  const whyArgs = isKnown && next && dockerArgs !== REDACTED && whyContainerArgsFail(dockerArgs);
+  if (whyArgs) return `WEAVE_DOCKER_ARGS ${whyArgs}`;
+  const options = isKnown && next?.hasAllOptions ? next.options : [];
+  return (
+    options.map(({ option, value }) => whyOptionInvalid(option, value)).find(Boolean) ??
+    whyOptionsConflict(facts, options.length > 0) ??
+    whyPortsCollide(listeners(nextOptions(facts)))
+  );
+});
+
+/** Returns an obstacle if weave exits at the launch options or variables in the files of a host. `subject` begins its sentence. */
+export const launchObstacle = (facts: HostFacts, subject = 'Weave'): Obstacle | null => {
+  const why = whyLaunchFails(facts);
+  return why
+    ? fatalObstacle((on) => msg`${subject} can't start on ${on}: ${why}.`, 'Correct that first.')
+    : null;
+};

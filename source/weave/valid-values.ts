@@ -1,0 +1,184 @@
+import { OPTIONS_WITH_VALUE, SHOWN_OPTION } from './harmless-patterns.ts';
+
+// What weave can start with, as its script, `weaveutil run-container` and the router read it. The same in 2.8.1 and 2.9.0.
+// The values may have secrets, so no sentence here repeats one.
+
+/** The values that something takes: a pattern for the whole value, and the same in words. */
+type Form = readonly [pattern: RegExp, words: string];
+
+const form = (source: string, words: string): Form => [new RegExp(`^(?:${source})$`), words];
+const listOf = (item: string) => `${item}(?:,${item})*`;
+
+const PORT = String.raw`(?:[1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}|65[0-4]\d\d|655[0-2]\d|6553[0-5])`;
+const BYTE = String.raw`(?:25[0-5]|2[0-4]\d|[01]?\d?\d)`;
+const IPV4 = String.raw`(?:${BYTE}\.){3}${BYTE}`;
+const HOST = String.raw`(?:${IPV4}|[A-Za-z][\w.-]*|\[[\da-fA-F:.]+\])`;
+const RANGE = String.raw`${IPV4}/(?:[12]?\d|3[0-2])`;
+const PEER_NAME = String.raw`[\da-fA-F]{0,2}(?::[\da-fA-F]{0,2}){2,5}`;
+
+const NUMBER = form(String.raw`\d+`, 'a whole number');
+const LISTENER = form(`${HOST}?:${PORT}|/.+|`, 'an address and a port, as in 127.0.0.1:6782');
+const SWITCH = form('[01tfTF]|true|false|True|False|TRUE|FALSE|', 'true or false, or have no value');
+
+/** The launch options whose values the router checks. It exits at any other value. */
+const OPTION_FORMS: ReadonlyMap<string, Form> = new Map(
+  Object.entries({
+    bufsz: NUMBER,
+    'conn-limit': NUMBER,
+    'dns-fallback-timeout': form(String.raw`0|(?:[\d.]+(?:[num]?s|m|h))+`, 'a time with its unit, as in 5s'),
+    'dns-listen-address': form(`${HOST}?:${PORT}`, 'an address and a port, as in 172.17.0.1:53'),
+    'dns-ttl': NUMBER,
+    // The script waits for ever if its curl can't use the address.
+    'http-addr': form(`${HOST}:${PORT}`, 'an address and a port, as in 127.0.0.1:6784'),
+    'ipalloc-default-subnet': form(`${RANGE}|`, 'an IP range, as in 10.32.0.0/24'),
+    'ipalloc-init': form(
+      String.raw`consensus(?:=\d+)?|observer|seed=(?:${listOf(PEER_NAME)})?|`,
+      'consensus, consensus=COUNT, observer or seed=NAME,NAME',
+    ),
+    'log-level': [/^(?:trace|debug|info|warn(?:ing)?|error|fatal|panic)$/i, 'debug, info, warning or error'],
+    'metrics-addr': LISTENER,
+    'min-protocol-version': form('[12]', '1 or 2'),
+    mtu: NUMBER,
+    port: form(PORT, 'a port'),
+    'status-addr': LISTENER,
+    'trusted-subnets': form(
+      `${listOf(String.raw`(?:${RANGE}|[\da-fA-F]*:[\da-fA-F:.]*/\d+)`)}|`,
+      'IP ranges with commas between them, as in 10.0.0.0/24,10.0.1.0/24',
+    ),
+  }),
+);
+
+/** Names an option in a sentence, unless the word may be a piece of a secret. */
+const nameOption = (word: string): string =>
+  /^--?[a-z][a-z-]{0,30}(?==|$)/.exec(word)?.[0] ?? 'one of its words';
+
+/** Returns why the router exits at this launch option; undefined if it doesn't. A `value` of null is not known. */
+export const whyOptionInvalid = (option: string, value: string | null): string | undefined => {
+  const takesValue = OPTIONS_WITH_VALUE.has(option);
+  if (!takesValue && !new RegExp(SHOWN_OPTION).test(`--${option}`))
+    return `weave launch doesn't know ${nameOption(`--${option}`)}`;
+  const [pattern, words] = (takesValue ? OPTION_FORMS.get(option) : SWITCH) ?? [];
+  return value === null || pattern?.test(value) !== false ? undefined : `--${option} must be ${words}`;
+};
+
+/** Matches the launch options that the script takes out itself. The router reads no other option that follows a peer. */
+export const SCRIPT_OPTION = /^(?:password|port|ipalloc-range|no-restart|no-detect-tls|H|tls.*)$/;
+
+/** The options that a program takes, each with the form of its value, or null for a switch. */
+type Options = Readonly<Record<string, Form | null>>;
+
+const ANY = form('.+', 'followed by a value');
+/** A variable that weave or the script sets itself would get past the checks of its own setting. */
+const VARIABLE = form(
+  String.raw`(?!(?:WEAVE_\w+|DOCKER_(?:BRIDGE|HOST)|EXEC_IMAGE|HOST_ROOT|COVERAGE|PATH)=)[^=]+(?:=.*)?`,
+  "followed by NAME or NAME=VALUE, and can't set a variable of weave itself",
+);
+const VOLUME = form(String.raw`[^:]+:/[^:]*(?::[\w,]+)?`, 'followed by SOURCE:/PATH');
+const HOST_ONLY = form('host', 'host');
+
+/** The options of WEAVE_DOCKER_ARGS. The script gives them to `weaveutil run-container`, not to `docker run`. */
+const CONTAINER_OPTIONS: Options = {
+  '-e': VARIABLE,
+  '--env': VARIABLE,
+  '-l': ANY,
+  '--label': ANY,
+  '-v': VOLUME,
+  '--volume': VOLUME,
+  '--volumes-from': ANY,
+  '--restart': form('no|always|unless-stopped|on-failure', 'no, always, unless-stopped or on-failure'),
+  '--net': HOST_ONLY,
+  '--pid': HOST_ONLY,
+  '--name': form('weave', 'weave, or the script would not find the container'),
+  '--privileged': null,
+};
+
+const SAME_DOCKER = form('default|unix://(?:/var)?/run/docker.sock', 'the Docker in which weave runs now');
+const DOCKER_LOG_LEVEL = form('debug|info|warn|error|fatal', 'debug, info, warn, error or fatal');
+
+/** The options of DOCKER_CLIENT_ARGS, which stand between `docker` and `run`. */
+const CLIENT_OPTIONS: Options = {
+  '--config': ANY,
+  '-D': null,
+  '--debug': null,
+  '-l': DOCKER_LOG_LEVEL,
+  '--log-level': DOCKER_LOG_LEVEL,
+  '-H': SAME_DOCKER,
+  '--host': SAME_DOCKER,
+  '-c': SAME_DOCKER,
+  '--context': SAME_DOCKER,
+};
+
+/** Splits a variable as the script does: at blanks, also inside quotes. */
+const wordsOf = (text: string): readonly string[] => text.match(/\S+/g) ?? [];
+
+const whyWordsInvalid = (
+  all: readonly string[],
+  options: Options,
+  checksValues = true,
+): string | undefined => {
+  const words = all.values();
+  for (const word of words) {
+    if (!Object.hasOwn(options, word))
+      return `can't have ${nameOption(word)}${word.startsWith('-') && word.includes('=') ? '=' : ''}. It takes only ${Object.keys(options).join(', ')}, and each value as one word of its own`;
+    const [pattern, expected] = options[word] ? (checksValues ? options[word] : ANY) : [];
+    if (pattern && !pattern.test(words.next().value ?? '')) return `has ${word}, which must be ${expected}`;
+  }
+  return undefined;
+};
+
+/** Returns why weave would take a word of WEAVE_DOCKER_ARGS for the name of its image, as text that follows that name. */
+export const whyContainerArgsFail = (value: string): string | undefined =>
+  whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS, false);
+
+/** Splits a variable into words for docker, to which `--name=value` is the same as two words. */
+const dockerWords = (text: string) => wordsOf(text.replace(/(?<=^|\s)(--?[A-Za-z-]+)=/g, '$1 '));
+
+/** Matches the options of `docker run` with which the script's own container fails, or isn't waited for. */
+const BREAKS_SCRIPT =
+  /^(?:-[a-z]*d[a-z]*|-it|-ti|-u|--(?:detach|entrypoint|user|restart|read-only|net|network|pid|help))$/;
+
+/** Judges WEAVEEXEC_DOCKER_ARGS. It goes to `docker run`, whose options depend on its version, so only its form is checked. */
+const whyRunArgsInvalid = (value: string): string | undefined => {
+  const words = dockerWords(value);
+  const harmful = words.find((word) => BREAKS_SCRIPT.test(word));
+  if (harmful) return `can't have ${harmful}, with which the weave script doesn't work`;
+  if (words.some((word, at) => !word.startsWith('-') && !words[at - 1]?.startsWith('-')))
+    return 'has a word that belongs to no option, which Docker takes for the name of the image';
+  const known = words.flatMap((word, at) =>
+    /^(?:-[el]|--(?:env|label))$/.test(word) ? words.slice(at, at + 2) : [],
+  );
+  return whyWordsInvalid(known, CONTAINER_OPTIONS);
+};
+
+const mustBe =
+  ([pattern, words]: Form) =>
+  (value: string) =>
+    value === '' || pattern.test(value) ? undefined : `must be ${words}`;
+const never = (why: string) => (value: string) => (value === '' ? undefined : why);
+
+/** What a new value of a variable must be. Each function returns why it isn't, as text that follows the variable's name. */
+const VARIABLE_RULES: readonly (readonly [
+  name: RegExp,
+  whyInvalid: (value: string) => string | undefined,
+])[] = [
+  [/^WEAVE_DOCKER_ARGS$/, (value) => whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS)],
+  [/^WEAVEEXEC_DOCKER_ARGS$/, whyRunArgsInvalid],
+  [/^DOCKER_CLIENT_ARGS$/, (value) => whyWordsInvalid(dockerWords(value), CLIENT_OPTIONS)],
+  [/^DOCKER_API_VERSION$/, mustBe(form(String.raw`1\.(?:1[89]|[2-9]\d)`, '1.18 or later, as in 1.44'))],
+  [/^WEAVE_HTTP_ADDR$/, mustBe(OPTION_FORMS.get('http-addr') ?? ANY)],
+  [/^WEAVE_STATUS_ADDR$/, mustBe(LISTENER)],
+  [
+    /^(?:COVERAGE|IS_LOCAL|HOST_ROOT)$/,
+    never("is for the script's own use, and weave doesn't start with it"),
+  ],
+  [
+    /^(?:PATH|LD_\w+|(?:BASH_)?ENV|DOCKER_(?:TLS|TLS_VERIFY|DEFAULT_PLATFORM))$/,
+    never(
+      'decides whether the commands of the unit work at all. Try it on one host by hand, and sync the others',
+    ),
+  ],
+];
+
+/** Returns why weave would not work with this new value of a variable, as text that follows its name; undefined if it would. */
+export const whyValueInvalid = (name: string, value: string): string | undefined =>
+  VARIABLE_RULES.find(([pattern]) => pattern.test(name))?.[1](value);
