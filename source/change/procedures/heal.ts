@@ -13,7 +13,7 @@ import {
   unlessJoined,
   warnIfLargerSideIsReset,
 } from '../checks/addresses/sides.ts';
-import { combineChecks, mandatory, onlyInPlan } from '../checks/check.ts';
+import { combineChecks, mandatory, onlyInPlan, warningsAs } from '../checks/check.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
 import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
 import { canRunAsRoot, dockerRuns, hostsReachable, weaveFullyRemoved } from '../checks/hosts.ts';
@@ -28,8 +28,8 @@ import { willStart, willStillStart } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { completePeerListStep } from '../steps/correct-peer-lists.ts';
-import { joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
-import { joinChecks, startWeaveFields, stopStep } from '../steps/restart.ts';
+import { comesBackAfterWipe, joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
+import { startWeaveFields, stopStep } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, perPeerFields, preCheck, requireHost } from '../steps/step.ts';
 import { type HealParams, healParams } from './params/heal.ts';
 
@@ -59,10 +59,21 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
     mandatory(sameRing(kept, { byTokens: true })),
     noPartition(kept),
   ];
-  const canJoin = (peer: HostConfig) => [
-    ...joinChecks({ peer, others: kept, absent: reset.filter((id) => id !== peer.address) }),
-    ...joinAfterWipeChecks(peer.address, kept),
-  ];
+  const restartOf = (peer: HostConfig) => ({
+    peer,
+    others: kept,
+    absent: reset.filter((id) => id !== peer.address),
+  });
+  const canJoin = (peer: HostConfig) => joinAfterWipeChecks(restartOf(peer));
+  // After the first reset there is no way back for the side.
+  const restComesBack = combineChecks(
+    'side-comes-back',
+    msg`Weave on ${names} will start, and join the kept side`,
+    [
+      ...side.slice(1).flatMap((peer) => comesBackAfterWipe(restartOf(peer))),
+      warningsAs('pass', reachesRunningPeers(reset, kept)),
+    ],
+  );
   return {
     title: 'Heal the split',
     about: [msg`Reset ${names}. Keep ${listHosts(kept)}, where weave keeps running.`],
@@ -134,7 +145,12 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
       ...side.map((peer, at) =>
         wipeStep(peer, {
           ...sideFields('wipe', 'Reset', peer),
-          preconditions: [...keptIsSound, sideStopped(reset.slice(at), split)],
+          preconditions: [
+            ...keptIsSound,
+            sideStopped(reset.slice(at), split),
+            ...comesBackAfterWipe(restartOf(peer)),
+            ...(at === 0 ? [restComesBack] : []),
+          ],
           postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
         }),
       ),

@@ -43,7 +43,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         saveState: (context) => ({ ...dead.saveState(context), ...join.saveState(context) }),
       }),
       ...join.configure(saved),
-      ...dead.steps(saved),
+      ...dead.steps(saved, join.startChecks(saved)),
       ...ifMoved(forgetSteps(plan, saved)),
       ...join.start(saved, {
         preconditions: [noPeerSeesDeadHost(id, ids)],

@@ -49,8 +49,8 @@ import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
-import { joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
-import { joinChecks, stopStep } from '../steps/restart.ts';
+import { comesBackAfterWipe, joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
+import { stopStep } from '../steps/restart.ts';
 import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
@@ -92,8 +92,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           lockHeldOn(id),
           ...(member
             ? [
-                ...joinChecks(restart),
-                ...joinAfterWipeChecks(id, others),
+                ...joinAfterWipeChecks(restart),
                 ...willStart([id]),
                 warnOfClosedPorts([id], all),
                 peerNamesUnique(all),
@@ -127,18 +126,13 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           ...othersAreSound,
           noAddressesOrphaned(stale),
           weaveStillStopped(target),
-          ...(member ? [] : [unitDisabled(id)]),
+          ...(member ? comesBackAfterWipe(restart) : [unitDisabled(id)]),
         ],
         confirmWord: changeState.read(saved).confirmWord ?? id,
       }),
       member
         ? joinAfterWipeStep(restart, {
-            preconditions: [
-              ...othersAreSound,
-              weaveFullyRemoved(id),
-              ...joinChecks(restart),
-              ...joinAfterWipeChecks(id, others),
-            ],
+            preconditions: [...othersAreSound, weaveFullyRemoved(id), ...joinAfterWipeChecks(restart)],
             title: msg`Start weave on ${hostRef(id)} to rejoin the cluster`,
             label: msg`start ${hostRef(id)}`,
             why: msg`${hostRef(id)} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,

@@ -1,7 +1,7 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
-import type { CheckContext } from '../checks/check.ts';
+import type { Check, CheckContext } from '../checks/check.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
 import {
   deadHostNotBack,
@@ -9,7 +9,7 @@ import {
   refusesSsh,
   warnIfSshRefused,
 } from '../checks/membership/dead-host.ts';
-import { peerListsComplete } from '../checks/membership/peer-lists.ts';
+import { allPeerListsEditable, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { notLastPeer, peerNamesUnique, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
 import { lockHeldOn, unitDisabled } from '../checks/service/service.ts';
@@ -48,8 +48,8 @@ export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isRe
       ...removalState.write({ refusedSsh: refusesSsh(context, id) ? [id] : [] }),
       ...captureConnectTargets(context, id, ids),
     }),
-    /** Returns the steps that confirm its death, write tombstones and run rmpeer. */
-    steps: (saved: SavedState): readonly Step[] => [
+    /** Returns the steps that confirm its death, write tombstones and run rmpeer. See `rmpeerStep` for `laterNeeds`. */
+    steps: (saved: SavedState, laterNeeds: readonly Check[] = []): readonly Step[] => [
       confirmDeadStep(removal, saved),
       disableUnitStep(target, {
         why: 'Otherwise a reboot would bring it back, and it would take its old addresses.',
@@ -57,7 +57,7 @@ export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isRe
         orAway: true,
       }),
       ...others.map((peer) => addTombstoneStep(removal, peer, saved)),
-      rmpeerStep(removal, saved),
+      rmpeerStep(removal, saved, [...(isReinstalled ? [] : [allPeerListsEditable(ids)]), ...laterNeeds]),
     ],
     /** The last step before the final check. It has work only if the host came back meanwhile. */
     disableAgain: disableUnitStep(target, {

@@ -12,7 +12,14 @@ import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { clusterHealthy, clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
-import { type Check, type CheckContext, checkOfHost, mandatory, onlyInPlan } from '../checks/check.ts';
+import {
+  type Check,
+  type CheckContext,
+  checkOfHost,
+  mandatory,
+  onlyInPlan,
+  warningsAs,
+} from '../checks/check.ts';
 import { peerListOmitsSelf } from '../checks/config/config-copy.ts';
 import { canWriteCopiedFile } from '../checks/config/copied-files.ts';
 import { copyHasClusterPassword } from '../checks/config/encryption.ts';
@@ -20,6 +27,7 @@ import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts'
 import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
 import { factsOfHosts, findSilentPeers, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
+import { hostsReachable } from '../checks/hosts.ts';
 import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts';
 import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { unlessOnlyPeer, warnOfAbsentPeers } from '../checks/membership/peers.ts';
@@ -28,7 +36,7 @@ import type { PeerEntries } from '../checks/network/network.ts';
 import { checkRule } from '../checks/reports.ts';
 import { unitRuns } from '../checks/service/service.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
-import { configureNewHostSteps, type NewHost, startNewHostSteps } from './new-host.ts';
+import { configureNewHostSteps, type NewHost, newHostStarts, startNewHostSteps } from './new-host.ts';
 import { connectStep, savedEntry } from './peer-lists.ts';
 import { hostAddresses, requireHost, type Step } from './step.ts';
 
@@ -178,6 +186,12 @@ export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
         .flatMap((one) =>
           configureNewHostSteps(run, one, (context) => firstList(context, one, saved), configure),
         ),
+    /** Returns the checks that the configured hosts will start and link, for an earlier step that can't be undone. */
+    startChecks: (saved: SavedState): readonly Check[] =>
+      onEachHost(({ address }) => [
+        checkOfHost(address, hostsReachable([address])),
+        ...newHostStarts(newHost(address, saved), ids),
+      ]).map((one) => warningsAs('pass', one)),
     /** Returns the steps that start the new hosts one after the other. Each must link with the earlier ones, too. */
     start: (
       saved: SavedState,

@@ -6,6 +6,7 @@ import { formatOwnedRanges } from '../checks/addresses/rmpeer.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
+import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
 import { noPendingAllocations, notLastPeer } from '../checks/membership/peers.ts';
 import { attachedContainers, warnOfContainersAtReset } from '../checks/network/containers.ts';
 import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/network/links.ts';
@@ -63,6 +64,7 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
           noPendingAllocations(all),
           unitDisabled(id),
           warnIfNoUnit(id),
+          allPeerListsEditable(ids),
         ],
         action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART] }),
         postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],

@@ -4,7 +4,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
 import { startsWithSameRange } from '../checks/addresses/range.ts';
-import { type CheckContext, mandatory, warningsAs } from '../checks/check.ts';
+import { type Check, type CheckContext, mandatory, warningsAs } from '../checks/check.ts';
 import { unitReadsPeerList } from '../checks/config/startup.ts';
 import { launchesLikeSource } from '../checks/config/unit-files.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -57,6 +57,20 @@ export const configureNewHostSteps = (
   ];
 };
 
+/** Returns the checks that weave starts with the files of a configured host, and joins the peers `ids`. */
+export const newHostStarts = (
+  { host: { address: id }, source }: NewHost,
+  ids: readonly HostAddress[],
+): readonly Check[] => [
+  listsOtherPeers(id, ids),
+  unitLoaded(id),
+  unitCanBeEnabled(id),
+  unitReadsPeerList(id),
+  launchesLikeSource(source, id),
+  ...willStillStart(id),
+  startsWithSameRange(id),
+];
+
 /**
  * Returns the steps that start weave on a new host, and wait until it is linked with the peers `ids` and knows who owns
  * which addresses. `more` adds to the step that starts it.
@@ -94,13 +108,7 @@ export const startNewHostSteps = (
         mandatory(sameRing(ids)),
         noPendingAllocations(ids),
         noPartition(ids),
-        listsOtherPeers(id, ids),
-        unitLoaded(id),
-        unitCanBeEnabled(id),
-        unitReadsPeerList(id),
-        launchesLikeSource(source, id),
-        ...willStillStart(id),
-        startsWithSameRange(id),
+        ...newHostStarts(newHost, ids),
         ...preconditions,
       ],
       postconditions: [

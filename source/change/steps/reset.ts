@@ -1,16 +1,18 @@
 import { hostRef, msg } from '../../base/text/message.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, weaveWipe } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
-import { type Check, warningsAs } from '../checks/check.ts';
+import { type Check, onlyInPlan, warningsAs } from '../checks/check.ts';
+import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { weaveFullyRemoved } from '../checks/hosts.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
 import { dialsPortOfOthers, takesDataOfOthers } from '../checks/membership/rejoin.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { lockHeldOn, unitRuns } from '../checks/service/service.ts';
+import { willStillStart } from '../checks/service/start.ts';
 import { commandAction } from './action.ts';
-import { type Restart, startAndRejoinStep, startWeaveFields } from './restart.ts';
+import { joinChecks, type Restart, startAndRejoinStep, startWeaveFields } from './restart.ts';
 import { type Step, type StepFields, step, waitUpTo } from './step.ts';
 import { cannotUndo, undoByHand } from './undo.ts';
 
@@ -39,10 +41,19 @@ export const wipeStep = (
 };
 
 /** Returns the checks that a peer's files let it join the `others` once its data is gone. */
-export const joinAfterWipeChecks = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
-  takesDataOfOthers(id, others),
-  dialsPortOfOthers(id, others),
+export const joinAfterWipeChecks = (restart: Restart): readonly Check[] => [
+  ...joinChecks(restart),
+  takesDataOfOthers(restart.peer.address, restart.others),
+  dialsPortOfOthers(restart.peer.address, restart.others),
 ];
+
+/** Returns the checks of all that a peer needs to come back. They run just before its data is deleted, which can't be undone. */
+export const comesBackAfterWipe = (restart: Restart): readonly Check[] =>
+  [
+    ...joinAfterWipeChecks(restart),
+    onlyInPlan(restartsWithSamePassword(restart.peer.address, restart.others)),
+    ...willStillStart(restart.peer.address),
+  ].map((one) => warningsAs('pass', one));
 
 /** Returns the step that starts a peer without data, and verifies that it has got the address data of the others. */
 export const joinAfterWipeStep = (restart: Restart, given: StepFields<'preconditions'>): Step => {

@@ -17,7 +17,7 @@ import {
   safeToRunRmpeer,
   savedAddressCount,
 } from '../checks/addresses/rmpeer.ts';
-import type { CheckContext } from '../checks/check.ts';
+import type { Check, CheckContext } from '../checks/check.ts';
 import { confirmationName, findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { deathRecentlyConfirmed, noSignOfLife, warnIfTurnedOn } from '../checks/membership/dead-host.ts';
@@ -145,8 +145,15 @@ export const addTombstoneStep = (
   });
 };
 
-/** Returns the step that runs `weave rmpeer` on the one chosen peer, which takes over the addresses of the dead peer. */
-export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: SavedState): Step => {
+/**
+ * Returns the step that runs `weave rmpeer` on the one chosen peer, which takes over the addresses of the dead peer. That can't be
+ * undone, so it first checks the `laterNeeds` of the steps after it.
+ */
+export const rmpeerStep = (
+  { run, id, others, isReinstalled }: Removal,
+  saved: SavedState,
+  laterNeeds: readonly Check[] = [],
+): Step => {
   const deadHost = isPeerName(id) ? [] : [id];
   const ids = hostAddresses(others);
   const on = removalState.read(saved).executor ?? ids[0] ?? id;
@@ -169,6 +176,7 @@ export const rmpeerStep = ({ run, id, others, isReinstalled }: Removal, saved: S
         .filter((one) => !changeState.read(saved).absentPeers?.includes(one))
         .map((one) => tombstoneWritten(one, run)),
       noEarlierRmpeerPending(id, ids, run),
+      ...laterNeeds,
     ],
     action: {
       kind: 'command',

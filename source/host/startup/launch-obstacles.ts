@@ -4,7 +4,7 @@ import { msg } from '../../base/text/message.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import { parseLaunchArguments, parseLaunchOptions } from '../../weave/launch-arguments.ts';
 import { SCRIPT_OPTION, whyContainerArgsFail, whyOptionInvalid } from '../../weave/valid-values.ts';
-import { isIpv4Range, rangesOverlap } from '../address.ts';
+import { formatIpv4, ipv4Range, isIpv4Range, rangesOverlap } from '../address.ts';
 import { listValue } from '../files/environment-file.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { withSecretsRevealed } from '../predicted-facts.ts';
@@ -73,6 +73,12 @@ const whyPortsCollide = (all: readonly Listener[]): string | undefined =>
     return other ? `it would need port ${one.port} both for ${one.use} and for ${other.use}` : [];
   })[0];
 
+/** Whether weave refuses to allocate from this IP range: it has fewer than 4 addresses, or doesn't begin with its first one. */
+const isBadSubnet = (text: string | null): boolean => {
+  const [first, last = 0] = (text?.includes('/') && ipv4Range(text)) || [];
+  return first !== undefined && (last - first < 3 || !text?.startsWith(`${formatIpv4(first)}/`));
+};
+
 /** Returns why the router refuses options that are each valid alone. `isKnown`: all words of the launch line are known. */
 const whyOptionsConflict = (facts: HostFacts, isKnown: boolean): string | undefined => {
   const { password, peers, optionsAfterPeers } = analyzeStartup(facts);
@@ -92,6 +98,11 @@ const whyOptionsConflict = (facts: HostFacts, isKnown: boolean): string | undefi
       range && isIpv4Range(subnet) && !rangesOverlap(range, subnet),
       `--ipalloc-default-subnet is outside the IP range ${range}`,
     ],
+    [
+      [range, subnet].some(isBadSubnet),
+      'an IP range must begin with its first address, and be a /30 or larger',
+    ],
+    [isKnown && isOn(option('tlsverify')) && option('tlscacert') === null, '--tlsverify needs --tlscacert'],
     [isOn(option('resume')) && peers?.length, "--resume doesn't work with a list of peers"],
     [
       isKnown && late.length,

@@ -65,12 +65,13 @@ it.each<[string, string, Given]>([
   ['no script', 'script', start({ missingScript: '/usr/local/bin/weave' })],
   ['no image', 'images', start({ images: ['weaveexec:2.8.1'] })],
   ['a full disk', 'disk', start({ disk: { folder: '/var/lib/docker', freeKib: 0 } })],
-])('%s blocks the plan, the stop and the start', (_, id, h2) => {
+])('%s blocks the plan, the stop, the reset and the start', (_, id, h2) => {
   for (const change of [restart, all, reset]) {
     const on = change === all ? `:${host('h2')}` : '';
     for (const step of ['preflight', `stop${on}`, `start${on}`])
       expect(issues(change, step, world({ h2 }))).toContain(`block ${id}`);
   }
+  expect(issues(reset, 'wipe', world({ h2 }))).toContain(`block ${id}`);
 });
 
 const modern = { scriptVersion: known('2.9.0') };

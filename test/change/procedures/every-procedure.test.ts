@@ -2,13 +2,15 @@ import { describe, expect, it } from 'vitest';
 import { type ChangeKind, changeKinds, procedures } from '../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../source/change/steps/reads.ts';
-import { stepHosts } from '../../../source/change/steps/step.ts';
+import { stepHosts, stepUndo } from '../../../source/change/steps/step.ts';
 import { plainLines } from '../../support/messages.ts';
 import { changeOf, five, worldAt } from '../../support/steps.ts';
 import { host } from '../../support/world.ts';
 
 /** Words of weave's insides, and of earlier versions. */
 const jargon = /\b(?:ring|survivor|wipe|align|bootstrap|mend|alike|tells|ipam)s?\b/i;
+/** The checks that can pass only after a step that can't be undone. */
+const resultsOfSteps = ['nothing-left', 'old-data-gone', 'unit-runs', 'joined'];
 const noted: SavedState = {
   away: [host('h2')],
   list: [],
@@ -47,6 +49,22 @@ describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) =>
       for (const one of hostsToRead(step)) expect(procedure.readHost(one, { at }).effect).toBe('reads');
     }
     expect(() => procedure.readHost('10.9.9.9')).toThrow(RangeError);
+  });
+
+  it("checks, in a step that can't be undone, what the required steps after it need on that host or a new one", () => {
+    const context = worldAt('01-launched-idle')();
+    for (const [at, final] of steps.entries()) {
+      if (stepUndo(final, context).kind !== 'impossible') continue;
+      const checked = final.preconditions.map(({ id }) => id);
+      const needed = steps
+        .slice(at + 1)
+        .filter(
+          ({ on, optional }) =>
+            !optional && on !== null && (on === final.on || procedure.newHosts?.includes(on)),
+        )
+        .flatMap(({ preconditions }) => preconditions.map(({ id }) => id));
+      expect(needed.filter((id) => !checked.includes(id) && !resultsOfSteps.includes(id))).toEqual([]);
+    }
   });
 
   it('speaks in short sentences and plain words', () => {
