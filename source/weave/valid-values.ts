@@ -3,8 +3,8 @@ import { OPTIONS_WITH_VALUE, SHOWN_OPTION } from './harmless-patterns.ts';
 // What weave can start with, as its script, `weaveutil run-container` and the router read it. The same in 2.8.1 and 2.9.0.
 // The values may have secrets, so no sentence here repeats one.
 
-/** The values that something takes: a test of the whole value, and the same in words. */
-type Form = readonly [pattern: Pick<RegExp, 'test'>, words: string];
+/** The values that something takes: a pattern for the whole value, and the same in words. */
+type Form = readonly [pattern: RegExp, words: string];
 
 const form = (source: string, words: string): Form => [new RegExp(`^(?:${source})$`), words];
 const listOf = (item: string) => `${item}(?:,${item})*`;
@@ -20,16 +20,6 @@ const NUMBER = form(String.raw`\d+`, 'a whole number');
 const LISTENER = form(`${HOST}?:${PORT}|/.+|`, 'an address and a port, as in 127.0.0.1:6782');
 const SWITCH = form('[01tfTF]|true|false|True|False|TRUE|FALSE|', 'true or false, or have no value');
 
-/** Whether Go may compile a regular expression. It has other flags and names of groups, and no lookaround or backreference. */
-const mayCompile = (source: string): boolean => {
-  try {
-    new RegExp(source.replace(/\\Q.*?(?:\\E|$)/g, 'x').replace(/\(\?(?:P?<\w+>|[imsU-]+:?)/g, '('));
-  } catch {
-    return false;
-  }
-  return !/(?<!\\)(?:\(\?<?[=!]|\\[1-9](?!\d))/.test(source);
-};
-
 /** The launch options whose values the router checks. It exits at any other value. */
 const OPTION_FORMS: ReadonlyMap<string, Form> = new Map(
   Object.entries({
@@ -39,7 +29,6 @@ const OPTION_FORMS: ReadonlyMap<string, Form> = new Map(
     'dns-listen-address': form(`${HOST}?:${PORT}`, 'an address and a port, as in 172.17.0.1:53'),
     'dns-ttl': NUMBER,
     H: form(`(?:unix://)?/.+|(?:tcp://)?${HOST}?:${PORT}`, 'unix:///PATH or tcp://ADDRESS:PORT'),
-    'hostname-match': [{ test: mayCompile }, 'a regular expression of Go'],
     // The script waits for ever if its curl can't use the address.
     'http-addr': form(`${HOST}:${PORT}`, 'an address and a port, as in 127.0.0.1:6784'),
     'ipalloc-default-subnet': form(`${RANGE}|`, 'an IP range, as in 10.32.0.0/24'),

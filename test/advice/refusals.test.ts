@@ -41,7 +41,7 @@ describe('set', () => {
     ['WEAVE_PORT=22', 'has port 22/tcp'],
     ['WEAVE_STATUS_ADDR=127.0.0.1:6784', 'both for its control API and for its status API'],
     ['WEAVE_STATUS_ADDR=6782', 'must be an address and a port'],
-    ['WEAVE_STATUS_ADDR=192.0.2.1:6782', 'no address of'],
+    ['OPTIONS=--metrics-addr=192.0.2.1:9100', 'no address of'],
     ['WEAVE_HTTP_ADDR=127.0.0.1:22', 'has port 22/tcp'],
     ['WEAVE_DOCKER_ARGS=--memory 1g', "can't have --memory"],
     ['WEAVE_DOCKER_ARGS=--env=A=1', "can't have --env="],
@@ -55,8 +55,6 @@ describe('set', () => {
     ['OPTIONS=--no-such', "doesn't know"],
     ['OPTIONS=--log-level=loud', '--log-level must be'],
     ['OPTIONS=--dns-fallback-timeout 5', 'a time with its unit'],
-    ['OPTIONS=--hostname-match=(web', 'a regular expression'],
-    ['OPTIONS=--hostname-match=(?=web)', 'a regular expression'],
     ['OPTIONS=-H unix://weave.sock', '-H must be'],
     ['OPTIONS=--tlsverify', 'needs --tlscacert'],
     ['OPTIONS=--ipalloc-default-subnet=10.32.0.1/24', 'must begin with its first address'],
@@ -76,7 +74,6 @@ describe('set', () => {
     'WEAVEEXEC_DOCKER_ARGS=--memory 1g',
     'DOCKER_BRIDGE=docker0',
     'OPTIONS=--log-level=warning --conn-limit 50 --ipalloc-default-subnet=10.32.1.0/24',
-    'OPTIONS=--hostname-match=(?i)^web-(?P<n>.*)',
   ])('takes %s', async (setting) => expect(await refusalOfSet(setting)).toBe(''));
 });
 

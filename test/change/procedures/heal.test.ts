@@ -185,7 +185,7 @@ describe('the steps of a heal, after it was planned for h4 and h5', () => {
       "reset no peer while another of its side can't be read",
       `wipe:${h4}`,
       (bench) => stopped(bench).world.powerOff('h5'),
-      'unknown side-stopped !',
+      'unknown side-stopped !, unknown side-comes-back',
     ],
     [
       'start no peer while another has its old data',

@@ -4,7 +4,9 @@
 # Input:     the sha256 that the file must have (or `missing`) on one line.
 # Output and exit codes: see lib/edit.sh.
 
-file=$1 id=$2 backup_kind=$3 mode=
+file=$1 id=$2 mode=
+# Without `hidden`, an argument of a script that follows may stand here.
+backup_kind=${3-}
 
 . ./lib/edit.sh
 

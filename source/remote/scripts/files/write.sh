@@ -4,7 +4,9 @@
 # Input:     the sha256 that the file must have (or `missing`), and the number of bytes, each on a line. Then the content.
 # Output and exit codes: see lib/edit.sh.
 
-file=$1 id=$2 mode=$3 backup_kind=$4
+file=$1 id=$2 mode=$3
+# Without `hidden`, an argument of a script that follows may stand here.
+backup_kind=${4-}
 
 . ./lib/write.sh
 
