@@ -94,7 +94,7 @@ const reportStaleFlows = (context: FindingContext) => {
 /** Reports peers without fast datapath whose settings don't turn it off. It is only a note if no peer has it. */
 const reportMissingFastdp = (context: FindingContext) => {
   const lacking = context.peers.filter(({ report, facts }) => {
-    const running = report?.hasFastdp === false && facts?.setup?.runningArguments;
+    const running = report?.hasFastdp === false && facts?.setup?.containerArguments;
     return (
       running &&
       parseLaunchArguments(running).every(({ option }) => option !== 'no-fastdp' && option !== 'awsvpc')

@@ -1,5 +1,6 @@
 import { listNames } from '../../../base/text/formatting.ts';
 import { consoleCommand, type Message, msg } from '../../../base/text/message.ts';
+import { bridgeMtu } from '../../../cluster/traffic/path-faults.ts';
 import { isIpv4, isLoopback, rangesOverlap } from '../../../host/address.ts';
 import { referencedVariable } from '../../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
@@ -12,6 +13,7 @@ import {
   nextOptions,
   runningOptions,
 } from '../../../host/startup/launch-obstacles.ts';
+import { configuredMtu } from '../../../host/startup/next-launch.ts';
 import { type Assignments, assignVariables, factsAfterEdit } from '../../../host/startup/settings-edit.ts';
 import {
   dockerObstacle,
@@ -20,6 +22,7 @@ import {
   possibleObstacle,
 } from '../../../host/startup/start-obstacles.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
+import { DEFAULT_MTUS } from '../../../remote/bridge.ts';
 import { parseArguments } from '../../../weave/launch-arguments.ts';
 import { weaveSettings } from '../../../weave/settings.ts';
 import { whyOptionInvalid, whyValueInvalid } from '../../../weave/valid-values.ts';
@@ -113,6 +116,20 @@ const limitObstacle = ({ before, after }: Edited, others: number): Obstacle | nu
     : null;
 };
 
+/** Judges a new type of bridge. Each type has its own default MTU, so the hosts would differ until the last one is rebooted. */
+const mtuObstacle = ({ before, after }: Edited, others: number): Obstacle | null => {
+  const [old, next] = [before, after].map((facts) => nextOptions(facts)('no-fastdp') !== null);
+  const [ofFastdp, ofSleeve] = DEFAULT_MTUS;
+  const [now, then] = [bridgeMtu(before.path), configuredMtu(after) ?? (next ? ofSleeve : ofFastdp)];
+  return old === next || others === 0 || now === null || then === undefined || now === then
+    ? null
+    : fatalObstacle(
+        (on) =>
+          msg`The MTU on ${on} would go from ${now} to ${then}, so large packets would get lost until all hosts are rebooted.`,
+        msg`Give all hosts one MTU first: ${consoleCommand('set', `WEAVE_MTU=${Math.min(now, then)}`)}.`,
+      );
+};
+
 /** Judges whether the console still finds the APIs of weave, at the ports in its config. */
 const configObstacle = ({ peer, before, after }: Edited): Obstacle | null => {
   const apis = [
@@ -153,6 +170,7 @@ export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Ch
         listenerObstacle(edited),
         bridgeObstacle(edited),
         limitObstacle(edited, ids.length - 1),
+        mtuObstacle(edited, ids.length - 1),
         configObstacle(edited),
       ];
       return [id, all.find((one) => one?.weight === 'fatal') ?? all.find(Boolean) ?? null] as const;
