@@ -10,8 +10,9 @@ import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { textOf } from '../support/messages.ts';
 import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
 import { adviceOfFinding, adviceOfPlan, followAndWait, unblock } from './follow.ts';
+import { mishaps } from './mishaps.ts';
 import { openSite, type Site } from './site.ts';
-import { faults, mistakes, notFollowed, type Row, scenarios } from './situations.ts';
+import { faults, mistakes, type Row, scenarios } from './situations.ts';
 import { changeByCommand, printedCommand } from './starts.ts';
 
 // Advice is a promise: a person who does what a finding or a blocked plan says, and nothing else, gets rid of it.
@@ -178,14 +179,20 @@ it('lists a cause before its effect, although the effect is worse', async () => 
   ]);
 });
 
-describe('the advice of all findings helps after the mistake:', () => {
-  it.each(Object.entries(mistakes))('%s', (_, { on = 'healthy', peers = 3, make, row }) =>
-    keepsPromises(async () => {
-      const site = await openSite(on, peers);
-      await site.complete(Promise.resolve(make(site.stage)));
-      await site.pass(120_000);
-      return site;
-    }, row),
+const incidents = { ...mistakes, ...mishaps };
+
+describe('the advice of all findings helps after', () => {
+  it.each(Object.entries(incidents))(
+    '%s',
+    (_, { on = 'healthy', peers = 3, make, after = 120_000, tests, row }) =>
+      keepsPromises(async () => {
+        const site = await openSite(on, peers);
+        await site.complete(Promise.resolve(make(site.stage, site)));
+        await site.pass(after);
+        if (tests === 'traffic') await site.testTraffic();
+        else site.connection = tests ?? null;
+        return site;
+      }, row),
   );
 });
 
@@ -197,13 +204,11 @@ describe('there is a row', () => {
     expect([...new Set(verbs)].sort()).toEqual(Object.keys(faults).sort());
   });
 
-  it('or a reason for each finding', () => {
+  it("for each finding, except the one that only says what this program can't change", () => {
     const rows = [scenarios, faults]
       .flatMap((all) => Object.values(all))
-      .concat(Object.values(mistakes).map(({ row }) => row));
+      .concat(Object.values(incidents).map(({ row }) => row));
     const followed = new Set(rows.flat().map((one) => one.replace(/:.*/, '')));
-    expect([...followed, ...Object.values(notFollowed).flat()].sort()).toEqual(
-      Object.keys(findingTable).sort(),
-    );
+    expect([...followed, 'unsupported-setup'].sort()).toEqual(Object.keys(findingTable).sort());
   });
 });

@@ -1,6 +1,7 @@
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
 import type { Finding } from '../../source/findings/index.ts';
+import { type DefectName, mend } from './defects.ts';
 import { MUTE_LASTS, type Site } from './site.ts';
 
 /** Work that no command can do, because it is outside the hosts or depends on the site. `says` is the advice that asks for it. */
@@ -23,6 +24,13 @@ const cure = (verb: string) => onEach(({ host }, { faults }) => faults.run(`${ve
 
 const replaceIn = ({ files }: Machine, path: string, old: RegExp, text: string): void =>
   files.write(path, (files.read(path) ?? '').replace(old, text));
+
+/** Returns the work that mends a defect on the hosts that a finding names. */
+const mending = (name: string, says: RegExp, defect: DefectName): Work => ({
+  name,
+  says,
+  work: onEach(mend(defect)),
+});
 
 const RANGE = /(?<=--ipalloc-range=)\S+/;
 
@@ -67,4 +75,48 @@ export const byHand: readonly Work[] = [
     },
   },
   { name: 'mend SSH', says: /^Check the routes and the VPN/, work: ({ clock }) => clock.sleep(MUTE_LASTS) },
+  mending('set the clock', /Fix time synchronization/, 'wrong clock'),
+  mending('delete the route', /^Delete the route/, 'route into the range'),
+  mending('disable the other unit', /^Disable one of them/, 'second unit'),
+  mending('wait longer', /^To wait longer/, 'slow Docker'),
+  mending('lower the load', /^Check load and memory/, 'high load'),
+  mending('wait for the start', /^If this stays, read its log/, 'starting'),
+  mending('end the packet loss', /^Look for packet loss/, 'packet loss'),
+  mending('delete the redirection', /^Look for rules that redirect TCP/, 'TCP redirected'),
+  mending('let ICMP pass', /check that ICMP .* passes/, 'pings dropped'),
+  mending('open the filter of the container', /^A packet filter inside/, 'filter in a container'),
+  { name: 'open TCP and UDP', says: /^Open 6783\/tcp/, work: ({ faults }) => faults.run('heal') },
+  { name: 'open UDP for the new link', says: /^A new link .* open 6783-6784\/udp/, work: cure('no-udp') },
+  {
+    name: 'raise the limit',
+    says: /^Raise --conn-limit/,
+    work: onEach(async (machine, { faults }) => {
+      if (!mend('connection limit')(machine)) return;
+      await faults.run('heal');
+      await machine.stop();
+      await machine.start();
+    }),
+  },
+  { name: 'test again', says: /^Test again: /, work: (site) => site.testTraffic() },
+  {
+    name: 'wait for the change',
+    says: /^Wait until the change is finished/,
+    work: ({ clock }) => clock.sleep(120_000),
+  },
+  {
+    name: 'use the right port',
+    says: /^Check the port/,
+    work: async (site, { because }) => {
+      const [port] = /\d+(?=\.$)/.exec(because) ?? [];
+      site.connection &&= { ...site.connection, to: site.connection.to.replace(/\d+$/, `${port}`) };
+    },
+  },
+  {
+    name: 'take it out of the config',
+    says: /^Take it out of this config\.$/,
+    work: async (site, { peers }) => {
+      site.configured.splice(site.configured.indexOf(peers[0] ?? ''), 1);
+      site.reopen();
+    },
+  },
 ];

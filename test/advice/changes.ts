@@ -69,8 +69,9 @@ const accept = (site: Site, change: ActiveChange): readonly string[] =>
 const PATIENCE = 180_000;
 
 /**
- * Starts a plan and confirms each step. It pastes the commands that a warning has, and never overrides or retries. Throws with
- * the box if the change doesn't finish, or if a warning of the plan comes again. Returns the warnings that were not in the plan.
+ * Starts a plan and confirms each step. It pastes the commands that a warning has, reboots a host if it must, and never overrides
+ * or retries. Throws with the box if the change doesn't finish, or if a warning of the plan comes again.
+ * Returns the warnings that were not in the plan.
  */
 export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[]> => {
   const late: string[] = [];
@@ -94,6 +95,8 @@ export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[
     else if (phase.phase === 'ready') {
       const typed = step.confirmWord;
       change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group: true });
+      if (step.action.kind === 'human' && step.id.startsWith('work'))
+        site.stage.peers.find(({ host }) => host.address === step.on)?.reboot();
     }
     const warnings = phase.phase === 'blocked' ? (panelOf(site, change).accepts ?? []) : [];
     if (warnings.some(({ because, mandatory }) => !mandatory && accepted.includes(render(because))))

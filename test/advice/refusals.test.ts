@@ -51,6 +51,7 @@ describe('set', () => {
     ['DOCKER_CLIENT_ARGS=-H tcp://192.0.2.1:2375', 'the Docker in which weave runs now'],
     ['DOCKER_API_VERSION=latest', 'must be 1.18 or later'],
     ['DOCKER_BRIDGE=eth9', 'no bridge of Docker'],
+    ['WEAVE_NO_FASTDP=1', 'would go from 1376 to 65535'],
     ['IPTABLES_BACKEND=nft', 'The router ignores IPTABLES_BACKEND'],
     ['OPTIONS=--no-such', "doesn't know"],
     ['OPTIONS=--log-level=loud', '--log-level must be'],

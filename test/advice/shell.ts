@@ -3,6 +3,7 @@ import { linkName } from '../../source/demo/programs/network.ts';
 import { attachContainer, restartContainer } from '../../source/demo/world/containers.ts';
 import type { Container } from '../../source/demo/world/host.ts';
 import { call } from '../simulation/world/programs.ts';
+import { mend } from './defects.ts';
 import type { Site } from './site.ts';
 
 type Effect = (machine: Machine, ...words: string[]) => unknown;
@@ -19,6 +20,10 @@ const attach: Effect = (machine, name = '') =>
 /** What the commands in advice do to a simulated host, where the demo's own programs don't know them. */
 const effects: readonly (readonly [RegExp, Effect])[] = [
   [/^systemctl start docker$/, (machine) => Object.assign(machine, { dockerRuns: true })],
+  [
+    /^ip link set vxlan-6784 up$/,
+    (machine) => mend('VXLAN link down')(machine) && Object.assign(machine.host, { vxlanBlockedAt: null }),
+  ],
   [/^ip link set weave up$/, ({ host }) => Object.assign(host.path, { isBridgeUp: true })],
   [
     /^ip link set (vethw\w+) master weave up$/,

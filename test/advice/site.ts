@@ -1,3 +1,4 @@
+import { findSource, parseTarget, planConnection } from '../../source/cluster/connection/request.ts';
 import { createFaultMenu } from '../../source/demo/faults.ts';
 import { Machine } from '../../source/demo/machine/machine.ts';
 import { standInScript } from '../../source/demo/sandbox/scripts.ts';
@@ -6,14 +7,16 @@ import { setUpScenario } from '../../source/demo/scenarios.ts';
 import type { SshServer } from '../../source/demo/ssh-server.ts';
 import { Stage } from '../../source/demo/stage.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
-import { collectFindings } from '../../source/findings/index.ts';
+import { reportConnection } from '../../source/findings/connection/report.ts';
+import { collectFindings, type Finding } from '../../source/findings/index.ts';
+import { testConnection } from '../../source/session/traffic/test-connection.ts';
 import { createTrafficTester } from '../../source/session/traffic/test-traffic.ts';
 import { openConsole } from '../simulation/console.ts';
 import { firstAddress } from '../simulation/world/addresses.ts';
 import { Route } from '../simulation/world/connection.ts';
 import { MemoryFiles } from '../simulation/world/files.ts';
-import { Host } from '../simulation/world/host.ts';
 import { Ssh } from '../simulation/world/ssh.ts';
+import { DefectiveHost } from './defects.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 
@@ -57,24 +60,27 @@ export const openSite = async (
   // The config has the addresses from before a move.
   const configured = machines.map(({ host }) => host.address);
   await setUpScenario(scenario, stage);
-  const routes = machines.map((machine) => new Route(new Host(machine)));
-  const {
-    process: clock,
-    session,
-    service,
-    kill,
-  } = openConsole({
-    who: 'anna',
-    world,
-    random: seededRandom(2),
-    routes,
-    configured,
-    tapOf: () => noTap,
-    onEntry: () => {},
-  });
-  const shells = new Map(routes.map((route) => [route.host.address, new Ssh(route, clock, noTap)]));
-  const ssh = (address: string) =>
-    shells.get(address) ?? new Ssh(Route.cutForGood(routes[0] as Route), clock, noTap);
+  const routes = machines.map((machine) => new Route(new DefectiveHost(machine)));
+  const connect = () => {
+    const {
+      process: clock,
+      session,
+      service,
+      kill,
+    } = openConsole({
+      who: 'anna',
+      world,
+      random: seededRandom(2),
+      routes,
+      configured,
+      tapOf: () => noTap,
+      onEntry: () => {},
+    });
+    const shells = new Map(routes.map((route) => [route.host.address, new Ssh(route, clock, noTap)]));
+    const ssh = (address: string) =>
+      shells.get(address) ?? new Ssh(Route.cutForGood(routes[0] as Route), clock, noTap);
+    return { clock, session, service, close: kill, ports: { read: ssh, change: ssh, clock } };
+  };
 
   /** Lets simulated time pass until `work` is done. */
   const complete = async <T>(work: Promise<T>): Promise<T> => {
@@ -90,31 +96,53 @@ export const openSite = async (
     }
     return done;
   };
-  const pass = (time: number) => complete(clock.sleep(time));
-  await complete(service.prepare(null));
 
-  return {
+  /** Returns the finding about the connection that is asked about. A missing path is the effect of another finding. */
+  const connectionFindings = async (): Promise<readonly Finding[]> => {
+    if (site.connection === null) return [];
+    const { view } = site.session.snapshot();
+    const request = planConnection(
+      view,
+      findSource(view, site.connection.from),
+      parseTarget(site.connection.to),
+    );
+    const { answer, findings } = reportConnection(
+      view,
+      await complete(testConnection(view, request, site.ports)),
+    );
+    return findings.slice(0, 1).map((one) => (answer === 'no-path' ? { ...one, isEffect: true } : one));
+  };
+
+  const site = {
+    ...connect(),
     stage,
     configured,
-    clock,
-    session,
-    service,
     complete,
-    pass,
-    close: kill,
+    pass: (time: number): Promise<void> => complete(site.clock.sleep(time)),
     /** The names of the advice that was followed here. */
     followed: [] as string[],
+    /** The connection that is tested whenever the findings are asked for. */
+    connection: null as { readonly from: string; readonly to: string } | null,
     faults: createFaultMenu(
       stage,
       new Map(routes.map((route) => [route.host.machine, serverOf(route)])),
       () => {},
     ),
-    testTraffic: () => complete(createTrafficTester(session, { read: ssh, change: ssh, clock })()),
+    /** Ends the console, and starts another with the hosts that are `configured` now. */
+    reopen: (): void => {
+      site.close();
+      Object.assign(site, connect());
+    },
+    testTraffic: async (): Promise<void> =>
+      void (await complete(createTrafficTester(site.session, site.ports)())),
     /** Returns the findings after all hosts were read again. */
-    findings: async () => {
+    findings: async (): Promise<readonly Finding[]> => {
+      const { session } = site;
       session.pollNow();
       await complete(session.readAgain(session.snapshot().inventory.hosts.map(({ address }) => address)));
-      return collectFindings(session.snapshot().view);
+      return [...(await connectionFindings()), ...collectFindings(session.snapshot().view)];
     },
   };
+  await complete(site.service.prepare(null));
+  return site;
 };

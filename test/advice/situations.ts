@@ -5,6 +5,8 @@ import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import type { Stage } from '../../source/demo/stage.ts';
 import { runContainer } from '../../source/demo/world/containers.ts';
 import { prime, takeOverAddresses } from '../../source/demo/world/ipam.ts';
+import { defect } from './defects.ts';
+import type { Site } from './site.ts';
 
 /**
  * What a console finds in a situation: each finding's id, and what its advice leads a person to do. That is a change as it is
@@ -73,16 +75,16 @@ export const faults: Readonly<Record<string, Row>> = {
   'restart-attached': [ATTACH],
 };
 
-const edit = ({ files }: Machine, change: (text: string) => string): void =>
+export const edit = ({ files }: Machine, change: (text: string) => string): void =>
   files.write(hostPaths.environmentFile, change(files.read(hostPaths.environmentFile) ?? ''));
 const setting = (line: string) => (machine: Machine) => edit(machine, (text) => `${text}${line}\n`);
-const option = (word: string) => (machine: Machine) =>
+export const option = (word: string) => (machine: Machine) =>
   edit(machine, (text) => text.replace('PEERS="', `$&${word} `));
-const restart = (machine: Machine) => machine.stop().then(() => machine.start());
+export const restart = (machine: Machine) => machine.stop().then(() => machine.start());
 
 type Work = (machine: Machine, stage: Stage) => unknown;
 
-const on =
+export const on =
   (id: string, ...works: readonly Work[]) =>
   async (stage: Stage) => {
     for (const work of works) await work(stage.machine(id), stage);
@@ -92,7 +94,7 @@ const onAll = (work: (machine: Machine) => void) => (stage: Stage) => stage.peer
 const install: Work = (machine, stage) => stage.install(machine);
 const password = setting('WEAVE_PASSWORD=typed-in-by-hand');
 
-const primeHere: Work = ({ host }, { world }) => host.weaver && prime(world, host.weaver);
+export const primeHere: Work = ({ host }, { world }) => host.weaver && prime(world, host.weaver);
 
 /** Primes h1 as a cluster of one, so that it owns all addresses, and lets the others join. `edit` changes the file of each. */
 const primeAlone = async (stage: Stage, edit: (machine: Machine) => void = () => {}): Promise<void> => {
@@ -112,10 +114,14 @@ const primeAlone = async (stage: Stage, edit: (machine: Machine) => void = () =>
 };
 
 /** Something that people do by hand to the peers of the scenario `on`. By default these are three healthy ones, and h4 is a spare. */
-type Mistake = {
+export type Mistake = {
   readonly on?: ScenarioName;
   readonly peers?: number;
-  readonly make: (stage: Stage) => unknown;
+  readonly make: (stage: Stage, site: Site) => unknown;
+  /** How long after it the person looks, in ms. By default two minutes. */
+  readonly after?: number;
+  /** What the person tests then: all traffic, or the connection from a container to a name and a port. */
+  readonly tests?: 'traffic' | Site['connection'];
   readonly row: Row;
 };
 
@@ -277,6 +283,21 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     },
     row: ['range-full: remove containers'],
   },
+  'a range that is used up': {
+    on: 'idle',
+    make: async (stage) => {
+      await primeAlone(stage, option('--ipalloc-range=10.99.0.0/27'));
+      const machine = stage.machine('h1');
+      for (let at = 0; at < 30; at++)
+        runContainer(machine.world, machine.host, {
+          name: `web-${at}`,
+          method: 'proxy',
+          restartPolicy: 'no',
+        });
+      defect('no free address')(machine);
+    },
+    row: ['address-wait: remove containers'],
+  },
   'the only owner of addresses switched off': {
     on: 'idle',
     make: (stage) => primeAlone(stage).then(() => stage.world.powerOff('h1')),
@@ -297,39 +318,4 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     ),
     row: ['tcp-refused: remove-dead h2', 'list-drift: sync h1', 'list-drift: sync h1'],
   },
-};
-
-/** The findings whose advice no row follows, by the reason. A new finding needs a row above, or a place here. */
-export const notFollowed: Readonly<Record<string, readonly string[]>> = {
-  'it passes by itself, or gives way to the finding of its cause': [
-    'link-missing',
-    'not-ready',
-    'being-changed',
-  ],
-  'every row ends with a new traffic test': ['traffic-unproved'],
-  'it passes when the load of the host does': ['host-slow', 'reading-timed-out'],
-  'it is mended in the config of the console': ['other-cluster'],
-  'another tool runs weave, or a person must rewrite the unit': ['unsupported-setup', 'setup-unclear'],
-  'it is the answer to a test of one connection': [
-    'connection-wrong-name',
-    'connection-no-path',
-    'connection-rule',
-    'connection-not-listening',
-    'connection-unexplained',
-  ],
-  'the simulated hosts cannot show it': [
-    'dns-fails',
-    'vxlan-down',
-    'fastdp-missing',
-    'traffic-ping-blocked',
-    'traffic-lossy',
-    'traffic-tcp-blocked',
-    'clock-skew',
-    'link-refused',
-    'tcp-timeout',
-    'file-misread',
-    'list-unresolvable',
-    'range-overlap',
-    'address-wait',
-  ],
 };

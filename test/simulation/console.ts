@@ -42,7 +42,16 @@ export const openConsole = ({ who, world, random, routes, configured, tapOf, onE
     inventory: { cluster: 'night', color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,
     pollerOf: (peer) =>
-      createHostPoller({ shell: ssh(peer.address), tunnel: ssh(peer.address) }, peer, clock, () => 'salt'),
+      createHostPoller(
+        {
+          shell: ssh(peer.address),
+          tunnel: ssh(peer.address),
+          slowness: () => routes.find(({ host }) => host.address === peer.address)?.host.slowness(),
+        },
+        peer,
+        clock,
+        () => 'salt',
+      ),
     retryNow: () => {},
     close: async () => {},
   });

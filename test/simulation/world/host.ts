@@ -5,6 +5,7 @@ import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { weaveIsNotRunning } from '../../../source/demo/programs/docker-containers.ts';
 import { runningWeaver, type Weaver } from '../../../source/demo/world/host.ts';
 import { buildWeaveReport } from '../../../source/demo/world/report.ts';
+import type { Slowness } from '../../../source/host/slowness.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { EXIT_FENCED, FENCE_WORD } from '../../../source/remote/lock/files.ts';
 import { LockPeer } from '../../support/lock-peer.ts';
@@ -50,6 +51,11 @@ export class Host {
     this.address = machine.host.address;
     this.stall = new Gate(machine.world.timeline);
     machine.world.onChange(() => machine.host.up || this.lock.reboot());
+  }
+
+  /** Returns how slow SSH has seen the host to be. */
+  slowness(): Slowness | undefined {
+    return undefined;
   }
 
   get weaver() {
