@@ -120,8 +120,11 @@ const limitObstacle = ({ before, after }: Edited, others: number): Obstacle | nu
 const mtuObstacle = ({ before, after }: Edited, others: number): Obstacle | null => {
   const [old, next] = [before, after].map((facts) => nextOptions(facts)('no-fastdp') !== null);
   const [ofFastdp, ofSleeve] = DEFAULT_MTUS;
-  const [now, then] = [bridgeMtu(before.path), configuredMtu(after) ?? (next ? ofSleeve : ofFastdp)];
-  return old === next || others === 0 || now === null || then === undefined || now === then
+  const [now, then] = [
+    before.path && bridgeMtu(before.path),
+    configuredMtu(after) ?? (next ? ofSleeve : ofFastdp),
+  ];
+  return old === next || others === 0 || !now || !then || now === then
     ? null
     : fatalObstacle(
         (on) =>
