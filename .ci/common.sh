@@ -36,6 +36,7 @@ command -v ssh >/dev/null || missing+=(openssh-client)
 command -v curl >/dev/null || missing+=(curl)
 command -v flock >/dev/null || missing+=(util-linux)
 for tool in fish zsh tcsh git python3 shellcheck; do command -v $tool >/dev/null || missing+=("$tool"); done
+perl -MMonitoring::Plugin::Performance -e 1 2>/dev/null || missing+=(libmonitoring-plugin-perl)
 command -v sudo >/dev/null || missing+=(sudo)
 command -v ip >/dev/null || missing+=(iproute2)
 command -v nft >/dev/null || missing+=(nftables)

@@ -6,10 +6,10 @@ const meanings: Record<keyof typeof exitCode, string> = {
   failed: 'The command failed, or `find` found no container.',
   usage: 'An option, the config, a file or the login is wrong, or the command needs a terminal.',
   degraded:
-    '`status`: there are findings, the last traffic test failed, or a change is unfinished. `plan`: a check blocks the change. `traffic`: traffic fails. A change: it finished, but traffic fails or containers are missing.',
+    '`status`: there are findings, the last traffic test failed, or a change is unfinished. `plan`: a check blocks the change. `apply`: the plan no longer holds, or is blocked. `traffic`: traffic fails. A change: it finished, but traffic fails or containers are missing.',
   noQuorum: '`status`: there is no quorum, or `weave prime` is waiting. `prime`: the cluster is not primed.',
   noAnswer: 'No peer answers.',
-  locked: '`lock`, `unlock`, `plan` and `prime`: the cluster is locked, or a change is unfinished.',
+  locked: '`lock`, `unlock`, `plan`, `apply` and `prime`: the cluster is locked, or a change is unfinished.',
   unfinished: 'The command was stopped before its end, or you left a change unfinished.',
   resultUnknown:
     'A change: the result of a step is unknown. `traffic` and `status --traffic`: some hosts, or the connection, could not be tested. `find`: nothing was found, but some peers could not be searched.',

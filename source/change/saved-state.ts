@@ -77,6 +77,8 @@ export const changeState = defineState({
   newEntry: textField('entry'),
   /** The word that a person types to confirm a step that can't be undone. */
   confirmWord: textField('word'),
+  /** The checksum of the plan file that the change was started from. */
+  reviewedPlan: textField('plan'),
   /** The steps that were skipped, and those that had nothing to do. */
   skippedSteps: listField('skipped'),
   unchangedSteps: listField('unchanged'),

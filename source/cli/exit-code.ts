@@ -7,7 +7,7 @@ export const exitCode = {
   done: 0,
   failed: 1,
   usage: 2,
-  /** `status`: there are findings. `plan`: a check blocks the change. */
+  /** `status`: there are findings. `plan`: a check blocks the change. `apply`: the plan no longer holds. */
   degraded: 3,
   noQuorum: 4,
   noAnswer: 5,
@@ -23,10 +23,10 @@ Exit codes:
   1  the command failed, or nothing was found
   2  wrong options, config or login
   3  there are findings, or a change is unfinished (status); a check blocks
-     the change (plan); traffic fails
+     the change (plan); the plan no longer holds (apply); traffic fails
   4  no quorum, or prime is waiting
   5  no peer answers
-  6  locked, or a change is unfinished (lock, unlock, plan, prime)
+  6  locked, or a change is unfinished (lock, unlock, plan, apply, prime)
   7  stopped before the end
   8  result unknown`;
 

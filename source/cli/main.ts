@@ -3,10 +3,7 @@ import { clean } from '../base/text/clean.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { exitCode } from './exit-code.ts';
 import { parseArgv } from './program.ts';
-
-const printError = (text: string): void => {
-  process.stderr.write(`weave-console: ${text}\n`);
-};
+import { isPluginCall, pluginResult, printPluginResult } from './status/nagios.ts';
 
 /** Runs a command line and returns the exit code. */
 export const main = async (argv: readonly string[]): Promise<number> => {
@@ -17,23 +14,25 @@ export const main = async (argv: readonly string[]): Promise<number> => {
     outputError ??= error;
   });
   process.stderr.on('error', () => {});
+  const fail = (text: string, code: number = exitCode.failed): number => {
+    if (isPluginCall(argv)) return printPluginResult(pluginResult('UNKNOWN', text));
+    process.stderr.write(`weave-console: ${text}\n`);
+    return code;
+  };
   try {
     const code = await parseArgv(argv, packageJson.version).run();
     await new Promise<void>((flushed) => process.stdout.write('', () => flushed()));
     const problem = outputError as NodeJS.ErrnoException | null;
     // EPIPE: the reader has seen enough, as in `| head -1`.
     if (problem === null || problem.code === 'EPIPE') return code;
-    printError(`The output could not be written: ${problem.message}.`);
+    return fail(`The output could not be written: ${problem.message}.`);
   } catch (error) {
-    if (error instanceof UsageProblem) {
-      printError(error.message);
-      return exitCode.usage;
-    }
-    printError(
+    if (error instanceof UsageProblem) return fail(error.message, exitCode.usage);
+    const code = fail(
       'This is a bug in weave-console. Nothing more is sent to any peer. To see what was done: weave-console history',
     );
     const { stack } = error instanceof Error ? error : new Error(String(error));
     process.stderr.write(`${clean(stack ?? '', 4000)}\n`);
+    return code;
   }
-  return exitCode.failed;
 };

@@ -1,4 +1,6 @@
 import { Command, CommanderError } from 'commander';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import { applyCommand } from './change/apply.ts';
 import { changeCommands } from './change/command.ts';
 import { planCommand } from './change/plan.ts';
 import { withClusterFromEnvironment } from './cluster/cluster-argument.ts';
@@ -14,6 +16,7 @@ import { addCommonOptions, type CommandLine, type CommonOptions } from './option
 import { snapshotCommands } from './snapshot/command.ts';
 import { rehearseCommand } from './snapshot/rehearse.ts';
 import { statusCommand } from './status/command.ts';
+import { isPluginCall } from './status/nagios.ts';
 import { trafficCommand } from './traffic.ts';
 
 /** A parsed command line. `run` executes it and returns the exit code; `command` and `input` are for tests. */
@@ -60,6 +63,7 @@ export const createProgram = (
     findCommand,
     changeCommands,
     planCommand,
+    applyCommand,
     rehearseCommand,
     lockCommands,
     historyCommand,
@@ -139,6 +143,7 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
     } else {
       const code = error.exitCode === 0 ? exitCode.done : exitCode.usage;
       const run = () => {
+        if (code === exitCode.usage && isPluginCall(argv)) throw new UsageProblem(output);
         (code === exitCode.done ? process.stdout : process.stderr).write(output);
         return code;
       };

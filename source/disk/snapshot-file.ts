@@ -29,9 +29,9 @@ const gunzip = (bytes: Buffer): Buffer => {
 };
 
 /**
- * Returns the JSON of a snapshot as it arrives by mail or from an issue: plain, packed with gzip, or in a Markdown fence.
+ * Returns the JSON of a snapshot or plan as it arrives by mail or from an issue: plain, packed with gzip, or in a Markdown fence.
  */
-const unwrap = (stored: Buffer): string => {
+export const unwrapJson = (stored: Buffer): string => {
   const bytes = hasSignature(stored, 0, '\x1f\x8b') ? gunzip(stored) : stored;
   const [archive] = archives.find(([, at, signature]) => hasSignature(bytes, at, signature)) ?? [];
   if (archive !== undefined) throw new Error(`it is a ${archive} archive. Unpack it first`);
@@ -43,7 +43,7 @@ const unwrap = (stored: Buffer): string => {
 /** Reads a snapshot from a file or pipe, also if it is gzipped or in a Markdown fence. Throws UsageProblem. */
 export const loadSnapshot = (path: string): Snapshot => {
   try {
-    const read = parseSnapshot(unwrap(readBytes(path, MOST_BYTES, { pipes: true })));
+    const read = parseSnapshot(unwrapJson(readBytes(path, MOST_BYTES, { pipes: true })));
     if ('why' in read) throw new Error(read.why);
     return read;
   } catch (error) {

@@ -59,6 +59,8 @@ const opened = entrySchema('opened', {
   version: text,
   reason: text,
   lock: text,
+  /** The checksum of the plan file that the change was started from. */
+  plan: text.optional(),
   /** Set if the cluster was a demo cluster, whose changes `history` leaves out. */
   demo: z.literal(true).optional(),
   /** Epoch of the lock: plus 1 for each resume or takeover. */

@@ -202,14 +202,14 @@ export function App(props: AppProps) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {
     if (props.opening?.request === undefined) return;
-    const { kind, target, newHosts = [], reason, args } = props.opening.request;
+    const { kind, target, newHosts = [], reason, args, reviewed } = props.opening.request;
     const open = async () => {
       ui.say('Checking the hosts.');
       const [host = null, ...more] = await maintenance.afterLogins(async () => {
         await service?.prepare(null);
         return [target ?? [], newHosts].flat().map((word) => props.findTarget?.(kind, word) ?? word);
       });
-      await openChangePlan(ui, kind, host, reason, args, more);
+      await openChangePlan(ui, kind, host, reason, args, more, reviewed);
     };
     void open()
       .catch((error: unknown) => ui.say(errorMessage(error)))

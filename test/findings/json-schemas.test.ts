@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
+import { planSchema } from '../../source/change/review/plan-schema.ts';
 import { findContainers } from '../../source/cluster/containers.ts';
 import { connectionSchema } from '../../source/findings/json/connection-document.ts';
 import { findDocument, findSchema } from '../../source/findings/json/find-document.ts';
@@ -22,6 +23,7 @@ it.each([
   ['connection', connectionSchema],
   ['find', findSchema],
   ['history', historySchema],
+  ['plan', planSchema],
   ['status-all', statusAllSchema],
   ['traffic', trafficSchema],
 ])('%s has a JSON Schema in the package', async (name, schema) => {

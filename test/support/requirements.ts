@@ -50,6 +50,10 @@ export const requirements = {
   python3: program('python3'),
   sudo: program('sudo'),
   nslookup: program('nslookup', 'bind9-dnsutils'),
+  'Monitoring::Plugin': {
+    isMet: () => succeeds('perl -MMonitoring::Plugin::Performance -e 1'),
+    remedy: 'install libmonitoring-plugin-perl',
+  },
   'firewall tools': {
     isMet: () =>
       succeeds(

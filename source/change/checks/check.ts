@@ -43,6 +43,8 @@ type CheckResult = {
   readonly details?: readonly Message[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
+  /** Set for a warning that a reviewed plan can't foresee, such as which containers run. It is no difference from that plan. */
+  readonly varies?: true;
   /** Set if the change is not meant for this case at all. Other failures then only follow from that, and are not shown. */
   readonly isWrongChange?: true;
   /** Set if the result is unknown only because the host has not been read yet. */

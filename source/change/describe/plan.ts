@@ -54,7 +54,7 @@ const planRows = (run: Run, stages: readonly Stage[]) => {
 };
 
 /** Returns the lines that a plan shows below its title. */
-const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: Run): readonly Message[] => [
+export const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: Run): readonly Message[] => [
   ...about,
   ...((context && aboutHosts?.(context)) ?? []),
 ];
@@ -159,14 +159,14 @@ const checkSummaryLines = (
 };
 
 /** Runs the preconditions of the first step, without the state that this step saves: nobody has accepted that yet. */
-const runFirstPreconditions = (procedure: Procedure, context: CheckContext): readonly CheckRecord[] =>
+export const runFirstPreconditions = (procedure: Procedure, context: CheckContext): readonly CheckRecord[] =>
   procedure
     .steps(procedure.initialState)
     .slice(0, 1)
     .flatMap((first) => runPreconditions(first, context));
 
 /** Builds the run of a plan, with the saved state that its steps are expected to have. */
-const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
+export const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
   withPlannedState({ ...openPlan(procedure, context.now)[0], context });
 
 /** Returns the lines that `plan` prints: what blocks the change now, and what each step does. `likelyCause` is about the finding that may be why it is blocked. */

@@ -48,6 +48,7 @@ export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
       `${isoDay(opened.at)}, ${formatRecordTime(record, opened.at)} to ${formatRecordTime(record, endedAt)} UTC${opened.how === 'new' ? '' : '; it began earlier, in another log'}`,
     ],
     ['Reason', opened.reason || 'none given'],
+    ['Plan file', opened.plan ?? ''],
     ...warningFacts(accepted.length > 0 ? accepted : [none]),
     [
       'No majority',

@@ -1,4 +1,5 @@
 import { Argument, Option } from 'commander';
+import packageJson from '../../../package.json' with { type: 'json' };
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { Clock } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
@@ -9,15 +10,17 @@ import type { Procedure } from '../../change/procedure.ts';
 import { type ChangeKind, changeKinds, chooseKind, procedures } from '../../change/procedures/index.ts';
 import { restartAllPeers } from '../../change/procedures/restart-all.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
-import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
+import { planContent } from '../../change/review/plan-content.ts';
+import { allHosts, type ClusterView, changedHosts, type PeerView } from '../../cluster/cluster-view.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
 import { systemClock } from '../../disk/clock.ts';
+import { formatPlan, savePlan, withChecksum } from '../../disk/plan-file.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { describeLikelyCause } from '../../findings/likely-cause.ts';
 import type { HostAddress, Inventory } from '../../host/inventory.ts';
 import type { RemoteShell } from '../../ports.ts';
 import { addressChangeOf, withAddressChange } from '../../session/change/address-change.ts';
-import { isLocked, lockLine } from '../../session/change/lock-view.ts';
+import { isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
 import { createHostReader } from '../../session/read-host.ts';
 import { clusterForChange, loadCluster } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -37,6 +40,7 @@ import {
   kindsOfCommand,
   parseChange,
   splitClusterFromChange,
+  type TypedChange,
   typedWords,
 } from './arguments.ts';
 import { resolveParams } from './resolve-params.ts';
@@ -51,7 +55,12 @@ export const changeKindsByCommand = new Map(
   }),
 );
 
-type Options = CommonOptions & { readonly commands?: boolean; readonly since?: string };
+type Options = CommonOptions & {
+  readonly commands?: boolean;
+  readonly since?: string;
+  readonly json?: boolean;
+  readonly out?: string;
+};
 
 /** Adds the `plan` command, which prints what a change would do and changes nothing. */
 export const planCommand = ({ program, start }: CommandLine): void => {
@@ -64,6 +73,8 @@ export const planCommand = ({ program, start }: CommandLine): void => {
     .addArgument(change)
     .argument('[HOST...]', 'address or name, or the arguments of that change')
     .option('--commands', 'print the scripts exactly as they are sent')
+    .addOption(new Option('--json', 'as JSON (schema/plan.schema.json)').conflicts(['commands', 'since']))
+    .option('--out <FILE>', 'also save the plan, for a review and for apply')
     .addOption(
       new Option('--since <FILE>', 'also print what has changed since this snapshot').conflicts('commands'),
     )
@@ -102,7 +113,7 @@ const readPlanWords = (given: PlanOptions) => {
 /** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
 const runPlanCommand = async (given: PlanOptions): Promise<number> => {
   const { word, verb, options, words: ownWords } = readPlanWords(given);
-  const { commands } = options;
+  const { commands, json, out } = options;
   refuseForeignOptions(verb, options);
   const parsed = parseChange(verb, ownWords, options);
   const since = options.since === undefined ? null : loadSnapshot(options.since);
@@ -112,36 +123,80 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
       ? await withPoll(known.inventory, findMostTypicalPeer)
       : parsed.hosts;
   const typed = { ...parsed, hosts };
-  const { kind, args } = typed;
-  const words = hostWords(typed, known.inventory);
-  const { inventory, params } = await followMovedHost(kind, args, await clusterForChange(kind, hosts, known));
-  const printPlan = async (view: ClusterView, read: PlanParts['read']) => {
-    if (since) print(...(await differencesSince(since, view)), '');
-    const lock = refuseNewerLock(await readLock(inventory, view, read));
-    const parts = { kind, words, args, params, read, clock: systemClock };
-    const { procedure, context } = await preparePlan(inventory, view, parts);
+  return withPlan(typed, known, async ({ procedure, context, lock, request }) => {
+    const { view } = context;
     const blocked = isPlanBlocked(procedure, context);
+    const code = isLocked(lock) ? exitCode.locked : blocked ? exitCode.degraded : exitCode.done;
+    let run = typedWords(typed);
+    const saved: string[] = [];
+    if (json || out !== undefined) {
+      const at = new Date(systemClock.wall()).toISOString();
+      const { version } = packageJson;
+      const content = planContent(procedure, context);
+      const plan = withChecksum({ schema: 1, request, at, version, locked: isLocked(lock), ...content });
+      if (out !== undefined) {
+        savePlan(out, plan);
+        saved.push(`The plan is saved in ${out}.`, `Checksum: ${plan.checksum}`, '');
+        run = ['apply', out];
+      }
+      if (json) {
+        print(formatPlan(plan));
+        return code;
+      }
+    }
+    if (since) print(...(await differencesSince(since, view)), '');
     const advice = blocked
-      ? 'The change is blocked. Once that is fixed, run:'
+      ? `The change is blocked. Once that is fixed, ${out === undefined ? 'run' : 'plan it again'}:`
       : 'You confirm each step when you run it:';
+    if (blocked && out !== undefined) run = ['plan', ...typedWords(typed), '--out', out];
     const [next, line] = isLocked(lock)
       ? [
           `This can't start now (see ${formatCommandLine(['lock'], options)}):`,
           lockLine(lock, viewNames(view)),
         ]
-      : [advice, [formatCommandLine(typedWords(typed), {}), inventory.naming ?? []].flat().join(' ')];
+      : [advice, [formatCommandLine(run, {}), known.inventory.naming ?? []].flat().join(' ')];
     if (commands) print(...planScripts(procedure, context));
     else
       print(
         ...planPage(procedure, context, describeLikelyCause(view, procedure)),
         '',
+        ...saved,
         `Nothing was changed. ${next}`,
         `  ${line}`,
       );
-    if (isLocked(lock)) return exitCode.locked;
-    return blocked ? exitCode.degraded : exitCode.done;
+    return code;
+  });
+};
+
+/** A plan on one reading of the hosts, with the lock. `request` has the words of its command, with addresses for the hosts. */
+type ReadPlan = Awaited<ReturnType<typeof preparePlan>> & {
+  readonly lock: LockView;
+  readonly request: string[];
+};
+
+/** Reads the hosts and the lock once, plans the change, and runs `work` on the plan. Throws UsageProblem if there is none. */
+export const withPlan = async <T>(
+  typed: TypedChange,
+  known: Cluster,
+  work: (plan: ReadPlan) => T | Promise<T>,
+): Promise<T> => {
+  const { kind, hosts, args } = typed;
+  const words = hostWords(typed, known.inventory);
+  const { inventory, params } = await followMovedHost(kind, args, await clusterForChange(kind, hosts, known));
+  const plan = async (view: ClusterView, read: PlanParts['read']) => {
+    const lock = refuseNewerLock(await readLock(inventory, view, read));
+    const prepared = await preparePlan(inventory, view, {
+      kind,
+      words,
+      args,
+      params,
+      read,
+      clock: systemClock,
+    });
+    const addresses = words.length === 0 ? hosts : changedHosts(resolveHosts(kind, words, inventory, view));
+    return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
   };
-  return withPoll(inventory, printPlan, ...words);
+  return withPoll(inventory, plan, ...words);
 };
 
 /** For a move, returns its parameters and the inventory with the host at its new address, where the plan must read it. */
@@ -186,7 +241,7 @@ export const preparePlan = async (
 ): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
   const hosts = resolveHosts(kind, words, inventory, view);
   const params = given ?? (await resolveParams(kind, args, { inventory, view, read }));
-  const chosen = chooseKind(kind, hosts, view);
+  const chosen = chooseKind(kind, { ...hosts, args }, view);
   const procedure = planChange(chosen, hosts.target, { inventory, view }, params, hosts.newHosts);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
   const readOne = createHostReader(procedure, read, clock);

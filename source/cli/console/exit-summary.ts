@@ -11,6 +11,7 @@ import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../../c
 import type { Step } from '../../change/steps/step.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ActiveChange, ChangeService, ChangeState } from '../../session/change/model.ts';
+import { STALE_PLAN } from '../../session/change/reviewed-plan.ts';
 import { exitCode } from '../exit-code.ts';
 import type { OutputLine } from './terminal.ts';
 
@@ -22,6 +23,8 @@ type ExitState = {
   readonly isLocking: boolean;
   /** The lock as it was last read since that change began. */
   readonly lock?: ObservedLock;
+  /** How the last change that was asked for differed from its reviewed plan. */
+  readonly differences?: readonly string[];
 };
 
 /**
@@ -32,6 +35,7 @@ export const trackLastChange = (service: ChangeService) => {
   let last: ActiveChange | null = null;
   let lock: ObservedLock | undefined;
   let pending = 0;
+  let differences: ExitState['differences'];
   const track = async <T>(work: Promise<T>): Promise<T> => {
     pending += 1;
     return work.finally(() => {
@@ -40,6 +44,7 @@ export const trackLastChange = (service: ChangeService) => {
   };
   const start = async (answer: ReturnType<ChangeService['begin']>) => {
     const started = await track(answer);
+    differences = started.ok ? undefined : started.differences;
     if (started.ok) {
       last = started.maintenance;
       lock = undefined;
@@ -68,7 +73,7 @@ export const trackLastChange = (service: ChangeService) => {
     left: (): ExitState => {
       const model = last?.snapshot() ?? null;
       const isRunning = model !== null && model.run.ended === null;
-      return { model, lock, isLocking: pending > (isRunning ? 1 : 0) };
+      return { model, lock, differences, isLocking: pending > (isRunning ? 1 : 0) };
     },
   };
 };
@@ -98,12 +103,17 @@ const describeInterruptedStep = (
  * them; null on a demo cluster.
  */
 export const buildExitSummary = (
-  { model, isLocking, lock = null }: ExitState,
+  { model, isLocking, lock = null, differences }: ExitState,
   clusterOptions: string | null,
 ): { readonly lines: readonly OutputLine[]; readonly code: number } => {
   const command = (name: string) => render(consoleCommand(name), { clusterOptions: clusterOptions ?? '' });
   const checkLock = `To see whether the lock is free: ${command('lock')}`;
   const asking = isLocking ? [`The peers were still being asked. ${checkLock}`] : [];
+  if (model === null && differences)
+    return {
+      lines: [STALE_PLAN, ...differences, 'Nothing was changed.', ...asking],
+      code: exitCode.degraded,
+    };
   if (model === null) return { lines: asking, code: isLocking ? exitCode.unfinished : exitCode.done };
   const { run, steps } = model;
   const logged = buildChangeRecord(model.log);

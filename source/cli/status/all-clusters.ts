@@ -17,6 +17,7 @@ import { print } from '../console/terminal.ts';
 import { verdictExitCodes } from '../exit-code.ts';
 import { type CommonOptions, formatCommandLine } from '../options.ts';
 import { formatTable } from '../text-table.ts';
+import { checkResult, printPluginResult } from './nagios.ts';
 import { readStatus, type Status, toDocument, toMeasured } from './read-status.ts';
 
 /** One cluster after its check. `status` is null if its entry or its ssh_config is wrong. */
@@ -103,9 +104,16 @@ const allDocument = (all: readonly Checked[], exitCode: number): StatusAllDocume
 /** Runs `status --all`: prints every cluster of the config, worst first. Returns the exit code of the worst. */
 export const printAllClusters = async (
   options: CommonOptions,
-  format: 'text' | 'json' | 'prometheus',
+  format: 'text' | 'json' | 'prometheus' | 'nagios',
 ): Promise<number> => {
   const all = await checkAllClusters(options);
+  if (format === 'nagios')
+    return printPluginResult(
+      checkResult(
+        all.map(({ summary, status }) => ({ summary, view: status?.view })),
+        true,
+      ),
+    );
   const code = verdictExitCodes[all.map(verdictOf)[0] ?? 'bad-config'];
   if (format === 'text') print(...overviewPage(all, options));
   else if (format === 'json') print(JSON.stringify(allDocument(all, code), null, 2));

@@ -10,6 +10,7 @@ import { formatMetrics } from '../../findings/metrics.ts';
 import { type LockView, lockDocument, lockLine } from '../../session/change/lock-view.ts';
 import { createFirstReadCheck } from '../../session/first-read.ts';
 import type { ClusterEvent, Session } from '../../session/model.ts';
+import { summarizeCluster } from '../../session/overview/summary.ts';
 import { loadCluster, withClusterArgument } from '../cluster/choose-cluster.ts';
 import { typedOptions } from '../cluster/cluster-argument.ts';
 import { type Connections, connect } from '../cluster/connect.ts';
@@ -26,10 +27,11 @@ import {
 } from '../options.ts';
 import { replaySnapshot, snapshotOption } from '../snapshot/replay.ts';
 import { printAllClusters } from './all-clusters.ts';
+import { checkResult, printPluginResult } from './nagios.ts';
 import { earlyStatusLines, statusPage } from './page.ts';
 import { readStatus, refuseTestIfReadOnly, runningAdd, toDocument, toMeasured } from './read-status.ts';
 
-const formats = ['text', 'json', 'prometheus'] as const;
+const formats = ['text', 'json', 'prometheus', 'nagios'] as const;
 
 type Options = CommonOptions & {
   readonly target?: string;
@@ -42,7 +44,7 @@ type Options = CommonOptions & {
   readonly snapshot?: string;
 };
 
-/** Registers `status`, which prints the state of one cluster or of all, as text, JSON or metrics. */
+/** Registers `status`, which prints the state of one cluster or of all, as text, JSON, metrics or a monitoring plugin. */
 export const statusCommand = ({ program, start }: CommandLine): void => {
   addClusterArgument(addCommonOptions(program.command('status')))
     .description('print the state of the cluster')
@@ -62,6 +64,7 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
     .addOption(new Option('--json', 'as JSON (schema/status.schema.json)').conflicts('plain'))
     .option('--plain', 'as text (default)')
     .addOption(snapshotOption())
+    .addHelpText('after', '\nExit codes of --format nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.')
     .action((target: string | undefined, options: Options) => start(runStatus, { ...options, target }));
 };
 
@@ -76,9 +79,9 @@ const refuseContradictions = (options: Options): void => {
     throw new UsageProblem(
       `--all checks once. To watch all clusters, open the overview: ${formatCommandLine([], typedOptions(options))}`,
     );
-  if (watch && format === 'prometheus')
+  if (watch && (format === 'prometheus' || format === 'nagios'))
     throw new UsageProblem(
-      '--format prometheus checks once. Leave out --watch, and run it from cron or a timer.',
+      `--format ${format} checks once. Leave out --watch, and run it from cron or a timer.`,
     );
   if (target !== undefined && snapshot !== undefined)
     throw new UsageProblem('Name either a cluster or --snapshot, not both.');
@@ -125,11 +128,13 @@ const printStatus = async (
   const { copy } = connections.parts.inventory;
   const onReports = format === 'text' ? createEarlyPrinter() : undefined;
   const status = await readStatus({ ...connections, onReports }, withTest ? {} : undefined);
+  const { view, lock } = status;
+  const isUnproved = withTest && view.traffic && trafficVerdict(view.traffic) === 'unknown';
+  if (format === 'nagios')
+    return printPluginResult(checkResult([{ summary: summarizeCluster(status), view, isUnproved }]));
   if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
   else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
   else print(...(copy?.kind === 'snapshot' ? [`Snapshot of ${copy.takenAt}`] : []), ...statusPage(status));
-  const { view, lock } = status;
-  const isUnproved = withTest && view.traffic && trafficVerdict(view.traffic) === 'unknown';
   return (
     statusExitCode(view, lockDocument(lock).state) || (isUnproved ? exitCode.resultUnknown : exitCode.done)
   );

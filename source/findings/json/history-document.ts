@@ -22,6 +22,7 @@ const change = z.object({
   lastEntryAt: z.iso.datetime(),
   people: z.array(z.string()).describe('Who started and resumed it, as USER@HOST'),
   reason: z.string(),
+  plan: z.string().nullable().describe('The checksum of the plan file that `apply` ran'),
 });
 
 /** The schema of `history --json`, and the source of schema/history.schema.json. Fields may be added, but never removed. */
@@ -50,4 +51,5 @@ export const changeDocument = (id: string, record: ChangeRecord): HistoryDocumen
   lastEntryAt: record.endedAt,
   people: record.people.map((person) => clean(person)),
   reason: clean(record.opened.reason),
+  plan: record.opened.plan === undefined ? null : clean(record.opened.plan),
 });

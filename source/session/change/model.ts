@@ -4,6 +4,7 @@ import type { Run, RunEvent } from '../../change/engine/run.ts';
 import type { Arguments, StoredParams } from '../../change/params.ts';
 import type { NamedHosts } from '../../change/procedure.ts';
 import type { ChangeKind } from '../../change/procedures/index.ts';
+import type { PlanDocument } from '../../change/review/plan-schema.ts';
 import type { Step } from '../../change/steps/step.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
@@ -52,6 +53,8 @@ export type ChangeRequest = NamedHosts & {
   /** The arguments as they were typed, and the parameters that `resolveParams` made of them. */
   readonly args?: Arguments;
   readonly params?: StoredParams;
+  /** The plan that was reviewed. The change starts only if its plan under the lock is the same. */
+  readonly reviewed?: PlanDocument;
 };
 
 /** Too few peers can be locked. `whyNot`: why a person can't continue without a majority; null if they can. */
@@ -66,6 +69,8 @@ export type Refusal = {
   readonly why: string;
   readonly lock: LockView | null;
   readonly shortage: TooFewPeers | null;
+  /** How the plan differs from the reviewed one, if that is the reason. */
+  readonly differences?: readonly string[];
 };
 
 /** Builds a `Refusal`. */

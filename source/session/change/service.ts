@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/text/formatting.ts';
 import type { Clock } from '../../base/time.ts';
 import { openRun, resumeRun } from '../../change/engine/open-run.ts';
 import { buildProcedureForCluster, impossibleReason, planChange } from '../../change/planning.ts';
@@ -8,6 +9,7 @@ import {
   isChangeKind,
   procedures,
 } from '../../change/procedures/index.ts';
+import { changeState } from '../../change/saved-state.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
@@ -22,6 +24,7 @@ import type { Session } from '../model.ts';
 import { addressChangeOf, createAddressFollower } from './address-change.ts';
 import { buildLockView, followLock, type LockView } from './lock-view.ts';
 import { type ChangeRequest, type ChangeService, type ChangeServiceParts, refuse } from './model.ts';
+import { differencesFromReview, STALE_PLAN } from './reviewed-plan.ts';
 import { startLockedChange, startPlan } from './start.ts';
 import { lockChangedMessage, type MinorityPolicy, takeLock } from './take-lock.ts';
 
@@ -145,7 +148,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
     },
     lock: async () => followLock(session, (await readLock()).view),
     begin: async (change, consent, decided) => {
-      const { kind, target, newHosts } = change;
+      const { kind, target, newHosts, reviewed } = change;
       await untilFilesRead(session, clock);
       const wrong = impossibleReason(kind, target, session.snapshot(), newHosts);
       if (wrong !== null) return refuse(wrong);
@@ -154,7 +157,16 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const taken = await take(buildLockRequest(kind, hosts, change), { forbidden, consent });
       if (!taken.ok) return taken;
       const { id } = taken.lock.report().record;
-      const procedure = procedureFor(change, id, hosts);
+      const differences = reviewed
+        ? await differencesFromReview(parts, change, reviewed).catch((error) => [errorMessage(error)])
+        : [];
+      if (differences.length > 0) {
+        await taken.lock.leave('release');
+        return { ...refuse(STALE_PLAN, (await readLock()).view), differences };
+      }
+      const built = procedureFor(change, id, hosts);
+      const review = changeState.write({ reviewedPlan: reviewed?.checksum });
+      const procedure = { ...built, initialState: { ...built.initialState, ...review } };
       return startLockedChange(parts, taken.lock, openRun(id, procedure, clock.now(), decided));
     },
     resume: async (shown, consent) => {

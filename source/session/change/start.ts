@@ -5,6 +5,7 @@ import type { RunUpdate } from '../../change/engine/run-steps.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import type { Procedure } from '../../change/procedure.ts';
 import { runningChange } from '../../change/procedures/index.ts';
+import { changeState } from '../../change/saved-state.ts';
 import { commandOf } from '../../change/steps/step.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
@@ -74,7 +75,7 @@ export const startLockedChange = async (
   const { session, clock, who, host, version } = parts;
   const { view } = session.snapshot();
   const { record } = lock.report();
-  const [{ id, procedure }] = first;
+  const [{ id, procedure, saved }] = first;
   const { kind, target, newHosts } = procedure;
   const missing = excludedPeers(record);
   const opened: OpenedEntry = {
@@ -93,6 +94,7 @@ export const startLockedChange = async (
     version,
     reason: record.reason,
     lock: record.id,
+    plan: changeState.read(saved).reviewedPlan ?? undefined,
     epoch: record.epoch,
     ...(missing.length === 0 ? {} : { missing: [...missing] }),
     handover: left && handoverFromLock(left),

@@ -204,6 +204,7 @@ const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
   const { planned } = ui.maintenance.current();
   const { choice } = run.procedure;
   if (!planned || !choice) return;
+  if (planned.reviewed) return ui.say('A reviewed plan runs as it is. To modify it, make a new plan.');
   void openChangePlan(ui, planned.kind, planned.target, planned.reason, { ...planned.args, ...choice.args });
 };
 

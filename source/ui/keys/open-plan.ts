@@ -11,6 +11,7 @@ import { spareHosts } from '../../cluster/members/spare-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
+import type { ChangeRequest } from '../../session/change/model.ts';
 import { showChange } from '../ui-state.ts';
 import { askArguments } from './ask-arguments.ts';
 import type { Ui } from './key-binding.ts';
@@ -26,15 +27,17 @@ export const openChangePlan = async (
   reason = '',
   args?: Arguments,
   newHosts: readonly HostAddress[] = [],
+  reviewed?: ChangeRequest['reviewed'],
 ): Promise<void> => {
   const { maintenance, say, update } = ui;
   const question = procedures[kind].params?.openQuestion?.(args ?? {});
-  const reopen = (answers: Arguments) => void openChangePlan(ui, kind, target, reason, answers);
+  const reopen = (answers: Arguments) =>
+    void openChangePlan(ui, kind, target, reason, answers, newHosts, reviewed);
   if (question) return askArguments(ui, procedures[kind], question, reopen);
   say('Checking the hosts.');
   const host = procedures[kind].scope === 'cluster' ? null : target;
   const hosts = { target: host, ...(newHosts.length > 0 && { newHosts }) };
-  const why = await maintenance.plan({ kind, ...hosts, reason, args });
+  const why = await maintenance.plan({ kind, ...hosts, reason, args, reviewed });
   if (why === null) update(showChange);
   else say(why);
 };

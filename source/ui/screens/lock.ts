@@ -155,7 +155,13 @@ export function lockScreen(context: ScreenContext, field: readonly Line[] | null
   const refusal =
     refused === null
       ? []
-      : [...text('✖ Not started: nothing was changed.', 'critical'), ...text(refused.why)];
+      : [
+          ...text('✖ Not started: nothing was changed.', 'critical'),
+          ...text(refused.why),
+          ...(refused.differences ?? []).flatMap((line) =>
+            wrapWithLabel(line.startsWith(' ') ? '    ' : '  ', line.trimStart(), mainTextWidth(columns)),
+          ),
+        ];
   const pane = mainPane(
     columns,
     title,

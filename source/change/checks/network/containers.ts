@@ -76,7 +76,7 @@ const containerWarning = (
       ]);
       // Containers come and go, and a person must not have to accept the warning again for each.
       return issue?.level === 'warn'
-        ? { ...issue, about: new Secret(`containers of ${ids.join(' ')}`) }
+        ? { ...issue, varies: true, about: new Secret(`containers of ${ids.join(' ')}`) }
         : issue;
     }),
   );

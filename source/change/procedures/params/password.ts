@@ -112,8 +112,11 @@ const SHORTEST_SAFE = 12;
 export const warnOfShortPassword = ({ secret }: NewPassword): Check =>
   check('password-length', 'The password is not short', () =>
     secret && secret.reveal().length < SHORTEST_SAFE
-      ? warn(
-          `The password has fewer than ${SHORTEST_SAFE} characters, and may be guessed. A generated one is safer.`,
-        )
+      ? {
+          ...warn(
+            `The password has fewer than ${SHORTEST_SAFE} characters, and may be guessed. A generated one is safer.`,
+          ),
+          varies: true,
+        }
       : null,
   );

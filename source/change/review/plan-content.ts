@@ -1,0 +1,89 @@
+import { clean } from '../../base/text/clean.ts';
+import type { Message } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
+import { redactEnvironmentFile } from '../../host/files/redaction.ts';
+import { displayPath } from '../../host/files/unit-directives.ts';
+import { redactUnit } from '../../host/files/unit-redaction.ts';
+import type { FileState, HostFacts } from '../../host/host-facts.ts';
+import { type CheckContext, isBlocking } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { shownPath } from '../describe/effects.ts';
+import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
+import { fullTitle, hostName, runNames } from '../describe/titles.ts';
+import { buildStages, stageNumber } from '../engine/stages.ts';
+import type { Procedure } from '../procedure.ts';
+import { hostAddresses, stepCommands, stepDiff, stepHosts, stepUndo } from '../steps/step.ts';
+import type { PlanContent } from './plan-schema.ts';
+
+const stepKinds = { command: 'command', human: 'manual', 'check-only': 'check' } as const;
+
+/** Returns the redacted lines of the files by which a host starts weave. A digest would help to guess a password. */
+const startupFiles = ({ file, setup, unitFile }: HostFacts) => {
+  const linesOf =
+    (redact: typeof redactUnit) =>
+    ({ path, content }: Pick<FileState, 'path' | 'content'>) => {
+      if (content === null) return [];
+      const lines = redact(content.reveal()).flatMap(({ shown }) => clean(shown).trim() || []);
+      return { path: displayPath(path), lines };
+    };
+  const dropIns = setup?.unitFiles.filter(({ name }) => setup.dropIns.includes(name)) ?? [];
+  return [
+    ...[file, ...(setup?.otherFiles ?? [])].flatMap(linesOf(redactEnvironmentFile)),
+    ...[unitFile, ...dropIns].flatMap(linesOf(redactUnit)),
+  ];
+};
+
+/** Returns a plan as data. Its texts name hosts by address, so that they are the same on every machine. */
+export const planContent = (procedure: Procedure, given: CheckContext): PlanContent => {
+  const run = plannedRun(procedure, given);
+  const context = run.context ?? given;
+  const say = (message: Message) => render(message, { path: runNames(run).path });
+  const checks = runFirstPreconditions(procedure, given);
+  const peers = context.view.peers.map(({ id }) => id);
+  const stages = buildStages(run);
+  return {
+    title: fullTitle(run),
+    cluster: context.view.cluster,
+    procedure: procedure.kind,
+    about: aboutLines(run).map(say),
+    blocked: checks.some(isBlocking),
+    warnings: [...new Set(checks.flatMap(({ level, because }) => (level === 'warn' ? say(because) : [])))],
+    steps: stages.flatMap((stage) =>
+      stage.steps.map((step) => ({
+        id: step.id,
+        number: stageNumber(stages, stage) ?? null,
+        title: say(step.title),
+        kind: stepKinds[step.action.kind],
+        hosts: [...stepHosts(step)],
+        commands: stepCommands(step, context).map(({ on, command }) => ({
+          host: on,
+          says: command.says ?? null,
+          script: command.name,
+          arguments: [...command.args],
+          inputFrom: command.feed?.from ?? null,
+        })),
+        instruction: step.action.kind === 'human' ? say(step.action.instruction) : null,
+        file: shownPath(run, step) ?? null,
+        diff: [...(stepDiff(step, context)?.lines ?? [])],
+        irreversible: stepUndo(step, context).kind === 'impossible',
+      })),
+    ),
+    checks: checks.map(({ check, level, because, details = [], varies = false }) => ({
+      id: check,
+      level,
+      text: say(because),
+      details: details.map(say),
+      varies,
+    })),
+    hosts: [...new Set([...peers, ...hostAddresses(procedure.hosts)])].map((address) => {
+      const { report, facts } = lookUpHost(context, address);
+      return {
+        address,
+        name: hostName(run, address),
+        isPeer: peers.includes(address),
+        weave: report && { peerName: report.name, version: report.version },
+        files: facts && startupFiles(facts),
+      };
+    }),
+  };
+};

@@ -1,0 +1,83 @@
+import * as z from 'zod';
+
+const text = z.string();
+const texts = z.array(text);
+
+const host = z.object({
+  address: text,
+  name: text,
+  isPeer: z.boolean(),
+  weave: z
+    .object({ peerName: text, version: text })
+    .nullable()
+    .describe("What the host's weave reports; null if it doesn't answer"),
+  files: z
+    .array(z.object({ path: text, lines: texts }))
+    .nullable()
+    .describe("Weave's environment files and unit, with all hidden that may be a secret; null if not read"),
+});
+
+const check = z.object({
+  id: text,
+  level: z.enum(['pass', 'warn', 'block', 'unknown']).describe('unknown blocks the change, too'),
+  text,
+  details: texts,
+  varies: z
+    .boolean()
+    .describe('Whether it depends on the moment, as the warning about containers does. It is not compared'),
+});
+
+const command = z.object({
+  host: text,
+  says: text.nullable().describe('The command as people type it; null for the edit of a file'),
+  script: text.describe('The name of the script that is sent. `plan --commands` prints its text'),
+  arguments: texts.describe('The word "plan" stands for the id of the change, as in the names of backups'),
+  inputFrom: text.nullable().describe('The host from which it copies a script or images'),
+});
+
+const step = z.object({
+  id: text,
+  number: z.int().nullable().describe('Its number in the printed plan; null if it only checks'),
+  title: text,
+  kind: z.enum(['command', 'manual', 'check']),
+  hosts: texts,
+  commands: z.array(command).describe('Empty if the command depends on an earlier step'),
+  instruction: text.nullable().describe('What a person does in a manual step'),
+  file: text.nullable(),
+  diff: texts.describe('The lines of the file that are removed (-) and added (+), without secrets'),
+  irreversible: z.boolean().describe("Whether it can't be undone"),
+});
+
+/** The schema of a plan, and the source of schema/plan.schema.json. Fields may be added, but never removed. */
+export const planSchema = z
+  .object({
+    schema: z.literal(1),
+    title: text,
+    cluster: text,
+    request: texts.describe('The command and its arguments. `apply` makes its own plan from them'),
+    procedure: text.describe('The kind of change, such as add-peer'),
+    at: z.iso.datetime(),
+    version: text.describe('The version of weave-console that made the plan'),
+    about: texts,
+    blocked: z.boolean().describe('Whether a check blocks the change'),
+    locked: z.boolean().describe('Whether another change was running or unfinished'),
+    warnings: texts.describe('The texts of the checks with the level warn'),
+    steps: z.array(step).describe('The steps that have something to do, in their order'),
+    checks: z.array(check).describe('The results of the pre-check'),
+    hosts: z.array(host).describe('The peers, and the other hosts of the change'),
+    checksum: z
+      .string()
+      .regex(/^[0-9a-f]{64}$/)
+      .describe('The SHA-256 of all other fields, as JSON with sorted keys and without white space'),
+  })
+  .meta({
+    title: 'weave-console plan',
+    description:
+      'What `weave-console plan --json` prints and `plan --out` saves. Texts name hosts by address',
+  });
+
+/** A plan as `plan --json` prints it and `apply` reads it. */
+export type PlanDocument = z.infer<typeof planSchema>;
+
+/** The part of a plan that follows from the hosts alone, and so can be made again for a comparison. */
+export type PlanContent = Omit<PlanDocument, 'schema' | 'request' | 'at' | 'version' | 'locked' | 'checksum'>;

@@ -1,0 +1,177 @@
+import { Command, CommanderError } from 'commander';
+import { clean } from '../../base/text/clean.ts';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { planContent } from '../../change/review/plan-content.ts';
+import { planDifferences } from '../../change/review/plan-differences.ts';
+import type { PlanDocument } from '../../change/review/plan-schema.ts';
+import { viewNames } from '../../cluster/describe/names.ts';
+import { loadPlan } from '../../disk/plan-file.ts';
+import { sudoModeFor } from '../../remote/command.ts';
+import { isLocked, lockLine } from '../../session/change/lock-view.ts';
+import { STALE_PLAN } from '../../session/change/reviewed-plan.ts';
+import { clusterForChange, loadCluster, refuseReadOnly } from '../cluster/choose-cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { configuredEntries, splitClusterWord, typedOptions } from '../cluster/cluster-argument.ts';
+import { withPoll } from '../cluster/connect.ts';
+import { print, requireTerminal } from '../console/terminal.ts';
+import { exitCode } from '../exit-code.ts';
+import { needsLogin } from '../find/find-host.ts';
+import {
+  addCommonOptions,
+  allowClusterWord,
+  type CommandLine,
+  type CommonOptions,
+  formatCommandLine,
+  resumeOptions,
+} from '../options.ts';
+import { addDeclaredOptions, hostWords, kindsOfCommand, parseChange, type TypedChange } from './arguments.ts';
+import { changeKindsByCommand, withPlan } from './plan.ts';
+
+/** The arguments of a change that name a local file, which may lie elsewhere on the machine that applies the plan. */
+type LocalFiles = { readonly from?: string; readonly passwordFile?: string };
+
+type Options = CommonOptions & LocalFiles & { readonly check?: boolean; readonly reason: string };
+
+/** Adds the `apply` command, which runs the change of a plan file if the plan still holds. */
+export const applyCommand = ({ program, start }: CommandLine): void => {
+  const command = addCommonOptions(program.command('apply'))
+    .description('run a saved plan, if it still holds')
+    .argument('<FILE>', 'a file that plan --out wrote')
+    .option('--check', 'only compare the plan with the cluster')
+    .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', '')
+    .option('--from <FILE>', "upgrade: where the plan's weave script is on this machine")
+    .option('--password-file <FILE>', "where the plan's password file is on this machine")
+    .addHelpText(
+      'after',
+      '\nExit code 2: the file is damaged, or for another cluster. 3: the plan no longer\nholds, or a check blocks it. 5: no host answers. 6: the cluster is locked.',
+    );
+  allowClusterWord(command).action(() =>
+    start(runApply, { ...command.opts<Options>(), words: command.args }),
+  );
+};
+
+/** Parses the request of a plan like a command line that may have only the arguments of its change. Throws UsageProblem. */
+const parseRequest = ({ request: [word = '', ...words] }: PlanDocument, files: LocalFiles): TypedChange => {
+  const unknown = new UsageProblem(
+    `This version of weave-console doesn't know the plan's command: ${clean([word, ...words].join(' '), 200)}. Nothing was changed.`,
+  );
+  const verb = changeKindsByCommand.get(word);
+  if (verb === undefined) throw unknown;
+  const command = addDeclaredOptions(new Command(), kindsOfCommand(verb)).allowExcessArguments();
+  try {
+    command
+      .helpOption(false)
+      .exitOverride()
+      .configureOutput({ writeErr: () => {} })
+      .parse(words, { from: 'user' });
+  } catch (error) {
+    throw error instanceof CommanderError ? unknown : error;
+  }
+  const args = command.opts();
+  for (const [key, flag] of [
+    ['from', '--from'],
+    ['passwordFile', '--password-file'],
+  ] as const) {
+    if (files[key] !== undefined && args[key] === undefined)
+      throw new UsageProblem(`The plan was made without ${flag}, so leave it out.`);
+    args[key] = files[key] ?? args[key];
+  }
+  return parseChange(verb, command.args, args);
+};
+
+/** Loads the cluster of a plan. It need not be named, since the plan does that. Throws UsageProblem for another one. */
+const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
+  const typed = typedOptions(given);
+  const isChoice =
+    typed.cluster === undefined && typed.peers === undefined && configuredEntries(typed).length > 1;
+  const options = isChoice ? { ...typed, cluster: clean(plan.cluster, 100) } : given;
+  const cluster = await loadCluster(options);
+  const { cluster: name, hosts } = cluster.inventory;
+  const refuse = (why: string) =>
+    new UsageProblem(`The plan is for ${clean(why, 300)}. Nothing was changed.`);
+  if (name !== plan.cluster) throw refuse(`the cluster ${plan.cluster}, and this is ${name}`);
+  if (!plan.hosts.some((one) => hosts.some(({ address }) => address === one.address)))
+    throw refuse(`another cluster with the name ${name}: the config here has none of its hosts`);
+  return { cluster, options };
+};
+
+/** The result of a comparison: the exit code of `apply --check`, and what to say. Only a plan that `holds` may run. */
+type Verdict = { readonly code: number; readonly holds?: true; readonly lines: readonly string[] };
+
+/** Plans the change again, without the lock, and compares. */
+const comparePlan = (plan: PlanDocument, typed: TypedChange, cluster: Cluster, options: Options) => {
+  const stale = (differences: readonly string[]): Verdict => ({
+    code: exitCode.degraded,
+    lines: [
+      STALE_PLAN,
+      '',
+      ...differences,
+      '',
+      'Nothing was changed. To make a new plan for review:',
+      `  ${clean(formatCommandLine(['plan', ...plan.request, '--out', 'FILE'], options))}`,
+    ],
+  });
+  return withPlan(typed, cluster, ({ procedure, context, lock }): Verdict => {
+    if (isLocked(lock))
+      return {
+        code: exitCode.locked,
+        lines: [
+          `The plan can't be compared now (see ${formatCommandLine(['lock'], options)}):`,
+          `  ${lockLine(lock, viewNames(context.view))}`,
+        ],
+      };
+    const now = planContent(procedure, context);
+    if (now.hosts.every(({ weave, files }) => weave === null && files === null)) {
+      const why = `To see why: ${formatCommandLine(['status', '--once'], options)}`;
+      return {
+        code: exitCode.noAnswer,
+        lines: [`The plan can't be compared, because no host answers. ${why}`],
+      };
+    }
+    const differences = planDifferences(plan, now);
+    if (differences.length > 0) return stale(differences);
+    if (!now.blocked) return { code: exitCode.done, holds: true, lines: ['The plan still holds.'] };
+    const blocks = now.checks.filter(({ level }) => level === 'block' || level === 'unknown');
+    const lines = ['The plan is the same, and is still blocked:', ...blocks.map(({ text }) => `  ${text}`)];
+    return { code: exitCode.degraded, holds: true, lines };
+    // The request was possible when it was planned, so a refusal is a difference, too.
+  }).catch((error: unknown) =>
+    error instanceof UsageProblem ? stale([error.message]) : Promise.reject(error),
+  );
+};
+
+/** Whether the hosts can be read without asking for a password or about a host key, which only the console does. */
+const canReadUnasked = async ({ inventory }: Cluster): Promise<boolean> =>
+  inventory.hosts.every((host) => sudoModeFor(host) !== 'password') &&
+  !(await withPoll(inventory, needsLogin));
+
+/** Runs `apply`. It compares before the console opens, so that differences stay in the terminal; the console does so again under the lock. */
+const runApply = async (given: Options & { readonly words: readonly string[] }): Promise<number> => {
+  const { options: named, words } = splitClusterWord(given.words, given, { needed: 1 });
+  const [file, ...more] = words;
+  if (file === undefined || more.length > 0)
+    throw new UsageProblem('apply takes one plan file: weave-console apply [CLUSTER] FILE');
+  const plan = loadPlan(file);
+  const { cluster: known, options } = await loadPlannedCluster(plan, named);
+  const typed = parseRequest(plan, options);
+  const { kind, args } = typed;
+  const [target = null, ...newHosts] = hostWords(typed, known.inventory);
+  const instead = `To compare the plan: ${formatCommandLine(['apply', file, '--check'], options)}`;
+  const terminal = options.check ? null : requireTerminal(options, 'apply', instead);
+  if (terminal) refuseReadOnly(known, options);
+  const cluster = await clusterForChange(kind, typed.hosts, known);
+  if (terminal === null || (await canReadUnasked(cluster))) {
+    const { code, holds, lines } = await comparePlan(plan, typed, known, options);
+    if (terminal === null || !holds) {
+      const made = `planned ${plan.at.slice(0, 16).replace('T', ' ')} UTC`;
+      print(clean(`${plan.title} in ${plan.cluster}, ${made}`), `Checksum: ${plan.checksum}`, '', ...lines);
+      return code;
+    }
+  }
+  const { openConsole } = await import('../console/open-console.tsx');
+  const request = { kind, target, newHosts, args, reason: options.reason, reviewed: plan };
+  return openConsole(cluster, terminal, {
+    opening: { screen: 'change', request },
+    clusterOptions: resumeOptions(options),
+  });
+};

@@ -1,0 +1,223 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { changeKinds } from '../../source/change/procedures/index.ts';
+import type { PlanDocument } from '../../source/change/review/plan-schema.ts';
+import type { DemoOptions } from '../../source/demo/cluster.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
+import { runWorkload } from '../../source/demo/workload.ts';
+import { formatPlan, withChecksum } from '../../source/disk/plan-file.ts';
+import { boxOf, walk } from '../support/change-journey.ts';
+import { reinstall, type Site } from '../support/change-site.ts';
+import { changeTest, run } from '../support/change-test.ts';
+import { runCli } from '../support/cli.ts';
+import { byDepth, fullOnly } from '../support/depth.ts';
+import { violations } from '../support/json-schema.ts';
+import { trustNewAddress } from '../support/moved-host.ts';
+import { openScreen } from '../support/pty.ts';
+
+const { openSite, openConsole } = changeTest();
+const PASSWORD = 'zq-old-7Hc2LmQ9x';
+const schema = JSON.parse(readFileSync('schema/plan.schema.json', 'utf8'));
+
+/** Starts a demo, on which Anna plans and Ben applies. Each has a state folder, and Ben's config has the hosts in another order. */
+const openReview = async (options: Partial<DemoOptions> = {}) => {
+  const site = await openSite({ peers: 3, ...options });
+  const inFolder = (name: string) => join(site.demo.configFile, '..', name);
+  const config = JSON.parse(readFileSync(site.demo.configFile, 'utf8'));
+  config.clusters[site.demo.cluster].hosts.reverse();
+  writeFileSync(inFolder('ben.json'), JSON.stringify(config));
+  const file = inFolder('plan.json');
+  const ben = [['--config', inFolder('ben.json')], { XDG_STATE_HOME: inFolder('ben') }] as const;
+  const asBen = (...args: string[]) => runCli([...args, ...ben[0]], ben[1]);
+  return {
+    site,
+    file,
+    inFolder,
+    asBen,
+    plan: async (words: string) => {
+      const args = ['plan', ...words.split(' '), '--json', '--out', file, '--config', site.demo.configFile];
+      const ran = await runCli(args, { XDG_STATE_HOME: inFolder('anna') });
+      expect(ran, words).toMatchObject({ code: 0, stderr: '' });
+      expect(readFileSync(file, 'utf8')).toBe(ran.stdout);
+      return JSON.parse(ran.stdout) as PlanDocument;
+    },
+    check: () => asBen('apply', file, '--check'),
+    apply: () => {
+      const screen = openScreen(['apply', file, ...ben[0]], { columns: 140, rows: 44 }, ben[1]);
+      onTestFinished(() => screen.kill());
+      return screen;
+    },
+  };
+};
+
+const append = ({ demo }: Site, host: string, line: string): void => {
+  const { files } = demo.stage.machine(host);
+  files.write(hostPaths.environmentFile, `${files.read(hostPaths.environmentFile)}${line}\n`, 0o600);
+};
+
+/** Gives all peers a password, and restarts them with it. */
+const encrypt = async (site: Site): Promise<void> => {
+  const { peers } = site.demo.stage;
+  for (const { host } of peers) append(site, host.id, `WEAVE_PASSWORD=${PASSWORD}`);
+  for (const verb of ['stop', 'start'])
+    for (const { host } of peers) await site.demo.faults.run(`${verb} ${host.id}`);
+  const status = () => runCli(['status', '--config', site.demo.configFile]);
+  await expect.poll(async () => (await status()).code).toBe(0);
+};
+
+const upgrade = { kind: 'upgrade', target: null, reason: '', args: { download: '2.9.0' } } as const;
+
+type Case = {
+  readonly words: string;
+  readonly demo?: Partial<DemoOptions>;
+  readonly prepare?: (site: Site) => unknown;
+};
+
+const cases: Readonly<Record<string, Case>> = {
+  'add-peer': { words: 'add h4' },
+  'add-peers': { words: 'add h4 h5' },
+  'remove-peer': { words: 'remove h3' },
+  'reclaim-peer': { words: 'remove-dead 127.77.0.13', demo: { scenario: 'dead-peer' } },
+  'replace-peer': { words: 'replace h3 h4' },
+  'replace-dead-peer': { words: 'replace 127.77.0.13 h4', demo: { scenario: 'dead-peer' } },
+  'replace-reinstalled-peer': {
+    words: 'replace 127.77.0.13 127.77.0.13',
+    demo: { scenario: 'dead-peer' },
+    prepare: (site) => reinstall(site, 'h3'),
+  },
+  'restart-peer': { words: 'restart h2' },
+  'restart-all': { words: 'restart --all' },
+  'restart-together': { words: 'restart --together' },
+  'wipe-peer': { words: 'reset h3', demo: { scenario: 'returned-peer' } },
+  'heal-split': { words: 'heal', demo: { scenario: 'seeded-apart', peers: 5 } },
+  'move-peer': {
+    words: 'move h3 127.78.0.13',
+    demo: { scenario: 'moved-host' },
+    prepare: ({ demo }) => trustNewAddress(demo),
+  },
+  prime: { words: 'prime h1', demo: { scenario: 'idle' } },
+  adopt: { words: 'adopt', demo: { scenario: 'not-uniform' } },
+  bootstrap: { words: 'create', demo: { scenario: 'fresh-hosts' } },
+  'bootstrap-network': { words: 'create --range 10.40.0.0/16 --encrypt', demo: { scenario: 'fresh-hosts' } },
+  set: { words: 'set WEAVE_MTU=1300 --unset CHECKPOINT_DISABLE' },
+  align: {
+    words: 'sync h1',
+    prepare: async (site) => {
+      await encrypt(site);
+      append(site, 'h2', `WEAVE_PASSWORD=${PASSWORD}-2`);
+    },
+  },
+  password: { words: 'password', prepare: encrypt },
+  'password-off': { words: 'password --off', prepare: encrypt },
+  upgrade: { words: 'upgrade --download 2.9.0', demo: { scenario: 'old-weave' } },
+  'upgrade-back': {
+    words: 'upgrade --back',
+    demo: { scenario: 'old-weave', peers: 2, containers: 0 },
+    prepare: () => run(openConsole('anna', { speed: 8 }), upgrade, { expects: ['majority'] }),
+  },
+};
+
+describe('a saved plan', () => {
+  it.each(byDepth({ sample: ['restart-all'], full: changeKinds }))(
+    'holds on another machine after containers came and went: %s',
+    async (kind) => {
+      const { words, demo, prepare } = cases[kind] as Case;
+      const { site, plan, check } = await openReview({ containers: 2, ...demo });
+      await prepare?.(site);
+      site.done.length = 0;
+      const saved = await plan(words);
+      expect(saved.procedure).toBe(kind);
+      expect(violations(saved, schema, 'plan')).toEqual([]);
+      expect(JSON.stringify(saved)).not.toContain(PASSWORD);
+      const { world, peers } = site.demo.stage;
+      for (const [at, { host }] of peers.entries())
+        if (host.containers.splice(0).length > 0) runWorkload(world, host, at * 2);
+      expect(await check()).toMatchObject({ code: 0, stdout: expect.stringContaining('still holds') });
+      expect(site.done).toEqual([]);
+    },
+  );
+
+  it('has no chosen password, and takes its file from another place', fullOnly, async () => {
+    const { plan, inFolder, file, asBen } = await openReview();
+    writeFileSync(inFolder('secret'), PASSWORD);
+    expect(JSON.stringify(await plan(`password --password-file ${inFolder('secret')}`))).not.toContain(
+      PASSWORD,
+    );
+    writeFileSync(inFolder('secret'), '');
+    writeFileSync(inFolder('copy'), PASSWORD);
+    expect((await asBen('apply', file, '--check')).code).toBe(2);
+    expect((await asBen('apply', file, '--check', '--password-file', inFolder('copy'))).code).toBe(0);
+  });
+
+  it('runs to its end with its checksum in the record, and then other plans name the new peer', async () => {
+    const { plan, apply, check, asBen, file } = await openReview();
+    const other = await plan('restart --all');
+    const { checksum } = await plan('add h4');
+    const screen = apply();
+    await walk(screen);
+    await expect.poll(async () => (await asBen('lock')).code).toBe(0);
+    screen.type('q');
+    expect(await screen.ended).toBe(0);
+    expect((await asBen('history', 'show', 'last', '--demo')).stdout).toContain(checksum);
+    writeFileSync(file, formatPlan(other));
+    expect(await check()).toMatchObject({ code: 3, stdout: expect.stringContaining('New peer: h4') });
+  });
+
+  it.each([
+    [
+      'an edited file',
+      (site: Site) => append(site, 'h2', 'WEAVE_MTU=1300'),
+      /\/etc\/sysconfig\/weave was edited: h2 \(127\.77\.0\.12\)\n {2}now: +WEAVE_MTU=1300\n/,
+    ],
+    ['a peer that is down', (site: Site) => site.demo.faults.run('off h2'), /no longer answers: h2/],
+  ])('is refused after %s, before the console opens', fullOnly, async (_, happen, difference) => {
+    const { site, plan, apply } = await openReview();
+    await plan('add h4');
+    await happen(site);
+    const screen = apply();
+    expect(await screen.ended).toBe(3);
+    expect(screen.raw().replaceAll('\r', '')).toMatch(difference);
+    expect(site.done).toEqual([]);
+  });
+
+  it('is compared again under the lock, which is free afterwards', fullOnly, async () => {
+    const { site, plan, apply, asBen } = await openReview();
+    await plan('add h4');
+    const screen = apply();
+    await screen.until((now) => boxOf(now).title.startsWith('plan'));
+    for (const host of ['h1', 'h2', 'h3']) append(site, host, 'WEAVE_MTU=1300');
+    screen.type('y');
+    await screen.until(/Not started: nothing was changed[\s\S]*now: +WEAVE_MTU=1300/);
+    screen.type('q');
+    expect(await screen.ended).toBe(3);
+    expect((await asBen('lock')).code).toBe(0);
+    expect(site.done).toEqual([]);
+  });
+
+  it('runs nothing of an edited command, even with a new checksum', fullOnly, async () => {
+    const { site, plan, apply, file } = await openReview();
+    const edited = formatPlan(await plan('restart h2')).replaceAll('weave.service', 'docker.service');
+    writeFileSync(file, edited);
+    expect(await apply().ended).toBe(2);
+    writeFileSync(file, formatPlan(withChecksum(JSON.parse(edited))));
+    const screen = apply();
+    expect(await screen.ended).toBe(3);
+    expect(screen.raw()).toContain('planned: $ systemctl stop docker.service');
+    expect(site.heard.filter(({ line }) => line.includes('stop -- docker'))).toEqual([]);
+    expect(site.done).toEqual([]);
+  });
+
+  it('is refused on another cluster', fullOnly, async () => {
+    const { site, plan, check, inFolder } = await openReview();
+    await plan('restart h2');
+    site.heard.length = 0;
+    const config = inFolder('ben.json');
+    writeFileSync(config, readFileSync(config, 'utf8').replaceAll('demo-healthy', 'staging'));
+    expect(await check()).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('The plan is for the cluster demo-healthy, and this is staging.'),
+    });
+    expect(site.heard).toEqual([]);
+  });
+});
