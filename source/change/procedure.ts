@@ -47,8 +47,10 @@ export type Checklist = {
    * which doesn't run again.
    */
   readonly rollback?: Pick<Checklist, 'title' | 'steps'> & {
-    /** Whether the state before the change is one to go back to. By default it is. */
-    readonly isPossible?: (saved: SavedState) => boolean;
+    /** Whether the state before the change is one to go back to. */
+    readonly isPossible: (saved: SavedState) => boolean;
+    /** Whether a failed start of weave on these hosts speaks against the change itself, so that the rollback is asked at once. */
+    readonly isCalledFor: (context: CheckContext, started: readonly HostAddress[]) => boolean;
   };
   /** What a person must remember when the change is done. */
   readonly afterwards?: Message;

@@ -9,9 +9,10 @@ import {
   hasChangedNothing,
   isSafeToAbandon,
   needsNoResume,
+  skipReason,
   stepsSkippedTogether,
 } from '../engine/run-steps.ts';
-import { optionalReason, type Step } from '../steps/step.ts';
+import type { Step } from '../steps/step.ts';
 import { runNames } from './titles.ts';
 
 /** One line of a panel. It has a message while the panel is built, and text once `renderPanelLines` has written it. */
@@ -167,7 +168,7 @@ export const cancelAction = panelAction('cancel', 'cancel');
  * question covers several hosts: an action that skips only one of them then names it (`skip h1`).
  */
 export const skipAction = (run: Run, step: Step, many = false): readonly PanelAction[] => {
-  const why = optionalReason(step, run.context);
+  const why = skipReason(run, step);
   const who = many && stepsSkippedTogether(run, step).length === 1 ? msg` ${hostRef(step.on)}` : '';
   return why === null ? [] : [panelAction('skip', msg`skip${who}: ${why}`, 'skip')];
 };

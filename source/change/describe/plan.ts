@@ -21,11 +21,14 @@ import {
   panelAction,
   renderPanelLines,
 } from './panel.ts';
+import { describeOutage, isIrreversible } from './risks.ts';
 import { fullTitle, renderForRun } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
 /** Names the files or the command of a stage. The first file has its full path, the others only their names. */
 const stageSummary = (run: Run, { steps }: Stage): string => {
+  if (isIrreversible(run, steps)) return "can't be undone";
+  if (steps[0]?.group?.why) return 'optional';
   const [file, ...more] = new Set(steps.flatMap((step) => shownPath(run, step) ?? []));
   if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
   const [first] = steps;
@@ -169,6 +172,16 @@ export const runFirstPreconditions = (procedure: Procedure, context: CheckContex
 export const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
   withPlannedState({ ...openPlan(procedure, context.now)[0], context });
 
+/** Says whom a stage cuts off, whether it can be undone, and which word confirms it. */
+const riskLines = (run: Run, { steps }: Stage): readonly Message[] => {
+  const word = steps.find(({ confirmWord }) => confirmWord !== undefined)?.confirmWord;
+  const weight = [
+    isIrreversible(run, steps) && "This can't be undone.",
+    word && `You type ${word} to confirm.`,
+  ];
+  return [describeOutage(run, steps) ?? '', weight.filter(Boolean).join(' ')].filter((text) => text !== '');
+};
+
 /** Returns the lines that `plan` prints: what blocks the change now, and what each step does. `likelyCause` is about the finding that may be why it is blocked. */
 export const planPage = (
   procedure: Procedure,
@@ -194,9 +207,7 @@ export const planPage = (
       )
         .filter(({ text }) => text !== '')
         .map(({ text, keep }) => `     ${keep ? '  ' : ''}${renderForRun(run, text)}`.trimEnd()),
-      ...stage.steps.flatMap(({ confirmWord }) =>
-        confirmWord === undefined ? [] : [`     You type ${confirmWord} to confirm.`],
-      ),
+      ...riskLines(run, stage).map((text) => `     ${renderForRun(run, text)}`),
     ]),
     ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),
   ];

@@ -49,6 +49,12 @@ const progressLines = (phase: StepPhase | undefined): readonly DraftLine[] => {
   return [indentedLine(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
 };
 
+/** Returns the symbol for the progress of a host whose steps have these indexes. */
+const hostMark = ({ phases, at }: Run, indexes: readonly number[]): string => {
+  if (indexes.every((index) => phases[index]?.phase === 'skipped')) return '–';
+  return indexes.every((index) => index < at) ? '✔' : indexes.some((index) => index <= at) ? '◐' : '·';
+};
+
 /** Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between two hosts. */
 export const runningPanel = (
   run: Run,
@@ -58,16 +64,13 @@ export const runningPanel = (
 ): DraftPanel => {
   const group =
     stage !== undefined && isHostByHost(stage.steps) && step.on !== null
-      ? stage.steps.filter(({ on }) => on !== null)
+      ? [...Map.groupBy(stage.steps, ({ on }) => on)].flatMap(([on, steps]) => {
+          const indexes = steps.map((one) => allSteps(run).indexOf(one));
+          return on === null ? [] : { on, mark: hostMark(run, indexes) };
+        })
       : [];
-  const indexes = group.map((one) => allSteps(run).indexOf(one));
-  const isSkipped = (at: number) => run.phases[at]?.phase === 'skipped';
-  const hosts = group.map(({ on }, index) => {
-    const at = indexes[index] ?? 0;
-    const mark = isSkipped(at) ? '–' : at < run.at ? '✔' : at === run.at ? '◐' : '·';
-    return `${mark} ${on === null ? '' : hostName(run, on)}`;
-  });
-  const done = indexes.filter((index) => index < run.at && !isSkipped(index)).length;
+  const hosts = group.map(({ on, mark }) => `${mark} ${hostName(run, on)}`);
+  const done = group.filter(({ mark }) => mark === '✔').length;
   const title = group.length > 0 ? msg`${stage?.title}: ${done} of ${group.length} done` : step.title;
   const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
   const took = elapsed === null ? '' : formatDuration(elapsed);

@@ -19,13 +19,14 @@ import {
   rollbackAction,
   skipAction,
 } from './panel.ts';
+import { describeOutage, isIrreversible } from './risks.ts';
 import { hostName, renderForRun } from './titles.ts';
 
 type Ready = PhaseOf<'ready'>;
 
-/** Returns the steps that one question covers. A step that needs a typed word is always asked alone. */
-const askedSteps = (run: Run, step: Step, { shown }: Ready): readonly Step[] =>
-  step.confirmWord !== undefined ? [step] : allSteps(run).filter(({ id }) => shown.has(id));
+/** Returns the steps that one question covers. */
+const askedSteps = (run: Run, { shown }: Ready): readonly Step[] =>
+  allSteps(run).filter(({ id }) => shown.has(id));
 
 /** Returns the title of the question about these steps, of which `step` is the first. */
 const questionTitle = (run: Run, step: Step, asked: readonly Step[]): Message =>
@@ -47,7 +48,7 @@ export const buildConfirmation = (
   phase: Ready,
   covered: Ready['shown'] | null,
 ): Confirmation => {
-  const asked = askedSteps(run, step, phase);
+  const asked = askedSteps(run, phase);
   const confirmed = covered ? allSteps(run).filter(({ id }) => covered.has(id)) : [step];
   const later = confirmed.filter((one) => !asked.includes(one));
   const rest = later.length > 0 ? `, then ${formatStepHosts(run, later)} without asking` : '';
@@ -76,18 +77,27 @@ const failureLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
 /** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel => {
   const isTyped = step.confirmWord !== undefined;
-  const group = askedSteps(run, step, phase);
+  const group = askedSteps(run, phase);
   const many = isHostByHost(group) && group.every(({ on }) => on !== null);
   const later = formatStepHosts(run, laterTurns(run, step, phase.shown));
   const host = hostName(run, step.on ?? '');
   const title = questionTitle(run, step, group);
   const undos = group.map((one) => ({ on: one.on ?? '', ...stepUndo(one, run.context) }));
-  const isIrreversible = undos.some(({ kind }) => kind === 'impossible');
+  const outage = describeOutage(run, group);
+  const cause = run.sent.has(step.id) ? undefined : run.rollbackCause;
   const weight = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
-    isTyped || isIrreversible ? ['your decision', weight] : 'your decision',
-    [msg`${title}?`, '', ...failureLines(run, group), ...effectLines(run, group), indentedLine(step.why)],
+    isTyped || isIrreversible(run, group) ? ['your decision', weight] : 'your decision',
+    [
+      ...(cause ? [line(cause, { tone: 'critical', label: '✖ ' }), ''] : []),
+      msg`${title}?`,
+      '',
+      ...failureLines(run, group),
+      ...effectLines(run, group),
+      indentedLine((hasGroupTitle(run, group) && step.group?.why) || step.why),
+      ...(outage ? [indentedLine(outage, 'warning', '▲ ')] : []),
+    ],
     [
       step.action.kind === 'human'
         ? panelAction('yes', step.action.when, step.label ?? step.action.when)
@@ -98,7 +108,13 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
           ),
       ...(many ? [panelAction('first', `only ${host}, then ask again`, `only ${host}`)] : []),
       ...(later
-        ? [panelAction('rest', `and then ${later} without asking; stop at the first fault`, 'all the rest')]
+        ? [
+            panelAction(
+              'rest',
+              `and then ${later} without asking${outage ? ', cutting off each alike' : ''}; stop at the first fault`,
+              'all the rest',
+            ),
+          ]
         : []),
       ...rollbackAction(run, step),
       ...skipAction(run, step, many),

@@ -17,9 +17,9 @@ const fingerprint = (step: Step, context: CheckContext): Secret => {
   return new Secret(JSON.stringify(diffOf ? [diff?.lines, diff?.whole.reveal()] : commands()));
 };
 
-/** Whether a step can be confirmed before its turn: its command is known, needs no typed word, and changes something. */
-const canBeConfirmedEarly = (step: Step, context: CheckContext): boolean =>
-  step.confirmWord === undefined &&
+/** Whether a step can be confirmed before its turn: its command is known, changes something, and needs no word but the `typed` one. */
+const canBeConfirmedEarly = (step: Step, context: CheckContext, typed?: string): boolean =>
+  (step.confirmWord === undefined || step.confirmWord === typed) &&
   stepCommands(step, context).length > 0 &&
   (commandOf(step)?.file?.diff === undefined || (stepDiff(step, context)?.lines.length ?? 0) > 0);
 
@@ -33,7 +33,7 @@ const withWork = (steps: readonly Step[], context: CheckContext): readonly Step[
 /** Returns what the operator sees of this step, and of the rest of its group that can be confirmed with it. */
 export const shownForConfirmation = (run: Run, step: Step, context: CheckContext): Shown => {
   const rest = withWork([step, ...restOfGroup(run, step)], context).filter(
-    (one) => one !== step && canBeConfirmedEarly(one, context),
+    (one) => one !== step && canBeConfirmedEarly(one, context, step.confirmWord),
   );
   return new Map([step, ...rest].map((one) => [one.id, fingerprint(one, context)]));
 };

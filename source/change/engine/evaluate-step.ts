@@ -152,7 +152,6 @@ const isCoveredByGroup = (
   shown !== undefined &&
   run.confirmedGroup?.get(step.id)?.same(shown) === true &&
   step.action.kind === 'command' &&
-  step.confirmWord === undefined &&
   checks.every((one) => one.level === 'pass' || (one.level === 'warn' && isAccepted(run, step, one)));
 
 /** Marks the current step as skipped, logs the reason, and moves on. */

@@ -11,14 +11,15 @@ import {
   withEffects,
 } from './run-steps.ts';
 
+const startsWeave = (step: Step): boolean => ['starts', 'restarts'].includes(commandOf(step)?.weave ?? '');
+
 /** Whether the run has switched to the steps of its procedure's `rollback`. */
 export const isRollingBack = ({ saved }: Pick<Run, 'saved'>): boolean =>
   changeState.read(saved).rollingBack === true;
 
 /** Whether the operator may switch to the procedure's `rollback`: something was changed, the lock is held, and no command runs. */
 export const canRestore = (run: Run): boolean =>
-  run.procedure.rollback !== undefined &&
-  run.procedure.rollback.isPossible?.(run.saved) !== false &&
+  run.procedure.rollback?.isPossible(run.saved) === true &&
   !isRollingBack(run) &&
   !hasChangedNothing(run) &&
   run.lock.kind === 'held' &&
@@ -51,4 +52,17 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
   );
   const [next, effects] = enterStep({ ...run, saved, at, phases, confirmedGroup: null, pausing: false }, now);
   return withEffects(next, ...givenUpEntries(run, step).map(journalEffect), ...effects);
+};
+
+/**
+ * Goes on to the question of the rollback if `step` has just failed and the procedure sees its new settings as the cause. The
+ * network is down meanwhile, so nobody should have to look for the way back. Any other update stays as it is.
+ */
+export const offerRollback = ([run, effects]: RunUpdate, step: Step): RunUpdate => {
+  const [phase, { context, procedure }] = [run.phases[run.at], run];
+  const hasWorked = allSteps(run).some((one, at) => at < run.at && run.sent.has(one.id) && startsWeave(one));
+  if (phase?.phase !== 'failed' || !startsWeave(step) || hasWorked || !canRestore(run)) return [run, effects];
+  if (!context || !procedure.rollback?.isCalledFor(context, stepHosts(step))) return [run, effects];
+  const [next, more] = startRollback({ ...run, rollbackCause: phase.why }, step, context.now);
+  return [next, [...effects, ...more]];
 };

@@ -74,6 +74,10 @@ export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
   return asked.length > 0 && asked.every((one) => optionalReason(one, run.context) !== null) ? asked : [step];
 };
 
+/** Returns why the operator may skip this step and those that go with it, or null if it is required. */
+export const skipReason = (run: Run, step: Step): Message | null =>
+  optionalReason(stepsSkippedTogether(run, step).at(-1) ?? step, run.context);
+
 /**
  * Returns the hosts that only the rest of the step's group needs and that have no reading yet, as after a resume. One
  * confirmation for the group needs them all.

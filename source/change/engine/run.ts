@@ -103,6 +103,8 @@ export type Run = {
   readonly pausing: boolean;
   /** Set if the operator gave the run up for a rollback, which needs the lock itself. */
   readonly isGivenUp?: true;
+  /** The failure for which the engine itself has turned to the rollback. The question of the rollback begins with it. */
+  readonly rollbackCause?: Message;
   /** The latest check context, or null before the first one arrives. */
   readonly context: CheckContext | null;
   /** When and how the run ended, or null while it goes on. */

@@ -6,7 +6,7 @@ import { buildConfirmation } from '../describe/question.ts';
 import { optionalReason, type Step } from '../steps/step.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
 import { evaluateStep, executeStep, skipStep, stepCheckKey } from './evaluate-step.ts';
-import { canRestore, startRollback } from './rollback.ts';
+import { canRestore, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
 import {
   canRollBack,
@@ -39,7 +39,7 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
     case 'ready':
       return evaluateStep(run, step, context, phase, now);
     case 'verifying':
-      return verifyStep(run, step, context, phase, gap);
+      return offerRollback(verifyStep(run, step, context, phase, gap), step);
     case 'uncertain':
       return recheckUncertain(run, step, context, phase);
     default:
@@ -62,7 +62,7 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   );
   if (old.length > 0) return [run, old];
   const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
-  const confirmedGroup = (event.group || event.rest) && step.confirmWord === undefined ? shown : null;
+  const confirmedGroup = event.group || event.rest ? shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
   return executeStep({ ...run, confirmedGroup }, step, now, phase, confirmed);
 };

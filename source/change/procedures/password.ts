@@ -28,9 +28,9 @@ import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
 import {
   captureForRollback,
   describeNoRollback,
-  isRollbackSafe,
   settingsRollbackSteps,
   undoByRollback,
+  whenToRollBack,
 } from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import {
@@ -138,7 +138,7 @@ const buildChecklist = (
     steps: () => steps,
     rollback: {
       title: 'Roll back the change of the password',
-      isPossible: isRollbackSafe,
+      ...whenToRollBack,
       steps: (saved) => [check, ...settingsRollbackSteps(run, members, saved)],
     },
   };

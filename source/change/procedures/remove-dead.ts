@@ -14,7 +14,7 @@ import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
-import { forgetSteps } from '../steps/peer-lists.ts';
+import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from '../steps/rmpeer.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
@@ -36,6 +36,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         }),
       }),
       ...dead.steps(saved),
+      ...unlistSteps(plan, saved),
       ...forgetSteps(plan, saved),
       dead.disableAgain,
       finalCheck({

@@ -13,8 +13,9 @@ import { type Checklist, defineProcedure, type TargetedInput } from '../procedur
 import { changeState } from '../saved-state.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { leaveCluster } from '../steps/leave.ts';
-import { forgetSteps } from '../steps/peer-lists.ts';
+import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { tidyUp } from '../steps/tidy-up.ts';
 
 /** Builds the steps of `remove`: disable and reset weave on the host, forget it on the other peers, and retire its file. */
 const buildChecklist = (plan: TargetedInput): Checklist => {
@@ -44,8 +45,8 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         }),
       }),
       ...leave.steps(saved),
-      ...forgetSteps(plan, saved),
-      retireEnvironmentFileStep(plan),
+      ...unlistSteps(plan, saved),
+      ...tidyUp(forgetSteps(plan, saved), [retireEnvironmentFileStep(plan)]),
       finalCheck({
         preconditions: [...leave.finalChecks, ...clusterSettled(ids), warnOfOutdatedPeerLists()],
       }),

@@ -6,11 +6,16 @@ import { hasNoOldWeaveData } from '../checks/membership/new-hosts.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { majorityAnswers } from '../checks/membership/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
+import { defineState, flagField, type SavedState } from '../saved-state.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { joinCluster } from '../steps/join.ts';
-import { forgetSteps } from '../steps/peer-lists.ts';
+import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { captureReusedName, unlessNameReused, unmarkReusedNameStep } from '../steps/reused-name.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { tidyUp } from '../steps/tidy-up.ts';
+
+/** Version 0.2.0 ran `weave forget` before the start. What it began keeps that order, or a resume would pass over the start. */
+const orderState = defineState({ forgetsLate: flagField('forgets-late') });
 
 /**
  * Builds the steps that replace a dead peer. Weave starts on the new host only after rmpeer, because that host may get
@@ -24,6 +29,8 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const ifMoved = <T>(parts: readonly T[]) => (isReinstalled ? [] : parts);
   const join = joinCluster({ run, members: others, newHosts, leaving: isReinstalled ? undefined : id });
   const dead = reclaimDeadPeer(plan, isReinstalled);
+  const forget = (saved: SavedState, isLate: boolean) =>
+    (orderState.read(saved).forgetsLate === true) === isLate ? forgetSteps(plan, saved) : [];
   return {
     title: isReinstalled
       ? msg`Replace ${hostRef(id)} with its new installation`
@@ -40,17 +47,21 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           // With its data it would be the old peer, and use the addresses that rmpeer gives to another.
           ...(isReinstalled ? [mandatory(hasNoOldWeaveData(id))] : []),
         ],
-        saveState: (context) => ({ ...dead.saveState(context), ...join.saveState(context) }),
+        saveState: (context) => ({
+          ...dead.saveState(context),
+          ...join.saveState(context),
+          ...orderState.write({ forgetsLate: true }),
+        }),
       }),
       ...join.configure(saved),
       ...dead.steps(saved, join.startChecks(saved)),
-      ...ifMoved(forgetSteps(plan, saved)),
+      ...ifMoved([...unlistSteps(plan, saved), ...forget(saved, false)]),
       ...join.start(saved, {
         preconditions: [noPeerSeesDeadHost(id, ids)],
         saveState: (context) => captureReusedName(context, next),
       }),
       ...others.map((peer) => unmarkReusedNameStep(peer, next)),
-      ...ifMoved([...join.connect(saved), dead.disableAgain]),
+      ...ifMoved([...tidyUp(forget(saved, true), join.connect(saved)), dead.disableAgain]),
       finalCheck({
         preconditions: [
           ...dead.nameIsGone([...others, ...join.hosts]).map(unlessNameReused),

@@ -6,8 +6,9 @@ import { type Checklist, defineProcedure, type TargetedInput } from '../procedur
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
-import { captureConnectTargets, forgetSteps } from '../steps/peer-lists.ts';
+import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { tidyUp } from '../steps/tidy-up.ts';
 
 /**
  * Builds the steps that replace a running peer. The new host joins first, so the cluster never has fewer peers than
@@ -18,6 +19,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const [id, [next]] = [target.address, hostAddresses(newHosts)];
   const join = joinCluster({ run, members: [...others, target], newHosts, leaving: id });
   const remaining = [...others, ...join.hosts];
+  const afterJoin = { ...plan, others: remaining };
   const leave = leaveCluster(target, hostAddresses(remaining));
   return {
     title: msg`Replace ${hostRef(id)} with ${hostRef(next)}`,
@@ -44,9 +46,8 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         saveState: (context) => captureConnectTargets(context, id, hostAddresses(remaining)),
       }),
       ...leave.steps(saved),
-      ...forgetSteps({ ...plan, others: remaining }, saved),
-      ...join.connect(saved),
-      retireEnvironmentFileStep(plan),
+      ...unlistSteps(afterJoin, saved),
+      ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), [retireEnvironmentFileStep(plan)]),
       finalCheck({ preconditions: [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()] }),
     ],
   };

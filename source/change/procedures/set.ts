@@ -25,9 +25,9 @@ import { rollingRestart } from '../steps/rolling-restart.ts';
 import {
   captureForRollback,
   describeNoRollback,
-  isRollbackSafe,
   settingsRollbackSteps,
   undoByRollback,
+  whenToRollBack,
 } from '../steps/settings-rollback.ts';
 import { commandOf, finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
 import { type SettingsChange, setParams } from './params/set.ts';
@@ -78,7 +78,7 @@ const buildChecklist = ({ id: run, members: given, params }: ProcedureInput<Sett
     };
     // The file waits for the same checks as the stop, so that it isn't left ahead of the running weave.
     const files = write(peer, {
-      why: 'Its containers lose the weave network until it is back.',
+      why: 'The peer keeps its addresses and its data.',
       group,
       preconditions: rolling.clusterIsHealthy,
     });
@@ -171,7 +171,7 @@ const buildChecklist = ({ id: run, members: given, params }: ProcedureInput<Sett
     ...(rollout !== 'reboot' && {
       aboutHosts: (context) => describeNoRollback(context, all),
       rollback: {
-        isPossible: isRollbackSafe,
+        ...whenToRollBack,
         title: `Roll back the change of ${names.join(' and ')}`,
         steps: (saved) => [
           check,

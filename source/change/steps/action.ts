@@ -45,8 +45,8 @@ export type CommandAction = {
   readonly file?: ChangedFile;
   /** Returns the facts of the host after the command, on which the plan tries the later steps. Null if they can't be known. */
   readonly predict?: (facts: HostFacts, context: CheckContext) => HostFacts | null;
-  /** What it does to weave. The containers are saved at a stop or restart, and a traffic test follows a start. */
-  readonly weave?: 'stops' | 'starts' | 'restarts';
+  /** What it does to weave. Its question names the outage, the containers are saved at a stop or restart, and a traffic test follows a start. */
+  readonly weave?: 'stops' | 'starts' | 'restarts' | 'resets';
   /** Set for a command that is seldom needed. Plans and progress hide its step while the postconditions pass. */
   readonly isRare?: true;
 };

@@ -225,9 +225,9 @@ export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): S
     id: 'retire-file',
     title: msg`Rename the config file on ${hostRef(id)}`,
     label: 'rename config file',
-    why: 'With the old PEERS, a start by hand would bring the host back.',
+    why: msg`Without its file, a start by hand can't bring ${hostRef(id)} back.`,
     on: id,
-    optional: 'only if the host will be deleted or reinstalled',
+    optional: msg`only if ${hostRef(id)} will be deleted or reinstalled`,
     preconditions: canRunAsRoot(id),
     action: {
       kind: 'command',

@@ -25,6 +25,16 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
   const all = [...ids, id];
   const handoverChecks = [notLastPeer(id, ids), runsForHandover(id), canHandOverAddresses(id, ids)];
   const finalChecks = [addressesHandedOver(id, ids), goneFromMesh(id, ids)];
+  const group = {
+    id: 'leave',
+    title: () => msg`Disable and reset weave on ${hostRef(id)}`,
+    label: () => msg`reset ${hostRef(id)}`,
+    why: 'Its addresses go to another peer. The unit is disabled first, or a reboot would bring it back as a cluster of its own.',
+  };
+  const asOneQuestion = (saved: SavedState) => ({
+    group,
+    confirmWord: changeState.read(saved).confirmWord ?? id,
+  });
   return {
     /** The checks that another peer can take over its addresses now. */
     handoverChecks,
@@ -50,12 +60,13 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
       disableUnitStep(peer, {
         why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',
         preconditions: [warnIfNoUnit(id)],
+        ...asOneQuestion(saved),
       }),
       step({
         id: 'reset',
         title: msg`Reset weave on ${hostRef(id)}`,
         label: msg`reset ${hostRef(id)}`,
-        why: 'Its addresses go to another peer, its containers lose the weave network.',
+        why: 'Its addresses go to another peer.',
         on: id,
         preconditions: [
           ...handoverChecks,
@@ -66,10 +77,10 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
           warnIfNoUnit(id),
           allPeerListsEditable(ids),
         ],
-        action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART] }),
+        action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART], weave: 'resets' }),
         postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
         wait: waitUpTo(60_000, { stableFor: 30_000 }),
-        confirmWord: changeState.read(saved).confirmWord ?? id,
+        ...asOneQuestion(saved),
         undo: cannotUndo('To have the peer back, add it again.'),
       }),
     ],

@@ -1,4 +1,4 @@
-import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
 import { applyListChange, type ListChange, withListChange } from '../../host/files/environment-edit.ts';
@@ -172,7 +172,7 @@ export const connectStep = (peer: HostConfig, ...addresses: readonly string[]): 
       (who) => msg`Connect ${who} to ${listHosts(addresses)}`,
       (who) => msg`connect ${who}`,
     ),
-    why: msg`${hostsWithVerb(addresses, 'is', 'are')} linked already. With this, a broken link comes back faster.`,
+    why: msg`A broken link to ${listHosts(addresses)} will come back faster.`,
     optional: 'harmless, the next restart does the same',
     preconditions: [weaveAnswers(peer.address)],
     action: commandAction(() => (addresses.every(isWeaveAddress) ? weaveConnect(peer, ...addresses) : null)),
@@ -193,7 +193,7 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
       (who) => msg`Disconnect ${who} from ${hostRef(id)}`,
       (who) => msg`disconnect ${who}`,
     ),
-    why: msg`Weave stops trying to connect to ${hostRef(id)}. Other links stay.`,
+    why: msg`Weave stops trying to connect to ${hostRef(id)}.`,
     optional: msg`harmless, weave keeps looking for ${hostRef(id)} until its next restart`,
     preconditions: [weaveAnswers(on), addressesValid(strings)],
     action: commandAction(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
@@ -202,14 +202,16 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
   });
 };
 
-/**
- * Returns the steps that remove the target from PEERS on all other peers, and then run `weave forget` there. The files
- * come first, because after a restart weave connects again to every host in PEERS. The same write adds the new hosts.
- */
-export const forgetSteps = (
+/** Returns the steps that remove the target from PEERS on all other peers. The same write adds the new hosts. */
+export const unlistSteps = (
   { id: run, target, newHosts, others }: TargetedInput,
   saved: SavedState,
-): readonly Step[] => [
-  ...updatePeerLists(run, others, { add: hostAddresses(newHosts), remove: target.address }, saved),
-  ...others.map((peer) => forgetStep(peer, target.address, saved)),
-];
+): readonly Step[] =>
+  updatePeerLists(run, others, { add: hostAddresses(newHosts), remove: target.address }, saved);
+
+/**
+ * Returns the steps that run `weave forget` for the target on all other peers. They come after `unlistSteps`, because after a
+ * restart weave connects again to every host in PEERS.
+ */
+export const forgetSteps = ({ target, others }: TargetedInput, saved: SavedState): readonly Step[] =>
+  others.map((peer) => forgetStep(peer, target.address, saved));

@@ -17,7 +17,7 @@ import {
   weaveAnswers,
 } from '../checks/membership/peers.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
-import { warnOfContainerOutage } from '../checks/network/containers.ts';
+import { RESTART_SECONDS, warnOfContainerOutage } from '../checks/network/containers.ts';
 import { noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
 import {
@@ -41,8 +41,8 @@ import { captureBeforeRestarts, comeBackChecks } from './restart.ts';
 import { hostAddresses, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
-/** The line of a plan that names the outage. It is what was measured on five peers. */
-export const OUTAGE = 'All containers lose the weave network at the same time, for about 6 s.';
+/** The line of a plan that names the outage. */
+export const OUTAGE = `All containers lose the weave network at the same time, for about ${RESTART_SECONDS.together} s.`;
 
 /**
  * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all` are linked again with

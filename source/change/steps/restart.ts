@@ -187,7 +187,7 @@ export const stopStep = (restart: Restart, given: StepFields<'preconditions'>): 
     id: stepId('stop', restart),
     title: msg`Stop weave on ${hostRef(id)}`,
     label: msg`stop ${hostRef(id)}`,
-    why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
+    why: 'The peer keeps its addresses and its data.',
     on: id,
     action: commandAction(
       (context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer)),

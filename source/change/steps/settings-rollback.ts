@@ -7,6 +7,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { passwordInUse } from '../checks/config/password.ts';
 import { factsOfHosts } from '../checks/host-lookup.ts';
 import { allPeersAnswer, sameNetworkSettings } from '../checks/membership/peers.ts';
+import { startFailureReason } from '../checks/service/start.ts';
 import { captureStarts, wasStartedSince } from '../checks/service/together.ts';
 import { changeState, defineState, flagField, type SavedState } from '../saved-state.ts';
 import { restoreSettingsSteps } from './edit-settings.ts';
@@ -29,7 +30,18 @@ const haveFilesThatSplit = (context: CheckContext, ids: readonly HostAddress[]):
   ).size > 1;
 
 /** Whether the files from before the change are a state to go back to. */
-export const isRollbackSafe = (saved: SavedState): boolean => !rollbackState.read(saved).wouldSplit;
+const isRollbackSafe = (saved: SavedState): boolean => !rollbackState.read(saved).wouldSplit;
+
+/** When a change of the settings can be rolled back, and when it should be: weave has not come back on most hosts that got them. */
+export const whenToRollBack = {
+  isPossible: isRollbackSafe,
+  isCalledFor: (context: CheckContext, started: readonly HostAddress[]): boolean => {
+    const isAlone = (id: HostAddress) =>
+      context.view.peers.some((peer) => peer.id === id && peer.seenBy.length === 0);
+    const lost = started.filter((id) => isAlone(id) || startFailureReason(id)(context, 0) !== null);
+    return lost.length * 2 > started.length;
+  },
+};
 
 /** Returns the line of a plan that says why the change will have no rollback; none if it will have one. */
 export const describeNoRollback = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>

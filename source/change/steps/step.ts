@@ -52,6 +52,8 @@ export type Step = {
     readonly title: (hosts: number) => Message;
     /** By default the group has the label of its steps. */
     readonly label?: (hosts: number) => Message;
+    /** What its question says in place of the first step's `why`. */
+    readonly why?: Message;
     /** Set if it is one peer's turn in a rolling change. After the first turn, a person may confirm all others at once. */
     readonly isTurn?: true;
   };
@@ -59,7 +61,10 @@ export type Step = {
   readonly reads?: readonly HostRead[];
   /** The checks that must pass, or be accepted or overridden, before the step can be confirmed. */
   readonly preconditions: readonly Check[];
-  /** The word that the operator types in place of a key, if the step can't be undone or only a person can check it. */
+  /**
+   * The word that the operator types in place of a key, if the step can't be undone or only a person can check it. Steps of a
+   * group that have the same word are one question.
+   */
   readonly confirmWord?: string;
   readonly action: Action;
   /** The checks that prove the result, on other peers where possible. If they pass beforehand, no command is sent. */

@@ -4,11 +4,11 @@ import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
 import { renderForRun } from '../../change/describe/titles.ts';
 import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
-import { hasChangedNothing, stepsSkippedTogether } from '../../change/engine/run-steps.ts';
+import { hasChangedNothing, skipReason, stepsSkippedTogether } from '../../change/engine/run-steps.ts';
 import { stepsTitle } from '../../change/engine/stages.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
-import { optionalReason, type Step } from '../../change/steps/step.ts';
+import type { Step } from '../../change/steps/step.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
 import { confirmWordField, reasonField } from '../dialogs.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
@@ -77,9 +77,8 @@ const confirm = (now: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
   const { ui, model, step } = now;
   const confirmationId = pendingConfirmationId(model);
   if (confirmationId === null) return;
-  const event = { kind: 'confirmed', confirmationId } as const;
-  if (step.confirmWord === undefined)
-    return sendIfStillCurrent(now, scope === 'step' ? event : { ...event, [scope]: true });
+  const event = { kind: 'confirmed', confirmationId, ...(scope !== 'step' && { [scope]: true }) } as const;
+  if (step.confirmWord === undefined) return sendIfStillCurrent(now, event);
   const isStillAsked = (newest: ChangeState) => pendingConfirmationId(newest) === confirmationId;
   const onAnswer = (typed: string) => sendIfStillCurrent(now, { ...event, typed }, isStillAsked);
   ui.ask({ about: [], ...confirmWordField(step.confirmWord, 'confirm'), onAnswer });
@@ -113,7 +112,7 @@ const override = (now: StepKeyContext) => {
 const skip = (now: StepKeyContext) => {
   const { run } = now.model;
   const skipped = stepsSkippedTogether(run, now.step);
-  const why = renderForRun(run, optionalReason(now.step, run.context) ?? '');
+  const why = renderForRun(run, skipReason(run, now.step) ?? '');
   now.ui.ask({
     about: [`Skip this step: ${renderForRun(run, stepsTitle(run, skipped))}?`, `${upperFirst(why)}.`],
     prompt: 'skip it',

@@ -28,6 +28,21 @@ export const attachedContainers = (context: CheckContext, id: HostAddress): read
   return containers?.known ? containers.value.attached : [];
 };
 
+/** About how long containers are cut off while one peer restarts, and while all do together. It was measured on five peers. */
+export const RESTART_SECONDS = { alone: 10, together: 6 };
+
+/** Returns the containers on the weave network of these hosts: those that are listed, their number, some names, and their hosts. */
+export const describeContainers = (context: CheckContext, ids: readonly HostAddress[]) => {
+  const occupied = ids.filter((id) => attachedContainers(context, id).length > 0);
+  const containers = occupied.flatMap((id) => attachedContainers(context, id));
+  const total = factsOfHosts(context, occupied).reduce(
+    (sum, { containers }) => sum + (containers?.known ? countContainers(containers.value) : 0),
+    0,
+  );
+  const names = containers.map(({ name }) => name);
+  return { containers, total, names: listSome(names, ' ', total), occupied };
+};
+
 /** Returns why a container won't be on the weave network after a reboot of its host; null if it will. */
 const whyLostByReboot = ({ method, restartPolicy }: Container): string | null => {
   if (method === 'attach') return 'attached by hand';
@@ -51,8 +66,7 @@ const containerWarning = (
     readsOn(ids, 'attached'),
     check('containers', msg`No container on ${listHosts(ids)} loses its network`, (context): CheckIssue => {
       const hosts = affected(context);
-      const occupied = hosts.filter((id) => attachedContainers(context, id).length > 0);
-      const containers = occupied.flatMap((id) => attachedContainers(context, id));
+      const { containers, total, names, occupied } = describeContainers(context, hosts);
       const unknownHosts = hosts.map((id) =>
         checkHostFacts(context, id, ({ containers }) =>
           containers?.known === false
@@ -60,16 +74,7 @@ const containerWarning = (
             : null,
         ),
       );
-      const total = factsOfHosts(context, occupied).reduce(
-        (sum, { containers }) => sum + (containers?.known ? countContainers(containers.value) : 0),
-        0,
-      );
       const loss = msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network`;
-      const names = listSome(
-        containers.map(({ name }) => name),
-        ' ',
-        total,
-      );
       const issue = mergeIssues([
         containers.length > 0 ? warn(describe(containers, { loss, names, hosts: occupied.length })) : null,
         ...unknownHosts,
@@ -102,7 +107,7 @@ export const warnOfContainerOutage = (
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
     (containers, { loss, names, hosts }) => {
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
-      const outage = msg`${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} 10 s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
+      const outage = msg`${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} ${RESTART_SECONDS.alone} s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
       if (!mayReboot) return outage;
       const lost = containers.flatMap((one) =>
         whyLostByReboot(one) ? `${one.name} (${whyLostByReboot(one)})` : [],
