@@ -7,12 +7,19 @@ const schema = JSON.parse(
   readFileSync(fileURLToPath(new URL('../../schema/status.schema.json', import.meta.url)), 'utf8'),
 ) as Parameters<typeof violations>[1];
 
-/** What `status --json` printed, held against the schema that ships with the program. */
+/**
+ * What `status --json` printed, held against the schema that ships with the program. The note on slow hosts is left out:
+ * the hosts of a test run on this machine, so it would tell how busy the other tests are.
+ */
 export const readStatus = (text: string): StatusDocument => {
   const document: unknown = JSON.parse(text);
   const wrong = violations(document, schema, 'document');
   if (wrong.length > 0) throw new Error(`status --json breaks its schema:\n${wrong.join('\n')}`);
-  return document as StatusDocument;
+  const { findings, ...rest } = document as StatusDocument;
+  return {
+    ...rest,
+    findings: findings.filter(({ id, severity }) => id !== 'host-slow' || severity !== 'info'),
+  };
 };
 
 /** One value for each peer, by the last number of its address. */

@@ -101,6 +101,12 @@ it('says nothing false about a host whose every command is 15 s late', async () 
   expect(problems(true)).toMatchObject([{ id: 'host-slow', severity: 'warning', title: 'h3 is slow' }]);
   expect(problems(false)).toMatchObject([{ id: 'weaver-hangs', severity: 'critical' }]);
 
+  const afterBurst = viewWith((host) => {
+    const slowness = { factor: 4, startTime: 1_000 };
+    return { ...host, poll: { ...host.poll, slowness }, reading: { ...host.reading, slowness } };
+  });
+  expect(collectFindings(afterBurst).map(({ id }) => id)).not.toContain('host-slow');
+
   const unread = viewWith(({ peer, poll }) => ({ ...newHostState(peer), poll }));
   expect(earlyStatusLines(unread)[0]).toMatch(/so far: h1 h2 h3: ready$/);
 

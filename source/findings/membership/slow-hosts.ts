@@ -1,9 +1,13 @@
 import { groupsBy } from '../../base/majority.ts';
 import { hostsWithVerb, listHosts, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
 import { isOnlySlow, timedOutReadings } from '../../cluster/slow-hosts.ts';
 import { slownessOf } from '../../host/host-state.ts';
 import { type FindingContext, findingAbout, type Member } from '../finding.ts';
+
+/** The time to start a command from which a host gets a note. Time limits grow sooner, as in any short burst of load. */
+const NOTICEABLE: Millis = 3_000;
 
 const WAIT_LONGER = 'To wait longer, raise --timeout (default 5).';
 
@@ -16,7 +20,7 @@ const describeSlowness = ({ id, host }: Member) => {
 /** Reports slow hosts: as a note, or as a warning if weave's report did not come in time. */
 export const reportSlowHosts = ({ peers }: FindingContext) => {
   const late = peers.filter(isOnlySlow);
-  const slow = peers.filter((peer) => slownessOf(peer.host) && peer.report !== null);
+  const slow = peers.filter(({ host, report }) => report && (slownessOf(host)?.startTime ?? 0) >= NOTICEABLE);
   const about = (some: readonly Member[], more: string) => ({
     id: 'host-slow' as const,
     title: msg`${hostsWithVerb(some, 'is', 'are')} slow`,
