@@ -103,7 +103,11 @@ it('says nothing false about a host whose every command is 15 s late', async () 
 
   const afterBurst = viewWith((host) => {
     const slowness = { factor: 4, startTime: 1_000 };
-    return { ...host, poll: { ...host.poll, slowness }, reading: { ...host.reading, slowness } };
+    return {
+      ...host,
+      poll: host.poll && { ...host.poll, slowness },
+      reading: host.reading && { ...host.reading, slowness },
+    };
   });
   expect(collectFindings(afterBurst).map(({ id }) => id)).not.toContain('host-slow');
 

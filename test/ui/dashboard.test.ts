@@ -88,6 +88,11 @@ describe('menus', () => {
     ['a word, whatever its case', 'PASSWORD', /^E /],
     ['all words', 'dead remove', undefined],
     ['a key, which comes first', 'R', /^R +restart/],
+    ['a synonym of remove', 'delete', /^d +remove/],
+    ['a synonym of restart', 'reboot', /^R +restart/],
+    ['a synonym and a word of the label', 'rotate password', /^E /],
+    ['what a traffic test is about', 'firewall', /^t /],
+    ['the name of a command', 'traffic', /^t /],
   ])('filter by %s', (_, filter, first) => {
     const [label] = labels(filterItems(menuItems('actions', context, null) ?? [], filter));
     expect(label).toEqual(first && expect.stringMatching(first));

@@ -11,13 +11,15 @@ import { type OverviewControls, useOverview } from './use-overview.ts';
 export function ClusterOverview(controls: OverviewControls) {
   const { columns, rows: terminalRows } = useWindowSize();
   const height = Math.max(1, terminalRows - 1);
-  const { rows, selected, showsHelp } = useOverview(controls, pageSize(height));
+  const state = useOverview(controls, pageSize(height));
   const { paint } = useTheme();
   if (useIsScreenReaderEnabled()) {
-    const sentences = spokenOverview(rows, selected).map((text) => paint(line(text)));
+    const sentences = spokenOverview(state.rows, state.selected, state.filter).map((text) =>
+      paint(line(text)),
+    );
     return <Text>{sentences.join('\n')}</Text>;
   }
-  const { header, table, panes, keys } = overviewContent(rows, selected, columns, height, showsHelp);
+  const { header, table, panes, field, keys } = overviewContent(state, columns, height);
   return (
     <Box flexDirection="column" width={columns} height={height}>
       <TextLine line={header} width={columns - 1} />
@@ -29,7 +31,9 @@ export function ClusterOverview(controls: OverviewControls) {
           ))}
         </PaneRow>
       </Box>
-      <KeyBar keys={keys} width={columns - 1} />
+      <KeyBar keys={keys} width={columns - 1}>
+        {field.length > 0 && <TextLine line={field} width={columns - 1} />}
+      </KeyBar>
     </Box>
   );
 }

@@ -1,6 +1,6 @@
 import { clean } from '../../base/text/clean.ts';
 import { plural } from '../../base/text/formatting.ts';
-import { truncate } from '../../base/text/width.ts';
+import { truncate, width as widthOf } from '../../base/text/width.ts';
 import type { PeerRow } from '../../cluster/describe/peer-status.ts';
 import type { OverviewRow } from '../../session/overview/overview.ts';
 import type { SummaryText } from '../../session/overview/summary.ts';
@@ -20,6 +20,12 @@ import { severityGlyph } from '../text/glyphs.ts';
 import { badgeTone } from '../text/palette.ts';
 import { fitText, type Line, line, plainText, type Span, span, wrap, wrapWithLabel } from '../text/spans.ts';
 import { type Column, columnWidth, drawTable, layOutTable } from '../text/table.ts';
+
+/** The text by which the overview filters its clusters. While it is typed, `former` is the text that Esc brings back. */
+export type OverviewFilter = { readonly text: string; readonly former: string | null };
+
+/** The filter that lets every cluster through. */
+export const noFilter: OverviewFilter = { text: '', former: null };
 
 /** Returns the name of a cluster as it can be printed. That of a wrong entry may have any characters. */
 const printableName = ({ name }: OverviewRow): string => clean(name, 100);
@@ -83,6 +89,7 @@ const tablePane = (
   selected: number,
   width: number,
   page: number,
+  filter: string,
 ): PaneContent => {
   const { header, drawRow } = layOutTable(clusterColumns(rows, textWidth(width)), rows);
   const top = Math.max(0, Math.min(selected - (page >> 1), rows.length - page));
@@ -94,7 +101,11 @@ const tablePane = (
   );
   const position = line(` ${top + 1} to ${top + shown.length} of ${rows.length} `, 'dim');
   return {
-    ...thinPane('clusters, worst first', width, [header, ...lines]),
+    ...thinPane(
+      `clusters, worst first${filter && `; filtered by "${filter}"`}`,
+      width,
+      rows.length === 0 && filter ? [line('No cluster matches.')] : [header, ...lines],
+    ),
     footer: shown.length < rows.length ? position : [],
   };
 };
@@ -136,6 +147,7 @@ const help = [
   ['Enter', 'open the dashboard of the cluster; there, C leads back here'],
   ['Up Down', 'select a cluster; so do j, k, PgUp, PgDn, Home and End'],
   ['r', 'check the selected cluster now'],
+  ['/', 'filter the clusters by name, state, lock or peer; Esc clears the filter'],
   ['q Esc', 'quit'],
 ] as const;
 
@@ -148,41 +160,59 @@ const helpPanes = (columns: number, room: number): readonly PaneContent[] => {
   return room > frameHeight ? [thinPane('HELP', width, lines.slice(0, room - frameHeight))] : [];
 };
 
-const keysFor = (row: OverviewRow | undefined, columns = 200): readonly KeyHint[] => {
+const keysFor = (row: OverviewRow | undefined, filter = noFilter, columns = 200): readonly KeyHint[] => {
   const hint = (key: string, label: string, isEssential = false): KeyHint => ({ key, label, isEssential });
-  const always = [hint('Up Down', 'select'), hint('?', 'help'), hint('q', 'quit', true)];
+  if (filter.former !== null) return [hint('Enter', 'keep', true), hint('Esc', 'cancel', true)];
+  const filtering = filter.text === '' ? hint('/', 'filter') : hint('Esc', 'clear filter');
+  const always = [hint('Up Down', 'select'), filtering, hint('?', 'help'), hint('q', 'quit', true)];
   if (!row?.canOpen) return always;
   const name = truncate(printableName(row), Math.max(4, columns - 21));
   return [hint('Enter', `open ${name}`, true), hint('r', 'check again'), ...always];
 };
 
+/** The clusters of the overview, those of them that pass its filter, and the index of the selected one among these. */
+type OverviewState = {
+  readonly all: readonly OverviewRow[];
+  readonly rows: readonly OverviewRow[];
+  readonly selected: number;
+  readonly showsHelp: boolean;
+  readonly filter: OverviewFilter;
+};
+
 /** Returns what the overview shows on a screen of this size: its first line, the clusters, the selected one, and the keys. */
 export const overviewContent = (
-  rows: readonly OverviewRow[],
-  selected: number,
+  { all, rows, selected, showsHelp, filter }: OverviewState,
   columns: number,
   height: number,
-  showsHelp = false,
 ) => {
+  const field = filter.former === null ? [] : [span(`Filter: ${filter.text}`), span('_', 'strong')];
   const row = rows[selected];
-  const table = tablePane(rows, selected, usableWidth(columns), pageSize(height));
+  const table = tablePane(rows, selected, usableWidth(columns), pageSize(height), filter.text);
   const room = height - table.lines.length - frameHeight - 2;
   return {
     header: [
-      span(` ${plural(rows.length, 'cluster')} `, 'inverse'),
-      ...countStates(rows).flatMap((count, at) => [span(at === 0 ? ' ' : '   '), withSign(count)]),
+      span(` ${plural(all.length, 'cluster')} `, 'inverse'),
+      ...countStates(all).flatMap((count, at) => [span(at === 0 ? ' ' : '   '), withSign(count)]),
     ],
     table,
     panes: showsHelp ? helpPanes(columns, room) : row === undefined ? [] : detailPanes(row, columns, room),
-    keys: fittingHints(keysFor(row, columns), columns - 2),
+    field,
+    keys: fittingHints(
+      keysFor(row, filter, columns),
+      columns - 2 - (field.length && widthOf(plainText(field)) + 2),
+    ),
   };
 };
 
 /** Returns the overview as sentences for a screen reader: every cluster, then the details of the selected one, and the keys. */
-export const spokenOverview = (rows: readonly OverviewRow[], selected: number): readonly string[] => {
+export const spokenOverview = (
+  rows: readonly OverviewRow[],
+  selected: number,
+  filter = noFilter,
+): readonly string[] => {
   const row = rows[selected];
   const states = countStates(rows).map(({ text }) => text);
-  const keys = keysFor(row).map(({ key, label }) => `${key} ${label}`);
+  const keys = keysFor(row, filter).map(({ key, label }) => `${key} ${label}`);
   return [
     `${plural(rows.length, 'cluster')}: ${states.join(', ')}.`,
     ...rows.map(
@@ -190,6 +220,7 @@ export const spokenOverview = (rows: readonly OverviewRow[], selected: number): 
         `${printableName(one)}: ${one.headline.text}. Peers ready: ${one.ready ?? 'not known'}. Lock: ${lockText(one, 'not known')}.`,
     ),
     ...(row ? [`Selected: ${printableName(row)}.`, ...row.details.map(({ text }) => text)] : []),
+    ...(filter.text !== '' || filter.former !== null ? [`Filter: ${filter.text}`] : []),
     `Keys: ${keys.join(', ')}.`,
   ];
 };

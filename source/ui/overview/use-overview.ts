@@ -3,8 +3,10 @@ import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { Overview, OverviewRow } from '../../session/overview/overview.ts';
 import { useLatest } from '../hooks/use-latest.ts';
 import { useSuspend } from '../hooks/use-suspend.ts';
-import { type KeyName, parseKeys, SingleKey } from '../keys/key-names.ts';
+import { type KeyName, parseKeys, printable, SingleKey } from '../keys/key-names.ts';
 import type { Display } from '../run.tsx';
+import { fieldLength, hasAllWords } from '../ui-state.ts';
+import { noFilter, type OverviewFilter } from './content.ts';
 
 /** What the overview shows, and what its keys do. */
 export type OverviewControls = Pick<Display, 'suspend' | 'repair' | 'onQuit'> & {
@@ -32,34 +34,60 @@ const indexOf = (rows: readonly OverviewRow[], name: string | null): number =>
     rows.findIndex((row) => row.name === name),
   );
 
+/** Returns the clusters whose name, state, lock or peers have all words of the filter. */
+const matching = (rows: readonly OverviewRow[], { text }: OverviewFilter): readonly OverviewRow[] =>
+  rows.filter(({ name, headline, lock, peers }) => {
+    const words = [name, headline.text, lock?.text, ...peers.flatMap((peer) => [peer.name, peer.address])];
+    return hasAllWords(words.join(' '), text);
+  });
+
 /**
  * Returns the rows of the overview and the index of the selected one, and handles the keys. The cursor belongs to a cluster,
  * not to a line. Only at the start it stays on top, until all clusters were checked or a key is pressed.
  */
 export function useOverview(controls: OverviewControls, page: number) {
   const { overview, onOpen, onQuit } = controls;
-  const rows = useSyncExternalStore(overview.subscribe, overview.snapshot);
+  const all = useSyncExternalStore(overview.subscribe, overview.snapshot);
+  const filter = useLatest(noFilter);
   const cursor = useLatest(controls.initialCluster);
   const [showsHelp, setShowsHelp] = useState(false);
   const [singleKey] = useState(() => new SingleKey());
   const suspend = useSuspend();
-  const settledOn = rows.every(({ verdict }) => verdict !== null) ? rows[0]?.name : undefined;
+  const settledOn = all.every(({ verdict }) => verdict !== null) ? all[0]?.name : undefined;
   useEffect(() => {
     if (cursor.current() === null && settledOn !== undefined) cursor.set(settledOn);
   }, [settledOn, cursor.current, cursor.set]);
 
+  const type = (added: string): void => {
+    const { text, former } = filter.current();
+    if (former !== null) filter.set({ text: (text + printable(added)).slice(0, fieldLength.filter), former });
+  };
+  /** Applies a key to the filter, and returns whether the key was meant for it. */
+  const editFilter = (name: KeyName): boolean => {
+    const { text, former } = filter.current();
+    if (former === null && name === '/') filter.set({ text, former: text });
+    else if (name === 'esc' && (former !== null || text !== ''))
+      filter.set({ text: former ?? '', former: null });
+    else if (former === null) return false;
+    else if (name === 'enter') filter.set({ text, former: null });
+    else if (name === 'backspace') filter.set({ text: [...text].slice(0, -1).join(''), former });
+    else if (name === 'ctrl-u') filter.set({ text: '', former });
+    else if ([...name].length === 1) type(name);
+    else return false;
+    return true;
+  };
   const onKey = (name: KeyName): void => {
+    const rows = matching(all, filter.current());
     const at = indexOf(rows, cursor.current());
     const step = moves(page)[name] ?? 0;
     // The arrows go round, as in every menu.
     const next =
       Math.abs(step) === 1 ? (at + step) % rows.length : Math.min(Math.max(0, at + step), rows.length - 1);
     const row = rows.at(next);
-    if (row === undefined) return;
-    cursor.set(row.name);
+    if (row) cursor.set(row.name);
     // The keys that came with Enter were not typed for the console that would get them.
-    if (name === 'enter' && row.canOpen) singleKey.whenAlone(() => onOpen(row.name), ignore);
-    if (name === 'r') overview.checkAgain(row.name);
+    if (name === 'enter' && row?.canOpen) singleKey.whenAlone(() => onOpen(row.name), ignore);
+    if (name === 'r' && row) overview.checkAgain(row.name);
     if (name === 'ctrl-l') controls.repair();
     if (name === 'ctrl-z') suspend(controls.suspend);
     setShowsHelp(name === '?' && !showsHelp);
@@ -67,11 +95,15 @@ export function useOverview(controls: OverviewControls, page: number) {
   };
   useInput((input, key) => {
     singleKey.count();
-    for (const name of parseKeys(input, key)) onKey(name);
+    const names = parseKeys(input, key);
+    if (names.length === 0 && !key.ctrl) type(input);
+    for (const name of names)
+      if (editFilter(name)) setShowsHelp(false);
+      else onKey(name);
   });
-  // Without a listener, a paste would come as keys.
-  usePaste(ignore);
-  return { rows, selected: indexOf(rows, cursor.state), showsHelp };
+  usePaste(type);
+  const rows = matching(all, filter.state);
+  return { all, rows, selected: indexOf(rows, cursor.state), showsHelp, filter: filter.state };
 }
 
 const ignore = () => {};

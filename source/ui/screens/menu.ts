@@ -13,6 +13,7 @@ import { actionMenuBindings } from '../keys/index.ts';
 import { filteredMenus, type Ui } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
 import { askAddressToAdd, openChangePlan, openPlanToAdd } from '../keys/open-plan.ts';
+import { searchWords } from '../keys/search-words.ts';
 import { frameHeight, minFramedHeight, type PaneContent, usableWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { span } from '../text/spans.ts';
@@ -23,6 +24,8 @@ export type MenuItem = {
   readonly label: string;
   /** The keys that run the item outside the menu. Typing one puts its item first. */
   readonly keys?: readonly KeyName[];
+  /** Further words by which the filter finds the item. */
+  readonly words?: string;
   readonly run: (ui: Ui) => void;
   /** The host that identifies an item whose label may change while the menu is open. */
   readonly host?: HostAddress;
@@ -93,12 +96,13 @@ export function menuItems(
         run: (ui) => void openChangePlan(ui, syncConfig.kind, id),
       }));
     case 'actions':
-      return actionMenuBindings(context).map(({ keys, help, run }) => ({
-        label: `${keys.map(keyLabel).join(' ').padEnd(5)} ${help}`,
-        keys,
+      return actionMenuBindings(context).map((binding) => ({
+        label: `${binding.keys.map(keyLabel).join(' ').padEnd(5)} ${binding.help}`,
+        keys: binding.keys,
+        words: searchWords(binding),
         run: (ui) => {
           ui.update(goBack);
-          run(ui);
+          binding.run(ui);
         },
       }));
     default:
@@ -113,10 +117,15 @@ export function menuItems(
 export const refreshLabels = (items: readonly MenuItem[], now: readonly MenuItem[]): readonly string[] =>
   items.map(({ host, label }) => now.find((one) => host !== undefined && one.host === host)?.label ?? label);
 
-/** Returns the items whose labels have all words of the filter. The item whose key the filter is comes first. */
+/** Returns the items that have all words of the filter: first the one whose key it is, then those found by their labels alone. */
 export function filterItems(items: readonly MenuItem[], filter: string): readonly MenuItem[] {
-  const byKey = items.filter(({ keys }) => keys?.includes(filter));
-  return [...byKey, ...items.filter((item) => !byKey.includes(item) && hasAllWords(item.label, filter))];
+  return [
+    ...new Set([
+      ...items.filter(({ keys }) => keys?.includes(filter)),
+      ...items.filter(({ label }) => hasAllWords(label, filter)),
+      ...items.filter(({ label, words = '' }) => hasAllWords(`${label} ${words}`, filter)),
+    ]),
+  ];
 }
 
 const titles = {

@@ -81,6 +81,25 @@ it('keeps the cursor on its cluster when the lines are reordered, and opens that
   await expect.poll(() => screen.onOpen.mock.calls).toEqual([['lab']]);
 });
 
+it('filters the clusters by what is typed, and still counts all of them', async () => {
+  const [eu, quay] = [source('eu', models.dead()), source('quay', models.healthy())];
+  const screen = open({ eu, quay });
+  await tick(eu, quay);
+  await screen.shows(/▸ eu .*h4 is down/);
+  screen.stdin.write('/qua');
+  await screen.shows(
+    /2 clusters .*1 needs attention.*\n.*filtered by "qua".*\n.*\n.*▸ quay.*\n.*╰[\s\S]*Filter: qua_/,
+  );
+  screen.stdin.write('x');
+  await screen.shows(/No cluster matches/);
+  screen.stdin.write('\u007F');
+  screen.stdin.write(keys.enter);
+  await screen.shows(/Enter open quay.*Esc clear filter/);
+  screen.stdin.write('\u001B');
+  await screen.shows(/ eu .*\n.* quay /);
+  expect([screen.onQuit.mock.calls, screen.onOpen.mock.calls]).toEqual([[], []]);
+});
+
 it('opens no cluster whose config is wrong, and says what is wrong', async () => {
   const screen = open({ 'ty\u001b[2Jpo': 'hosts: is missing', eu: source('eu', models.healthy()) });
   await screen.shows(/▸ typo[\s\S]*hosts: is missing/);
