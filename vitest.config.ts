@@ -33,7 +33,7 @@ const slow = [
   'test/setups',
   'test/simulation/schedule.test.ts',
   'test/ssh/{jump,rekey,ssh-query}.test.ts',
-  'test/ui/{app,change-keys,dashboard,last-change,offered-keys}.test.ts',
+  'test/ui/{app,change-keys,dashboard,last-change,offered-keys,opening}.test.ts',
   'test/ui/{traffic,true-screens,whole-question}.test.ts',
   'test/ui/components.test.tsx',
   'test/ui/overview',
@@ -43,7 +43,7 @@ const slow = [
 const fullOnly = [
   'test/crash/{lock-race,new-hosts,repairs,simulate,upgrade}.test.ts',
   'test/demo/recorded/answers.test.ts',
-  'test/journeys/{clusters,faults,logins,suspend,terminals}.test.ts',
+  'test/journeys/{clusters,faults,logins,resume,suspend,terminals}.test.ts',
   'test/system/{add-several,create,heal,minority,move,prime,remove-dead,reset,restart,sync}.test.ts',
   'test/system/{locked-out,manual,rehearse,setups,setups-property,snapshot,timeline}.test.ts',
   'test/system/{real-sshd,simulated-scripts,ssh-servers,sudo-rs,whole-question}.test.ts',

@@ -2,6 +2,7 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { findSource, parseTarget, planConnection } from '../cluster/connection/request.ts';
 import { reportConnection } from '../findings/connection/report.ts';
 import { connectionDocument } from '../findings/json/connection-document.ts';
+import { findingGivenLock } from '../session/change/lock-view.ts';
 import { testConnection } from '../session/traffic/test-connection.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { connect, withPoll } from './cluster/connect.ts';
@@ -41,9 +42,10 @@ export const runConnectionTest = async (options: Options): Promise<number> => {
       ports,
     );
     const report = reportConnection(view, test);
-    if (options.json) print(JSON.stringify(connectionDocument(view, test, report, at), null, 2));
+    const lock = await readLock(inventory, view, read);
+    const advised = { ...report, findings: report.findings.map(findingGivenLock(lock)) };
+    if (options.json) print(JSON.stringify(connectionDocument(view, test, advised, at), null, 2));
     else {
-      const lock = await readLock(inventory, view, read);
       const findings = report.findings.flatMap((finding) => findingLines(finding, view, lock));
       print(report.headline, ...report.steps.map((step) => `  ${step}`), ...findings);
     }

@@ -3,9 +3,18 @@ import { clean } from '../base/text/clean.ts';
 import { listNames, plural } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { changeMarkdown, changePage, formatIsoMinute } from '../change/describe/record.ts';
+import { type ChangeEvidence, endsEarly, findRelease, reconcileRecord } from '../change/history/reconcile.ts';
 import { buildChangeRecord, type ChangeRecord } from '../change/history/record.ts';
-import { type JournalHeading, journalFolder, loadJournal, readHeadings } from '../disk/journal.ts';
+import { attempt } from '../disk/files.ts';
+import {
+  type JournalHeading,
+  journalFolder,
+  loadJournal,
+  openJournal,
+  readHeadings,
+} from '../disk/journal.ts';
 import { changeDocument, type HistoryDocument } from '../findings/json/history-document.ts';
+import { askPeers, noEvidence } from './change/ask-peers.ts';
 import { configuredEntries, typedOptions } from './cluster/cluster-argument.ts';
 import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
@@ -16,13 +25,20 @@ type Scope = Pick<CommonOptions, 'cluster' | 'config' | 'isClusterFromEnvironmen
   readonly demo?: boolean;
 };
 
-type Options = Scope & { readonly markdown?: boolean; readonly json?: boolean; readonly target?: string };
+type Options = Scope & {
+  readonly markdown?: boolean;
+  readonly json?: boolean;
+  readonly local?: boolean;
+  readonly target?: string;
+};
 
 /** The word that stands for the newest change in `history show`. */
 export const LAST_CHANGE = 'last';
 
 const addScopeOptions = (command: Command): Command =>
-  addConfigOptions(command).option('--demo', 'use the changes made in the demo instead of the real ones');
+  addConfigOptions(command)
+    .option('--demo', 'use the changes made in the demo instead of the real ones')
+    .option('--local', 'read only the logs, and do not ask the peers what has happened since');
 
 /** Registers `history` and `history show`, which print the logs of past changes. */
 export const historyCommand = ({ program, start }: CommandLine): void => {
@@ -78,7 +94,35 @@ const noChangeText = (scope: Scope, headings: readonly JournalHeading[]): string
     : 'No change was made from this machine yet.';
 };
 
-const listChanges = (options: Options): number => {
+/**
+ * Returns a function that completes a record by what the peers of its cluster say. It asks each cluster once. If another
+ * console has ended the change, the log gets a copy of that note, because the peers keep only their last ones at hand.
+ */
+const createReconciler = ({ local, config }: Options) => {
+  const asked = new Map<string, Promise<ChangeEvidence>>();
+  return async (run: string, record: ChangeRecord, shouldAsk: boolean): Promise<ChangeRecord> => {
+    if (local || !shouldAsk) return reconcileRecord(record, noEvidence);
+    const key = `${record.opened.cluster} ${record.opened.clusterOptions}`;
+    const answer = asked.get(key) ?? askPeers(record.opened, config);
+    asked.set(key, answer);
+    const evidence = await answer;
+    const note = record.release ? undefined : findRelease(record, evidence);
+    // A log that can't be written only means that the peers are asked again.
+    if (note !== undefined)
+      attempt(() => {
+        const log = openJournal(journalFolder(), run);
+        const [at, why] = [note.at ?? record.endedAt, `${note.who} ended the change`];
+        log.append({ kind: 'lock', at, run, state: 'released', why, note: JSON.stringify(note) });
+        log.close();
+      });
+    return reconcileRecord(record, evidence);
+  };
+};
+
+const hasUnknownEnd = (record: ChangeRecord): boolean => endsEarly(record) && record.release === undefined;
+
+const listChanges = async (options: Options): Promise<number> => {
+  const reconcile = createReconciler(options);
   const folder = journalFolder();
   const headings = readHeadings(folder);
   const scope = readScope(options, headings);
@@ -89,7 +133,8 @@ const listChanges = (options: Options): number => {
     // The reader has seen enough, as in `history | head`.
     if (process.stdout.errored) break;
     const { entries = [], problems: [problem] = [] } = loadJournal(folder, run) ?? {};
-    const record = buildChangeRecord(entries);
+    const logged = buildChangeRecord(entries);
+    const record = logged && (await reconcile(run, logged, hasUnknownEnd(logged)));
     if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
     if (!options.json) print(changeLine(run, record));
     else if (record === null) document.unreadable.push(run);
@@ -101,9 +146,13 @@ const listChanges = (options: Options): number => {
 
 const changeLine = (run: string, record: ChangeRecord | null): string => {
   if (record === null) return `${run}  can't be read`;
-  const { opened, title, result } = record;
+  const { opened, title, result, resume } = record;
   const reason = opened.reason === '' ? '' : `  (${opened.reason})`;
-  return clean(`${run}  ${formatIsoMinute(opened.at)}  ${opened.cluster}  ${title}: ${result}${reason}`, 500);
+  const next = resume === undefined ? '' : `  To resume it: ${resume}`;
+  return clean(
+    `${run}  ${formatIsoMinute(opened.at)}  ${opened.cluster}  ${title}: ${result}${reason}${next}`,
+    1000,
+  );
 };
 
 /** Returns the whole id of the change that `id` names. An id is unique, so only `last` depends on the scope. */
@@ -126,12 +175,14 @@ const findChange = (id: string, options: Options, headings: readonly JournalHead
   return run;
 };
 
-const printChange = (options: Options & { readonly id: string }): number => {
+const printChange = async (options: Options & { readonly id: string }): Promise<number> => {
   const { id, markdown, json } = options;
   const folder = journalFolder();
   const run = findChange(id, options, readHeadings(folder));
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
-  const record = buildChangeRecord(entries);
+  const logged = buildChangeRecord(entries);
+  const shouldAsk = !json && logged !== null && (endsEarly(logged) || logged.canBeUndone);
+  const record = logged && (await createReconciler(options)(run, logged, shouldAsk));
   if (json) print(...entries.map((entry) => JSON.stringify(entry)));
   else if (record !== null) print(...(markdown ? changeMarkdown(record) : changePage(record)));
   if (problems.length > 0)

@@ -10,7 +10,7 @@ import {
 import { MAX_HOSTS_FOR_ALL_PAIRS } from '../cluster/traffic/sample.ts';
 import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { trafficDocument, trafficFindings } from '../findings/json/traffic-document.ts';
-import type { LockView } from '../session/change/lock-view.ts';
+import { findingGivenLock, type LockView } from '../session/change/lock-view.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { isClusterName } from './cluster/cluster-argument.ts';
 import { connect } from './cluster/connect.ts';
@@ -80,7 +80,7 @@ const runTraffic = async (given: Options): Promise<number> => {
   refuseTestIfReadOnly(inventory);
   const { view, lock } = await readStatus(await connect(inventory), { allPairs: options.allPairs });
   const test = view.traffic as TrafficTest;
-  if (options.json) print(JSON.stringify(trafficDocument(view, test), null, 2));
+  if (options.json) print(JSON.stringify(trafficDocument(view, test, findingGivenLock(lock)), null, 2));
   else print(...trafficPage(view, test, lock));
   return EXIT_CODES[trafficVerdict(test)];
 };

@@ -124,8 +124,8 @@ const decision = entrySchema(['acknowledged', 'override', 'skipped'], {
   /** What the overridden check said. */
   problem: text.optional(),
 });
-/** The state of the lock changed. */
-const lock = entrySchema('lock', { state: text, why: text });
+/** The state of the lock changed. `note`: the line of the peers' audit log with which another console ended the change. */
+const lock = entrySchema('lock', { state: text, why: text, note: text.optional() });
 /** This session's work on the change ended. */
 const closed = entrySchema('closed', {
   how: z.enum(['finished', 'paused', 'lost-lock']),

@@ -5,6 +5,9 @@ import { type LockRecord, mayHaveChanged } from './record.ts';
 
 const text = (max: number) => z.string().transform((raw) => clean(raw, max));
 
+/** The most characters of `undo`. A line of the audit log is read only up to 2000. */
+export const MAX_NOTE_UNDO = 900;
+
 const note = z.lazy(() =>
   z.object({
     /** `taken over`: by a resume, or by a force unlock, whose procedure is `FORCE_UNLOCK`. */
@@ -25,6 +28,8 @@ const note = z.lazy(() =>
     /** The title of the change and how it ended, in the note of its release. */
     title: text(200).optional().catch(undefined),
     outcome: text(40).optional().catch(undefined),
+    /** The lines that say how to undo a finished change, if its first steps are in the log of another machine. */
+    undo: z.array(text(MAX_NOTE_UNDO)).readonly().optional().catch(undefined),
   }),
 );
 
@@ -32,7 +37,7 @@ const note = z.lazy(() =>
 export type LockNote = z.infer<typeof note>;
 
 /** How a change ended, for the note of its release. */
-export type ChangeEnding = Pick<LockNote, 'title' | 'outcome'>;
+export type ChangeEnding = Pick<LockNote, 'title' | 'outcome' | 'undo'>;
 
 /** The name that a force unlock has in place of a procedure. */
 export const FORCE_UNLOCK = 'break-lock';

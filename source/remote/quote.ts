@@ -10,6 +10,10 @@ export const quote = (text: string): string => {
   return `'${text.replace(/'|\\(?=[\\']|$)/g, (found) => (found === "'" ? `'\\''` : `'\\\\'`))}'`;
 };
 
+/** Splits a line of words that `quote` has made, and returns their texts. */
+export const unquoteWords = (line: string): string[] =>
+  (line.match(/(?:'[^']*'|\\.|[^\s'])+/g) ?? []).map((word) => word.replace(/'([^']*)'|\\(.)/g, '$1$2'));
+
 /** Adapts a quoted command line to csh, where newlines and exclamation marks are special even inside quotes. */
 export const escapeForCsh = (line: string): string => line.replace(/[\n!]/g, '\\$&');
 

@@ -20,18 +20,17 @@ import { type Frame, useFrame } from './hooks/use-frame.ts';
 import { useKeys } from './hooks/use-keys.ts';
 import { useLatest } from './hooks/use-latest.ts';
 import { useLoginQuestions } from './hooks/use-login-questions.ts';
+import { useOpening } from './hooks/use-opening.ts';
 import { useSuspend } from './hooks/use-suspend.ts';
 import { pendingQuestionKey } from './keys/change.ts';
 import type { Ui } from './keys/key-binding.ts';
-import { openChangePlan } from './keys/open-plan.ts';
 import { textWidth } from './pane-content.ts';
-import type { ScreenContext } from './screen-context.ts';
+import { type ScreenContext, watchedEvidence } from './screen-context.ts';
 import { fitsOnScreen } from './screens/change.ts';
 import { filterItems, menuItems, refreshLabels } from './screens/menu.ts';
 import type { ShownFrame } from './shown-frame.ts';
 import {
   fieldText,
-  goHome,
   initialStateAt,
   type Opening,
   showDialog,
@@ -114,7 +113,7 @@ export function App(props: AppProps) {
           describeChange(change.run, change.steps, change.now, {
             ticket: isTyped ? null : (planned?.reason ?? ''),
             log: change.log,
-            lock: lock.view,
+            evidence: () => watchedEvidence({ lock, model }),
             keepsLog: !model.inventory.copy,
             starting: planned === null ? null : lock.busy,
             likelyCause: () => describeLikelyCause(model.view, change.run.procedure),
@@ -139,9 +138,12 @@ export function App(props: AppProps) {
     update,
     testTraffic,
     testConnection: props.testConnection,
-    say: (text) => {
+    say: (text, stays) => {
       const { model, change } = currentContext();
-      update((state) => ({ ...state, notice: { text, at: model.now, during: changeStateKey(change) } }));
+      update((state) => ({
+        ...state,
+        notice: { text, at: stays ? Infinity : model.now, during: changeStateKey(change) },
+      }));
     },
     ask: (dialog) => update(showDialog(dialog)),
     copy: props.copy,
@@ -199,25 +201,7 @@ export function App(props: AppProps) {
 
   useLoginQuestions(ui, at, questions);
   useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
-  useEffect(() => {
-    if (props.opening?.request === undefined) return;
-    const { kind, target, newHosts = [], reason, args, reviewed } = props.opening.request;
-    const open = async () => {
-      ui.say('Checking the hosts.');
-      const [host = null, ...more] = await maintenance.afterLogins(async () => {
-        await service?.prepare(null);
-        return [target ?? [], newHosts].flat().map((word) => props.findTarget?.(kind, word) ?? word);
-      });
-      await openChangePlan(ui, kind, host, reason, args, more, reviewed);
-    };
-    void open()
-      .catch((error: unknown) => ui.say(errorMessage(error)))
-      .then(() => {
-        // Unlike `update`, this keeps the notice that says why.
-        if (maintenance.current().change === null) set(goHome(current(), drawing()));
-      });
-  }, []);
+  useOpening(ui, props);
   useFollowChange(ui, at, changeSnapshot(maintenance.state));
   const { singleKey, refuseSeveral } = useKeys(ui);
 

@@ -1,6 +1,7 @@
 import type { Panel } from '../change/describe/panel.ts';
-import { type ChangeRecord, reconcileWithLock, withRecord } from '../change/history/record.ts';
-import { withPeersOutcome } from '../findings/timeline/changes.ts';
+import { type ChangeEvidence, reconcileRecord } from '../change/history/reconcile.ts';
+import { type ChangeRecord, withRecord } from '../change/history/record.ts';
+import { auditLogs } from '../findings/timeline/changes.ts';
 import type { ChangeState } from '../session/change/model.ts';
 import type { Model } from '../session/model.ts';
 import type { Dialog } from './dialogs.ts';
@@ -48,8 +49,18 @@ export const isReleasingOwnLock = ({ change, lock: { view } }: ScreenContext): b
   view?.kind === 'held' &&
   (view.record === null || view.whose === 'this-console');
 
+/** Returns what the peers say about the change that this console ran last. */
+export const watchedEvidence = ({ lock, model }: Pick<ScreenContext, 'lock' | 'model'>): ChangeEvidence => ({
+  lock: lock.view,
+  audits: auditLogs(model.view),
+  isWatched: true,
+});
+
 /** Returns the records of all changes that this console knows, oldest first. */
-export const changeRecords = ({ earlier, change, lock, model }: ScreenContext): readonly ChangeRecord[] =>
-  withRecord(earlier, change?.log ?? []).map((record) =>
-    withPeersOutcome(reconcileWithLock(record, lock.view), model.view),
+export const changeRecords = (context: ScreenContext): readonly ChangeRecord[] => {
+  const { earlier, change } = context;
+  const evidence = watchedEvidence(context);
+  return withRecord(earlier, change?.log ?? []).map((record) =>
+    reconcileRecord(record, { ...evidence, isWatched: record.opened.run === change?.run.id }),
   );
+};

@@ -39,7 +39,7 @@ export type ScreenOf<Name extends ScreenName> = Extract<Screen, { screen: Name }
 /** A message above the key bar. */
 type Notice = {
   readonly text: string;
-  /** When it was shown. */
+  /** When it was shown; infinite for one that stays until a key is pressed. */
   readonly at: Millis;
   /** The `changeStateKey` at that time. The notice disappears when that key changes. */
   readonly during: string;
@@ -213,8 +213,8 @@ export const editField =
     return updateDialog(() => ({ text, wrong: undefined }))(state, viewport);
   };
 
-/** The screen on which the console opens. With `request`, it opens on the plan of that change. */
-export type Opening = Screen & { readonly request?: ChangeRequest };
+/** The screen on which the console opens. With `request`, it opens the plan of that change; with `resumes`, the unfinished one. */
+export type Opening = Screen & { readonly request?: ChangeRequest; readonly resumes?: boolean };
 
 /** Returns the initial state with this screen open on top of the dashboard; without one, the dashboard itself. */
 export const initialStateAt = (at?: Screen): UiState =>

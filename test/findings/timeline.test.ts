@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { ChangeRecord } from '../../source/change/history/record.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { hostUptime, weaveUptime } from '../../source/cluster/describe/uptime.ts';
 import { collectFindings } from '../../source/findings/index.ts';
-import { withPeersOutcome } from '../../source/findings/timeline/changes.ts';
 import { timelineGaps } from '../../source/findings/timeline/gaps.ts';
 import { buildTimeline, type TimelineSources } from '../../source/findings/timeline/index.ts';
 import { provenOnset } from '../../source/findings/timeline/onset.ts';
@@ -229,16 +227,6 @@ describe('a change is one line', () => {
   ])('%s', (_, notes, kind, line) => {
     const lock = kind === null ? null : { kind, record: kind === 'free' ? null : record };
     expect(linesOf(hostsWith(notes), { lock })).toEqual([line]);
-  });
-
-  it('and completes the log of a console that left it to another', () => {
-    const opened = { lock: about.id } as ChangeRecord['opened'];
-    const left = { end: 'moved-on', opened, people: ['anna@a'] } as Partial<ChangeRecord> as ChangeRecord;
-    expect(withPeersOutcome(left, viewOf(hostsWith([taken, released({ ...bob, ...done })])))).toMatchObject({
-      result: 'done (by another console)',
-      endedAt: done.at,
-      people: ['anna@a', 'bob@b'],
-    });
   });
 
   it("dated without the error of the first peer's clock", () => {

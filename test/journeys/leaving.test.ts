@@ -100,8 +100,6 @@ describe('leaving', needs('Linux'), () => {
       { XDG_STATE_HOME: dirname(demo.configFile) },
     );
     onTestFinished(() => next.kill());
-    await next.until(/u {2}resume/);
-    next.type('u');
     // The lock may still name the step before. Its result is then checked again, without a key.
     await next.until(/Patch or reboot h1\?/);
   });

@@ -64,8 +64,6 @@ it('asks whoever resumes a move about the host key of the new address', async ({
     },
   );
   onTestFinished(() => other.kill());
-  await other.until(/u {2}resume/);
-  other.type('u');
   await other.until(/Trust the host key/);
   other.type('y');
   await other.until(/Update the connections of 3 peers\?/);

@@ -6,7 +6,8 @@ import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStage, hostCount } from '../engine/stages.ts';
-import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../history/record.ts';
+import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
+import { buildChangeRecord } from '../history/record.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
 import { type BlockedOptions, blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
@@ -77,7 +78,8 @@ type PanelOptions = BlockedOptions & {
   log?: readonly JournalEntry[];
   /** False for a copy of a cluster, as in a rehearsal, whose log is discarded. */
   keepsLog?: boolean;
-  lock?: ObservedLock;
+  /** Returns what the peers say, for a change that has ended. */
+  evidence?: () => ChangeEvidence;
 };
 
 /** Builds the panel that shows the state of a change or plan: its question, its progress, what blocks it, or its result. */
@@ -87,9 +89,14 @@ export const describeChange = (
   now: Millis,
   about: PanelOptions = {},
 ): Panel => {
-  const { starting = null, log = [], keepsLog = true, lock = null } = about;
+  const {
+    starting = null,
+    log = [],
+    keepsLog = true,
+    evidence = () => ({ lock: null, isWatched: true }),
+  } = about;
   const record = run.ended && buildChangeRecord(log);
-  if (record !== null) return renderPanel(run, endedPanel(reconcileWithLock(record, lock), keepsLog));
+  if (record !== null) return renderPanel(run, endedPanel(reconcileRecord(record, evidence()), keepsLog));
   const shown = currentStepPanel(run, steps, now, about);
   // While a plan is being started, it offers no actions, so that it can't be confirmed twice.
   if (starting === null) return renderPanel(run, shown);

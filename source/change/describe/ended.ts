@@ -78,7 +78,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
   const headline = `${titleWithoutAddresses(record.title)}: ${record.result}.`;
   const facts: readonly LabeledValue[] = [
     ...recordFacts(record),
-    ...(isDone ? doneFacts(record) : []),
+    ...(isDone && record.endedBy === undefined ? doneFacts(record) : []),
     ['Log', !keepsLog ? 'not kept after the rehearsal' : `weave-console history show ${record.opened.run}`],
   ];
   return panel(

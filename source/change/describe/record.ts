@@ -57,6 +57,7 @@ export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
     ...(handover === undefined
       ? [['Done before', record.doneElsewhere.join(', ')] as const]
       : progressFacts(handover)),
+    ['Last steps', record.endedBy === undefined ? '' : `in the log of ${record.endedBy}`],
     ['Remember', record.remember ?? ''],
   ]);
 };
@@ -102,10 +103,10 @@ const verificationLines = (step: RecordedStep): readonly string[] => {
 export const managedFilesAdvice = ({ managed }: ChangeRecord): readonly string[] =>
   managed ? ['', `${managed.advice}:`, ...managed.lines.map((line) => `  ${line}`)] : [];
 
-/** Returns a row for a log without an end. The log can't tell whether its console still runs, or who went on. */
-const openEndFacts = ({ end, opened: { clusterOptions } }: ChangeRecord): readonly LabeledValue[] => {
+/** Returns a row for a log without an end, unless the lock has shown that the change must be resumed. */
+const openEndFacts = ({ end, resume, opened: { clusterOptions } }: ChangeRecord): readonly LabeledValue[] => {
   const advice = msg`This log has no end. To see if the change still runs or must be resumed: ${consoleCommand('lock')}`;
-  return end === 'open' ? [['Now', render(advice, { clusterOptions })]] : [];
+  return end === 'open' && resume === undefined ? [['Now', render(advice, { clusterOptions })]] : [];
 };
 
 /** Formats the record of a change as lines for a terminal. */

@@ -12,8 +12,8 @@ import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
 import { stepUndo } from '../steps/step.ts';
-import { nothingToUndo } from '../steps/undo.ts';
 import { buildHandover } from './handover.ts';
+import { wholeUndo } from './outcome.ts';
 import { loggedHostNames } from './record.ts';
 
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
@@ -45,7 +45,9 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
       remember: isRolledBack ? undefined : loggedText(run, procedure.afterwards),
       problems,
       proved: (endState.read(run.saved).trafficFaults && !problems) || undefined,
-      undo: loggedText(run, isRolledBack ? nothingToUndo('the change was rolled back').text : procedure.undo),
+      undo: wholeUndo(run, log)
+        ?.map((text) => loggedText(run, text))
+        .join('\n'),
       managed: context ? managedLines(context, run.saved, isListOnly) : undefined,
     };
   }

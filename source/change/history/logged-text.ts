@@ -36,9 +36,10 @@ const readSentence = (names: LoggedNames, text: string): Message => {
 /** Reads a text of a log as a message. An indented line is a command. */
 export const readLoggedText = (names: LoggedNames, text: string): Message =>
   joinMessages(
-    text
-      .split('\n')
-      .map((line) => (/^ /.test(line) ? commandLines([line.trim()]) : readSentence(names, line))),
+    text.split('\n').flatMap((line, at, all) => {
+      if (/^ /.test(line)) return commandLines([line.trim()]);
+      return [/^\S/.test(all[at - 1] ?? '') ? ' ' : '', readSentence(names, line)];
+    }),
     '',
   );
 
@@ -47,6 +48,16 @@ export const readLoggedUndo = (names: LoggedNames, text: string): Undo => ({
   kind: (['none', 'impossible'] as const).find((kind) => text.startsWith(UNDO_PREFIXES[kind])) ?? 'manual',
   text: readLoggedText(names, text),
 });
+
+/** Whether an undo text of a log advises a change of this console. */
+export const namesChange = (text: string): boolean => /\bweave-console [a-z]| in the console\b/.test(text);
+
+/** What a text for other machines has in place of the options that select the cluster. It is stored on the peers. */
+export const ANY_CLUSTER_OPTIONS = '{cluster}';
+
+/** Puts the options that select the cluster on this machine into a text from another one. */
+export const withClusterOptions = (text: string, options?: string): string =>
+  text.replaceAll(` ${ANY_CLUSTER_OPTIONS}`, () => (options ? ` ${options}` : ''));
 
 /** Rewords an accepted warning: `Accept only if it is stopped` becomes `Accepted on the condition that it is stopped`. */
 export const rewordAsAccepted = (warning: string): string =>

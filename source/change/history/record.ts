@@ -5,7 +5,7 @@ import { render, renderLines, type TextLine } from '../../base/text/render.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
-import type { LockRecord } from '../../lock/record.ts';
+import { type LockNote, parseLockNote } from '../../lock/note.ts';
 import { describeChangeKind, findProcedure, isChangeKind } from '../procedures/index.ts';
 import { mergeUndos, type Undo } from '../steps/undo.ts';
 import {
@@ -19,7 +19,8 @@ import { loggedSteps, type RecordedStep } from './steps.ts';
 
 type Log = readonly JournalEntry[];
 
-const MOVED_ON = 'finished or unlocked';
+/** What became of a change whose lock is gone, if nothing more is known. */
+export const MOVED_ON = 'finished or unlocked';
 
 /** The text for each way in which a change can end. */
 const resultTexts = {
@@ -40,6 +41,9 @@ const problemTexts = {
   untested: 'finished, but traffic is not proved',
 } as const;
 
+/** What may still be wrong after the last step. */
+export const problemKinds = Object.keys(problemTexts) as readonly (keyof typeof problemTexts)[];
+
 /** The text for each outcome that the audit log of the peers may name. Its keys are stored there. */
 export const outcomeTexts: ReadonlyMap<string, string> = new Map(
   Object.entries({ ...resultTexts, ...problemTexts, 'rolled-back': 'rolled back', 'given-up': 'given up' }),
@@ -59,6 +63,11 @@ export type ChangeRecord = {
   readonly endedAt: string;
   /** Who started it, and who resumed it. */
   readonly people: readonly string[];
+  /** Who ended it, if the last steps are in that person's log. */
+  readonly endedBy?: string;
+  /** The note with which another console ended it, if this log has a copy. */
+  readonly release?: LockNote;
+  readonly names: LoggedNames;
   /** When it was started, paused and resumed: `Paused by anna@desk`. */
   readonly turns: readonly { readonly at: string; readonly text: string }[];
   /** Steps that were done before a resume, by a console with another log. */
@@ -72,6 +81,8 @@ export type ChangeRecord = {
   readonly missing: readonly string[];
   /** How to undo the change. */
   readonly undo: readonly TextLine[];
+  /** Whether `undo` tells a person to do something, which may be wrong later. */
+  readonly canBeUndone: boolean;
   readonly handover?: Handover;
   /** The command that resumes the change. */
   readonly resume?: string;
@@ -111,7 +122,7 @@ export const loggedOperators = (log: Log): readonly string[] => [
 ];
 
 /** Returns the handovers that describe work which this log doesn't contain. */
-const foreignHandovers = (log: Log): readonly Handover[] =>
+export const foreignHandovers = (log: Log): readonly Handover[] =>
   log
     .filter((entry) => entry.kind === 'opened')
     .flatMap(({ handover, epoch = 1 }, index, all) =>
@@ -163,6 +174,8 @@ const loggedTurns = (log: Log): ChangeRecord['turns'] =>
       return { at: entry.at, text: `${did[entry.how]} by ${session.who}@${session.host}` };
     });
 
+const PARTIAL_UNDO = 'Not offered: the first steps are in another log. Undoing only these may do harm.';
+
 /** Builds the record of a change from its log. Returns null if the log has no `opened` entry. */
 export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const sessions = log.filter((entry) => entry.kind === 'opened');
@@ -185,8 +198,11 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     ? describeChangeKind(procedure, target && host(target), newHosts?.map(host))
     : procedure;
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
-  const undo =
-    doneElsewhere.length > 0 ? ['Read the log of the earlier steps first: they may not allow it.'] : [];
+  const isPartial = foreignHandovers(log).some(({ done, mayHaveRun }) => done.length + mayHaveRun.length > 0);
+  const whole = closed?.undo === undefined ? undos : [read(closed.undo)];
+  const isManual = whole.some((text) => readLoggedUndo(names, render(text)).kind === 'manual');
+  const isWithheld = isPartial && closed?.undo === undefined;
+  const kept = log.findLast((entry) => entry.kind === 'lock' && entry.note !== undefined);
   return {
     title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upperFirst(words),
     end,
@@ -200,13 +216,16 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     epoch: sessions.at(-1)?.epoch,
     endedAt: (log.at(-1) ?? opened).at,
     people: loggedOperators(log),
+    release: (kept?.kind === 'lock' && parseLockNote(kept.note ?? '')) || undefined,
+    names,
     turns: loggedTurns(log),
     doneElsewhere,
     steps: loggedSteps(log, read, host),
     exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
     accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
-    undo: linesOf(closed?.undo === undefined ? [...undo, ...undos] : [read(closed.undo)]),
+    undo: linesOf(isWithheld ? [PARTIAL_UNDO] : whole),
+    canBeUndone: isManual && !isWithheld,
     handover: closed?.handover,
     resume: closed?.resume,
     remember: closed?.remember && withNames(closed.remember),
@@ -216,24 +235,6 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     },
   };
 });
-
-/** The state of the cluster's lock as it was last read; null if it wasn't read. */
-export type ObservedLock = { readonly kind: string; readonly record?: LockRecord | null } | null;
-
-/**
- * Marks a paused or interrupted change as `moved-on` if the lock shows that it was resumed, finished or unlocked since.
- * Its log can't show that: it ends at the pause, or where its console was closed.
- */
-export const reconcileWithLock = (record: ChangeRecord, lock: ObservedLock): ChangeRecord => {
-  const holder = lock?.record;
-  const isLeft = record.end === 'paused' || record.end === 'open';
-  if (!isLeft || (!holder && lock?.kind !== 'free')) return record;
-  const isSame = holder && holder.id === record.opened.lock;
-  if (isSame && holder.epoch <= (record.epoch ?? holder.epoch)) return record;
-  const how = record.end === 'paused' ? 'paused' : 'interrupted';
-  const result = `${how}, then ${isSame ? `resumed by ${holder.who}` : MOVED_ON}`;
-  return { ...record, end: 'moved-on', result, handover: undefined, resume: undefined };
-};
 
 /** Returns `records` with the record of `log` at the end. It replaces an earlier record of the same change. */
 export const withRecord = (records: readonly ChangeRecord[], log: Log): readonly ChangeRecord[] => {

@@ -4,12 +4,14 @@ import { takesNewHosts } from '../../change/procedure.ts';
 import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
 import { primePeer } from '../../change/procedures/prime.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
+import { isLocked } from '../../session/change/lock-view.ts';
 import type { Opening } from '../../ui/ui-state.ts';
 import { clusterForChange, loadCluster, refuseReadOnly } from '../cluster/choose-cluster.ts';
 import { isClusterName, splitClusterWord } from '../cluster/cluster-argument.ts';
 import { openCluster } from '../console/default-command.ts';
 import { detectTerminal, requireTerminal } from '../console/terminal.ts';
 import { findHostsForConsole, findTarget, findTargetForConsole } from '../find/find-host.ts';
+import { readLock } from '../lock.ts';
 import {
   addCommonOptions,
   allowClusterWord,
@@ -110,11 +112,13 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   if (isChoice) return open({ screen: 'config' });
   const findHost = (name: string) => findTargetForConsole(kind, name, inventory);
   await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
-  const named = await findHostsForConsole(kind, words, inventory);
+  const named = await findHostsForConsole(kind, words, inventory, async (view, read) =>
+    isLocked(await readLock(inventory, view, read)),
+  );
   return open({ screen: 'change', request: { kind, ...named, reason, args } });
 };
 
-/** Runs `resume`: opens the console at the lock screen, which offers to resume the unfinished change. */
+/** Runs `resume`: opens the console at the unfinished change, or at the lock screen if there is none. */
 const runResumeCommand = async (options: CommonOptions): Promise<number> => {
   const instead = `To print the unfinished change: ${formatCommandLine(['lock'], options)}`;
   const terminal = requireTerminal(options, 'resume', instead);
@@ -122,7 +126,7 @@ const runResumeCommand = async (options: CommonOptions): Promise<number> => {
   refuseReadOnly(cluster, options);
   const { openConsole } = await import('../console/open-console.tsx');
   return openConsole(cluster, terminal, {
-    opening: { screen: 'lock' },
+    opening: { screen: 'lock', resumes: true },
     clusterOptions: resumeOptions(options),
   });
 };

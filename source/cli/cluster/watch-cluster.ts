@@ -3,6 +3,7 @@ import { render } from '../../base/text/render.ts';
 import { buildChangeRecord } from '../../change/history/record.ts';
 import { journalFolder, lastJournal } from '../../disk/journal.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
+import { auditLogs } from '../../findings/timeline/changes.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import type { Faults } from '../../ports.ts';
 import { followLock } from '../../session/change/lock-view.ts';
@@ -166,6 +167,8 @@ export const watchCluster = async (
       };
     },
     exitSummary: () =>
-      work === null ? { lines: [], code: exitCode.done } : buildExitSummary(work.left(), clusterOptions),
+      work === null
+        ? { lines: [], code: exitCode.done }
+        : buildExitSummary({ ...work.left(), audits: auditLogs(session.snapshot().view) }, clusterOptions),
   };
 };

@@ -7,7 +7,8 @@ import type { Run } from '../../change/engine/run.ts';
 import { hasChangedNothing, needsNoResume } from '../../change/engine/run-steps.ts';
 import { buildStages, currentStage, hostCount, stagePosition } from '../../change/engine/stages.ts';
 import { summarizeProgress } from '../../change/history/handover.ts';
-import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../../change/history/record.ts';
+import { type ChangeEvidence, type ObservedLock, reconcileRecord } from '../../change/history/reconcile.ts';
+import { buildChangeRecord } from '../../change/history/record.ts';
 import type { Step } from '../../change/steps/step.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ActiveChange, ChangeService, ChangeState } from '../../session/change/model.ts';
@@ -25,6 +26,7 @@ type ExitState = {
   readonly lock?: ObservedLock;
   /** How the last change that was asked for differed from its reviewed plan. */
   readonly differences?: readonly string[];
+  readonly audits?: ChangeEvidence['audits'];
 };
 
 /**
@@ -66,7 +68,7 @@ export const trackLastChange = (service: ChangeService) => {
       breakLock: async (...args) => {
         const answer = await track(service.breakLock(...args));
         // Without a lock there is nothing to resume.
-        if (answer.ok) last = null;
+        if (answer.ok) [last, lock] = [null, undefined];
         return answer;
       },
     } satisfies ChangeService,
@@ -103,7 +105,7 @@ const describeInterruptedStep = (
  * them; null on a demo cluster.
  */
 export const buildExitSummary = (
-  { model, isLocking, lock = null, differences }: ExitState,
+  { model, isLocking, lock = null, audits, differences }: ExitState,
   clusterOptions: string | null,
 ): { readonly lines: readonly OutputLine[]; readonly code: number } => {
   const command = (name: string) => render(consoleCommand(name), { clusterOptions: clusterOptions ?? '' });
@@ -114,7 +116,14 @@ export const buildExitSummary = (
       lines: [STALE_PLAN, ...differences, 'Nothing was changed.', ...asking],
       code: exitCode.degraded,
     };
-  if (model === null) return { lines: asking, code: isLocking ? exitCode.unfinished : exitCode.done };
+  const resume = [
+    'Nobody can start another change before this one is resumed:',
+    { text: command('resume'), isCommand: true },
+  ];
+  const isLeft = lock?.kind === 'left-behind' && clusterOptions !== null;
+  const unfinished = isLeft ? [`A change of ${lock.record?.who} is unfinished.`, ...resume] : [];
+  if (model === null)
+    return { lines: isLocking ? asking : unfinished, code: isLocking ? exitCode.unfinished : exitCode.done };
   const { run, steps } = model;
   const logged = buildChangeRecord(model.log);
   const seeLog = `The log: weave-console history show ${run.id}`;
@@ -133,9 +142,14 @@ export const buildExitSummary = (
       code: logged?.problems && logged.problems.kind !== 'untested' ? exitCode.degraded : exitCode.done,
     };
   }
-  const record = logged && reconcileWithLock(logged, lock);
-  if (record?.end === 'moved-on')
-    return { lines: [`${record.title}: ${record.result}.`, seeLog], code: exitCode.unfinished };
+  const record = logged && reconcileRecord(logged, { lock, audits });
+  if (record && record.end !== logged.end) {
+    const by = record.endedBy === undefined ? '' : ` (ended by ${record.endedBy})`;
+    return {
+      lines: [`${record.title}: ${record.result}${by}.`, seeLog, ...unfinished],
+      code: exitCode.unfinished,
+    };
+  }
   const step = steps[run.at];
   const state = step && describeInterruptedStep(run, step);
   const stages = buildStages(run);
@@ -157,10 +171,6 @@ export const buildExitSummary = (
   else if (run.ended?.how === 'paused' && needsNoResume(run))
     add(isLocking ? checkLock : 'The lock is free.');
   else if (clusterOptions === null) add('The demo is over, so there is nothing to resume.');
-  else
-    lines.push('Nobody can start another change before this one is resumed:', {
-      text: command('resume'),
-      isCommand: true,
-    });
+  else lines.push(...resume);
   return { lines, code: isLost || state?.isUnknown ? exitCode.resultUnknown : exitCode.unfinished };
 };

@@ -8,7 +8,7 @@ import { hostsNamed, ownersNamed } from '../../cluster/describe/names.ts';
 import { findOldNames } from '../../cluster/members/old-names.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
-import { withPoll } from '../cluster/connect.ts';
+import { type Connections, withPoll } from '../cluster/connect.ts';
 
 /**
  * Whether the SSH login to any host failed at authentication or at the host key check. The name of such a host may be
@@ -100,16 +100,18 @@ export const findHostsForConsole = async (
   kind: ChangeKind,
   words: readonly string[],
   inventory: Inventory,
+  isLocked: (view: ClusterView, read: Connections['read']) => Promise<boolean>,
 ): Promise<NamedHosts> => {
   const [first, ...more] = words;
   if (first === undefined) return { target: null };
   if (more.length === 0) return { target: await findTargetForConsole(kind, first, inventory) };
-  const resolveAll = (view: ClusterView): NamedHosts => {
+  const resolveAll = async (view: ClusterView, read: Connections['read']): Promise<NamedHosts> => {
     if (needsLogin(view)) return { target: first, newHosts: more };
     const hosts = resolveHosts(kind, words, inventory, view);
     const chosen = chooseKind(kind, hosts, view);
     const why = impossibleReason(chosen, hosts.target, { inventory, view }, hosts.newHosts);
-    if (why !== null) throw new UsageProblem(why);
+    // Half of a change may make it look impossible. The console then shows the lock.
+    if (why !== null && !(await isLocked(view, read))) throw new UsageProblem(why);
     return hosts;
   };
   return withPoll(inventory, resolveAll, ...words);

@@ -1,5 +1,4 @@
 import { upperFirst } from '../../base/text/formatting.ts';
-import { consoleCommand } from '../../base/text/message.ts';
 import { formatLine, render, renderLines } from '../../base/text/render.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
@@ -18,6 +17,7 @@ import {
   groupMessagesByText,
   isLocked,
   type LockView,
+  lockCommands,
   lockLine,
 } from '../../session/change/lock-view.ts';
 import { formatTable } from '../text-table.ts';
@@ -29,8 +29,6 @@ const fixLabels: Partial<Record<Fix['kind'], string>> = {
   [resetPeer.kind]: "fix, which can't be undone",
   [healSplit.kind]: "fix, which can't be undone",
 };
-
-const lockCommands = { see: consoleCommand('lock'), resume: consoleCommand('resume') };
 
 /** Returns the lines of a finding as `status` prints it, after an empty one. */
 export const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
@@ -66,6 +64,7 @@ export const statusPage = ({ view, lock, clock }: Status): readonly string[] => 
   `${view.cluster}: ${describeHealth(view).text}${'timedOut' in lock ? '; reading the lock ran out of time' : ''}`,
   describeQuorum(view).text,
   lockLine(lock, viewNames(view)),
+  ...(lock.kind === 'left-behind' ? [`Resume it first: ${renderForView(view, lockCommands.resume)}`] : []),
   '',
   ...formatTable([
     ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION', 'CONTAINERS', 'USED', 'FREE'],

@@ -8,7 +8,7 @@ import { statusDocument } from '../../findings/json/status-document.ts';
 import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { MeasuredCluster } from '../../findings/metrics.ts';
 import type { Inventory } from '../../host/inventory.ts';
-import { type LockView, lockDocument } from '../../session/change/lock-view.ts';
+import { findingGivenLock, type LockView, lockDocument } from '../../session/change/lock-view.ts';
 import { type TrafficRequest, testTraffic } from '../../session/traffic/test-traffic.ts';
 import { type Connections, withPoll } from '../cluster/connect.ts';
 import { readLock } from '../lock.ts';
@@ -66,7 +66,12 @@ export const readStatus = (connections: Connections, test?: TrafficRequest): Pro
 /** Returns a status as `status --json` prints it. */
 export const toDocument = ({ view, lock, clock }: Status): StatusDocument => {
   const at = new Date(clock.wall()).toISOString();
-  return statusDocument(view, { at, now: clock.now(), lock: lockDocument(lock) });
+  return statusDocument(view, {
+    at,
+    now: clock.now(),
+    lock: lockDocument(lock),
+    advise: findingGivenLock(lock),
+  });
 };
 
 /** Returns a status as the metrics need it. */

@@ -4,6 +4,7 @@ import { loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled, type PeerState, polledLiveness } from '../../host/peer-state.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
+import { shownMajority } from '../ipam/quorum.ts';
 import { isFresh } from '../members/members.ts';
 import { hasStaleData } from '../members/removed-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
@@ -151,7 +152,7 @@ type QuorumText = StatusText & { readonly shortest?: string };
 
 /** Returns the line that says whether the cluster has a quorum, or how far prime has come. */
 export const describeQuorum = (view: ClusterView): QuorumText => {
-  const { ipam, mesh } = view.quorum;
+  const [{ ipam }, mesh] = [view.quorum, shownMajority(view)];
   const up = view.reports.length;
   if (isFresh(view.peers.map(({ host }) => host)))
     return { tone: 'plain', text: 'no cluster yet: weave runs on no host', short: '' };

@@ -39,6 +39,33 @@ export const describeAddressConflict = (view: ClusterView): string | null => {
   return view.conflicts.length > 0 ? 'possible address conflict' : null;
 };
 
+/**
+ * Returns the count of linked peers for people. While a peer is replaced, the new host counts as soon as it is linked, and
+ * from then on the old one counts only while it is linked, too. For checks the members stay the same until the change is over.
+ */
+export function shownMajority({ quorum: { mesh }, change, outside, peers }: ClusterView): MeshMajority {
+  const next = outside.find(
+    ({ peer }) => change?.effect === 'removes' && change.newHosts?.includes(peer.address),
+  );
+  const report = next && currentReport(next);
+  if (!report) return mesh;
+  const [group = []] = mesh.cliques;
+  const staying = peers.filter(({ id }) => id !== change?.target && group.includes(id));
+  const links = linkedPeerNames(report);
+  if (!staying.every(({ name }) => name !== null && links.has(name))) return mesh;
+  const old = peers.find(({ id }) => id === change?.target);
+  const connected = mesh.connected + 1;
+  const configured = mesh.configured + (old && !group.includes(old.id) ? 0 : 1);
+  const majority = majorityOf(configured);
+  return {
+    ...mesh,
+    connected,
+    configured,
+    majority,
+    ...(connected >= majority && { majorityState: 'held' }),
+  };
+}
+
 /** Counts the non-members that have a link to a group. It goes by links, since weave lists a lost peer for some seconds. */
 const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): number => {
   const members = new Set(peers.map(({ name }) => name));

@@ -11,7 +11,7 @@ const change = z.object({
   end: z
     .string()
     .describe(
-      'How this log ends: finished, paused, untouched, resting, unwatched, lost-lock or open. Another machine may have finished the change',
+      'finished, paused, untouched, resting, unwatched, lost-lock, open, or moved-on if it went on elsewhere and is not known to be finished. If the peers cannot be asked, this is how the log ends',
     ),
   problems: z
     .enum(['traffic', 'containers', 'untested'])

@@ -13,15 +13,19 @@ import { compareNumerically } from '../../host/release.ts';
 import { collectFindings, type Finding } from '../index.ts';
 import type { StatusDocument } from './status-schema.ts';
 
+/** A function that adapts the advice of a finding to the state of the lock. */
+export type Advise = (finding: Finding) => Finding;
+
 /** `at` is the current time in ISO 8601, and `now` the monotonic time from which ages are counted. */
 type StatusOptions = {
   readonly at: string;
   readonly now: Millis;
   readonly lock: StatusDocument['lock'];
+  readonly advise?: Advise;
 };
 
 /** Makes the output of `status --json`. It has only what is known now, nothing from older reports. */
-export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptions): StatusDocument {
+export function statusDocument(view: ClusterView, { at, now, lock, advise }: StatusOptions): StatusDocument {
   const { ipam, mesh } = view.quorum;
   const { configured, connected, majority, cliques } = mesh;
   const use = addressUse(view);
@@ -43,7 +47,7 @@ export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptio
         because: `it ${describeFilters(path, 1)}`,
       })),
     ],
-    findings: collectFindings(view).map((one) => findingDocument(view, one)),
+    findings: collectFindings(view).map((one) => findingDocument(view, advise?.(one) ?? one)),
     ...(use && { addresses: { range: use.range, used: use.used, free: use.free, complete: use.isComplete } }),
     ...(traffic && {
       traffic: {

@@ -9,7 +9,7 @@ import {
 import { collectFindings, type Finding } from '../index.ts';
 import { lacksLink } from '../network/traffic.ts';
 import { traitsOf } from '../table.ts';
-import { findingDocument } from './status-document.ts';
+import { type Advise, findingDocument } from './status-document.ts';
 import { findingSchema } from './status-schema.ts';
 
 /** Returns the findings that bear on the traffic of containers, given this test. Missing links do if packets were lost there. */
@@ -59,7 +59,11 @@ export const trafficSchema = z
   .meta({ title: 'weave-console traffic', description: 'What `weave-console traffic --json` prints' });
 
 /** Makes the output of `traffic --json`. */
-export const trafficDocument = (view: ClusterView, test: TrafficTest): z.infer<typeof trafficSchema> => ({
+export const trafficDocument = (
+  view: ClusterView,
+  test: TrafficTest,
+  advise?: Advise,
+): z.infer<typeof trafficSchema> => ({
   schema: 1,
   cluster: view.cluster,
   at: new Date(test.wall).toISOString(),
@@ -81,5 +85,5 @@ export const trafficDocument = (view: ClusterView, test: TrafficTest): z.infer<t
     rttMs,
     pingBlocked: isPingBlocked,
   })),
-  findings: trafficFindings(view, test).map((one) => findingDocument(view, one)),
+  findings: trafficFindings(view, test).map((one) => findingDocument(view, advise?.(one) ?? one)),
 });

@@ -3,10 +3,12 @@ import { memoize } from '../../base/memoize.ts';
 import { upperFirst } from '../../base/text/formatting.ts';
 import { titleWithoutAddresses } from '../../change/history/logged-text.ts';
 import { recordedOutcome } from '../../change/history/outcome.ts';
-import { type ChangeRecord, type ObservedLock, outcomeTexts } from '../../change/history/record.ts';
+import type { ObservedLock } from '../../change/history/reconcile.ts';
+import { type ChangeRecord, outcomeTexts } from '../../change/history/record.ts';
 import { describeChangeKind, isChangeKind } from '../../change/procedures/index.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import type { HostHistory } from '../../host/history.ts';
 import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseLockNote } from '../../lock/note.ts';
 import { formatStepPosition, stepPosition } from '../../lock/record.ts';
 import type { Entry } from './entry.ts';
@@ -20,6 +22,15 @@ export type ChangeSources = {
   /** The id of the change that this console runs now. The lock is not read meanwhile. */
   readonly runningHere?: string;
 };
+
+/** Returns the notes in the audit log of a host; none if it can't be read. */
+export const parseAuditLog = memoize(({ changes }: HostHistory): readonly LockNote[] =>
+  changes?.known ? changes.value.flatMap((line) => parseLockNote(line) ?? []) : [],
+);
+
+/** Returns the audit log of each member whose history was read. */
+export const auditLogs = ({ peers }: ClusterView): readonly (readonly LockNote[])[] =>
+  peers.flatMap(({ host: { history } }) => (history ? [parseAuditLog(history)] : []));
 
 /** Returns the notes in the audit logs of all members. Most are the same on all. */
 const peersNotes = memoize(({ peers }: ClusterView): readonly LockNote[] => {
@@ -117,18 +128,4 @@ export function changeEntries(sources: ChangeSources): readonly Entry[] {
   );
   const skew = lockClockSkew(view);
   return groupsBy(notes, ({ id }) => id).flatMap((own) => changeEntry(sources, own, skew));
-}
-
-/** Completes the record of a change that another console has ended, by the audit log of the peers. Its own log can't tell. */
-export function withPeersOutcome(record: ChangeRecord, view: ClusterView): ChangeRecord {
-  if (record.end !== 'moved-on') return record;
-  const last = peersNotes(view).findLast(({ id, did }) => id === record.opened.lock && did === 'released');
-  if (last === undefined) return record;
-  const { text } = outcomeOf([last], last, { view, records: [], lock: null });
-  return {
-    ...record,
-    result: `${text} (by another console)`,
-    endedAt: last.at ?? record.endedAt,
-    people: [...record.people.filter((who) => who !== last.who), last.who],
-  };
 }

@@ -2,7 +2,12 @@ import { errorMessage } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { type Names, render } from '../../base/text/render.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
-import { describeChangeKind, isChangeKind, runningChange } from '../../change/procedures/index.ts';
+import {
+  describeChangeKind,
+  isChangeKind,
+  procedures,
+  runningChange,
+} from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { isPerPeerStepId } from '../../change/steps/step.ts';
@@ -181,14 +186,20 @@ export const lockLine = (view: LockView, names: Names & { readonly host: HostNam
   }
 };
 
+/** The key or command to see the lock, and the one to resume its change. */
+type LockAdvice = { readonly see: Message; readonly resume: Message };
+
+/** The commands to see the lock, and to resume its change. */
+export const lockCommands: LockAdvice = { see: consoleCommand('lock'), resume: consoleCommand('resume') };
+
 /**
- * Returns the advice for a finding. If a running or unfinished change affects the finding, the advice is to wait for it or
- * resume it: a manual repair would undo half of it. `how`: the key or command to see the lock, and the one to resume.
+ * Returns the advice for a finding. While a change is unfinished, that begins with resuming it. If a running or unfinished
+ * change may have caused the finding, its own remedy is left out: a manual repair would undo half of the change.
  */
 export const adviceGivenLock = (
   lock: LockView | null,
-  { id, peers, aliases = peers, remedy, suggestedChange }: Finding,
-  how: { readonly see: Message; readonly resume: Message },
+  { id, severity, peers, aliases = peers, remedy, suggestedChange }: Finding,
+  how: LockAdvice,
 ): Message => {
   const record = lock?.kind === 'left-behind' || lock?.kind === 'held' ? lock.record : null;
   if (record === null) return remedy;
@@ -202,10 +213,30 @@ export const adviceGivenLock = (
   const isAffected =
     suggestedChange?.kind === syncConfig.kind ||
     isAboutItsHost ||
+    // A change of all peers leaves them with different settings for a while.
+    (target === null &&
+      suggestedChange !== undefined &&
+      procedures[suggestedChange.kind].scope === 'cluster') ||
     // A heal stops a whole side, and none of it may start in between.
     (record.procedure === healSplit.kind && (suggestedChange !== undefined || id === 'seeded-apart'));
-  if (!isAffected) return remedy;
-  return lock?.kind === 'held'
-    ? msg`${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : hostRef(target)} now: ${how.see} shows it.`
-    : msg`A change${target === null ? '' : msg` of ${hostRef(target)}`} is unfinished. Resume it first: ${how.resume}.`;
+  if (lock?.kind === 'held')
+    return isAffected
+      ? msg`${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : hostRef(target)} now: ${how.see} shows it.`
+      : remedy;
+  const resume = msg`A change${target === null ? '' : msg` of ${hostRef(target)}`} is unfinished. Resume it first: ${how.resume}.`;
+  if (isAffected) return resume;
+  return severity === 'info' && !suggestedChange ? remedy : msg`${resume} If that doesn't help: ${remedy}`;
 };
+
+/** Returns a finding for JSON. While a change is unfinished, its advice is to resume that, and it has no change as its fix. */
+export const findingGivenLock =
+  (lock: LockView) =>
+  (finding: Finding): Finding =>
+    lock.kind === 'left-behind'
+      ? {
+          ...finding,
+          remedy: adviceGivenLock(lock, finding, lockCommands),
+          fix: undefined,
+          blocked: undefined,
+        }
+      : finding;

@@ -107,7 +107,7 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
       text: `${quorum.short ?? quorum.text}; ${text}`,
     };
   }
-  if (lock?.kind === 'left-behind') return { tone: 'critical', text: 'a change is unfinished' };
+  if (lock?.kind === 'left-behind') return { tone: 'critical', text: 'a change is unfinished: resume it' };
   if (lock?.kind === 'broken') return { tone: 'critical', text: "the lock can't be read" };
   if (health.tone !== 'good') return health;
   if (verdict !== 'healthy')

@@ -7,7 +7,7 @@ import { keyHints } from '../key-hints.ts';
 import { frameHeight, type PaneContent, paneHeight, usableWidth, wideColumns } from '../pane-content.ts';
 import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import { searchPane } from '../screens/containers.ts';
-import { type Line, span } from '../text/spans.ts';
+import { type Line, span, withRight } from '../text/spans.ts';
 import { clusterPane } from './cluster-pane.ts';
 import { containersPane, factsPane, peerPane, timelinePane } from './detail-panes.ts';
 import { linksOrTraffic, linksPane, trafficPane } from './network-panes.ts';
@@ -43,7 +43,8 @@ const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...pane
 function lockBanner(context: ScreenContext): Line | null {
   const { lock, change, model } = context;
   if (change?.run.ended === null || isReleasingOwnLock(context) || !hasKnownOwner(lock.view)) return null;
-  return [span('▲ ', 'warning'), span(lockLine(lock.view, viewNames(model.view)), 'strong')];
+  const text = [span('▲ ', 'warning'), span(lockLine(lock.view, viewNames(model.view)), 'strong')];
+  return withRight(text, lock.view.kind === 'left-behind' && context.can.change ? 'u resume' : '', 'key');
 }
 
 /** Returns how many panes of links and traffic stand beside the first pane. */

@@ -21,8 +21,8 @@ export function useLoginQuestions(ui: Ui, at: Screen, questions: Questions | nul
   const isFree =
     watchScreens.includes(at.screen) ||
     (at.screen === 'change' && (change === null || pendingConfirmationId(change) === null)) ||
-    // Taking the lock may wait for this very login.
-    (at.screen === 'lock' && lock.busy !== null);
+    // Reading or taking the lock may wait for this very login.
+    (at.screen === 'lock' && (lock.busy !== null || (lock.view?.kind ?? 'unknown') === 'unknown'));
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new question or another screen counts.
   useEffect(() => {
     if (asked !== null && asked !== question) ui.update(goBack);

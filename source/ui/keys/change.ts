@@ -195,7 +195,7 @@ const showLog = ({ ui, step: { on } }: StepKeyContext) => {
 /** Opens the plan to start the stopped peer that the current step waits for. */
 const startMissing = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
   const stopped = run.context && step.wait.progress?.(run.context).help?.start;
-  if (stopped) void openChangePlan(ui, restartPeer.kind, stopped, reason);
+  if (stopped) void openChangePlan(ui, { kind: restartPeer.kind, target: stopped, reason });
 };
 
 /** Opens the plan again, with the choice that it offers. */
@@ -204,7 +204,12 @@ const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
   const { choice } = run.procedure;
   if (!planned || !choice) return;
   if (planned.reviewed) return ui.say('A reviewed plan runs as it is. To modify it, make a new plan.');
-  void openChangePlan(ui, planned.kind, planned.target, planned.reason, { ...planned.args, ...choice.args });
+  void openChangePlan(ui, {
+    kind: planned.kind,
+    target: planned.target,
+    reason: planned.reason,
+    args: { ...planned.args, ...choice.args },
+  });
 };
 
 /** Switches a change to its rollback. An upgrade has none: it ends, and the plan to roll back the current peer opens. */
@@ -212,7 +217,9 @@ const rollBack = ({ ui, change, step: { on }, model: { reason, run } }: StepKeyC
   if (run.procedure.rollback) return change.send({ kind: 'roll-back' });
   change.send({ kind: 'give-up' });
   if (on === null || !change.snapshot().run.isGivenUp) return ui.say(screenChangedNotice);
-  void change.ended.then(() => openChangePlan(ui, rollBackUpgrade.kind, null, reason, { peer: on }));
+  void change.ended.then(() =>
+    openChangePlan(ui, { kind: rollBackUpgrade.kind, reason, args: { peer: on } }),
+  );
 };
 
 /** The key that rolls a change back. The first question already mentions it, so before any change it says why it does nothing. */

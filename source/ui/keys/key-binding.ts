@@ -28,8 +28,8 @@ export type Ui = {
   readonly drawing: () => Drawing;
   /** Changes the UI state, and clears the notice. */
   readonly update: (update: Update) => void;
-  /** Shows a notice above the key bar for some seconds. */
-  readonly say: (text: string) => void;
+  /** Shows a notice above the key bar for some seconds; with `stays`, until a key is pressed. */
+  readonly say: (text: string, stays?: boolean) => void;
   /** Opens a dialog. */
   readonly ask: (dialog: Dialog) => void;
   /** Copies a text to the clipboard and returns a message about the result. */

@@ -80,6 +80,13 @@ const askToGoOnWithoutMajority = (ui: Ui) => {
   });
 };
 
+/** Resumes the unfinished change, if the lock shows one. */
+export const resumeChange = (ui: Ui): void => {
+  const { view } = ui.maintenance.current().lock;
+  if (view?.kind !== 'left-behind') return;
+  runLockOperation(ui, 'Taking over the lock', (service, consent) => service.resume(view.record, consent));
+};
+
 const nothingToResume = { no: 'There is no change to resume.' };
 
 /** The key bindings for the lock: resume, force unlock, go on without a majority, and check again. */
@@ -103,12 +110,7 @@ export const lockKeys: readonly KeyBinding[] = [
       return lock.view.kind === 'left-behind' ? 'resume' : nothingToResume;
     },
     decides: true,
-    run: (ui) => {
-      const { view } = ui.maintenance.current().lock;
-      if (view?.kind !== 'left-behind') return;
-      const { record } = view;
-      runLockOperation(ui, 'Taking over the lock', (service, consent) => service.resume(record, consent));
-    },
+    run: resumeChange,
   },
   {
     keys: ['x'],

@@ -18,28 +18,24 @@ import type { Ui } from './key-binding.ts';
 
 /**
  * Opens the plan of a change once the hosts were read, or shows a notice that says why the change isn't possible.
- * Nothing is locked or changed yet. `target` is ignored for a change of the whole cluster.
+ * Nothing is locked or changed yet. `target` is ignored for a change of the whole cluster. `onRefused` replaces that notice.
  */
 export const openChangePlan = async (
   ui: Ui,
-  kind: ChangeKind,
-  target: HostAddress | null,
-  reason = '',
-  args?: Arguments,
-  newHosts: readonly HostAddress[] = [],
-  reviewed?: ChangeRequest['reviewed'],
+  request: Pick<ChangeRequest, 'kind'> & Partial<ChangeRequest>,
+  onRefused = ui.say,
 ): Promise<void> => {
   const { maintenance, say, update } = ui;
+  const { kind, target = null, reason = '', args, newHosts = [], reviewed } = request;
   const question = procedures[kind].params?.openQuestion?.(args ?? {});
-  const reopen = (answers: Arguments) =>
-    void openChangePlan(ui, kind, target, reason, answers, newHosts, reviewed);
+  const reopen = (answers: Arguments) => void openChangePlan(ui, { ...request, args: answers });
   if (question) return askArguments(ui, procedures[kind], question, reopen);
   say('Checking the hosts.');
   const host = procedures[kind].scope === 'cluster' ? null : target;
   const hosts = { target: host, ...(newHosts.length > 0 && { newHosts }) };
   const why = await maintenance.plan({ kind, ...hosts, reason, args, reviewed });
   if (why === null) update(showChange);
-  else say(why);
+  else onRefused(why);
 };
 
 /** Returns the hosts that a typed answer names. A name that a known host has stands for its address. */
@@ -69,7 +65,7 @@ const refuseChange = ({ session }: Ui, kind: ChangeKind, hosts: readonly HostAdd
 
 /** Shows the plan to add these hosts. */
 export const openPlanToAdd = (ui: Ui, hosts: readonly HostAddress[]): void =>
-  void openChangePlan(ui, addPeer.kind, hosts[0] ?? null, '', undefined, hosts.slice(1));
+  void openChangePlan(ui, { kind: addPeer.kind, target: hosts[0], newHosts: hosts.slice(1) });
 
 /** Asks for the addresses of hosts, which the config need not have, then shows the plan to add them. */
 export const askAddressToAdd = (ui: Ui) =>
@@ -100,6 +96,6 @@ export const askReplacement = (ui: Ui): void => {
       return refuseHosts(hosts) ?? refuseChange(ui, replacePeer.kind, [cursor, ...hosts]);
     },
     onAnswer: (text) =>
-      void openChangePlan(ui, replacePeer.kind, cursor, '', undefined, typedHosts(ui, text)),
+      void openChangePlan(ui, { kind: replacePeer.kind, target: cursor, newHosts: typedHosts(ui, text) }),
   });
 };

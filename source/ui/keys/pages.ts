@@ -1,10 +1,12 @@
-import { buildChangeRecord, reconcileWithLock } from '../../change/history/record.ts';
+import { reconcileRecord } from '../../change/history/reconcile.ts';
+import { buildChangeRecord } from '../../change/history/record.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { recordSubject } from '../drawing.ts';
+import { watchedEvidence } from '../screen-context.ts';
 import { goHome, showChange, showScreen, toEnd } from '../ui-state.ts';
 import { connectionKey } from './connection.ts';
 import { browseScreens, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
@@ -17,10 +19,12 @@ const withPeer = (run: (ui: Ui, id: HostAddress) => void) => (ui: Ui) => {
 };
 
 /** Copies the content of the screen to the clipboard. On the change screen that is the change's record, as Markdown. */
-export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
-  const { change, lock } = maintenance.current();
+export const copyShown = ({ drawing, copy, say, state, maintenance, context }: Ui) => {
+  const { change } = maintenance.current();
   const record = state().at.screen === 'change' && buildChangeRecord(change?.snapshot().log ?? []);
-  const subject = record ? recordSubject(reconcileWithLock(record, lock.view)) : drawing().subject;
+  const subject = record
+    ? recordSubject(reconcileRecord(record, watchedEvidence(context())))
+    : drawing().subject;
   say(subject === null ? 'Nothing to copy here.' : `${subject.name}: ${copy(subject.text())}`);
 };
 

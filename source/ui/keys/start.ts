@@ -44,7 +44,8 @@ const planKeyFields = (
   keys: procedureKeys(kind),
   starts: kind,
   decides: true as const,
-  run: (ui: Ui) => void openChangePlan(ui, kind, targetOf(ui.session.snapshot().view, ui.drawing().cursor)),
+  run: (ui: Ui) =>
+    void openChangePlan(ui, { kind, target: targetOf(ui.session.snapshot().view, ui.drawing().cursor) }),
 });
 
 /** Returns what the findings suggest for this kind of change, the most severe first. */
@@ -179,10 +180,21 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
     const { cursor } = ui.drawing();
     const { view } = ui.session.snapshot();
     const words = suggestions(view, kind)[0]?.args;
-    if (words) return void openChangePlan(ui, kind, cursor, '', assignWords(spec.params?.args, words).args);
-    if (question.isNeeded?.(view) === false) return void openChangePlan(ui, kind, cursor);
+    if (words)
+      return void openChangePlan(ui, {
+        kind,
+        target: cursor,
+        args: assignWords(spec.params?.args, words).args,
+      });
+    if (question.isNeeded?.(view) === false) return void openChangePlan(ui, { kind, target: cursor });
     const target = scope === 'cluster' ? null : cursor;
-    askArguments(ui, spec, question, (args) => void openChangePlan(ui, kind, cursor, '', args), target);
+    askArguments(
+      ui,
+      spec,
+      question,
+      (args) => void openChangePlan(ui, { kind, target: cursor, args }),
+      target,
+    );
   };
   return {
     ...planKeyFields(kind),

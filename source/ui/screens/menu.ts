@@ -93,7 +93,7 @@ export function menuItems(
           '  ',
         ),
         host: id,
-        run: (ui) => void openChangePlan(ui, syncConfig.kind, id),
+        run: (ui) => void openChangePlan(ui, { kind: syncConfig.kind, target: id }),
       }));
     case 'actions':
       return actionMenuBindings(context).map((binding) => ({

@@ -50,7 +50,8 @@ it('advises to wait for a change, or to resume it, before its effects are repair
     /^Fix it afterwards. anna@/,
   );
   expect(advice({ id: 'not-in-config', aliases: ['h6', `${record.target}`] })).toMatch(/Resume it first/);
-  expect(advice({ id: 'not-in-config', aliases: ['h7', `${record.target}1`] })).toBe('Fix it.');
+  const afterwards = expect.stringMatching(/Resume it first: u\. If that doesn't help: Fix it\.$/);
+  expect(advice({ id: 'not-in-config', aliases: ['h7', `${record.target}1`] })).toEqual(afterwards);
   const step = { index: 2, of: 9, id: 'swap:h1', sent: 'this' } as const;
   const upgrade: LockDecision = { ...left, record: { ...record, target: null, step } };
   const stopped = (target: string) => ({
@@ -58,6 +59,10 @@ it('advises to wait for a change, or to resume it, before its effects are repair
     suggestedChange: { kind: 'restart-peer', target },
   });
   expect(advice(stopped('h1'), upgrade)).toMatch(/Resume it first/);
-  expect(advice(stopped('h2'), upgrade)).toBe('Fix it.');
-  expect(advice({ peers: ['10.9.9.9'] })).toBe('Fix it.');
+  expect(advice(stopped('h2'), upgrade)).toEqual(afterwards);
+  const together = { suggestedChange: { kind: 'restart-together', target: null } };
+  expect(advice(together, upgrade)).toBe('A change is unfinished. Resume it first: u.');
+  expect(advice({ peers: ['10.9.9.9'] })).toEqual(afterwards);
+  expect(advice({ peers: ['10.9.9.9'] }, held)).toBe('Fix it.');
+  expect(advice({ severity: 'info' })).toBe('Fix it.');
 });

@@ -28,7 +28,7 @@ const rows = [
     'degraded',
     factsOf('left', models.healthy(), locks.left),
     'critical',
-    /^a change is unfinished$/,
+    /^a change is unfinished: resume it$/,
     'UNFINISHED by',
   ],
   ['degraded', factsOf('drift', models.differs()), 'warning', /PEERS/, 'free'],

@@ -1,0 +1,152 @@
+import { consoleCommand, msg } from '../../base/text/message.ts';
+import { render, renderLines } from '../../base/text/render.ts';
+import { FORCE_UNLOCK, type LockNote, noteOfRecord } from '../../lock/note.ts';
+import type { LockRecord } from '../../lock/record.ts';
+import { describeChangeKind, isChangeKind } from '../procedures/index.ts';
+import { primePeer } from '../procedures/prime.ts';
+import { restartPeer } from '../procedures/restart.ts';
+import { restartAllPeers } from '../procedures/restart-all.ts';
+import { restartAllTogether } from '../procedures/restart-together.ts';
+import { nothingToUndo } from '../steps/undo.ts';
+import { namesChange, readLoggedText, readLoggedUndo, withClusterOptions } from './logged-text.ts';
+import { type ChangeRecord, MOVED_ON, outcomeTexts, problemKinds } from './record.ts';
+
+// A log ends where its console stopped. What became of the change and of the cluster since, only the peers can tell.
+
+/** The state of the cluster's lock as it was last read; null if it wasn't read. */
+export type ObservedLock = { readonly kind: string; readonly record?: LockRecord | null } | null;
+
+/** What the peers say about the changes of their cluster. */
+export type ChangeEvidence = {
+  readonly lock: ObservedLock;
+  /** The audit log of each peer that could be read, oldest note first. */
+  readonly audits?: readonly (readonly LockNote[])[];
+  /** Whether this console ran the change and has watched since. That nothing else is known then means that nothing happened. */
+  readonly isWatched?: boolean;
+};
+
+/** Whether the log of a change ends before the change did. */
+export const endsEarly = ({ end }: ChangeRecord): boolean => ['paused', 'open', 'lost-lock'].includes(end);
+
+/** Returns the note with which another console ended a change; undefined if none is known, or its own log has the end. */
+export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeEvidence) => {
+  if (!endsEarly(record) || record.release) return record.release;
+  const { lock: id } = record.opened;
+  const epoch = Math.max(record.epoch ?? 1, lock?.record?.id === id ? lock.record.epoch : 1);
+  const notes = audits.flat().filter((one) => one.id === id && one.did === 'released' && one.epoch >= epoch);
+  const last = notes.toSorted((a, b) => a.epoch - b.epoch).at(-1);
+  // People run an undo as root, so a single peer must not be able to forge it.
+  const isAgreed = notes.every(({ undo }) => undo?.join('\n') === last?.undo?.join('\n'));
+  return last && (isAgreed ? last : { ...last, undo: undefined });
+};
+
+/** Returns the record with a sentence in place of its undo. */
+const withoutUndo = (record: ChangeRecord, text: string): ChangeRecord => ({
+  ...record,
+  undo: [{ text }],
+  canBeUndone: false,
+});
+
+/** Returns the record of a change that is no longer where its log ends. */
+const movedOn = (record: ChangeRecord, result: string): ChangeRecord => ({
+  ...withoutUndo(record, 'Not offered: the change went on elsewhere. Undoing only these steps may do harm.'),
+  end: 'moved-on',
+  result,
+  handover: undefined,
+  resume: undefined,
+  remember: undefined,
+});
+
+/** Completes a record by the note with which another console ended the change. */
+const withRelease = (record: ChangeRecord, note: LockNote): ChangeRecord => {
+  const { who, outcome = '', title = record.title, at = record.endedAt } = note;
+  if (note.procedure === FORCE_UNLOCK)
+    return withoutUndo(
+      { ...movedOn(record, `not finished, force-unlocked by ${who}`), handover: record.handover },
+      'Not offered: the change was given up, and the cluster may have been repaired by hand.',
+    );
+  const ended = {
+    ...movedOn(record, outcomeTexts.get(outcome) ?? 'ended, result not recorded'),
+    endedAt: at,
+    endedBy: who,
+    people: [...new Set([...record.people, who])],
+  };
+  if (outcome === 'rolled-back')
+    return withoutUndo(ended, render(nothingToUndo('the change was rolled back').text));
+  const problem = problemKinds.find((kind) => kind === outcome);
+  if (outcome !== 'finished' && problem === undefined) return ended;
+  const problems = problem && { kind: problem, lines: [{ text: `The log of ${who} has the details.` }] };
+  const finished = { ...ended, end: 'finished', title, problems } as const;
+  if (note.undo === undefined)
+    return withoutUndo(finished, `Not known here. The log of ${who} says how to undo the whole change.`);
+  const { names, opened } = record;
+  const text = withClusterOptions(note.undo.join('\n'), opened.clusterOptions);
+  return {
+    ...finished,
+    undo: renderLines(readLoggedText(names, text), { host: (id) => names.get(id) ?? id }),
+    canBeUndone: readLoggedUndo(names, text).kind === 'manual',
+  };
+};
+
+/** Completes the record of a change that no audit log calls ended, by the lock. */
+const withLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): ChangeRecord => {
+  const { end, opened, epoch } = record;
+  const { clusterOptions } = opened;
+  const holder = lock?.record;
+  if (!holder && lock?.kind !== 'free')
+    return isWatched || record.undo.length === 0
+      ? record
+      : withoutUndo(record, 'Not offered: it is not known whether somebody has gone on with this change.');
+  const isSame = holder?.id === opened.lock;
+  const isLeft = isSame && lock?.kind === 'left-behind';
+  const resume = isLeft ? (record.resume ?? render(consoleCommand('resume'), { clusterOptions })) : undefined;
+  if (holder && isSame && holder.epoch <= (epoch ?? holder.epoch))
+    return { ...record, resume: resume ?? record.resume };
+  const since = isSame ? `resumed by ${holder?.who}${isLeft ? ', not finished' : ''}` : MOVED_ON;
+  const moved = movedOn(record, `${end === 'paused' ? 'paused' : 'interrupted'}, then ${since}`);
+  // That the lock was lost stays the news, since both consoles may have sent commands.
+  return end === 'lost-lock' ? { ...record, undo: moved.undo, resume } : { ...moved, resume };
+};
+
+/** The kinds of change, and the outcomes of any change, that leave the files and the members as they were. */
+const HARMLESS_KINDS: readonly string[] = [restartPeer, restartAllPeers, restartAllTogether, primePeer].map(
+  ({ kind }) => kind,
+);
+const HARMLESS_OUTCOMES: readonly unknown[] = ['untouched', 'rolled-back'];
+
+/** Withholds the undo of a change that is over, unless the peers show that no other change has followed it. */
+const withCurrentUndo = (record: ChangeRecord, { lock, audits = [], isWatched }: ChangeEvidence) => {
+  if (!record.canBeUndone) return record;
+  const { lock: id, run } = record.opened;
+  const witnesses = audits.filter((notes) => notes.some((note) => note.id === id));
+  const later = [
+    ...witnesses.flatMap((notes) => notes.slice(notes.findLastIndex((note) => note.id === id) + 1)),
+    ...(lock?.record && lock.record.id !== id ? [noteOfRecord('taken', lock.record)] : []),
+  ];
+  const next = later.find(
+    (note) =>
+      ![FORCE_UNLOCK, ...HARMLESS_KINDS].includes(note.procedure) &&
+      !later.some((end) => end.id === note.id && HARMLESS_OUTCOMES.includes(end.outcome)),
+  );
+  if (next !== undefined) {
+    const { procedure, target, newHosts, who } = next;
+    const what = isChangeKind(procedure) ? describeChangeKind(procedure, target, newHosts) : procedure;
+    return withoutUndo(record, `Not offered: it may do harm after a later change by ${who} (${what}).`);
+  }
+  if (isWatched || (witnesses.length > 0 && (lock?.kind === 'free' || lock?.record))) return record;
+  const doubt = 'It is not known whether the cluster was changed since, so an undo may do harm now.';
+  // A change of this console has a plan, which checks the cluster as it is now. A shell command has none.
+  return record.undo.every(({ text, isCommand }) => !isCommand && namesChange(text))
+    ? { ...record, undo: [{ text: `${doubt} When the change ended, it was:` }, ...record.undo] }
+    : withoutUndo(
+        record,
+        render(msg`${doubt} The log has the commands: ${consoleCommand('history', 'show', run, '--json')}`),
+      );
+};
+
+/** Returns the record of a change as it stands now: with its end, whoever ended it, and with no undo that is out of date. */
+export const reconcileRecord = (record: ChangeRecord, evidence: ChangeEvidence): ChangeRecord => {
+  const release = findRelease(record, evidence);
+  if (release) return withCurrentUndo(withRelease(record, release), evidence);
+  return endsEarly(record) ? withLock(record, evidence) : withCurrentUndo(record, evidence);
+};

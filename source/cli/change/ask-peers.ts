@@ -1,0 +1,50 @@
+import { Command, CommanderError } from 'commander';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
+import type { ChangeEvidence } from '../../change/history/reconcile.ts';
+import { systemClock } from '../../disk/clock.ts';
+import { parseAuditLog } from '../../findings/timeline/changes.ts';
+import type { OpenedEntry } from '../../journal/entry.ts';
+import { unquoteWords } from '../../remote/quote.ts';
+import { createHistoryReader } from '../../session/polling/history.ts';
+import { loadCluster } from '../cluster/choose-cluster.ts';
+import { printWaitNotice, withPoll } from '../cluster/connect.ts';
+import { readLock } from '../lock.ts';
+import { addCommonOptions, type CommonOptions } from '../options.ts';
+
+/** What is known of a cluster that can't be asked. */
+export const noEvidence: ChangeEvidence = { lock: null };
+
+/** Loads the cluster of a log; null if its options lead to none any more. `config` replaces the file that they name. */
+const loadLoggedCluster = async ({ cluster, clusterOptions = '' }: OpenedEntry, config?: string) => {
+  const parser = addCommonOptions(new Command())
+    .exitOverride()
+    .configureOutput({ outputError: () => {} });
+  try {
+    parser.parseOptions(unquoteWords(clusterOptions));
+    const logged = parser.opts<CommonOptions>();
+    return await loadCluster(logged.peers ? logged : { ...logged, cluster, config: config ?? logged.config });
+  } catch (error) {
+    if (error instanceof UsageProblem || error instanceof CommanderError) return null;
+    throw error;
+  }
+};
+
+/** Reads the lock and the audit logs of the cluster in which a change was made. It changes nothing. */
+export const askPeers = async (opened: OpenedEntry, config?: string): Promise<ChangeEvidence> => {
+  const cluster = await loadLoggedCluster(opened, config);
+  // The name may stand for another cluster by now.
+  if (!cluster?.inventory.hosts.some(({ address }) => opened.members.includes(address))) return noEvidence;
+  const cancelNotice = systemClock.after(2_000, () =>
+    printWaitNotice('Asking the peers what has happened since. To do without, add --local.'),
+  );
+  return withPoll(cluster.inventory, async (view, read) => {
+    const readHistory = createHistoryReader(read, systemClock);
+    const [lock, ...histories] = await Promise.all([
+      readLock(cluster.inventory, view, read),
+      ...view.peers.flatMap(({ host: { peer, reading } }) =>
+        reading?.kind === 'facts' ? readHistory(peer, reading, ['changes']) : [],
+      ),
+    ]);
+    return { lock, audits: histories.map(parseAuditLog) };
+  }).finally(cancelNotice);
+};
