@@ -1,5 +1,6 @@
 import { encodeLossless } from '../base/text/bytes.ts';
 import { Secret } from '../base/text/secret.ts';
+import { backupPath } from '../host/files/environment-paths.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { requireMatch } from './quote.ts';
@@ -45,13 +46,15 @@ export const writeEnvironmentFile = (
   );
 
 /** Builds the command that renames the environment file of a removed host, so that weave doesn't start with it. */
-export const retireEnvironmentFile = (file: WithFile, base: string, id: string): Command<'changes'> =>
-  editCommand(
+export const retireEnvironmentFile = (file: WithFile, base: string, id: string): Command<'changes'> => ({
+  ...editCommand(
     'retire-environment',
     scripts.fileRetire,
     [file.environmentFile, requireChangeId(id), ...backupArguments(file)],
     base,
-  );
+  ),
+  says: `mv ${file.environmentFile} ${backupPath(file.environmentFile, 'ID', file.hidesBackup)}`,
+});
 
 /** Builds the command that replaces the unit file and reloads systemd. The parameters are as for `writeEnvironmentFile`. */
 export const writeUnit = (

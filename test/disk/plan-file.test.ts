@@ -19,6 +19,7 @@ const plan = withChecksum({
   blocked: false,
   locked: false,
   warnings: [],
+  outages: [],
   steps: [],
   checks: [],
   hosts: [],

@@ -222,12 +222,15 @@ export function playChange(
       for (let turn = 0; turn < 500; turn += 1) {
         const step = procedure.steps(run.saved)[run.at];
         const at = run.phases[run.at];
+        const wanted = procedure.steps(run.saved).find((one) => one.id === id);
         if ((step?.id ?? 'end') === id && (at?.phase ?? 'done') === phase) return change;
         if (at?.phase === 'ready' && step !== undefined)
           tell({
             kind: 'confirmed',
             confirmationId: at.confirmationId,
-            ...(step.confirmWord !== undefined ? { typed: step.confirmWord } : { group: true }),
+            ...(step.confirmWord !== undefined && { typed: step.confirmWord }),
+            // A step that is confirmed with its group never gets a question of its own.
+            group: phase !== 'ready' || step.group?.id !== wanted?.group?.id,
           });
         else if (at?.phase === 'running') change.ends();
         else if (at?.phase === 'blocked' && step !== undefined)

@@ -184,7 +184,7 @@ export const changes = {
       (one) => one.pass(12),
     ),
   group: () => adding().until(list, 'ready'),
-  typed: () => removing().until('reset', 'ready'),
+  typed: () => removing().until('disable', 'ready'),
   running: () =>
     then(adding().until(list, 'ready'), yes, (one) => {
       for (let turn = 0; turn < 2; turn += 1) {

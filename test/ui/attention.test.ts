@@ -15,7 +15,7 @@ it('knows what a person is needed for', () => {
   expect([running, priming, typed, failed, done, paused].map((change) => during(change()))).toEqual([
     'wait',
     'wait',
-    'decide: Reset weave on h3?',
+    'decide: Disable and reset weave on h3?',
     'failed: Add h6 to PEERS on h1',
     'done: Add h6: done. Containers can talk.',
     null,

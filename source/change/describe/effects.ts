@@ -86,12 +86,12 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLin
     const hosts = receivers.map((on) => hostName(run, on)).join(' ');
     const together = first.on === null && receivers.length > 1 ? ', at the same time' : '';
     const each = same.length > 1 ? ', the same change on each' : '';
-    const head = commandOf(first)?.file
+    const head = commandOf(first)?.file?.diff
       ? [indentedLine(`${shownPath(run, first)} on ${hosts}${each}:`), line('')]
       : same.length > 1 || hostCount(steps) > 1
         ? [indentedLine(`on ${hosts}${together}:`)]
         : [];
-    // The question itself says which file is renamed. A host whose command isn't known yet is still named.
+    // A host whose command isn't known yet is still named.
     const needsNoHeading =
       head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);
     return effect.length === 0 && needsNoHeading ? [] : [...head, ...effect, line('')];

@@ -9,6 +9,7 @@ import { type CheckContext, isBlocking } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { shownPath } from '../describe/effects.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
+import { outageOf } from '../describe/risks.ts';
 import { fullTitle, hostName, runNames } from '../describe/titles.ts';
 import { buildStages, stageNumber } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
@@ -68,6 +69,10 @@ export const planContent = (procedure: Procedure, given: CheckContext): PlanCont
         irreversible: stepUndo(step, context).kind === 'impossible',
       })),
     ),
+    outages: stages.flatMap((stage) => {
+      const outage = outageOf(run, stage.steps);
+      return outage ? { step: stageNumber(stages, stage) ?? null, ...outage, hosts: [...outage.hosts] } : [];
+    }),
     checks: checks.map(({ check, level, because, details = [], varies = false }) => ({
       id: check,
       level,

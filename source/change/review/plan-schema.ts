@@ -48,6 +48,14 @@ const step = z.object({
   irreversible: z.boolean().describe("Whether it can't be undone"),
 });
 
+const outage = z.object({
+  step: z.int().nullable().describe('The number of the step that causes it'),
+  hosts: texts.describe('The hosts whose containers lose the weave network'),
+  lasts: z
+    .union([z.int(), z.enum(['until-started', 'for-good'])])
+    .describe('A number is an estimate in seconds'),
+});
+
 /** The schema of a plan, and the source of schema/plan.schema.json. Fields may be added, but never removed. */
 export const planSchema = z
   .object({
@@ -63,6 +71,7 @@ export const planSchema = z
     locked: z.boolean().describe('Whether another change was running or unfinished'),
     warnings: texts.describe('The texts of the checks with the level warn'),
     steps: z.array(step).describe('The steps that have something to do, in their order'),
+    outages: z.array(outage).describe('The expected outages, in their order'),
     checks: z.array(check).describe('The results of the pre-check'),
     hosts: z.array(host).describe('The peers, and the other hosts of the change'),
     checksum: z

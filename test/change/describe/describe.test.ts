@@ -74,7 +74,7 @@ it('sums up only what was changed, without the step that was skipped on all host
   const { run, steps, now, log } = change.until('end', 'done').snapshot();
   const said = describeChange(run, steps, now, { log }).lines.map(({ text }) => text);
   expect(said.find((text) => text.startsWith('Changed'))).not.toContain('Disconnect');
-  expect(said.find((text) => text.startsWith('Skipped'))).toMatch(/Disconnect 5 peers from h3$/);
+  expect(said.find((text) => text.startsWith('Skipped'))).toMatch(/Tidy up$/);
 });
 
 it.each([

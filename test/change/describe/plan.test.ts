@@ -49,7 +49,7 @@ describe('a plan', () => {
   it('has the scripts of all steps exactly as they are sent', () => {
     const { procedure, context } = seen('remove-peer', 'h3');
     const scripts = planScripts(procedure, context).join('\n');
-    expect(scripts).toMatch(/^# 2\/\d+ .* \[on 10\.77\.0\.13\]\nsh -c /m);
+    expect(scripts).toMatch(/^# 1\/\d+ .* \[on 10\.77\.0\.13\]\nsh -c /m);
     expect(scripts.match(/^# /gm)).toHaveLength(procedure.steps({}).length);
   });
 });

@@ -105,7 +105,10 @@ it('says what may have run, and what was typed for it', () => {
   change.send({ kind: 'pause' });
   const { handover, steps, undo } = logged(change);
   expect(handover?.mayHaveRun).toEqual(['Reset weave on h3']);
-  expect(steps.at(-1)?.confirmed).toMatchObject([{ question: 'Reset weave on h3?', typed: 'h3' }]);
+  expect(steps.at(-1)?.confirmed.at(-1)).toMatchObject({
+    question: 'Disable and reset weave on h3?',
+    typed: 'h3',
+  });
   expect(undo.map(formatLine)).toEqual(['Not possible. To have the peer back, add it again.']);
 });
 
