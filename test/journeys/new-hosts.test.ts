@@ -50,7 +50,7 @@ it('replaces a running peer from the list of actions, and keeps the prompt open 
   await screen.until(/Address: 127\.77\.0\.14/);
   screen.type('\r');
   await screen.until(/Replace h1 .* with h4/);
-  await walk(screen, { upTo: /^Reset weave on h1/ });
+  await walk(screen, { upTo: /^Disable and reset weave on h1/ });
   await screen.until(/quorum ok: 4 of 4/);
   await walk(screen);
   expect(await statusAfter(demo)).toMatchObject(healthy(addresses(2, 3, 4)));

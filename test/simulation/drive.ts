@@ -70,19 +70,20 @@ export const drive = async (
         if (process.random() < 0.8) return skip();
         reboot(step.on);
       }
-      if (['reset', 'evidence'].includes(step.id))
-        for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);
       const [group, rest] = [process.random() < 0.8, process.random() < 0.5];
       const isLater = (one: Step) =>
         ((group || rest) && phase.shown.has(one.id)) || (rest && step.group?.isTurn && one.group?.isTurn);
+      const confirmed = [step, ...steps.slice(run.at + 1).filter(isLater)];
+      if (confirmed.some(({ id }) => ['reset', 'evidence'].includes(id)))
+        for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);
       turn.permits = [
         ...(phase.command
           ? [{ on: receivingHosts(step, run.context)[0] ?? null, command: phase.command }]
           : []),
         ...(phase.alongside ?? []),
-        ...steps
-          .slice(run.at + 1)
-          .flatMap((one) => (one.action.kind === 'command' && isLater(one) ? stepHosts(one) : []))
+        ...confirmed
+          .slice(1)
+          .flatMap((one) => (one.action.kind === 'command' ? stepHosts(one) : []))
           .map((on) => ({ on, command: null })),
       ];
       return change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group, rest });

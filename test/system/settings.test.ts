@@ -178,6 +178,24 @@ describe('password', fullOnly, () => {
 });
 
 describe('set', () => {
+  it('asks for the way back by itself if weave starts nowhere, and one answer restores and starts all peers', async () => {
+    const site = await openSite({ peers: 3 });
+    const change = await begin(openConsole(), request('set', { settings: ['WEAVE_PORT=7000'] }));
+    await confirm(change, `set:${h1}`, { group: true });
+    await confirm(change, 'restart', {
+      sabotage: () =>
+        editAll(site, hostPaths.environmentFile, (text) => text.replace('PEERS="', 'PEERS="nowhere ')),
+    });
+    await confirm(change, `restore:${h1}`, { group: true });
+    await change.ended;
+    expect(change.snapshot().log.at(-1)).toMatchObject({
+      how: 'finished',
+      title: 'Roll back the change of WEAVE_PORT',
+    });
+    expect(files(site)).toEqual(three.map(() => environmentOf(three)));
+    expect(running(site)).not.toContain(undefined);
+  });
+
   it('restarts one peer after the other, and the rest without asking once the first is done', async () => {
     const site = await openSite({ peers: 3 });
     const anna = openConsole();

@@ -94,9 +94,7 @@ const toReset = async ({ screen, sees, asks, type }: At): Promise<void> => {
   await asks('Remove h3 (10.77.0.13)?');
   await screen.press('y');
   await sees('CHANGE IN PROGRESS');
-  await asks('boot');
-  await screen.press('y');
-  await asks('Reset weave on h3?');
+  await asks('Disable and reset weave on h3?');
   await screen.press('y');
   await sees('Type h3 to confirm: _');
 };
@@ -287,10 +285,10 @@ describe('a confirmation', () => {
         await sees('Pasted text is not taken here: type it.');
         await type('h\r');
         await sees('That is not h3. Nothing was done.');
-        expect(service.change().ran).not.toContain('reset');
+        expect(service.change().ran).not.toContain('disable');
         await type('h3\r');
         await sees('running');
-        expect(service.change().ran).toContain('reset');
+        expect(service.change().ran).toContain('disable');
       },
       { model: models.six() },
     ));
@@ -303,12 +301,12 @@ describe('a confirmation', () => {
         screen.resize(60, 5);
         await type('h3\r');
         await sees('Make the terminal larger');
-        expect(service.change().ran).not.toContain('reset');
+        expect(service.change().ran).not.toContain('disable');
         screen.resize(20, 10);
         await sees('Type h3 to', 'h3_', '┗');
         await screen.press('\r');
         await sees('running');
-        expect(service.change().ran).toContain('reset');
+        expect(service.change().ran).toContain('disable');
       },
       { model: models.six() },
     ));

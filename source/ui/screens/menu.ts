@@ -119,11 +119,15 @@ export const refreshLabels = (items: readonly MenuItem[], now: readonly MenuItem
 
 /** Returns the items that have all words of the filter: first the one whose key it is, then those found by their labels alone. */
 export function filterItems(items: readonly MenuItem[], filter: string): readonly MenuItem[] {
+  // Synonyms aren't on the screen, so a match in the middle of one would be a riddle.
+  const typed = filter.toLowerCase().split(/\s+/);
+  const isFound = ({ label, words = '' }: MenuItem) =>
+    typed.every((word) => hasAllWords(label, word) || ` ${words}`.includes(` ${word}`));
   return [
     ...new Set([
       ...items.filter(({ keys }) => keys?.includes(filter)),
       ...items.filter(({ label }) => hasAllWords(label, filter)),
-      ...items.filter(({ label, words = '' }) => hasAllWords(`${label} ${words}`, filter)),
+      ...items.filter(isFound),
     ]),
   ];
 }
