@@ -11,7 +11,7 @@ export type LoggedNames = ReadonlyMap<HostAddress, string>;
 const WORD = /([\w.:/@%-]*\w)(?: \(([^ )]+)\))?/g;
 /** Matches the text before an address that is meant as an address. */
 const BEFORE_ADDRESS =
-  /\b(?:(?:old|new) address|ssh-keygen -R|weave-console move(?: \S+)?|weave (?:connect|forget)(?: [\d.:]+)*) '?\[?$/;
+  /\b(?:(?:old|new) address|ssh-keygen -R|weave-console move(?: \S+)?|weave (?:connect|forget)(?: [\d.:]+)*) '?\[?$| --(?:peers|cluster) '?(?:\S+,)?$/;
 /** Matches the text before an argument of this program. */
 const BEFORE_ARGUMENT = /\bweave-console [a-z-]+ (?:--[a-z]+ |\S*\d )?$/;
 

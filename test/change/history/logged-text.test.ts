@@ -26,6 +26,7 @@ it.each([
   ['in a path', '/srv/10.0.0.1/weave and /etc/weave.10.0.0.1.env'],
   ['in a command line', 'Run there:\n  ping 10.0.0.1'],
   ['in a command, if two peers have the name', 'weave-console replace 10.0.0.2 10.0.0.3 --cluster prod'],
+  ['that selects the cluster', 'weave-console password --off --peers 10.0.0.1,10.0.0.3.'],
   ['in a move', 'weave-console move 10.0.0.1 10.0.0.3'],
   ['that weave dials', 'weave forget 10.0.0.2:6783 10.0.0.1'],
   ['in known_hosts', "ssh-keygen -R 10.0.0.1 && ssh-keygen -R '[10.0.0.1]:2222'"],
