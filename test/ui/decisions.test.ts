@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeChange } from '../../source/change/describe/describe.ts';
+import type { LockView } from '../../source/session/change/lock-view.ts';
 import type { Dialog } from '../../source/ui/dialogs.ts';
 import { createDrawing } from '../../source/ui/drawing.ts';
 import { unknownLock } from '../../source/ui/hooks/use-change.ts';
@@ -21,19 +22,19 @@ const panelOf = (change: PlayedChange) => {
 };
 
 /** The keys of a change without a terminal: a test says what is painted. `quiet`: how long a question must be shown, in ms. */
-const withKeys = (change: PlayedChange, quiet = 0) => {
+const withKeys = (change: PlayedChange, quiet = 0, lock = unknownLock) => {
   let now = 0;
   let state: UiState = { ...initialUiState, at: { screen: 'change' } };
   let message = '';
   let left = 0;
   const shownFrame = new ShownFrame(() => now, quiet);
-  const info = { change, planned: null, lock: unknownLock };
+  const info = { change, planned: null, lock };
   const ui = {
     session: sampleSession(models.healthy()),
     maintenance: { state: info, current: () => info },
     shownFrame,
     state: () => state,
-    context: () => ({ panel: panelOf(change) }),
+    context: () => ({ panel: panelOf(change), change: change.snapshot(), lock }),
     drawing: () => drawing,
     update: (next: Update) => {
       state = next(state, drawing);
@@ -121,6 +122,15 @@ describe('q', () => {
 
   it('leaves at once when the change has ended', () => {
     const keys = withKeys(changes.done());
+    keys.press('q');
+    expect(keys.left()).toBe(1);
+  });
+
+  it('waits for the lock of a change that has just ended, unless it is pressed again', () => {
+    const change = Object.assign(changes.done(), { ended: new Promise<void>(() => {}) });
+    const keys = withKeys(change, 0, { ...unknownLock, view: { kind: 'held', record: null } as LockView });
+    keys.press('q');
+    expect([keys.message(), keys.left()]).toEqual(['Releasing the lock; q again leaves at once.', 0]);
     keys.press('q');
     expect(keys.left()).toBe(1);
   });

@@ -3,7 +3,7 @@ import { hostName } from '../../change/describe/titles.ts';
 import { needsNoResume } from '../../change/engine/run-steps.ts';
 import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { validateAnswer } from '../dialogs.ts';
-import { currentDialog } from '../screen-context.ts';
+import { currentDialog, isReleasingOwnLock } from '../screen-context.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
 import {
   editField,
@@ -51,14 +51,19 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   dialog.onAnswer(text);
 };
 
-/** Quits without asking. A change of which nothing is half done releases its lock first. */
-const quitNow = ({ maintenance, say, quit }: Ui) => {
+/** The changes for whose lock quitting has waited once. */
+const awaited = new WeakSet<object>();
+
+/** Quits without asking. A change that is done, or of which nothing is half done, releases its lock first. */
+const quitNow = ({ maintenance, context, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
-  const run = change?.snapshot().run;
-  if (run?.ended !== null || planned !== null || !needsNoResume(run)) return quit();
-  change?.send({ kind: 'pause' });
+  if (change === null || planned !== null || awaited.has(change)) return quit();
+  const { run } = change.snapshot();
+  if (run.ended === null ? !needsNoResume(run) : !isReleasingOwnLock(context())) return quit();
+  if (run.ended === null) change.send({ kind: 'pause' });
+  awaited.add(change);
   say('Releasing the lock; q again leaves at once.');
-  void change?.ended.then(quit);
+  void change.ended.then(quit);
 };
 
 /** Quits, but asks first while a change is in progress. */
