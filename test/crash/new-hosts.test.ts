@@ -69,11 +69,11 @@ const cases: Readonly<Record<string, Case>> = {
   'replacing a dead peer': {
     change: { kind: 'replace-dead-peer', target: h3, newHosts: [h4] },
     demo: deadPeer,
-    steps: [...reclaim, ...on('list', h1, h2), ...on('forget', h1, h2), 'launch', ...on('connect', h1, h2)],
+    steps: [...reclaim, ...on('list', h1, h2), 'launch', ...on('forget', h1, h2), ...on('connect', h1, h2)],
     commands: (name) => [
       `${h1} weave rmpeer ${name}`,
-      ...ran(`weave forget ${h3}`, h1, h2),
       `${h4} ${start}`,
+      ...ran(`weave forget ${h3}`, h1, h2),
       ...ran(`weave connect ${h4}`, h1, h2),
     ],
     expectState: (name) => {
