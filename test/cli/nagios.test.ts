@@ -24,6 +24,14 @@ it.each([
   expect(checkResult(clusters)).toEqual({ code, line: expect.stringMatching(`^WEAVE ${state} - .+$`) });
 });
 
+it('counts a peer that is down as critical, as its state does, and names an unfinished change', () => {
+  const { summary, view } = checked(models.dead());
+  const lock = { tone: 'critical', text: 'UNFINISHED by anna' } as const;
+  expect(checkResult([{ summary: { ...summary, lock }, view }]).line).toMatch(
+    /^WEAVE CRITICAL - .* is down.*, lock UNFINISHED by anna \| .* critical=1;/,
+  );
+});
+
 it('keeps a text on one line, and out of the performance data', () => {
   expect(pluginResult('CRITICAL', 'h1 | h2\nh3').line).toMatch(/^[^|\n]+$/);
 });

@@ -63,7 +63,10 @@ it('replaces a dead peer, and then lists the dead host last among those to add',
     'h4',
   ]);
   test.onTestFinished(end);
-  await walk(screen, { warning: /only missing peer|refuses SSH/ });
+  const warning = /only missing peer|refuses SSH/;
+  await walk(screen, { warning, upTo: /^Replace dead peer/ });
+  await screen.until(/Reclaim h3.s addresses.*can.t be undone/);
+  await walk(screen, { warning });
   expect(await statusAfter(demo)).toMatchObject(healthy(addresses(1, 2, 4)));
   screen.type('\r');
   await screen.until(/a add/);

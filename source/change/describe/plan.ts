@@ -25,9 +25,11 @@ import { describeOutage, isIrreversible } from './risks.ts';
 import { fullTitle, renderForRun } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
+const IRREVERSIBLE = "can't be undone";
+
 /** Names the files or the command of a stage. The first file has its full path, the others only their names. */
 const stageSummary = (run: Run, { steps }: Stage): string => {
-  if (isIrreversible(run, steps)) return "can't be undone";
+  if (isIrreversible(run, steps)) return IRREVERSIBLE;
   if (steps[0]?.group?.why) return 'optional';
   const [file, ...more] = new Set(steps.flatMap((step) => shownPath(run, step) ?? []));
   if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
@@ -52,6 +54,7 @@ const planRows = (run: Run, stages: readonly Stage[]) => {
       number: `${index + 1}${isShared ? `-${stages.length}` : ''}`,
       title: renderForRun(run, msg`${stage.title}${isShared ? msg`, then ${allHostRefs(later)}` : ''}`),
       work: stageSummary(run, stage),
+      mark: isIrreversible(run, stage.steps) ? ` (${IRREVERSIBLE})` : '',
     };
   });
 };
@@ -94,7 +97,7 @@ export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
       '',
       ...rows.map(({ title, ...row }) => {
         const number = row.number.padStart(rows.at(-1)?.number.length ?? 0);
-        const work = isBeside ? `${' '.repeat(widest - width(title))}   ${row.work}` : '';
+        const work = isBeside ? `${' '.repeat(widest - width(title))}   ${row.work}` : row.mark;
         return line(`${number}  ${title}${work}`.trimEnd(), { indent: 2, keep: true });
       }),
       '',

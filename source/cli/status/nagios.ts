@@ -1,5 +1,6 @@
 import { clean } from '../../base/text/clean.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { isKnownVerdict } from '../../findings/verdict.ts';
@@ -13,7 +14,8 @@ type PluginState = keyof typeof pluginExitCodes;
 
 /** Returns the performance data of a cluster whose peers have answered. What is not known is left out. `prefix` begins each label. */
 const performanceData = (view: ClusterView, prefix: string): readonly string[] => {
-  const count = (severity: string) => collectFindings(view).filter((one) => one.severity === severity).length;
+  const count = (severity: string) =>
+    collectFindings(view).filter((one) => shownSeverity(view, one.severity, one.peers) === severity).length;
   const value = (name: string, number: number, most: number | '' = '') =>
     `${prefix === '' ? name : `'${clean(prefix, 100).replace(/['=|]/g, '_')}_${name}'`}=${number};;;0;${most}`;
   const use = addressUse(view);
@@ -50,12 +52,12 @@ const judge = ({
   view,
   isUnproved,
 }: CheckedCluster): { state: PluginState; text: string; known?: ClusterView } => {
-  const { name, verdict, headline, ready, details } = summary;
+  const { name, verdict, headline, ready, lock, details } = summary;
   if (verdict === null || !isKnownVerdict(verdict))
     return { state: 'UNKNOWN', text: `${name}: ${headline.text}. ${details[0]?.text ?? ''}`.trimEnd() };
   const as = (state: PluginState, news = headline.text) => ({
     state,
-    text: `${name}: ${news}, ${ready} peers ready`,
+    text: `${name}: ${news}, ${ready} peers ready${lock?.tone === 'critical' ? `, lock ${lock.text}` : ''}`,
     known: view,
   });
   if (verdict === 'healthy') return isUnproved ? as('UNKNOWN', 'some traffic could not be tested') : as('OK');

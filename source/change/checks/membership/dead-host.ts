@@ -179,9 +179,8 @@ export const deathRecentlyConfirmed = (step: string, id: HostAddress, isReinstal
     if (context.doneByHand === undefined || (!isReinstalled && lookUpHost(context, id).facts !== null))
       return null;
     if (at !== undefined && context.now - at <= maxConfirmationAge) return null;
-    return warn(
-      msg`Too much time has passed since somebody confirmed that ${hostRef(id)} is dead. Check it once more.`,
-    );
+    const since = at === undefined ? 'The change has been interrupted' : 'Too much time has passed';
+    return warn(msg`${since} since somebody confirmed that ${hostRef(id)} is dead. Check it once more.`);
   });
 
 /** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */
