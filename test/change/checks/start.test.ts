@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type CheckContext, runChecks } from '../../../source/change/checks/check.ts';
+import { launchesLikeSource } from '../../../source/change/checks/config/unit-files.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { stepDiff } from '../../../source/change/steps/step.ts';
@@ -276,4 +277,14 @@ it('names the ways out for legacy iptables', () => {
   expect(textOf(iptablesObstacle(facts, '2.9.0')?.remedy)).toBe(
     'Use weave 2.8.10, or switch the host to iptables-nft and reboot it first.',
   );
+});
+
+it.each([
+  ['warns of sleeve, with which it still links', ['WEAVE_NO_FASTDP=1'], 'warn'],
+  ['is blocked by any other setting', ['WEAVE_NO_FASTDP=1', 'WEAVE_MTU=1300'], 'block'],
+  ['passes with the same settings', [], 'pass'],
+])('a new host %s', (_, lines, level) => {
+  const withLines = (...more: string[]) => ({ file: fileOf([peersLine(...five), ...more]) });
+  const context = world({ h1: withLines(), h2: withLines(...lines) });
+  expect(runChecks([launchesLikeSource('10.77.0.11', '10.77.0.12')], context)).toMatchObject([{ level }]);
 });

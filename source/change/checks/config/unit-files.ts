@@ -204,6 +204,11 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
             ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
         );
         if (others.length === 0) return null;
+        // Such a peer still links, as one without the kernel module does.
+        if (others.every((name) => name === 'WEAVE_NO_FASTDP'))
+          return warn(
+            msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}. The links of ${hostRef(id)} will use sleeve, and lose large packets unless both have the same WEAVE_MTU. If that is not meant, correct its files first.`,
+          );
         return msg`${hostRef(id)} would launch weave with another ${others.map((name) => clean(redactSettingName(name, passedVariables(source)), 80)).join(', ')} than ${hostRef(from)}. Correct its unit first.`;
       }),
     ),
