@@ -119,7 +119,7 @@ const cases: Readonly<Record<string, Case>> = {
 };
 
 describe('a saved plan', () => {
-  it.each(byDepth({ sample: ['restart-all'], full: changeKinds }))(
+  it.each(byDepth({ sample: ['reclaim-peer'], full: changeKinds }))(
     'holds on another machine after containers came and went: %s',
     async (kind) => {
       const { words, demo, prepare } = cases[kind] as Case;

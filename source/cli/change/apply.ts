@@ -79,7 +79,7 @@ const parseRequest = ({ request: [word = '', ...words] }: PlanDocument, files: L
   return parseChange(verb, command.args, args);
 };
 
-/** Loads the cluster of a plan. It need not be named, since the plan does that. Throws UsageProblem for another one. */
+/** Loads the cluster that a plan names, with its hosts in the order of the plan. Throws UsageProblem for another cluster. */
 const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
   const typed = typedOptions(given);
   const isChoice =
@@ -92,7 +92,11 @@ const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
   if (name !== plan.cluster) throw refuse(`the cluster ${plan.cluster}, and this is ${name}`);
   if (!plan.hosts.some((one) => hosts.some(({ address }) => address === one.address)))
     throw refuse(`another cluster with the name ${name}: the config here has none of its hosts`);
-  return { cluster, options };
+  // The order of hosts decides which peer primes or reclaims, and each config may have its own.
+  const order = plan.hosts.map(({ address }) => address);
+  const place = (address: string) => (order.includes(address) ? order.indexOf(address) : order.length);
+  const ordered = hosts.toSorted((one, other) => place(one.address) - place(other.address));
+  return { cluster: { ...cluster, inventory: { ...cluster.inventory, hosts: ordered } }, options };
 };
 
 /** The result of a comparison: the exit code of `apply --check`, and what to say. Only a plan that `holds` may run. */
