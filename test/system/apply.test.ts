@@ -133,7 +133,11 @@ describe('a saved plan', () => {
       const { world, peers } = site.demo.stage;
       for (const [at, { host }] of peers.entries())
         if (host.containers.splice(0).length > 0) runWorkload(world, host, at * 2);
-      expect(await check()).toMatchObject({ code: 0, stdout: expect.stringContaining('still holds') });
+      expect(await check()).toMatchObject({
+        code: 0,
+        stderr: '',
+        stdout: expect.stringContaining('still holds'),
+      });
       expect(site.done).toEqual([]);
     },
   );

@@ -11,7 +11,7 @@ import { type ChangeKind, changeKinds, chooseKind, procedures } from '../../chan
 import { restartAllPeers } from '../../change/procedures/restart-all.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { planContent } from '../../change/review/plan-content.ts';
-import { allHosts, type ClusterView, changedHosts, type PeerView } from '../../cluster/cluster-view.ts';
+import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { formatPlan, savePlan, withChecksum } from '../../disk/plan-file.ts';
@@ -193,7 +193,8 @@ export const withPlan = async <T>(
       read,
       clock: systemClock,
     });
-    const addresses = words.length === 0 ? hosts : changedHosts(resolveHosts(kind, words, inventory, view));
+    const { target, newHosts = [] } = resolveHosts(kind, words, inventory, view);
+    const addresses = target === null ? hosts : [target, ...newHosts];
     return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
   };
   return withPoll(inventory, plan, ...words);
