@@ -51,10 +51,10 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   dialog.onAnswer(text);
 };
 
-/** The changes for whose lock quitting has waited once. */
+/** The changes in which q was pressed while the lock was being released. A second q then leaves without waiting. */
 const awaited = new WeakSet<object>();
 
-/** Quits without asking. A change that is done, or of which nothing is half done, releases its lock first. */
+/** Quits without asking. It first waits for the lock to be released, unless the change must be resumed later. */
 const quitNow = ({ maintenance, context, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
   if (change === null || planned !== null || awaited.has(change)) return quit();

@@ -119,7 +119,7 @@ export const refreshLabels = (items: readonly MenuItem[], now: readonly MenuItem
 
 /** Returns the items that have all words of the filter: first the one whose key it is, then those found by their labels alone. */
 export function filterItems(items: readonly MenuItem[], filter: string): readonly MenuItem[] {
-  // Synonyms aren't on the screen, so a match in the middle of one would be a riddle.
+  // A synonym must match from its start: "lock" must not find an action by the hidden word "blocked".
   const typed = filter.toLowerCase().split(/\s+/);
   const isFound = ({ label, words = '' }: MenuItem) =>
     typed.every((word) => hasAllWords(label, word) || ` ${words}`.includes(` ${word}`));
