@@ -113,7 +113,7 @@ export default defineConfig({
           exclude: without(),
           globalSetup: 'test/support/build-programs.ts',
           // A console polls for as long as its test takes, so more tests at a time are more work.
-          maxConcurrency: isSample ? 2 : 5,
+          maxConcurrency: 2,
           testTimeout: 600_000,
           expect: { poll: { timeout: 150_000 } },
         },
