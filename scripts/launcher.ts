@@ -8,6 +8,8 @@ import { readCodeCache, writeCodeCache } from './code-cache.ts';
 
 /** The time in ms by which a console has drawn its screens and logged in, so that the code for both is compiled. */
 const warmUpTime = 2000;
+/** The time in ms by which a large cluster is open. Comparing the code with the cache holds up everything for a moment. */
+const settledTime = 15_000;
 
 // A Node that is too old lacks both. The program itself then tells the user.
 const sea = process.getBuiltinModule?.('node:sea');
@@ -33,7 +35,7 @@ const saveIfGrown = (): void => {
 };
 
 if (usesCache) {
-  setTimeout(saveIfGrown, warmUpTime).unref();
-  process.on('exit', () => cachedBytes === 0 && saveIfGrown());
+  setTimeout(saveIfGrown, cachedBytes === 0 ? warmUpTime : settledTime).unref();
+  process.on('exit', () => (cachedBytes === 0 || performance.now() > warmUpTime) && saveIfGrown());
 }
 script.runInThisContext()(require, __filename, __dirname);

@@ -48,9 +48,21 @@ export const patches: Readonly<Record<string, Patch>> = {
     module: /^string-width$/,
     code: String.raw`import { isNarrow } from '../source/base/text/narrow.ts';
       export default (text, options) => {
-        const plain = text.replace(/\u001B\[[\d;]*m/g, '');
-        return !options && isNarrow(plain) ? plain.length : require('string-width').default(text, options);
+        const plain = options?.countAnsiEscapeCodes ? text : text.replace(/\u001B\[[\d;]*m/g, '');
+        const isSimple = options?.ambiguousIsNarrow !== false && isNarrow(plain);
+        return isSimple ? plain.length : require('string-width').default(text, options);
       };`,
+  },
+
+  // Ink splits every text into graphemes again for each frame: a quarter of its work. Most texts were in the last frame, too.
+  'ink-tokens': {
+    module: /^@alcalzone\/ansi-tokenize$/,
+    importer: '/ink/build/output',
+    code: `import { tokenize as split } from '@alcalzone/ansi-tokenize';
+      import QuickLRU from 'quick-lru';
+      export * from '@alcalzone/ansi-tokenize';
+      const known = new QuickLRU({ maxSize: 256 });
+      export const tokenize = (text) => known.get(text) ?? known.set(text, split(text)).get(text);`,
   },
 };
 

@@ -42,8 +42,10 @@ describe('the patched string-width', () => {
 
   it('measures as the package does', async () => {
     const texts = ['', '\u001B[1m✔ ok\u001B[22m', '東', '✔\uFE0F', 'e\u0301', 'a\nb', 'a\u001B[2Jb'];
-    const contents = `import width from 'string-width'; console.log(${JSON.stringify(texts)}.map((text) => width(text)).join());`;
+    const contents = `import width from 'string-width'; console.log(${JSON.stringify(texts)}.map((text) => [width(text), width(text, { countAnsiEscapeCodes: true })]).join());`;
     await bundle({}, path, { stdin: { contents, resolveDir: '.' }, outExtension: { '.js': '.mjs' } });
-    expect(node(`${path}/stdin.mjs`).trim()).toBe(texts.map((text) => stringWidth(text)).join());
+    expect(node(`${path}/stdin.mjs`).trim()).toBe(
+      texts.map((text) => [stringWidth(text), stringWidth(text, { countAnsiEscapeCodes: true })]).join(),
+    );
   });
 });
