@@ -69,6 +69,8 @@ const encrypted = (sleeveMtu: number) => (text: string) =>
 
 it.each([
   ['a port', (text: string) => text, 'Open UDP port 6784 between'],
+  ['a path that has shrunk', (text: string) => text, 'ping -c 3 -M do -s 1398 10.0.0.3'],
+  ['an encrypted path that has shrunk', encrypted(1414), 'ping -c 3 -M do -s 1432 10.0.0.3'],
   ['ESP', encrypted(1414), 'ESP (IP protocol 50)'],
   ['ESP, on a path of 1460 bytes, which just fits', encrypted(1374), 'ESP (IP protocol 50)'],
   ['an encrypted path of 1459 bytes', encrypted(1373), 'WEAVE_MTU=1372'],

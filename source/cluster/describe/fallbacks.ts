@@ -1,6 +1,7 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { isIpv4 } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { bridgeMtu, trafficPaths } from '../traffic/path-faults.ts';
@@ -48,7 +49,10 @@ export const describeFallbacks = (host: HostAddress, partners: readonly HostAddr
 const largestFastdpMtu = (sleeveMtu: number, isEncrypted: boolean): number =>
   isEncrypted ? Math.floor((sleeveMtu + 86 - 84) / 4) * 4 : sleeveMtu + 62 - 50;
 
-/** Returns the likely reason why these links don't use fast datapath, and its cure. Sleeve has measured the MTU of their path. */
+/**
+ * Returns the likely reason why these links don't use fast datapath, and its cure. Sleeve has measured the MTU of their path, but
+ * it learns of a smaller one only when it carries large packets itself.
+ */
 export const diagnoseFallback = (
   view: Pick<ClusterView, 'peers'>,
   ends: readonly Fallback[],
@@ -69,8 +73,14 @@ export const diagnoseFallback = (
       remedy: msg`Raise the MTU of that path, or lower that of weave: ${consoleCommand('set', `WEAVE_MTU=${fits - (fits % 4)}`)}`,
     };
   const needed = `UDP port ${findWeavePort(view, ...hosts) + 1}${isEncrypted ? ' and ESP (IP protocol 50)' : ''}`;
+  const end = ends.find(({ address }) => isIpv4(address));
+  const size = mtu + (isEncrypted ? 84 : 50);
+  const shrunk =
+    end &&
+    mtu > 0 &&
+    msg` If that is open, check on ${hostRef(end.from)} that the path carries ${size} bytes:${commandLines([`ping -c 3 -M do -s ${size - 28} ${end.address}`])}`;
   return {
-    because: `The heartbeats of fast datapath don't arrive. They need ${needed}, which is probably blocked.`,
-    remedy: `Open ${needed} between these hosts, in both directions. The links then return to fast datapath by themselves.`,
+    because: `The heartbeats of fast datapath don't arrive. Something blocks ${needed}, or the MTU of the path has shrunk.`,
+    remedy: msg`Open ${needed} between these hosts, in both directions. The links then return to fast datapath by themselves.${shrunk || ''}`,
   };
 };
