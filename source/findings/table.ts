@@ -130,6 +130,7 @@ export const findingTable = {
   // the advice in the finding.
   'connection-wrong-name': {},
   'connection-no-path': {},
+  'connection-no-large': {},
   'connection-rule': {},
   'connection-not-listening': {},
   'connection-unexplained': {},

@@ -147,6 +147,15 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     ...breaksConnection('bridge-down'),
     row: ['connection-no-path: see the cause', 'bridge-broken: ip link set weave up'],
   },
+  'a connection that loses large packets': {
+    on: 'containers',
+    make: async (_, site) => {
+      await site.faults.run('lose-large h2');
+      await site.testTraffic();
+    },
+    tests: { from: 'db-3', to: 'web-2:80' },
+    row: ['connection-no-large: see the cause', 'traffic-large-packets: let large packets pass'],
+  },
   'a connection to the wrong port': {
     on: 'containers',
     make: () => {},

@@ -110,7 +110,9 @@ export const openSite = async (
       view,
       await complete(testConnection(view, request, site.ports)),
     );
-    return findings.slice(0, 1).map((one) => (answer === 'no-path' ? { ...one, isEffect: true } : one));
+    return findings
+      .slice(0, 1)
+      .map((one) => (['no-path', 'no-large'].includes(answer) ? { ...one, isEffect: true } : one));
   };
 
   const site = {

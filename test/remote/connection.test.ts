@@ -23,7 +23,7 @@ case "$5 $4" in
 *) echo "** server can't find $4: NXDOMAIN" ;;
 esac`;
 
-/** Runs the script for a container with these files. Its "pid" leads from /proc to the test's folder. */
+/** Runs the script for a container with these files and tools. Its "pid" leads from /proc to the test's folder. */
 const inside = async (files: Record<string, string>, ...request: string[]) => {
   const etc = join(folder.path, 'root/etc');
   mkdirSync(etc, { recursive: true });
@@ -31,7 +31,8 @@ const inside = async (files: Record<string, string>, ...request: string[]) => {
     writeFileSync(join(etc, name), `${files[name] ?? ''}\n`);
   for (const [name, text] of Object.entries({
     nslookup,
-    ip: '#!/bin/sh\necho "$3 via 172.17.0.1 dev eth0 src 172.17.0.2"',
+    ip: files.ip ?? '#!/bin/sh\necho "$3 via 172.17.0.1 dev eth0 src 172.17.0.2"',
+    busybox: files.busybox ?? '#!/bin/sh\nexit 1',
   }))
     writeFileSync(join(folder.path, name), text, { mode: 0o755 });
   const env = { PATH: `${folder.path}:${process.env.PATH}` };
@@ -79,6 +80,20 @@ describe('inside a container', needs('Linux', 'curl'), () => {
   ])('a name is looked up %s', async (_, name, files, expected) => {
     const lookup = parseLookup(await inside(files, 'lookup', name));
     expect(`${lookup?.result} ${lookup?.server} ${lookup?.addresses}`).toBe(expected);
+  });
+
+  it.each([
+    ['carries the MTU of the link', 'dev ethwe', 1376, 1376, 'pinged'],
+    ['carries one byte less', 'dev ethwe', 1376, 1375, 'no-large'],
+    ['carries 1500 bytes over sleeve', 'dev ethwe', 65_535, 1500, 'pinged'],
+    ['carries less over sleeve', 'dev ethwe', 65_535, 1499, 'no-large'],
+    ['leads through a router, which may drop large pings', 'via 172.17.0.1 dev eth0', 1500, 1000, 'pinged'],
+  ])('a ping is judged on a path that %s', async (_, route, mtu, carried, result) => {
+    const tools = {
+      ip: `#!/bin/sh\n[ "$1" = route ] && echo "$3 ${route} src 10.32.0.7" || echo "7: $4: <UP> mtu ${mtu} state UP"`,
+      busybox: `#!/bin/sh\n[ $(($7 + 28)) -le ${carried} ]`,
+    };
+    expect(parseAttempt(await inside(tools, 'reach', '-', '10.32.0.2'), '10.32.0.2').result).toBe(result);
   });
 
   it('a connection sends no data, and a closed port is told from an open one', async () => {

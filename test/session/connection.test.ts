@@ -86,6 +86,8 @@ it.each<[string, string, Site, string, string]>([
     'works',
     '10.32.9.9',
   ],
+  ['lost large packets', 'db:80', { reach: to('no-large -') }, 'no-large', 'open and then hang'],
+  ['lost large pings', 'db', { reach: to('no-large -') }, 'no-large', '(db on h2) answers small packets'],
   ['no such name', 'dbx:80', { lookup: missing }, 'wrong-name', 'no such name'],
   [
     'a name that was removed',

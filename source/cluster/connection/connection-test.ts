@@ -17,8 +17,11 @@ export type Lookup = {
   readonly addresses: readonly string[];
 };
 
-/** How an attempt to reach an address ends. In a test without a port, all but `pinged` are the result of TCP after lost pings. */
-export const attemptResults = ['pinged', 'open', 'refused', 'lost', 'unknown'] as const;
+/**
+ * How an attempt to reach an address ends. `no-large`: it answered, but not to a large ping. In a test without a port, `open`,
+ * `refused` and `lost` are the result of TCP after lost pings.
+ */
+export const attemptResults = ['pinged', 'open', 'no-large', 'refused', 'lost', 'unknown'] as const;
 
 /** An attempt to reach one address. */
 export type Attempt = {
@@ -29,9 +32,9 @@ export type Attempt = {
   readonly source: string | null;
 };
 
-/** Whether an attempt worked as it was meant to, which leaves nothing to explain. */
-export const isSuccess = (result: Attempt['result'], port: number | null): boolean =>
-  result === (port === null ? 'pinged' : 'open');
+/** Whether an attempt got the answer that it asked for, so that no rule needs to be searched for. */
+export const isAnswered = (result: Attempt['result'], port: number | null): boolean =>
+  result === 'no-large' || result === (port === null ? 'pinged' : 'open');
 
 /** What was found out about an attempt that did not simply work. */
 export type Suspect = Attempt & {

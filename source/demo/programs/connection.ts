@@ -46,10 +46,11 @@ const reach = ({ world, host }: Machine, from: Container, address: string, port:
     (end) => end.peer.host === to.host && hasStaleFlows(world, end),
   );
   if (packets === 'none' || isStale) return 'lost -';
-  if (port === '-') return 'pinged -';
+  const answered = (word: string) => `${packets === 'no-large' ? packets : word} -`;
+  if (port === '-') return answered('pinged');
   if (packets === 'no-tcp') return 'lost yes';
   return Number(port) === Number(listenerOf(to.container).replace('00000000:', '0x'))
-    ? 'open -'
+    ? answered('open')
     : 'refused yes';
 };
 

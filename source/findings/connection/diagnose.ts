@@ -15,7 +15,7 @@ import { blameRule, describeSearches, sawAllRules } from './rule.ts';
 
 /** Why a connection fails, and what helps. `answer` is set if only pings fail, and the connection works or may work. */
 export type Diagnosis = Pick<RawFinding, 'title' | 'because' | 'remedy' | 'repair'> & {
-  readonly cause: 'wrong-name' | 'no-path' | 'rule' | 'not-listening' | 'unexplained';
+  readonly cause: 'wrong-name' | 'no-path' | 'no-large' | 'rule' | 'not-listening' | 'unexplained';
   readonly answer?: 'works' | 'unknown';
 };
 
@@ -199,6 +199,14 @@ export const diagnoseConnection = (view: ClusterView, test: ConnectionTest): Dia
   const { request, lookup, suspect } = test;
   if (suspect) return diagnoseSuspect(view, test, suspect);
   if (lookup && lookup.result !== 'found') return diagnoseLookup(view, test, lookup);
+  const narrow = test.attempts?.find(({ result }) => result === 'no-large');
+  if (narrow)
+    return {
+      cause: 'no-large',
+      title: `Large packets are lost between ${request.from.container.name} and ${narrow.address}`,
+      because: 'Connections open and then hang, unless a firewall drops only large pings.',
+      remedy: msg`To test with TCP, and find the cause: ${consoleCommand('traffic')}`,
+    };
   const peer = view.peers.find(({ id }) => id === request.from.host);
   const path = peer?.state === 'stopped' && test.notTested ? currentFacts(peer.host)?.path : undefined;
   const apart =

@@ -1,7 +1,7 @@
 import { endSentence, listNames } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import type { ConnectionTest } from '../../cluster/connection/connection-test.ts';
+import { type ConnectionTest, isAnswered } from '../../cluster/connection/connection-test.ts';
 import { formatTarget } from '../../cluster/connection/request.ts';
 import { findContainers } from '../../cluster/containers.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
@@ -13,6 +13,7 @@ const HEADLINES = {
   works: 'it works',
   'wrong-name': 'the name is wrong',
   'no-path': 'there is no path',
+  'no-large': 'only small packets pass',
   rule: 'a rule is in the way',
   'not-listening': 'nothing listens',
   unexplained: 'it fails, and the cause was not found',
@@ -35,6 +36,7 @@ export type ConnectionReport = {
 const RESULTS = {
   pinged: 'answers pings',
   open: 'accepts a TCP connection',
+  'no-large': 'answers small packets, but no large ping',
   refused: 'refuses a TCP connection',
   lost: "doesn't answer TCP",
   unknown: 'was not tested',
@@ -57,7 +59,7 @@ const describeSteps = (
   for (const { address, result } of attempts) {
     const [owner] = findContainers(view, address).matches;
     const pings =
-      port === null && result !== 'pinged' && result !== 'unknown' ? "doesn't answer pings, and " : '';
+      port === null && !isAnswered(result, port) && result !== 'unknown' ? "doesn't answer pings, and " : '';
     steps.push(
       msg`${formatTarget({ name: address, port })}${owner && msg` (${owner.container.name} on ${hostRef(owner.host)})`} ${pings}${RESULTS[result]}.`,
     );
@@ -74,7 +76,7 @@ const describeSteps = (
   return steps;
 };
 
-/** Draws the conclusion from a test. A missing path comes with the findings about its hosts, which have the repair. */
+/** Draws the conclusion from a test. A fault of the path comes with the findings about its hosts, which have the repair. */
 export const reportConnection = (view: ClusterView, test: ConnectionTest): ConnectionReport => {
   const { from, named } = test.request;
   const diagnosis = diagnoseConnection(view, test);
@@ -93,16 +95,16 @@ export const reportConnection = (view: ClusterView, test: ConnectionTest): Conne
       ...advice,
     }),
   );
-  const related = (answer === 'no-path' ? collectFindings({ ...view, traffic: undefined }) : []).filter(
-    (finding) => {
-      const { isAboutTraffic, isLinkFault, isStop, isUnreachable } = traitsOf(finding);
-      return (
-        (isAboutTraffic || isLinkFault || isStop || isUnreachable) &&
-        finding.severity !== 'info' &&
-        finding.peers.some((id) => peers.includes(id))
-      );
-    },
-  );
+  const related = (
+    answer === 'no-path' || answer === 'no-large' ? collectFindings({ ...view, traffic: undefined }) : []
+  ).filter((finding) => {
+    const { isAboutTraffic, isLinkFault, isStop, isUnreachable } = traitsOf(finding);
+    return (
+      (isAboutTraffic || isLinkFault || isStop || isUnreachable) &&
+      finding.severity !== 'info' &&
+      finding.peers.some((id) => peers.includes(id))
+    );
+  });
   return {
     verdict: answer === 'works' ? 'ok' : answer === 'unknown' ? answer : 'failed',
     answer,

@@ -2,8 +2,8 @@
 #
 # Arguments: the pid of the container, then one of these requests.
 # Output:    `lookup NAME`            `lookup RESULT SERVER SOURCE ADDRESS...`; RESULT is found, missing, failed or silent.
-#            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, refused, lost or unknown, and
-#                                     ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries TCP.
+#            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, no-large, refused, lost or
+#                                     unknown, and ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries TCP.
 #            `listeners`              `listeners ADDRESS:PORT...`, in the notation of /proc/net/tcp.
 #            `burst FUNCTION ARG...`  nothing. It calls ping_once, connect or query ten times at once, for a trace.
 #            Or `missing TOOL`.
@@ -18,7 +18,23 @@ needs() { command -v "$1" >/dev/null || { echo "missing $1"; exit 0; }; }
 # source_for ADDRESS: prints the address from which packets go there, or `-`.
 source_for() { ip route get "$1" 2>/dev/null | awk '{ for (i = 1; i < NF; i++) if ($i == "src") s = $(i + 1) } END { print s ? s : "-" }'; }
 
-ping_once() { busybox ping -c 1 -W "$slowness" "$1" >/dev/null 2>&1; }
+# ping_once ADDRESS [BYTES]: the size is that of the whole packet.
+ping_once() { busybox ping -c 1 -W "$slowness" -s $((${2:-84} - 28)) "$1" >/dev/null 2>&1; }
+ping_thrice() { ping_once "$@" || ping_once "$@" || ping_once "$@"; }
+
+# link_to ADDRESS: prints the link on which the address is a neighbour, or fails.
+link_to() {
+  route=$(ip route get "$1" 2>/dev/null)
+  case $route in '' | local* | *' via '*) return 1 ;; esac
+  route=${route#* dev }
+  echo "${route%% *}"
+}
+
+# loses_large ADDRESS: whether a neighbour answers small pings, but none of the link's MTU. Sleeve has the largest MTU there is.
+loses_large() {
+  link=$(link_to "$1") && mtu=$(ip -o link show "$link" | sed -n 's/.* mtu \([0-9]*\) .*/\1/p') && [ -n "$mtu" ] &&
+    ping_once "$1" && ! ping_thrice "$1" $((mtu == 65535 ? 1500 : mtu)) && ping_once "$1"
+}
 
 # query SERVER NAME
 query() { nslookup -type=a "-timeout=$((seconds * slowness))" "-retry=$seconds" "$2." "$1" 2>&1; }
@@ -35,10 +51,8 @@ connect() {
 
 # answers_arp ADDRESS: no IP filter sees ARP, so an answer proves the path. Prints `-` for an address behind a router.
 answers_arp() {
-  route=$(ip route get "$1" 2>/dev/null)
-  case $route in '' | local* | *' via '*) echo -; return ;; esac
-  link=${route#* dev }
-  case $(busybox arping -f -c 2 -w $((2 * slowness)) -I "${link%% *}" "$1" 2>&1) in
+  link=$(link_to "$1") || { echo -; return; }
+  case $(busybox arping -f -c 2 -w $((2 * slowness)) -I "$link" "$1" 2>&1) in
   *'reply from'*) echo yes ;;
   *'Received 0'*) echo no ;;
   *) echo - ;;
@@ -48,8 +62,9 @@ answers_arp() {
 # reach ADDRESS PORT
 reach() {
   if [ "$2" != - ]; then result=$(connect "$1" "$2")
-  elif ping_once "$1" || ping_once "$1" || ping_once "$1"; then result=pinged
+  elif ping_thrice "$1"; then result=pinged
   else result=$(connect "$1" 9); fi
+  case "$result $2" in 'pinged -' | 'open '[0-9]*) ! loses_large "$1" || result=no-large ;; esac
   case $result in lost | refused) arp=$(answers_arp "$1") ;; *) arp=- ;; esac
   echo "to $1 $result $arp $(source_for "$1")"
 }
