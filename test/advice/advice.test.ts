@@ -7,6 +7,7 @@ import { scenarioNames } from '../../source/demo/scenario-names.ts';
 import { collectFindings, type Finding, findingsInWorkOrder } from '../../source/findings/index.ts';
 import { findingTable } from '../../source/findings/table.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
+import { sampleEvery } from '../support/depth.ts';
 import { textOf } from '../support/messages.ts';
 import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
 import { adviceOfFinding, adviceOfPlan, followAndWait, unblock } from './follow.ts';
@@ -91,7 +92,7 @@ const pastedChanges = async (site: Site) => {
 };
 
 describe('if two peers are called web, each printed command starts the same change', () => {
-  it.each(['dead-peer', 'stopped-peer', 'returned-peer', 'seeded-apart'] as const)(
+  it.each(sampleEvery(4, ['dead-peer', 'stopped-peer', 'returned-peer', 'seeded-apart'] as const))(
     'in the scenario %s',
     async (name) => {
       const usual = await pastedChanges(await openSite(name));
@@ -102,7 +103,7 @@ describe('if two peers are called web, each printed command starts the same chan
 });
 
 describe('if two peers are called web, a person accepts that in the plan, and the change runs to its end:', () => {
-  it.each([
+  const commands = [
     ['add h6', 'healthy'],
     ['remove h1', 'healthy'],
     ['reset 10.0.0.5', 'returned-peer'],
@@ -112,7 +113,8 @@ describe('if two peers are called web, a person accepts that in the plan, and th
     ['set WEAVE_MTU=1300', 'healthy'],
     ['set CHECKPOINT_DISABLE=1', 'healthy'],
     ['upgrade --download 2.9.0', 'healthy'],
-  ] as const)('%s', async (command, scenario) => {
+  ] as const;
+  it.each(sampleEvery(3, commands))('%s', async (command, scenario) => {
     const site = await openSite(scenario, 5, { h4: 'web', h5: 'web' });
     await site.findings();
     const plan = (await site.complete(openPlan(site, changeByCommand(site, command)))) as Plan;
@@ -125,7 +127,7 @@ describe('if two peers are called web, a person accepts that in the plan, and th
 });
 
 describe('the advice of all findings and blocked plans helps in the scenario', () => {
-  it.each(scenarioNames)('%s', (name) =>
+  it.each(sampleEvery(4, scenarioNames))('%s', (name) =>
     keepsPromises(
       async () => {
         const site = await openSite(name);
@@ -155,7 +157,7 @@ it('a plan of the wrong change names the right one, and that runs', async () => 
 });
 
 describe('the advice of all findings helps after the fault', () => {
-  it.each(Object.entries(faults))('%s', (verb, row) =>
+  it.each(sampleEvery(2, Object.entries(faults)))('%s', (verb, row) =>
     keepsPromises(async () => {
       const site = await openSite('containers', 3);
       await site.complete(site.faults.run(verb === 'cut' ? verb : `${verb} h2`));
@@ -182,7 +184,7 @@ it('lists a cause before its effect, although the effect is worse', async () => 
 const incidents = { ...mistakes, ...mishaps };
 
 describe('the advice of all findings helps after', () => {
-  it.each(Object.entries(incidents))(
+  it.each(sampleEvery(3, Object.entries(incidents)))(
     '%s',
     (_, { on = 'healthy', peers = 3, make, after = 120_000, tests, row }) =>
       keepsPromises(async () => {

@@ -8,6 +8,7 @@ import {
   typeOut,
   walk,
 } from '../support/change-journey.ts';
+import { fullOnly } from '../support/depth.ts';
 import { fits, keys } from '../support/journey.ts';
 import { openScreen } from '../support/pty.ts';
 import { deadPeerFile } from '../support/snapshots.ts';
@@ -52,7 +53,7 @@ describe.concurrent('a person at the keyboard', () => {
     expect(environmentFile(demo, '127.77.0.13') ?? '').not.toContain('127.77.0.1');
   });
 
-  it('removes a dead peer, and resets it when it comes back with its old data', async (test) => {
+  it('removes a dead peer, and resets it when it comes back with its old data', fullOnly, async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'dead-peer' });
     await screen.until(/D +remove dead[\s\S]*▸ \S+ +✖ down/);
     screen.type('D');
@@ -67,21 +68,25 @@ describe.concurrent('a person at the keyboard', () => {
     await screen.until(/✔ healthy/);
   });
 
-  it('rehearses the removal of a dead peer on the snapshot of a real cluster', async ({ onTestFinished }) => {
-    const screen = openScreen(['rehearse', deadPeerFile, '--speed', '10'], { columns: 140, rows: 44 });
-    onTestFinished(() => screen.kill('SIGTERM'));
-    await screen.until(/D +remove dead[\s\S]*▸ h4 +✖ down/);
-    screen.type('D');
-    const { steps } = await walk(screen, { warning: /only missing peer|refuses SSH/ });
-    await screen.until(/^ REHEARSAL lab .*quorum ok: 4 of 4[\s\S]*Log +not kept/);
-    screen.type('q');
-    expect(await screen.until(/No step failed[\s\S]*plan remove-dead 10\.78\.0\.14 --since/)).toMatch(
-      new RegExp(`h4.*: done. It took .* and ${steps} confirmations`),
-    );
-    expect(await screen.ended).toBe(0);
-  });
+  it(
+    'rehearses the removal of a dead peer on the snapshot of a real cluster',
+    fullOnly,
+    async ({ onTestFinished }) => {
+      const screen = openScreen(['rehearse', deadPeerFile, '--speed', '10'], { columns: 140, rows: 44 });
+      onTestFinished(() => screen.kill('SIGTERM'));
+      await screen.until(/D +remove dead[\s\S]*▸ h4 +✖ down/);
+      screen.type('D');
+      const { steps } = await walk(screen, { warning: /only missing peer|refuses SSH/ });
+      await screen.until(/^ REHEARSAL lab .*quorum ok: 4 of 4[\s\S]*Log +not kept/);
+      screen.type('q');
+      expect(await screen.until(/No step failed[\s\S]*plan remove-dead 10\.78\.0\.14 --since/)).toMatch(
+        new RegExp(`h4.*: done. It took .* and ${steps} confirmations`),
+      );
+      expect(await screen.ended).toBe(0);
+    },
+  );
 
-  it('goes on with the survivor of two peers by the name of the cluster', async (test) => {
+  it('goes on with the survivor of two peers by the name of the cluster', fullOnly, async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'dead-peer', peers: 2 });
     const warning = /only missing peer|refuses SSH/;
     await screen.until(/▸ \S+ +✖ down/);
@@ -132,7 +137,7 @@ describe.concurrent('a person at the keyboard', () => {
       expect(environmentFile(demo, address)).toMatch(/^WEAVE_PASSWORD=['"]?correct-horse-battery['"]?$/m);
   });
 
-  it('sees what prime waits for, and starts the peers that are missing', async (test) => {
+  it('sees what prime waits for, and starts the peers that are missing', fullOnly, async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'waiting-for-quorum' });
     // The first key fixes the cursor on the worst peer known so far, so all three must have answered.
     await screen.until(/stopped on h3 h4 h5.*prime is waiting: 2 of 3 needed peers up/);

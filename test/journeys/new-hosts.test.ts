@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { environmentFile, healthy, openJourney, statusAfter, walk } from '../support/change-journey.ts';
+import { fullOnly } from '../support/depth.ts';
 
 const addresses = (...hosts: readonly number[]) => hosts.map((host) => `127.77.0.1${host}`);
 
-it('adds two hosts that are typed into the list, with one question for all files', async (test) => {
+it('adds two hosts that are typed into the list, with one question for all files', fullOnly, async (test) => {
   const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
   test.onTestFinished(end);
   // The prompt checks the hosts only once all peers were read.
@@ -27,34 +28,38 @@ it('adds two hosts that are typed into the list, with one question for all files
     expect(environmentFile(demo, address)).toContain(`PEERS="${members.join(' ')}"\n`);
 });
 
-it('replaces a running peer from the list of actions, and keeps the prompt open for a wrong host', async (test) => {
-  const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
-  test.onTestFinished(end);
-  await screen.until(/quorum ok: 3 of 3(?:[\s\S]* same){3}[\s\S]*d remove h1/);
-  screen.type(':');
-  await screen.until(/ACTIONS/);
-  while (!/▸.*replace a peer/.test(screen.text())) {
-    const selected = /▸.*/.exec(screen.text())?.[0];
-    screen.type('j');
-    await screen.until((now) => /▸.*/.exec(now)?.[0] !== selected);
-  }
-  screen.type('\r');
-  await screen.until(/Replace h1 with which host\?/);
-  screen.type('h2');
-  await screen.until(/Address: h2/);
-  screen.type('\r');
-  await screen.until(/h2 \(127\.77\.0\.12\) is already a peer[\s\S]*Address: h2_/);
-  screen.type('\x15');
-  await screen.until(/Address: _/);
-  screen.type('127.77.0.14');
-  await screen.until(/Address: 127\.77\.0\.14/);
-  screen.type('\r');
-  await screen.until(/Replace h1 .* with h4/);
-  await walk(screen, { upTo: /^Disable and reset weave on h1/ });
-  await screen.until(/quorum ok: 4 of 4/);
-  await walk(screen);
-  expect(await statusAfter(demo)).toMatchObject(healthy(addresses(2, 3, 4)));
-});
+it(
+  'replaces a running peer from the list of actions, and keeps the prompt open for a wrong host',
+  fullOnly,
+  async (test) => {
+    const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
+    test.onTestFinished(end);
+    await screen.until(/quorum ok: 3 of 3(?:[\s\S]* same){3}[\s\S]*d remove h1/);
+    screen.type(':');
+    await screen.until(/ACTIONS/);
+    while (!/▸.*replace a peer/.test(screen.text())) {
+      const selected = /▸.*/.exec(screen.text())?.[0];
+      screen.type('j');
+      await screen.until((now) => /▸.*/.exec(now)?.[0] !== selected);
+    }
+    screen.type('\r');
+    await screen.until(/Replace h1 with which host\?/);
+    screen.type('h2');
+    await screen.until(/Address: h2/);
+    screen.type('\r');
+    await screen.until(/h2 \(127\.77\.0\.12\) is already a peer[\s\S]*Address: h2_/);
+    screen.type('\x15');
+    await screen.until(/Address: _/);
+    screen.type('127.77.0.14');
+    await screen.until(/Address: 127\.77\.0\.14/);
+    screen.type('\r');
+    await screen.until(/Replace h1 .* with h4/);
+    await walk(screen, { upTo: /^Disable and reset weave on h1/ });
+    await screen.until(/quorum ok: 4 of 4/);
+    await walk(screen);
+    expect(await statusAfter(demo)).toMatchObject(healthy(addresses(2, 3, 4)));
+  },
+);
 
 it('replaces a dead peer, and then lists the dead host last among those to add', async (test) => {
   const { demo, screen, end } = await openJourney({ scenario: 'dead-peer', peers: 3 }, [

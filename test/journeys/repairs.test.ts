@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { boxOf, healthy, openJourney, statusAfter, typeOut, walk } from '../support/change-journey.ts';
 import { addresses } from '../support/change-test.ts';
+import { fullOnly } from '../support/depth.ts';
 import { moveOf } from '../support/moved-host.ts';
 import { openScreen } from '../support/pty.ts';
 
@@ -19,7 +20,7 @@ describe('a person who presses the key that a finding offers', () => {
     expect(await statusAfter(demo)).toMatchObject(healthy(addresses(5)));
   });
 
-  it('is asked which side to keep in a tie', async ({ onTestFinished }) => {
+  it('is asked which side to keep in a tie', fullOnly, async ({ onTestFinished }) => {
     const { demo, screen, end } = await openJourney({ scenario: 'seeded-apart', peers: 2 });
     onTestFinished(end);
     await screen.until(/H {1,2}heal/);
@@ -43,30 +44,34 @@ describe('a person who presses the key that a finding offers', () => {
   });
 });
 
-it('asks whoever resumes a move about the host key of the new address', async ({ onTestFinished }) => {
-  const { demo, screen, end } = await openJourney({ scenario: 'moved-host', peers: 3 });
-  onTestFinished(end);
-  const knownHosts = join(demo.configFile, '../known_hosts');
-  const before = readFileSync(knownHosts);
-  await screen.until(/M {2}move/);
-  screen.type('M');
-  await screen.until(/Trust the host key/);
-  screen.type('y');
-  await walk(screen, { upTo: /Update the connections/ });
-  screen.kill();
-  await screen.ended;
-  writeFileSync(knownHosts, before);
-  const other = openScreen(
-    ['resume', '--config', demo.configFile],
-    { columns: 140, rows: 44 },
-    {
-      XDG_STATE_HOME: join(demo.configFile, '../ben'),
-    },
-  );
-  onTestFinished(() => other.kill());
-  await other.until(/Trust the host key/);
-  other.type('y');
-  await other.until(/Update the connections of 3 peers\?/);
-  await walk(other);
-  expect(await statusAfter(demo)).toMatchObject(healthy([...addresses(2), moveOf(demo).to]));
-});
+it(
+  'asks whoever resumes a move about the host key of the new address',
+  fullOnly,
+  async ({ onTestFinished }) => {
+    const { demo, screen, end } = await openJourney({ scenario: 'moved-host', peers: 3 });
+    onTestFinished(end);
+    const knownHosts = join(demo.configFile, '../known_hosts');
+    const before = readFileSync(knownHosts);
+    await screen.until(/M {2}move/);
+    screen.type('M');
+    await screen.until(/Trust the host key/);
+    screen.type('y');
+    await walk(screen, { upTo: /Update the connections/ });
+    screen.kill();
+    await screen.ended;
+    writeFileSync(knownHosts, before);
+    const other = openScreen(
+      ['resume', '--config', demo.configFile],
+      { columns: 140, rows: 44 },
+      {
+        XDG_STATE_HOME: join(demo.configFile, '../ben'),
+      },
+    );
+    onTestFinished(() => other.kill());
+    await other.until(/Trust the host key/);
+    other.type('y');
+    await other.until(/Update the connections of 3 peers\?/);
+    await walk(other);
+    expect(await statusAfter(demo)).toMatchObject(healthy([...addresses(2), moveOf(demo).to]));
+  },
+);

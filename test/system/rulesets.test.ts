@@ -22,7 +22,7 @@ import { needs } from '../support/requirements.ts';
 
 // RULESET_SEEDS=7,300-400 tries other rulesets, and so does PROPERTY_SEED.
 const offset = Math.abs(inject('propertySeed') - 1) * 1000;
-const { RULESET_SEEDS = `${offset + 1}-${offset + byDepth({ sample: 20, full: 200 })}` } = process.env;
+const { RULESET_SEEDS = `${offset + 1}-${offset + byDepth({ sample: 8, full: 200 })}` } = process.env;
 const seeds = RULESET_SEEDS.split(',').flatMap((range) => {
   const [first = 1, last = first] = range.split('-').map(Number);
   return Array.from({ length: last - first + 1 }, (_, at) => first + at);

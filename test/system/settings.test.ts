@@ -219,7 +219,7 @@ describe('set', () => {
     expect(restarts(site)).toEqual(three);
   });
 
-  it('asks again after a fault, although the rest was confirmed', async () => {
+  it('asks again after a fault, although the rest was confirmed', fullOnly, async () => {
     const site = await openSite({ peers: 3 });
     const change = await begin(openConsole(), request('restart-all'));
     await confirm(change, `stop:${h1}`, { group: true });
@@ -236,7 +236,7 @@ describe('set', () => {
     expect(restarts(site)).toEqual([h1, h2]);
   });
 
-  it('gives the bridges another MTU, and the default again', async () => {
+  it('gives the bridges another MTU, and the default again', fullOnly, async () => {
     const site = await openSite({ peers: 3, containers: 2 });
     const anna = openConsole();
     const mtus = () => machines(site).map(({ host }) => host.path.mtu);
@@ -379,7 +379,7 @@ it("postpones the dashboard's readings only while all peers restart", async () =
   expect(seen).toEqual(['begun: restart is running', 'ended: restart is verifying']);
 });
 
-it('create gives a new cluster the chosen range and a password', async () => {
+it('create gives a new cluster the chosen range and a password', fullOnly, async () => {
   const site = await openSite({ peers: 3, scenario: 'fresh-hosts' });
   const args = { range: '10.50.0.0/16', typed: new Secret(ODD) };
   expect(await run(openConsole(), request('bootstrap-network', args), anyWarning)).toMatchObject({

@@ -9,6 +9,7 @@ import { runConsole } from '../support/change-site.ts';
 import { environmentOf, expectRemoved } from '../support/change-state.ts';
 import { addresses, begin, changeTest, resume, unfinished } from '../support/change-test.ts';
 import { runCli } from '../support/cli.ts';
+import { fullOnly } from '../support/depth.ts';
 import { aRecord } from '../support/lock-record.ts';
 
 const { openSite, openConsole } = changeTest();
@@ -104,7 +105,7 @@ it('never replaces the lock file of a later release', async () => {
 let laptop: ChildProcess | null = null;
 afterEach(() => laptop?.kill('SIGKILL'));
 
-it('changes nothing after a suspend in which a colleague took over', async () => {
+it('changes nothing after a suspend in which a colleague took over', fullOnly, async () => {
   const site = await openSite({ peers: 3 });
   const journal = join(site.folder, 'anna');
   let onSuspend = () => {};

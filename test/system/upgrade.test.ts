@@ -4,6 +4,7 @@ import { hostPaths } from '../../source/demo/machine/files.ts';
 import { drive } from '../support/change-driver.ts';
 import { folderOn, replaceProgram, type Site } from '../support/change-site.ts';
 import { addresses, begin, changeTest, run } from '../support/change-test.ts';
+import { fullOnly } from '../support/depth.ts';
 
 const { openSite, openConsole } = changeTest();
 const [h1 = '', h2 = ''] = addresses(2);
@@ -15,31 +16,35 @@ const versions = ({ demo }: Site) =>
   demo.stage.peers.map(({ host: { weaver } }) => weaver?.running && weaver.version);
 
 describe('an upgrade', () => {
-  it('frees the lock in a pause after the trial, goes on without its source, and rolls back', async () => {
-    const site = await oldWeave();
-    const anna = openConsole('anna', { speed: 8 });
-    const change = await begin(anna, upgrade);
-    const shown = new Set<string>();
-    change.subscribe(() => {
-      const { run, steps, now } = change.snapshot();
-      for (const { text } of describeChange(run, steps, now).lines) shown.add(text);
-    });
-    await drive(change, { expects, onReady: (step) => step === 'trial' && change.send({ kind: 'pause' }) });
-    expect(shown).toContain(`[${'#'.repeat(30)}] 3.0 of 3.0 MB`);
-    expect([...shown]).toContainEqual(
-      expect.stringMatching(/^h2 could not pull: Error response from daemon/),
-    );
-    expect(versions(site)).toEqual(['2.9.0', '2.8.1']);
-    expect((await anna.service.lock()).kind).toBe('free');
+  it(
+    'frees the lock in a pause after the trial, goes on without its source, and rolls back',
+    fullOnly,
+    async () => {
+      const site = await oldWeave();
+      const anna = openConsole('anna', { speed: 8 });
+      const change = await begin(anna, upgrade);
+      const shown = new Set<string>();
+      change.subscribe(() => {
+        const { run, steps, now } = change.snapshot();
+        for (const { text } of describeChange(run, steps, now).lines) shown.add(text);
+      });
+      await drive(change, { expects, onReady: (step) => step === 'trial' && change.send({ kind: 'pause' }) });
+      expect(shown).toContain(`[${'#'.repeat(30)}] 3.0 of 3.0 MB`);
+      expect([...shown]).toContainEqual(
+        expect.stringMatching(/^h2 could not pull: Error response from daemon/),
+      );
+      expect(versions(site)).toEqual(['2.9.0', '2.8.1']);
+      expect((await anna.service.lock()).kind).toBe('free');
 
-    await run(anna, { ...upgrade, args: {} }, { expects });
-    expect(versions(site)).toEqual(['2.9.0', '2.9.0']);
-    expect(site.done).toEqual(
-      [h1, h2].flatMap((on) => ['stop', 'start'].map((verb) => `${on} systemctl ${verb} -- weave.service`)),
-    );
-    await run(anna, back, { expects });
-    expect(versions(site)).toEqual(['2.8.1', '2.8.1']);
-  });
+      await run(anna, { ...upgrade, args: {} }, { expects });
+      expect(versions(site)).toEqual(['2.9.0', '2.9.0']);
+      expect(site.done).toEqual(
+        [h1, h2].flatMap((on) => ['stop', 'start'].map((verb) => `${on} systemctl ${verb} -- weave.service`)),
+      );
+      await run(anna, back, { expects });
+      expect(versions(site)).toEqual(['2.8.1', '2.8.1']);
+    },
+  );
 
   it('rolls back a peer that does not start', async () => {
     const site = await oldWeave();
