@@ -35,10 +35,11 @@ const inDemo = (text: string): string =>
     .replaceAll('10.0.0.', '127.77.0.')
     .replaceAll('10.0.1.', '127.78.0.');
 
-/** Returns the arguments to run. A change needs a terminal, so its plan stands for it. */
+/** Returns the arguments to run. A change needs a terminal, so its plan stands for it, or the check of its saved plan. */
 const argumentsOf = ({ args }: Example, folder: string): readonly string[] => [
   ...(changeKindsByCommand.has(args[0] ?? '') ? ['plan'] : []),
   ...args.map((word) => (word.endsWith('.json') ? join(folder, word) : inDemo(word))),
+  ...(args[0] === 'apply' && !args.includes('--check') ? ['--check'] : []),
 ];
 
 /** Returns the first line of the page that the output lacks. They must come in order, and `…` stands for any text. */
