@@ -2,6 +2,7 @@ import { changedHosts } from '../../source/cluster/cluster-view.ts';
 import type { LockTiming } from '../../source/lock/state.ts';
 import type { ChangingShell } from '../../source/ports.ts';
 import type { ActiveChange, ChangeRequest, ChangeService } from '../../source/session/change/model.ts';
+import { waitUntil } from '../../source/session/emitter.ts';
 import { openConsole, withGoal } from './change-console.ts';
 import { type Driven, drive } from './change-driver.ts';
 
@@ -93,7 +94,9 @@ const run = async (task: ChildTask): Promise<void> => {
       return outcome;
     },
   });
-  const { service, close } = openConsole({ ...task, onChange: (_on, shell) => watched(shell) });
+  const { session, service, close } = openConsole({ ...task, onChange: (_on, shell) => watched(shell) });
+  // The fast clock shortens the service's own wait to less than the logins take on a busy machine.
+  await waitUntil(session, () => session.snapshot().view.peers.every(({ host }) => host.poll) || null);
   let maintenance: ActiveChange;
   if (task.mode === 'resume') maintenance = await resume(service, task.change);
   else {
