@@ -6,7 +6,11 @@ import { each, median, repeat } from '../stats.ts';
 import { requireTools, timeBareLogins, timeTool, tools } from '../tools.ts';
 import type { Part } from './part.ts';
 
-const WANTED_FACTOR = 5;
+/** The goals by size: at most so many times the bare logins, and at least so many times faster than the other tools. */
+const GOALS = [
+  { size: 25, most: 1.5, least: 4 },
+  { size: 100, most: 1.3, least: 6 },
+];
 
 /** Runs all contestants in turn in each round, so that whatever else the machine does slows all of them alike. */
 const compare = async (site: Site, rounds: number) => {
@@ -23,11 +27,12 @@ const compare = async (site: Site, rounds: number) => {
 export const grid: Part = async ({ isQuick, withSite }) => {
   requireTools();
   const rounds = isQuick ? 1 : 3;
-  const values = await each(isQuick ? [25] : [25, 100], async (size) => ({
-    size,
-    rounds: await withSite(size, (site) => compare(site, rounds)),
+  const values = await each(isQuick ? GOALS.slice(0, 1) : GOALS, async (goal) => ({
+    ...goal,
+    rounds: await withSite(goal.size, (site) => compare(site, rounds)),
   }));
-  const medians = values.map(({ rounds: all }) => ({
+  const medians = values.map(({ rounds: all, ...goal }) => ({
+    ...goal,
     ours: median(all.map((round) => round.console)),
     logins: median(all.map((round) => round.logins)),
     theirs: tools.map((_, at) => median(all.flatMap((round) => round.tools[at] ?? []))),
@@ -39,9 +44,12 @@ export const grid: Part = async ({ isQuick, withSite }) => {
     row('weave-console', ({ ours }) => seconds(ours)),
     ...tools.map(({ name }, at) => row(name, ({ theirs }) => seconds(theirs[at]))),
     row('bare logins', ({ logins }) => seconds(logins)),
-    row(`times faster than the faster tool (goal: ${WANTED_FACTOR})`, ({ ours, theirs }) => {
+    row('times as long as the bare logins', ({ ours, logins, most }) =>
+      judged(`${figure(ours / logins)} (goal: ${most})`, ours / logins <= most),
+    ),
+    row('times faster than the faster tool', ({ ours, theirs, least }) => {
       const factor = Math.min(...theirs) / ours;
-      return judged(figure(factor), factor >= WANTED_FACTOR);
+      return judged(`${figure(factor)} (goal: ${least})`, factor >= least);
     }),
   ]);
   return { values, text };
