@@ -42,7 +42,7 @@ export const peerFiles: readonly Definition[] = [
   [`${hostDefaults.runtimeDir}/lock`, 'The file that a console keeps locked while it makes a change.'],
   [
     'FILE.weave-console-ID',
-    'The backup of a file that a change replaced. It may contain the weave password.',
+    'The backup of a file that a change replaced. Its name begins with `.old.` if systemd would read it otherwise. It may contain the weave password.',
   ],
 ];
 
