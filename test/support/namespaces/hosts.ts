@@ -112,6 +112,9 @@ export const withHosts = async <T>(
     // Only the machine's own /proc shows the other host.
     await one.run(`ip link add ${end} type veth peer name ${end} netns ${other.net}`, '', []);
     for (const host of started) await host.run('ip link set vethwe-bridge master weave up');
+    // The kernel may take a second until a new port forwards, and a trial would blame a rule for what is lost meanwhile.
+    const ask = `busybox arping -f -w 30 -I ethwe ${other.container}`;
+    await one.run(`nsenter --net=/run/container ${ask}`);
     return await work([one, other]);
   } finally {
     await Promise.all(started.map(({ stop }) => stop()));
