@@ -60,7 +60,7 @@ export const trafficFaults = {
     run: changePath({ firewalld: { forwards: false, answersLookups: false } }),
   },
   vxlan: {
-    label: 'Drop UDP port 6784 on *',
+    label: 'Drop UDP port 6784 (VXLAN) on *',
     done: 'Fast datapath to and from * is dropped. After a minute its links use sleeve, but running containers stay cut off.',
     possible: (machine) =>
       hasBridge(machine) && machine.host.path.hasFastdp && machine.host.vxlanBlockedAt === null,

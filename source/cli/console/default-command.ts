@@ -55,7 +55,7 @@ export const openNamed = async ({ word, similar, ...options }: UnknownWord): Pro
     throw new UsageProblem(
       `${JSON.stringify(word)} is neither a command nor a host that can be found. ` +
         (similar === ''
-          ? 'To list the commands: weave-console --help'
+          ? 'If it is a host, check its name in DNS or ssh_config. To list the commands: weave-console --help'
           : `Did you mean ${similar}? If it is a host: ${formatCommandLine([], { ...typedOptions(options), peers: [word] })}`),
     );
   return openCluster(named);

@@ -69,9 +69,13 @@ const clearFlows = (datapath: string): string =>
 const reportStaleFlows = (context: FindingContext) => {
   const stale = staleFlows(context);
   const isBridgeless = trafficPaths(context).some(({ id, kind }) => kind === 'fastdp' && id === stale[0]?.id);
-  const hit = stale.map(
-    ({ id, containers }) => msg`${containers ? listNames(containers) : 'containers'} on ${hostRef(id)}`,
-  );
+  const unread = stale.filter(({ containers }) => containers === null);
+  const hit = [
+    ...stale.flatMap(({ id, containers }) =>
+      containers ? msg`${listNames(containers)} on ${hostRef(id)}` : [],
+    ),
+    ...(unread.length > 0 ? [msg`containers on ${listHosts(unread)}`] : []),
+  ];
   const [first, ...more] = groupStaleLinks(context);
   const between =
     first && more.length === 0
