@@ -75,7 +75,10 @@ describe('a single word that is no command', () => {
   it.each([
     ['statu', `Did you mean status? If it is a host: weave-console --config ${config} --peers statu`],
     ['reclam', 'Did you mean remove-dead? If it is a host'],
-    ['frob.invalid', 'To list the commands: weave-console --help'],
+    [
+      'frob.invalid',
+      'If it is a host, check its name in DNS or ssh_config. To list the commands: weave-console --help',
+    ],
   ])('is refused: %s', async (word, help) => {
     await expect(parse(`${word} --config ${config}`).run()).rejects.toThrow(
       `"${word}" is neither a command nor a host that can be found. ${help}`,
