@@ -269,6 +269,13 @@ it.each([
   expect(test.hosts[0]?.search?.drops.map((drop) => drop.seenBy)).toEqual(seenBy);
 });
 
+it('sends the packets again if no counter has risen enough', async () => {
+  const reports = ['', '', counter(2, 'INPUT'), counter(10, 'INPUT')];
+  const host = { ...SILENT, method: 'method counters\ncounts', reports };
+  const { test } = await run({ [A]: host }, { states: hosts(2) });
+  expect(test.hosts[0]?.search?.drops.map(({ packets }) => packets)).toEqual(['ping']);
+});
+
 it('remembers a failure until a test has reached the hosts that failed', async () => {
   const { test: failed } = await run({ [C]: { dns: 'wrong' } });
   const unknown = await run({ [C]: { first: () => null } }, { last: failed });

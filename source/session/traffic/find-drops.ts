@@ -111,17 +111,21 @@ export const findDrops = async (
     );
 
   let noise: readonly (readonly CountedDrop[])[] = [];
-  if (watchers.some(({ counts }) => counts)) {
+  const usesCounters = watchers.some(({ counts }) => counts);
+  if (usesCounters) {
     await reports('ping');
     await new Promise<void>((resolve) => clock.after(quietTime * waitFactor(view), resolve));
     noise = await reports('ping');
   }
-  for (const { packets, send } of trials) {
+  const run = async ({ packets, send }: Trial): Promise<boolean> => {
     await send();
-    for (const [at, report] of (await reports(packets)).entries())
-      for (const drop of causedDrops(report, noise[at] ?? [], packets))
-        watchers[at]?.drops.set(JSON.stringify(drop), drop);
-  }
+    const found = (await reports(packets)).map((report, at) => causedDrops(report, noise[at] ?? [], packets));
+    for (const [at, drops] of found.entries())
+      for (const drop of drops) watchers[at]?.drops.set(JSON.stringify(drop), drop);
+    return found.flat().length > 0;
+  };
+  // A counter proves a drop only if enough packets arrive, and a busy host may send too few in time.
+  for (const trial of trials) if (!(await run(trial)) && usesCounters) await run(trial);
   await Promise.all(watchers.map(({ channel }) => channel.close()));
   return new Map(
     watchers.map(({ id, method, drops }) => [id, { method, drops: [...drops.values()].slice(0, 10) }]),
