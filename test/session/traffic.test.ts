@@ -270,7 +270,7 @@ it.each([
 });
 
 it('sends the packets again if no counter has risen enough', async () => {
-  const reports = ['', '', counter(2, 'INPUT'), counter(10, 'INPUT')];
+  const reports = ['', '', '', counter(10)];
   const host = { ...SILENT, method: 'method counters\ncounts', reports };
   const { test } = await run({ [A]: host }, { states: hosts(2) });
   expect(test.hosts[0]?.search?.drops.map(({ packets }) => packets)).toEqual(['ping']);
