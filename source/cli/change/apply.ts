@@ -79,7 +79,7 @@ const parseRequest = ({ request: [word = '', ...words] }: PlanDocument, files: L
   return parseChange(verb, command.args, args);
 };
 
-/** Loads the cluster that a plan names, with its hosts in the order of the plan. Throws UsageProblem for another cluster. */
+/** Loads the cluster of a saved plan, with the hosts in the plan's order. Throws UsageProblem if the options select another one. */
 const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
   const typed = typedOptions(given);
   const isChoice =

@@ -32,8 +32,8 @@ export type Attempt = {
   readonly source: string | null;
 };
 
-/** Whether an attempt got the answer that it asked for, so that no rule needs to be searched for. */
-export const isAnswered = (result: Attempt['result'], port: number | null): boolean =>
+/** Whether the target accepted the TCP connection, or answered a small ping in a test without a port. */
+export const reachedTarget = (result: Attempt['result'], port: number | null): boolean =>
   result === 'no-large' || result === (port === null ? 'pinged' : 'open');
 
 /** What was found out about an attempt that did not simply work. */

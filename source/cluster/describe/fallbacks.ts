@@ -42,12 +42,17 @@ export const groupStaleLinks = (view: Pick<ClusterView, 'peers'>): readonly Fall
 export const describeFallbacks = (host: HostAddress, partners: readonly HostAddress[]): Message =>
   msg`The link${partners.length > 1 ? 's' : ''} of ${hostRef(host)} to ${listHosts(partners)} fell back to sleeve`;
 
+/** Returns how many bytes fast datapath adds to each packet of a container. */
+const fastdpOverhead = (isEncrypted: boolean): number => (isEncrypted ? 84 : 50);
+
 /**
- * Returns the largest MTU of fast datapath on a path where sleeve has measured `sleeveMtu`. Sleeve takes 62 bytes of each packet
- * and VXLAN 50. With encryption they take 86 and 84, and ESP pads to a multiple of 4.
+ * Returns the largest MTU of fast datapath on a path where sleeve has measured `sleeveMtu`. Sleeve adds 62 bytes to each packet,
+ * or 86 with encryption. ESP pads to a multiple of 4.
  */
-const largestFastdpMtu = (sleeveMtu: number, isEncrypted: boolean): number =>
-  isEncrypted ? Math.floor((sleeveMtu + 86 - 84) / 4) * 4 : sleeveMtu + 62 - 50;
+const largestFastdpMtu = (sleeveMtu: number, isEncrypted: boolean): number => {
+  const room = sleeveMtu + (isEncrypted ? 86 : 62) - fastdpOverhead(isEncrypted);
+  return isEncrypted ? Math.floor(room / 4) * 4 : room;
+};
 
 /**
  * Returns the likely reason why these links don't use fast datapath, and its cure. Sleeve has measured the MTU of their path, but
@@ -74,7 +79,7 @@ export const diagnoseFallback = (
     };
   const needed = `UDP port ${findWeavePort(view, ...hosts) + 1}${isEncrypted ? ' and ESP (IP protocol 50)' : ''}`;
   const end = ends.find(({ address }) => isIpv4(address));
-  const size = mtu + (isEncrypted ? 84 : 50);
+  const size = mtu + fastdpOverhead(isEncrypted);
   const shrunk =
     end &&
     mtu > 0 &&

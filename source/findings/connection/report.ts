@@ -1,7 +1,7 @@
 import { endSentence, listNames } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { type ConnectionTest, isAnswered } from '../../cluster/connection/connection-test.ts';
+import { type ConnectionTest, reachedTarget } from '../../cluster/connection/connection-test.ts';
 import { formatTarget } from '../../cluster/connection/request.ts';
 import { findContainers } from '../../cluster/containers.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
@@ -59,7 +59,9 @@ const describeSteps = (
   for (const { address, result } of attempts) {
     const [owner] = findContainers(view, address).matches;
     const pings =
-      port === null && !isAnswered(result, port) && result !== 'unknown' ? "doesn't answer pings, and " : '';
+      port === null && !reachedTarget(result, port) && result !== 'unknown'
+        ? "doesn't answer pings, and "
+        : '';
     steps.push(
       msg`${formatTarget({ name: address, port })}${owner && msg` (${owner.container.name} on ${hostRef(owner.host)})`} ${pings}${RESULTS[result]}.`,
     );

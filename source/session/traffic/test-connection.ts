@@ -1,7 +1,7 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { type ConnectionTest, isAnswered } from '../../cluster/connection/connection-test.ts';
+import { type ConnectionTest, reachedTarget } from '../../cluster/connection/connection-test.ts';
 import { type ConnectionRequest, findSource, planConnection } from '../../cluster/connection/request.ts';
 import { type ContainerMatch, findContainers } from '../../cluster/containers.ts';
 import { withDetectedSetups } from '../../cluster/host-layout.ts';
@@ -80,7 +80,7 @@ export const testConnection = async (
   const addresses = lookup?.addresses.slice(0, MAX_ADDRESSES) ?? [request.address ?? ''];
   const outcome = await ask(from, 'reach', String(port ?? '-'), ...addresses);
   const attempts = addresses.map((address) => parseAttempt(outputOf(outcome), address));
-  const doubtful = attempts.filter(({ result }) => result !== 'unknown' && !isAnswered(result, port));
+  const doubtful = attempts.filter(({ result }) => result !== 'unknown' && !reachedTarget(result, port));
   const attempt = doubtful.find(({ result }) => result === 'lost') ?? doubtful[0];
   const notTested = attempts.some(({ result }) => result === 'unknown')
     ? whyNoAnswer(outcome, from)

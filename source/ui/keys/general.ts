@@ -54,7 +54,7 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
 /** The changes in which q was pressed while the lock was being released. A second q then leaves without waiting. */
 const awaited = new WeakSet<object>();
 
-/** Quits without asking. It first waits for the lock to be released, unless the change must be resumed later. */
+/** Quits without a question, once this console has released the cluster's lock. An unfinished change keeps its lock. */
 const quitNow = ({ maintenance, context, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
   if (change === null || planned !== null || awaited.has(change)) return quit();
