@@ -139,6 +139,8 @@ export type ClusterView = {
   /** The hosts of the config that belong to another cluster. */
   readonly elsewhere: ForeignHosts;
   readonly change?: RunningChange | null;
+  /** For a single reading during a change: the hosts that it is adding to the lists of peers, or removing from them. */
+  readonly relistedHosts?: readonly HostAddress[];
   /** The last traffic test from this machine. Its failures are findings until the next test. */
   readonly traffic?: TrafficTest;
   /** Peers that were removed as dead. */

@@ -50,6 +50,9 @@ export const fixKinds = [
   restartAllTogether.kind,
 ] as const;
 
+/** The fixes that can't be undone. */
+export const irreversibleFixes = [removeDeadPeer.kind, resetPeer.kind, healSplit.kind] as const;
+
 /**
  * A change that can fix a finding. `target` is null if it is about the whole cluster, and may be an old peer name for
  * `reclaim-peer`.

@@ -1,33 +1,122 @@
 import { endSentence } from '../base/text/formatting.ts';
-import { commandLines, type Message, messageKey, partsOf } from '../base/text/message.ts';
+import {
+  commandLines,
+  consoleCommand,
+  hostsIn,
+  type Message,
+  messageKey,
+  msg,
+  partsOf,
+} from '../base/text/message.ts';
+import type { CheckRecord } from '../change/checks/check.ts';
 import type { Procedure } from '../change/procedure.ts';
+import { procedures } from '../change/procedures/index.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { fixCommand } from './finding.ts';
+import { fixCommand, irreversibleFixes } from './finding.ts';
 import { collectFindings, type Finding } from './index.ts';
+import { type FindingId, traitsOf } from './table.ts';
 
 type Plan = Pick<Procedure, 'kind' | 'target'>;
 
-/** Returns the worst finding, as the likely cause of a blocked plan. One that this very plan is meant to fix doesn't count. */
-export const findLikelyCause = (view: ClusterView, { kind, target }: Plan): Finding | undefined =>
-  collectFindings(view).find(
-    ({ suggestedChange: own }) => own?.kind !== kind || (own.target ?? target) !== target,
+const isOneOf =
+  (...ids: readonly FindingId[]) =>
+  ({ id }: Finding) =>
+    ids.includes(id);
+
+const explainsSilence = (finding: Finding): boolean => traitsOf(finding).absence !== undefined;
+
+const explainsLinks = (finding: Finding): boolean => {
+  const { isLinkFault, isAboutTraffic } = traitsOf(finding);
+  return isLinkFault === true || (finding.severity === 'critical' && !isAboutTraffic);
+};
+
+const explainsAddresses = (finding: Finding): boolean => {
+  const { isElection, isDanger } = traitsOf(finding);
+  return isElection === true || isDanger === true;
+};
+
+/** The checks that see only a symptom, by their ids without the host, and the findings that can cause it. Other checks say all there is. */
+const symptoms: readonly {
+  readonly checks: readonly string[];
+  readonly canCause: (finding: Finding) => boolean;
+}[] = [
+  {
+    checks: [
+      'host-reached',
+      'answers',
+      'all-there',
+      'all-report',
+      'majority',
+      'most-answer',
+      'told',
+      'runs',
+      'electors',
+    ],
+    canCause: explainsSilence,
+  },
+  { checks: ['no-partition', 'full-mesh', 'heir', 'owners-in-sight'], canCause: explainsLinks },
+  {
+    checks: ['same-ring', 'nothing-pending', 'tokens', 'others-agree', 'at-most-one-ring', 'quorum-fits'],
+    canCause: explainsAddresses,
+  },
+  {
+    checks: ['same-lists', 'whole-list', 'own-list', 'strangers', 'come-back'],
+    canCause: isOneOf('list-drift', 'not-uniform'),
+  },
+  { checks: ['same-range'], canCause: isOneOf('range-mismatch') },
+  {
+    checks: ['same-encryption', 'same-password', 'encrypts', 'copy-encrypts'],
+    canCause: isOneOf('password-mismatch'),
+  },
+  { checks: ['names-unique'], canCause: isOneOf('name-collision') },
+];
+
+/** Whether a finding causes a block: it is of a kind that can, and they are about the same host if both name any. */
+const causes = (finding: Finding, { check, because }: CheckRecord): boolean => {
+  const [name = ''] = check.split(':');
+  if (!symptoms.some(({ checks, canCause }) => checks.includes(name) && canCause(finding))) return false;
+  const hosts = hostsIn(because);
+  return hosts.length === 0 || finding.peers.length === 0 || finding.peers.some((id) => hosts.includes(id));
+};
+
+/** Returns the worst finding that causes one of the `blocks` of a plan. One that this very plan is meant to fix doesn't count. */
+const findLikelyCause = (
+  view: ClusterView,
+  { kind, target }: Plan,
+  blocks: readonly CheckRecord[],
+): Finding | undefined =>
+  collectFindings(view)
+    .filter(({ suggestedChange: own }) => own?.kind !== kind || (own.target ?? target) !== target)
+    .find((finding) => blocks.some((block) => causes(finding, block)));
+
+/** Whether a finding advises a change that can't be undone. */
+const advisesIrreversible = ({ suggestedChange, remedy }: Finding): boolean => {
+  const commands = partsOf(remedy).flatMap((part) =>
+    typeof part !== 'string' && part.kind === 'command' ? [part.words[0]] : [],
   );
+  return irreversibleFixes.some(
+    (kind) => kind === suggestedChange?.kind || commands.includes(procedures[kind].command),
+  );
+};
 
 /**
  * Returns the lines that name the likely cause of a blocked plan, and what to do about it. A check only sees that a link or
- * a peer is missing; the findings know why.
+ * a peer is missing; the findings know why. What can't be undone is left to `status`, which shows the evidence with it.
  */
-export const describeLikelyCause = (view: ClusterView, plan: Plan): readonly Message[] => {
-  const finding = findLikelyCause(view, plan);
+export const describeLikelyCause = (
+  view: ClusterView,
+  plan: Plan,
+  blocks: readonly CheckRecord[],
+): readonly Message[] => {
+  const finding = findLikelyCause(view, plan, blocks);
   if (finding === undefined) return [];
   const { title, remedy, fix } = finding;
+  const heading = `The cause may be this finding: ${endSentence(title)}`;
+  if (advisesIrreversible(finding))
+    return [heading, msg`To see the evidence and what to do: ${consoleCommand('status')}`];
   const command = fix && fixCommand(fix);
   const isInRemedy = partsOf(remedy).some(
     (part) => command && messageKey({ parts: [part] }) === messageKey(command),
   );
-  return [
-    `The cause may be this finding: ${endSentence(title)}`,
-    remedy,
-    ...(command && !isInRemedy ? [commandLines([command])] : []),
-  ];
+  return [heading, remedy, ...(command && !isInRemedy ? [commandLines([command])] : [])];
 };

@@ -123,6 +123,10 @@ const decision = entrySchema(['acknowledged', 'override', 'skipped'], {
   reason: text,
   /** What the overridden check said. */
   problem: text.optional(),
+  /** Set if nobody skipped the step: its host was accepted as absent. */
+  leftOut: z.boolean().optional(),
+  /** What the host of a skipped step still needs, if it was away. */
+  remaining: text.optional(),
 });
 /** The state of the lock changed. `note`: the line of the peers' audit log with which another console ended the change. */
 const lock = entrySchema('lock', { state: text, why: text, note: text.optional() });

@@ -116,7 +116,7 @@ export function App(props: AppProps) {
             evidence: () => watchedEvidence({ lock, model }),
             keepsLog: !model.inventory.copy,
             starting: planned === null ? null : lock.busy,
-            likelyCause: () => describeLikelyCause(model.view, change.run.procedure),
+            likelyCause: (blocks) => describeLikelyCause(model.view, change.run.procedure, blocks),
             fits: fitsOnScreen(columns, height),
           });
         return { model, wall: wall(), columns, height, can, change, panel, lock, earlier, state };

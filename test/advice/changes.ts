@@ -1,7 +1,7 @@
 import { render } from '../../source/base/text/render.ts';
 import type { CheckRecord } from '../../source/change/checks/check.ts';
-import { blocksToShow } from '../../source/change/describe/blocked.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
+import { distinctReasons } from '../../source/change/describe/reasons.ts';
 import { currentUnresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
 import { chooseKind, procedures } from '../../source/change/procedures/index.ts';
 import { optionalReason } from '../../source/change/steps/step.ts';
@@ -14,8 +14,10 @@ import type { Site } from './site.ts';
 /** Returns the box that the console shows for a plan or a change. */
 const panelOf = ({ session }: Site, change: ActiveChange) => {
   const { run, steps, now, log } = change.snapshot();
-  const likelyCause = () => describeLikelyCause(session.snapshot().view, run.procedure);
-  return describeChange(run, steps, now, { log, likelyCause });
+  return describeChange(run, steps, now, {
+    log,
+    likelyCause: (blocks) => describeLikelyCause(session.snapshot().view, run.procedure, blocks),
+  });
 };
 
 const linesOf = (site: Site, change: ActiveChange) => panelOf(site, change).lines.map(({ text }) => text);
@@ -48,7 +50,12 @@ export const openPlan = async (site: Site, asked: ChangeRequest): Promise<Plan |
     currentUnresolvedChecks(change.snapshot().run).some(({ unread }) => unread);
   for (let tries = 0; isOpen() && tries < 100; tries += 1) await clock.sleep(250);
   const failed = currentUnresolvedChecks(change.snapshot().run).filter(({ level }) => level !== 'warn');
-  return { request, change, blocks: blocksToShow(failed), lines: linesOf(site, change) };
+  return {
+    request,
+    change,
+    blocks: distinctReasons(failed, change.snapshot().run.context),
+    lines: linesOf(site, change),
+  };
 };
 
 /** Opens a plan, reads it, and cancels it. */

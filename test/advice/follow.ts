@@ -3,7 +3,7 @@ import { typedWords } from '../../source/cli/change/arguments.ts';
 import { viewNames } from '../../source/cluster/describe/names.ts';
 import { hostDisplayName } from '../../source/cluster/describe/peer-status.ts';
 import type { Finding } from '../../source/findings/index.ts';
-import { findLikelyCause } from '../../source/findings/likely-cause.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { byHand } from './by-hand.ts';
 import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
@@ -70,14 +70,11 @@ export const adviceOfFinding = (site: Site, finding: Finding, waiting: readonly 
 };
 
 /** Returns what the box of a blocked plan tells a person to do: its commands, or else what the finding says that it names. */
-export const adviceOfPlan = (
-  site: Site,
-  { lines, change }: Plan,
-  waiting: readonly string[] = [],
-): Advice => {
-  const cause = findLikelyCause(site.session.snapshot().view, change.snapshot().run.procedure);
-  if (cause && lines.some((line) => line.includes(`finding: ${cause.title}`)))
-    return adviceOfFinding(site, cause, waiting);
+export const adviceOfPlan = (site: Site, { lines }: Plan, waiting: readonly string[] = []): Advice => {
+  const cause = collectFindings(site.session.snapshot().view).find(({ title }) =>
+    lines.some((line) => line.includes(`finding: ${title}`)),
+  );
+  if (cause) return adviceOfFinding(site, cause, waiting);
   const command = printedCommand(lines)?.replace('HOST', site.configured.at(-1) ?? '');
   if (command !== undefined) return toRun(site, changeByCommand(site, command), waiting);
   if (commandsIn(lines).length > 0) return toPaste(site, lines);

@@ -62,7 +62,7 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
         : describeChange(change.run, change.steps, change.now, {
             ticket: shown.ticket ?? '',
             log: change.log,
-            likelyCause: () => describeLikelyCause(shown.model.view, change.run.procedure),
+            likelyCause: (blocks) => describeLikelyCause(shown.model.view, change.run.procedure, blocks),
             fits: fitsOnScreen(columns, rows - 1),
           }),
     lock: { ...unknownLock, view: { kind: 'free' }, ...shown.lock },

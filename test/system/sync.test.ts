@@ -45,13 +45,12 @@ describe('syncing the config', () => {
     await expectSynced(site, addresses(3), { files: [h2], units: [h3] });
   });
 
-  it('can skip a host that is down, and says so in the end', async () => {
+  it('leaves out a host that is down, after one warning', async () => {
     const site = await openSite({ scenario: 'dead-peer' });
     site.demo.stage.machine('h3').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
     const before = fileOn(site, h5, 'etc/sysconfig/weave');
     const done = await run(openConsole(), sync, {
-      skips: new RegExp(`:${h5}$`),
-      expects: ['reached', 'left-to-do'],
+      expects: ['reached'],
     });
     expect(done).toMatchObject({ how: 'finished' });
     const skipped = done.last.steps.filter((_, at) => done.last.run.phases[at]?.phase === 'skipped');

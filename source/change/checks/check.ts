@@ -43,6 +43,8 @@ type CheckResult = {
   readonly details?: readonly Message[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
+  /** What a warning is about, if its text may change while that stays true. It then stays accepted. */
+  readonly fact?: string;
   /** Set for a warning that a reviewed plan can't foresee, such as which containers run. It is no difference from that plan. */
   readonly varies?: true;
   /** Set if the change is not meant for this case at all. Other failures then only follow from that, and are not shown. */
@@ -98,6 +100,8 @@ export type CheckIssue = CheckResult | Message | null;
 export const pass = (because: Message): CheckResult => ({ level: 'pass', because });
 /** Returns a result that a person must accept before the step goes on. */
 export const warn = (because: Message): CheckResult => ({ level: 'warn', because });
+/** Returns the warning that a host is away. One that is off fails now with a timeout and now without a route, which is no news. */
+export const warnOfAbsence = (because: Message): CheckResult => ({ ...warn(because), fact: 'absent' });
 /** Returns a result that stops the step. */
 export const block = (because: Message): CheckResult => ({ level: 'block', because });
 /** Returns a result that stops a change which is not meant for this case. Its sentence names the one that is. */

@@ -14,6 +14,7 @@ import {
   onlyInPlan,
   unreadResult,
   warn,
+  warnOfAbsence,
 } from './check.ts';
 import { checkHostFacts, lookUpHost, readableHosts, unreadableHostIssue, whyNotRead } from './host-lookup.ts';
 import { checkRule } from './reports.ts';
@@ -61,7 +62,7 @@ export const hostsReachable = (hosts: readonly HostAddress[]): Check =>
  */
 export const warnIfUnreachable = (id: HostAddress): Check =>
   checkOn([id], `reached:${id}`, msg`${hostRef(id)} can be reached`, (context) =>
-    unreachableIssue(context, id, warn, ' Its files stay as they are.'),
+    unreachableIssue(context, id, warnOfAbsence, ' Its files stay as they are.'),
   );
 
 /** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */

@@ -17,20 +17,12 @@ import {
   rollbackAction,
   skipAction,
 } from './panel.ts';
+import { distinctReasons } from './reasons.ts';
 import { titleOfChange } from './titles.ts';
 import { warningsPanel } from './warnings.ts';
 
 /** How many failed checks the panel shows. */
 const MOST_SENTENCES = 4;
-
-/**
- * Returns the failed and unknown results that are worth showing. Unknown ones mostly follow from failed ones, and all follow
- * from one that says that this is the wrong change.
- */
-export const blocksToShow = (blocks: readonly CheckRecord[]): readonly CheckRecord[] =>
-  [blocks.filter(({ isWrongChange }) => isWrongChange), blocks.filter(({ level }) => level === 'block')].find(
-    ({ length }) => length > 0,
-  ) ?? blocks;
 
 /** Returns one result for each different text, which by default is its explanation. */
 export const distinctResults = (
@@ -42,12 +34,14 @@ export const distinctResults = (
 export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
   blocks.some(({ because, details }) => details !== undefined || hasPart(because, 'command'));
 
+/** A function that returns the lines about the finding that causes these blocks of a plan, if there is one. */
+export type LikelyCause = (blocks: readonly CheckRecord[]) => readonly Message[];
+
 /** What the panel of a blocked step needs to know from outside the change. */
 export type BlockedOptions = {
   /** Whether a panel fits on the screen. Warnings that don't fit are shown after the others. */
   readonly fits?: (panel: Panel) => boolean;
-  /** Returns the lines about the finding that may be why a plan is blocked. */
-  readonly likelyCause?: () => readonly Message[];
+  readonly likelyCause?: LikelyCause;
 };
 
 /** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, its warnings. */
@@ -61,9 +55,9 @@ export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: Blocke
     run.context && lookUpHost(run.context, id).problem?.waitsFor === 'person';
   if (blocks.some(({ because }) => hostsIn(because).some(asksPerson)))
     return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
-  const shown = blocksToShow(blocks);
-  const explanations = distinctResults(shown).map(resultTexts);
-  const cause = isPlan && !hasOwnAdvice(shown.slice(0, MOST_SENTENCES)) ? (likelyCause?.() ?? []) : [];
+  const shown = distinctReasons(blocks, run.context);
+  const explanations = shown.map(resultTexts);
+  const cause = isPlan && !hasOwnAdvice(shown.slice(0, MOST_SENTENCES)) ? (likelyCause?.(shown) ?? []) : [];
   const started = trafficOf(step)?.only;
   const headline = started
     ? msg`Weave runs on ${hostRef(started)}, but its traffic is not proved`

@@ -1,5 +1,5 @@
 import { plural } from '../../base/text/formatting.ts';
-import { allHostRefs, type Message, msg } from '../../base/text/message.ts';
+import { allHostRefs, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import { width } from '../../base/text/width.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
@@ -9,8 +9,9 @@ import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
+import { isLeftOut, remainingWork } from '../steps/absent-peers.ts';
 import { commandOf, optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
-import { blocksToShow, distinctResults, hasOwnAdvice } from './blocked.ts';
+import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
 import { detailLines, effectLines, hasKnownEffect, shownPath } from './effects.ts';
 import {
   cancelAction,
@@ -21,6 +22,7 @@ import {
   panelAction,
   renderPanelLines,
 } from './panel.ts';
+import { distinctReasons } from './reasons.ts';
 import { describeOutage, isIrreversible } from './risks.ts';
 import { fullTitle, renderForRun } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
@@ -139,10 +141,10 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
 const checkSummaryLines = (
   run: Run,
   checks: readonly CheckRecord[],
-  likelyCause: readonly Message[],
+  likelyCause: LikelyCause,
 ): readonly string[] => {
   const failed = checks.filter(isBlocking);
-  const shown = failed.some(({ isWrongChange }) => isWrongChange) ? blocksToShow(failed) : failed;
+  const shown = distinctReasons(failed, run.context);
   const below = (texts?: readonly Message[]) =>
     renderPanelLines(run, detailLines(texts)).map(({ text }) => `  ${text}`);
   const resultLines = (sign: string, { because, details }: CheckRecord) => [
@@ -150,12 +152,12 @@ const checkSummaryLines = (
     ...below(details),
   ];
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
-    distinctResults(shown.filter((one) => one.level === level)).flatMap((one) => resultLines(sign, one));
+    shown.filter((one) => one.level === level).flatMap((one) => resultLines(sign, one));
   const passed = checks.filter(({ level }) => level === 'pass').length;
   return [
     ...sentences('block', '✖ blocked:'),
     ...sentences('unknown', '? not known:'),
-    ...(failed.length === 0 || hasOwnAdvice(shown) ? [] : below(likelyCause)),
+    ...(failed.length === 0 || hasOwnAdvice(shown) ? [] : below(likelyCause(shown))),
     ...groupWarnings(run, checks).flatMap(({ shown: warning, alsoOf }) => [
       ...resultLines('▲ warning:', warning),
       ...(alsoOf.length === 0 ? [] : [`  The same is true of ${alsoOf.join(' ')}.`]),
@@ -185,17 +187,22 @@ const riskLines = (run: Run, { steps }: Stage): readonly Message[] => {
   return [describeOutage(run, steps) ?? '', weight.filter(Boolean).join(' ')].filter((text) => text !== '');
 };
 
-/** Returns the lines that `plan` prints: what blocks the change now, and what each step does. `likelyCause` is about the finding that may be why it is blocked. */
+/** Returns the lines that `plan` prints: what blocks the change now, and what each step does. */
 export const planPage = (
   procedure: Procedure,
   context: CheckContext,
-  likelyCause: readonly Message[] = [],
+  likelyCause: LikelyCause = () => [],
 ): readonly string[] => {
   const run = plannedRun(procedure, context);
   const steps = procedure.steps(run.saved);
   const stages = buildStages(run);
   const shown = stages.flatMap((stage) => stage.steps);
-  const skipped = steps.filter((step) => step.on !== null && !shown.includes(step)).length;
+  const planned = run.context ?? context;
+  const leftOut = steps.filter((step) => isLeftOut(step, planned));
+  const remaining = uniqueMessages(leftOut.flatMap((step) => remainingWork(step, planned) ?? []));
+  const skipped = steps.filter(
+    (step) => step.on !== null && !shown.includes(step) && !leftOut.includes(step),
+  ).length;
   return [
     `${fullTitle(run)}?`,
     ...aboutLines(run).map((line) => `  ${renderForRun(run, line)}`),
@@ -212,6 +219,7 @@ export const planPage = (
         .map(({ text, keep }) => `     ${keep ? '  ' : ''}${renderForRun(run, text)}`.trimEnd()),
       ...riskLines(run, stage).map((text) => `     ${renderForRun(run, text)}`),
     ]),
+    ...remaining.flatMap((text) => ['', `Left out: ${renderForRun(run, text)}`]),
     ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),
   ];
 };
@@ -222,6 +230,7 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
   const { saved } = run;
   const stages = stagesToConfirm(buildStages(run));
   return procedure.steps(saved).flatMap((step) => {
+    if (isLeftOut(step, run.context ?? context)) return [`# (left out) ${render(step.title)}`, ''];
     const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
     const unnumbered = step.action.kind === 'check-only' ? '(automatic)' : '(no change needed)';
     return [

@@ -58,6 +58,7 @@ export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
       ? [['Done before', record.doneElsewhere.join(', ')] as const]
       : progressFacts(handover)),
     ['Last steps', record.endedBy === undefined ? '' : `in the log of ${record.endedBy}`],
+    ...record.remaining.map((text): LabeledValue => ['Left out', text]),
     ['Remember', record.remember ?? ''],
   ]);
 };

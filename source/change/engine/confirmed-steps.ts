@@ -1,5 +1,6 @@
 import { Secret } from '../../base/text/secret.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { isLeftOut } from '../steps/absent-peers.ts';
 import { commandOf, isAlreadyDone, type Step, stepCommands, stepDiff } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps, restOfGroup } from './run-steps.ts';
@@ -25,7 +26,7 @@ const canBeConfirmedEarly = (step: Step, context: CheckContext, typed?: string):
 
 /** Returns those of `steps` that have work to do. A start has, although weave runs now, if a stop comes before it. */
 const withWork = (steps: readonly Step[], context: CheckContext): readonly Step[] => {
-  const open = new Set(steps.filter((one) => !isAlreadyDone(one, context)));
+  const open = new Set(steps.filter((one) => !isAlreadyDone(one, context) && !isLeftOut(one, context)));
   const stopped = new Set([...open].flatMap((one) => (commandOf(one)?.weave === 'stops' ? [one.on] : [])));
   return steps.filter((one) => open.has(one) || (commandOf(one)?.weave === 'starts' && stopped.has(one.on)));
 };

@@ -1,10 +1,11 @@
-import { allHostRefs, type Message, messageKey, msg } from '../../base/text/message.ts';
+import { allHostRefs, hostRef, type Message, messageKey, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, isBlocking, resultKey, runChecks } from '../checks/check.ts';
+import { isLeftOut, remainingWork } from '../steps/absent-peers.ts';
 import {
   commandOf,
   isAlreadyDone,
@@ -69,7 +70,7 @@ const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
   const keys = mandatory ? [own] : [own, stepCheckKey(first, check), stepCheckKey(first, own)];
   return keys
     .flatMap((key) => run.acknowledged.get(key) ?? [])
-    .some((one) => resultKey(one) === resultKey(warning));
+    .some((one) => (one.fact ?? resultKey(one)) === (warning.fact ?? resultKey(warning)));
 };
 
 /**
@@ -154,6 +155,18 @@ const isCoveredByGroup = (
   step.action.kind === 'command' &&
   checks.every((one) => one.level === 'pass' || (one.level === 'warn' && isAccepted(run, step, one)));
 
+/** Returns the log entry of a step that is not carried out, with what its host still needs. */
+const skipEntry = (step: Step, context: CheckContext, reason: Message) => {
+  const work = remainingWork(step, context);
+  return {
+    kind: 'skipped',
+    step: step.id,
+    check: '',
+    reason: render(reason),
+    ...(work && { remaining: render(work, { clusterOptions: context.view.naming }) }),
+  } as const;
+};
+
 /** Marks the current step as skipped, logs the reason, and moves on. */
 export const skipStep = (
   run: Run,
@@ -162,8 +175,14 @@ export const skipStep = (
   reason: Message,
   hasFailed = false,
 ): RunUpdate => {
-  const entry = { kind: 'skipped', step: step.id, check: '', reason: render(reason) } as const;
+  const entry = skipEntry(step, context, reason);
   return completeStep(run, step, context, { phase: 'skipped', ...(hasFailed && { failure: reason }) }, entry);
+};
+
+/** Passes over the step of a peer that was accepted as absent, and logs that. */
+const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUpdate => {
+  const entry = { ...skipEntry(step, context, msg`${hostRef(step.on)} is away`), leftOut: true };
+  return completeStep(run, step, context, { phase: 'skipped', isLeftOut: true }, entry);
 };
 
 /**
@@ -194,6 +213,7 @@ export const evaluateStep = (
     const proof = runChecks(step.postconditions, context);
     return markStepVerified(run, step, context, !run.sent.has(step.id), proof);
   }
+  if (isLeftOut(step, context)) return leaveOutStep(run, step, context);
   const reason = run.skipping.get(step.id);
   if (reason !== undefined) return skipStep(run, step, context, reason);
   if (unresolvedChecks(run, step, checks).length > 0) return blocked;

@@ -93,12 +93,12 @@ export const resumeRun = (
   // A compromised peer could have forged the copy source in the lock record, so the first step chooses it again.
   const startsAgain = found < 0 || steps.slice(found).some((one) => commandOf(one)?.file?.isCopy);
   const withoutTemplate = withoutFields(recorded, changeState.write({ copySource: null }));
-  const { skippedSteps, unchangedSteps } = changeState.read(recorded);
+  const { skippedSteps, unchangedSteps, absentPeers } = changeState.read(recorded);
   const [at, saved] = startsAgain ? [0, withoutTemplate] : [found, recorded];
   const phases = steps.map((one, index): StepPhase => {
     if (index >= at) return { phase: 'waiting' };
     return skippedSteps?.includes(one.id)
-      ? { phase: 'skipped' }
+      ? { phase: 'skipped', ...(absentPeers?.includes(one.on ?? '') && { isLeftOut: true }) }
       : { phase: 'done', already: unchangedSteps?.includes(one.id) === true };
   });
   const commandsBefore = (end: number) =>

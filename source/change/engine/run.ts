@@ -56,8 +56,8 @@ export type StepPhase =
   | (CheckedPhase<'failed'> & { readonly why: Message; readonly changed: 'no' | 'maybe' })
   /** `already`: nothing had to run. `took`: from the command to its verified result. */
   | { readonly phase: 'done'; readonly already: boolean; readonly took?: Millis }
-  /** `failure`: the error of its command, if a later step does the work in another way. */
-  | { readonly phase: 'skipped'; readonly failure?: Message };
+  /** `failure`: the error of its command, if a later step does the work in another way. `isLeftOut`: its host was accepted as absent. */
+  | { readonly phase: 'skipped'; readonly failure?: Message; readonly isLeftOut?: true };
 
 /** The variant of `StepPhase` with this name. */
 export type PhaseOf<Name extends StepPhase['phase']> = Extract<StepPhase, { phase: Name }>;

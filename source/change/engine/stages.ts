@@ -2,6 +2,7 @@ import { formatDuration } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
+import { isLeftOut } from '../steps/absent-peers.ts';
 import { commandOf, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
 import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-steps.ts';
@@ -72,11 +73,15 @@ const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string
  * need can't be judged yet.
  */
 const stepsWithWork = ({ procedure, phases, saved, context }: Run): readonly Step[] => {
+  // The context lags behind the saved state until the next poll.
+  const current = context === null || context.saved === saved ? context : { ...context, saved };
   const changed = new Set<HostAddress>();
   return procedure.steps(saved).filter((step, index) => {
     const phase = phases[index] ?? { phase: 'waiting' };
     const action = commandOf(step);
     const isOpen = phase.phase === 'waiting' || phase.phase === 'checking';
+    if (phase.phase === 'skipped' && phase.isLeftOut) return false;
+    if (isOpen && current !== null && isLeftOut(step, current)) return false;
     const isIdle =
       (phase.phase === 'done' && phase.already) ||
       ((isOpen || phase.phase === 'skipped') && step.autoSkipReason?.(saved) != null) ||

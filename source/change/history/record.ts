@@ -90,6 +90,8 @@ export type ChangeRecord = {
   readonly isProved?: boolean;
   /** What is still wrong after its last step.  */
   readonly problems?: { readonly kind: keyof typeof problemTexts; readonly lines: readonly TextLine[] };
+  /** What the hosts that were away still need. */
+  readonly remaining: readonly string[];
   /** What a person must still do or know afterwards. */
   readonly remember?: string;
   /** A sentence, and the lines to put into the tool that manages the changed files. */
@@ -228,6 +230,9 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     canBeUndone: isManual && !isWithheld,
     handover: closed?.handover,
     resume: closed?.resume,
+    remaining: [...new Set(log.flatMap((entry) => (entry.kind === 'skipped' && entry.remaining) || []))].map(
+      withNames,
+    ),
     remember: closed?.remember && withNames(closed.remember),
     managed: closed?.managed && {
       advice: `Put this into ${closed.managed.tool}, or its next run will undo the change (as on ${host(closed.managed.host)})`,

@@ -23,7 +23,7 @@ import { reachesRunningPeers } from '../checks/network/network.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
-import { replaceInPeerListStep, skipIfAbsent } from '../steps/correct-peer-lists.ts';
+import { replaceInPeerListStep } from '../steps/correct-peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck, requireHost, type Step, step } from '../steps/step.ts';
 import { undoByHand } from '../steps/undo.ts';
 import { type MoveParams, moveParams } from './params/move.ts';
@@ -41,7 +41,7 @@ const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
     },
     why: 'Weave dials the new address instead of the old one. No link is closed.',
     optional: 'harmless, the next restart does the same',
-    autoSkipReason: skipIfAbsent(on),
+    needsWeave: true as const,
     preconditions: [weaveAnswers(on)],
   };
   const port = (context: CheckContext) => portSuffix(targetsAt(context, on, from)[0] ?? '');

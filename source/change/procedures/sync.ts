@@ -1,4 +1,4 @@
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { syncSources } from '../../cluster/describe/sync-sources.ts';
 import { withLayoutOf } from '../../cluster/host-layout.ts';
 import { consistencyRules } from '../../cluster/rules/consistency-rules.ts';
@@ -118,7 +118,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
 /** Returns the `optional` text of a host's steps, which says what skipping them means. */
 const skipNote = ({ address: id }: HostConfig, saved: SavedState): Message =>
   changeState.read(saved).absentPeers?.includes(id)
-    ? msg`${hostRef(id)} is away; sync it before weave starts there`
+    ? msg`${hostRef(id)} is away. When it is back, give it the same files: ${consoleCommand('sync')}`
     : msg`${hostRef(id)} stays as it is`;
 
 /** Returns the step that enables weave at boot on a host, without starting it. */

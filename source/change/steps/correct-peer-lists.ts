@@ -1,5 +1,5 @@
 import { listHosts } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { listEntryFor } from '../../cluster/members/list-entries.ts';
 import { hostPart, portSuffix } from '../../host/address.ts';
 import { withPeerList } from '../../host/files/environment-edit.ts';
@@ -16,7 +16,7 @@ import { perPeerFields, type Step, step } from './step.ts';
 type Correction = (context: CheckContext, list: readonly string[]) => readonly string[];
 
 /** Returns the `autoSkipReason` of a step on a peer whose absence a person may have accepted. */
-export const skipIfAbsent =
+const skipIfAbsent =
   (on: HostAddress) =>
   (saved: SavedState): Message | null =>
     changeState.read(saved).absentPeers?.includes(on) ? msg`${hostRef(on)} is away` : null;
@@ -87,6 +87,6 @@ export const replaceInPeerListStep = (run: string, peer: HostConfig, { from, to 
   return correctPeerListStep(run, peer, replace, {
     optional: (context) =>
       lookUpHost(context, peer.address).problem &&
-      msg`${hostRef(peer.address)} is away. Move the host again when it is back.`,
+      msg`${hostRef(peer.address)} is away. When it is back, correct PEERS there: ${consoleCommand('move', from, to)}`,
   });
 };

@@ -1,5 +1,5 @@
-import { listHosts } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { listHosts, lowerFirst } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
 import { applyListChange, type ListChange, withListChange } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
@@ -67,7 +67,7 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
     const list = hostPeerList(context, on) ?? [];
     return peerList ?? applyListChange(list, listChange(context, list));
   };
-  const awayReason = msg`${hostRef(on)} is away. Correct PEERS there before weave starts again.`;
+  const awayReason = msg`${hostRef(on)} is away. When it is back, ${lowerFirst(describeListUpdate({ add, remove }))} there: ${consoleCommand('sync')}`;
   // An operator who overrode the pre-check, although the list is not in a file, must be able to skip this step.
   const manualEditReason = (context: CheckContext) => {
     const { facts } = lookUpHost(context, on);
@@ -173,6 +173,7 @@ export const connectStep = (peer: HostConfig, ...addresses: readonly string[]): 
       (who) => msg`connect ${who}`,
     ),
     why: msg`A broken link to ${listHosts(addresses)} will come back faster.`,
+    needsWeave: true,
     optional: 'harmless, the next restart does the same',
     preconditions: [weaveAnswers(peer.address)],
     action: commandAction(() => (addresses.every(isWeaveAddress) ? weaveConnect(peer, ...addresses) : null)),
@@ -194,6 +195,7 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
       (who) => msg`disconnect ${who}`,
     ),
     why: msg`Weave stops trying to connect to ${hostRef(id)}.`,
+    needsWeave: true,
     optional: msg`harmless, weave keeps looking for ${hostRef(id)} until its next restart`,
     preconditions: [weaveAnswers(on), addressesValid(strings)],
     action: commandAction(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),

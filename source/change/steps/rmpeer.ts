@@ -123,7 +123,7 @@ export const addTombstoneStep = (
     ),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
     optional: away.includes(on)
-      ? msg`${hostRef(on)} is away`
+      ? msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`
       : (context) =>
           hasDied(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null,
     saveState: (context): SavedState =>

@@ -50,7 +50,7 @@ export const rollingRestart = (
   const turns = members.map(
     (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true, mustReboot }),
   );
-  const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all));
+  const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all, { exceptSilent: true }));
   return {
     /** The checks for the procedure's `preCheck`. */
     preconditions: [

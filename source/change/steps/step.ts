@@ -74,7 +74,12 @@ export type Step = {
   readonly undo: Undo | ((context: CheckContext) => Undo);
   /** Returns what to add to the saved state when the step is done or skipped. Later steps and a resume read it. */
   readonly saveState?: (context: CheckContext) => SavedState;
-  /** The reason or condition under which the operator may skip the step. If null or missing, the step is required. */
+  /** Set if the step only changes a running weave, which forgets that at its next start. */
+  readonly needsWeave?: true;
+  /**
+   * The reason or condition under which the operator may skip the step. If null or missing, the step is required. For a host that is
+   * away, it says what that host still needs, and the record keeps it.
+   */
   readonly optional?: Message | ((context: CheckContext) => Message | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
   readonly autoSkipReason?: (saved: SavedState) => Message | null;

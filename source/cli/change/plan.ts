@@ -158,7 +158,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
     if (commands) print(...planScripts(procedure, context));
     else
       print(
-        ...planPage(procedure, context, describeLikelyCause(view, procedure)),
+        ...planPage(procedure, context, (blocks) => describeLikelyCause(view, procedure, blocks)),
         '',
         ...saved,
         `Nothing was changed. ${next}`,

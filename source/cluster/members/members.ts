@@ -8,6 +8,7 @@ import { compareNumerically } from '../../host/release.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { allHosts, type ClusterView, type RunningChange } from '../cluster-view.ts';
 import { createEntryResolver, type EntryResolver, memoizeByList } from './entry-resolver.ts';
+import { findFormerPeers } from './former-peers.ts';
 import type { RemovedPeer } from './removed-peers.ts';
 
 /** Whether weave ever ran on this host. */
@@ -118,6 +119,7 @@ const listedHosts = (
   const byAddress = [...known].some(([entry, id]) => entry === id);
   const isClear = [...known].every(([entry, id]) => id !== null || (isIp(entry) && byAddress));
   const members = new Set([...known.values()].filter((id) => id !== null));
+  for (const id of findFormerPeers(hosts, hostOf, counted)) members.delete(id);
   if (members.size === 0 || !isClear) return null;
   const present = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
   // All listed hosts may be down. Then only the hosts that list them can tell who else is a peer.

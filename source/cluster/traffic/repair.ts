@@ -115,9 +115,14 @@ const isAfterUfwRules = ({ owner, table, chain, entry, packets, hook }: Drop): b
   (hook !== 'output' || packets === 'link');
 
 /** Returns the repair for a drop on the host `id`, in the terms of the firewall that has made the rule. */
-export const repairFor = (view: Pick<ClusterView, 'peers'>, id: HostAddress, drop: Drop): Repair => {
+export const repairFor = (
+  view: Pick<ClusterView, 'peers'>,
+  id: HostAddress,
+  drop: Drop,
+  routers = routersOf(view, id),
+): Repair => {
   const { tool, family, table, entry, owner, file } = drop;
-  const matches = matchesOf(drop, routersOf(view, id));
+  const matches = matchesOf(drop, routers);
   if (owner === 'firewalld')
     return {
       commands: matches.flatMap((match) =>

@@ -1,4 +1,4 @@
-import { upperFirst } from '../../base/text/formatting.ts';
+import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { messageKey } from '../../base/text/message.ts';
 import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
 import { renderForRun } from '../../change/describe/titles.ts';
@@ -112,9 +112,13 @@ const override = (now: StepKeyContext) => {
 const skip = (now: StepKeyContext) => {
   const { run } = now.model;
   const skipped = stepsSkippedTogether(run, now.step);
-  const why = renderForRun(run, skipReason(run, now.step) ?? '');
+  const reason = skipReason(run, now.step) ?? '';
+  const why = renderForRun(run, reason);
   now.ui.ask({
-    about: [`Skip this step: ${renderForRun(run, stepsTitle(run, skipped))}?`, `${upperFirst(why)}.`],
+    about: [
+      `Skip this step: ${renderForRun(run, stepsTitle(run, skipped))}?`,
+      renderForRun(run, endSentence(upperFirst(reason))),
+    ],
     prompt: 'skip it',
     yes: true,
     decides: true,

@@ -233,7 +233,7 @@ describe('before a host is added', () => {
     // Two members that never answered here are cut off.
     [
       'two peers that never answered are cut off',
-      'warn owners-in-sight',
+      'warn seen:h1, warn seen:h2',
       { reports: { h1: 'timeout', h2: 'timeout', h3: blindTo('h1', 'h2') }, last: {} },
     ],
     // The files.

@@ -396,14 +396,14 @@ describe('a host that can not be reached', () => {
     expect([takes(lost('h4')), takes(running())]).toEqual([{ away: away('h1', 'h4').away }, {}]);
   });
 
-  it('is left out of the rest, and left to do in the end', () => {
+  it('is left out of the rest, and does not stop the final check', () => {
     expect(stepOf(create, 'prime', away('h1')).on).toBe(host('h2'));
     expect(issues(create, 'prime', lost('h1'), away('h1'))).toBe('');
     expect(hostsToRead(stepOf(create, 'linked', away('h1')))).toEqual(ids.slice(1));
     expect(issues(create, 'linked', lost('h4'))).toBe('block host-reached');
     expect(stepOf(create, 'linked', saved).saveState?.(lost('h4'))).toEqual({ away: [host('h4')] });
     const rest = { ...lost('h1'), view: running({ reports: { ...primed, h1: 'timeout' } }).view };
-    expect(issues(create, 'summary', rest, away('h1'))).toContain('warn left-to-do');
+    expect(issues(create, 'summary', rest, away('h1'))).toBe('');
     expect(issues(create, 'linked', lost('h1', 'h2', 'h3'), away('h1', 'h2', 'h3'))).toContain(
       'block electors',
     );

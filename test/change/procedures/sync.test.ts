@@ -150,11 +150,7 @@ describe('the host that is right', () => {
       'warn encryption-kept, warn file:h2/hidden',
       world({ h1: sets('WEAVE_PASSWORD=x') }),
     ],
-    [
-      'another host cannot be reached over SSH',
-      'warn reached:h5, warn summary/left-to-do',
-      world({ h5: notInspected('h5') }),
-    ],
+    ['another host cannot be reached over SSH', 'warn reached:h5', world({ h5: notInspected('h5') })],
   ])('%s', (_, expected, given) => {
     expect(issues(sync, 'preflight', given)).toBe(expected);
   });

@@ -19,7 +19,13 @@ import {
   mergeIssues,
   warn,
 } from '../check.ts';
-import { acceptedAbsentPeers, lookUpHost, removedPeerName, weavePeerName } from '../host-lookup.ts';
+import {
+  acceptedAbsentPeers,
+  findSilentPeers,
+  lookUpHost,
+  removedPeerName,
+  weavePeerName,
+} from '../host-lookup.ts';
 import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../membership/peers.ts';
 import { fullMesh, noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '../reports.ts';
@@ -80,17 +86,19 @@ const describeUnreachable = (owners: readonly PeerRef[]): string =>
 
 /**
  * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable member or an
- * old peer name only warns. An unreachable owner that is not in the config blocks.
+ * old peer name only warns. An unreachable owner that is not in the config blocks. `exceptSilent` is for a step in which
+ * another check reports the members that don't answer.
  */
-export const ownersReachable = (ids: readonly HostAddress[]): Check =>
+export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = false } = {}): Check =>
   reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
     const old = findOldNames(context.view)
       .filter(({ isSure }) => isSure)
       .map(({ name }) => name);
-    const absent = acceptedAbsentPeers(context).map((id) => weavePeerName(context, id));
-    const lost = findUnreachableOwners(reports).filter(
-      ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
-    );
+    const absent = [
+      ...new Set([...acceptedAbsentPeers(context), ...(exceptSilent ? findSilentPeers(context, ids) : [])]),
+    ];
+    const owners = findUnreachableOwners(reports).filter(({ name, size }) => size > 0 && !old.includes(name));
+    const lost = ownersOutside(context, absent, owners);
     const others = ownersOutside(context, ids, lost);
     if (others.length > 0)
       return msg`${describeUnreachable(others)}, and is not in the config here. Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
@@ -172,7 +180,7 @@ export const clusterSettled = (ids: readonly HostAddress[], ring = sameRing(ids)
  */
 export const clusterHealthy = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
   ...clusterSettled(ids, ring),
-  ownersReachable(ids),
+  ownersReachable(ids, { exceptSilent: true }),
   peerNamesUnique(ids),
   ...sameNetworkSettings(ids),
 ];

@@ -21,7 +21,7 @@ import {
   mandatory,
   warn,
 } from '../check.ts';
-import { lookUpHost } from '../host-lookup.ts';
+import { acceptedAbsentPeers, lookUpHost } from '../host-lookup.ts';
 import { hostsReachable } from '../hosts.ts';
 import {
   answeringPeerReports,
@@ -131,10 +131,14 @@ export const forgotOldAddress = (on: HostAddress, { from }: AddressChange): Chec
   });
 };
 
-/** Warns of the peers on which PEERS has, or may have, the old address. */
+/** Warns of the peers on which PEERS has, or may have, the old address, except those accepted as away. */
 export const warnOfOldAddressLeft = (ids: readonly HostAddress[], { from, to }: AddressChange): Check =>
   checkOn(ids, 'left-to-do', 'No PEERS has the old address', (context) => {
-    const left = ids.filter((id) => hostPeerList(context, id)?.map(hostPart).includes(from) ?? true);
+    const isAway = (id: HostAddress) =>
+      acceptedAbsentPeers(context).includes(id) && lookUpHost(context, id).facts === null;
+    const left = ids
+      .filter((id) => !isAway(id))
+      .filter((id) => hostPeerList(context, id)?.map(hostPart).includes(from) ?? true);
     if (left.length === 0) return null;
     return warn(
       msg`PEERS on ${listHosts(left)} may still have the old address. Later, run again: ${consoleCommand('move', from, to)}`,

@@ -193,15 +193,17 @@ export const fileRetired = (id: HostAddress, path: string): Check =>
   });
 
 /**
- * Returns a check that warns if a peer accepted as absent is not known to have the new PEERS. A person must then correct
- * its file by hand.
+ * Returns a check that warns if a peer accepted as absent can be read, and lacks the new PEERS. That one
+ * which is still away lacks it, the person has accepted already.
  */
 export const warnOfOutdatedPeerLists = (): Check =>
   predictable(
     check('left-to-do', 'Nothing is left to do by hand', (context) => {
       const { peerList = [] } = changeState.read(context.saved);
       const open = acceptedAbsentPeers(context).filter(
-        (id) => !samePeers(context, id, hostPeerList(context, id) ?? [], peerList),
+        (id) =>
+          lookUpHost(context, id).facts !== null &&
+          !samePeers(context, id, hostPeerList(context, id) ?? [], peerList),
       );
       if (open.length === 0) return null;
       return warn(msg`Correct PEERS on ${listHosts(open)} before weave starts there again.`);

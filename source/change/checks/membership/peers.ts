@@ -18,10 +18,17 @@ import {
   mergeIssues,
   passesIf,
   warn,
+  warnOfAbsence,
   withCommands,
 } from '../check.ts';
 import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from '../host-lookup.ts';
 import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from '../reports.ts';
+
+/** Says what a change of PEERS does about a peer whose weave doesn't answer. */
+const describeEffectOnPeerList = (context: CheckContext, id: HostAddress): string =>
+  lookUpHost(context, id).facts === null
+    ? 'It is left out, and keeps its addresses. Its PEERS must be updated when it is back.'
+    : 'It keeps its addresses, and its PEERS is updated with the others.';
 
 /**
  * Returns one check per peer, which warns if weave there doesn't answer and its absence is not accepted yet. A person
@@ -29,12 +36,12 @@ import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from '..
  */
 export const warnOfAbsentPeers = (
   ids: readonly HostAddress[],
-  consequence = (_: CheckContext) => 'Its PEERS must be updated before weave starts there again.',
+  consequence = describeEffectOnPeerList,
 ): readonly Check[] =>
   ids.map((id) =>
     check(`seen:${id}`, msg`${hostRef(id)} answers`, (context) => {
       if (acceptedAbsentPeers(context).includes(id)) return null;
-      return noAnswerIssue(context, id, warn, ` ${consequence(context)}`);
+      return noAnswerIssue(context, id, warnOfAbsence, ` ${consequence(context, id)}`);
     }),
   );
 

@@ -1,0 +1,35 @@
+import { majorityOf } from '../../base/majority.ts';
+import { currentReport, type HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { runsWeave } from '../../host/peer-state.ts';
+import { ringEntries } from '../../weave/peer-report.ts';
+import { type EntryResolver, memoizeByList } from './entry-resolver.ts';
+
+/** Whether addresses are allocated, and every peer that the reports know of is one of these hosts. */
+const accountForAllPeers = (hosts: readonly HostState[]): boolean => {
+  const names = new Set(hosts.map(({ lastReport }) => lastReport?.report.name));
+  const reports = hosts.flatMap((host) => currentReport(host) ?? []);
+  const owners = reports.flatMap((report) => ringEntries(report).map(({ owner }) => owner));
+  const linked = reports.flatMap(({ peers }) => peers.map(({ name }) => name));
+  return owners.length > 0 && [...owners, ...linked].every((name) => names.has(name));
+};
+
+/**
+ * Finds the hosts that only outdated lists still name, as that of a peer that was down during a removal. Most `lists` lack such a
+ * host, and it has no weave data. If it can't be read, it must neither be linked nor own addresses.
+ */
+export const findFormerPeers = (
+  hosts: readonly HostState[],
+  hostOf: EntryResolver,
+  lists: readonly (readonly string[])[],
+): readonly HostAddress[] => {
+  const named = memoizeByList((list) => new Set(list.map((entry) => hostOf(entry))));
+  const isFormerPeer = (host: HostState): boolean => {
+    if (runsWeave(host)) return false;
+    const lacking = lists.filter((list) => !named(list).has(host.peer.address));
+    if (lacking.length === lists.length || lacking.length < majorityOf(lists.length)) return false;
+    const hasData = host.reading?.kind === 'facts' ? host.reading.facts.leftovers.volume : null;
+    return hasData === null ? accountForAllPeers(hosts.filter((other) => other !== host)) : !hasData;
+  };
+  return hosts.filter(isFormerPeer).map(({ peer }) => peer.address);
+};
