@@ -35,7 +35,7 @@ command -v sshd >/dev/null || [ -x /usr/sbin/sshd ] || missing+=(openssh-server)
 command -v ssh >/dev/null || missing+=(openssh-client)
 command -v curl >/dev/null || missing+=(curl)
 command -v flock >/dev/null || missing+=(util-linux)
-for tool in fish zsh tcsh git python3 shellcheck; do command -v $tool >/dev/null || missing+=("$tool"); done
+for tool in fish zsh tcsh git python3 shellcheck original-awk; do command -v $tool >/dev/null || missing+=("$tool"); done
 perl -MMonitoring::Plugin::Performance -e 1 2>/dev/null || missing+=(libmonitoring-plugin-perl)
 command -v sudo >/dev/null || missing+=(sudo)
 command -v ip >/dev/null || missing+=(iproute2)
@@ -65,6 +65,9 @@ if [ -z "$promtool" ]; then
   (cd "$scratch" && { apt-get download -qq promtool || apt-get download -qq prometheus; } 2>/dev/null && dpkg -x prom*.deb prometheus)
   ln -s "$scratch/prometheus/usr/bin/promtool" "$scratch/bin/promtool"
 fi
+# Debian 11 has the busybox of the released weave 2.8.1.
+.ci/unpack "$scratch/debian-11" bullseye busybox
+export WEAVE_CONSOLE_OLD_BUSYBOX=$scratch/debian-11/root/bin/busybox
 export PATH=$scratch/bin:$PATH WEAVE_CONSOLE_NO_SKIP=1
 
 step 'npm ci && npm test'

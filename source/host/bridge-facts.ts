@@ -15,7 +15,10 @@ export type BlockingVerdict =
 export type FirewallVerdict = { readonly kind: 'accepts' } | { readonly kind: 'depends' } | BlockingVerdict;
 
 /** A filter that may drop packets of containers, and whose rules tell too little. `table` is one of nftables: `inet site`. */
-export type UnjudgedFilter = { readonly kind: (typeof FILTER_KINDS)[number]; readonly table?: string };
+export type UnjudgedFilter =
+  | { readonly kind: (typeof FILTER_KINDS)[number]; readonly table?: string }
+  /** The program that lists its rules has failed, so there may be none. */
+  | { readonly kind: 'unread'; readonly program: string };
 
 const FILTER_KINDS = ['firewalld', 'nftables', 'iptables-legacy', 'iptables-nft', 'iptables'] as const;
 
@@ -109,8 +112,9 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
     .all('firewall-unjudged')
     .toSorted()
     .slice(0, 10)
-    .flatMap((line) => {
+    .flatMap((line): UnjudgedFilter | [] => {
       const [word, table] = splitFirstWord(line);
+      if (word === 'unread') return { kind: word, program: clean(table, 30) };
       const kind = FILTER_KINDS.find((one) => one === word);
       return kind ? { kind, ...(table && { table: clean(table, 60) }) } : [];
     });

@@ -16,6 +16,7 @@ import libLockHoldsLease from './scripts/lib/lock-holds-lease.sh' with { type: '
 import libLockIsLease from './scripts/lib/lock-is-lease.sh' with { type: 'text' };
 import libLockRecord from './scripts/lib/lock-record.sh' with { type: 'text' };
 import libLockRetry from './scripts/lib/lock-retry.sh' with { type: 'text' };
+import libProgramFailed from './scripts/lib/program-failed.sh' with { type: 'text' };
 import libReason from './scripts/lib/reason.sh' with { type: 'text' };
 import libRequestReport from './scripts/lib/request-report.sh' with { type: 'text' };
 import libReset from './scripts/lib/reset.sh' with { type: 'text' };
@@ -82,6 +83,7 @@ const includes = {
   'lib/lock-is-lease.sh': libLockIsLease,
   'lib/lock-record.sh': libLockRecord,
   'lib/lock-retry.sh': libLockRetry,
+  'lib/program-failed.sh': libProgramFailed,
   'lib/reason.sh': libReason,
   'lib/request-report.sh': libRequestReport,
   'lib/reset.sh': libReset,

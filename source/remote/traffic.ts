@@ -1,3 +1,4 @@
+import { clean } from '../base/text/clean.ts';
 import { type DnsResult, dnsResults, type PairResult, pairResults } from '../cluster/traffic/traffic-test.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
@@ -34,11 +35,23 @@ export const linesOfKind = (lines: readonly string[], kind: string): readonly (r
     .map((line) => line.trimEnd().split(' '))
     .flatMap(([first, ...rest]) => (first === kind ? [rest] : []));
 
+/** Says which program a script in weave's image has found missing or broken, as a clause; undefined if none. */
+export const describeFailedProgram = (lines: readonly string[]): string | undefined => {
+  const [missing] = linesOfKind(lines, 'missing')[0] ?? [];
+  if (missing) return `weave's image lacks the program ${clean(missing, 20)}`;
+  const [program, ...words] = linesOfKind(lines, 'failed')[0] ?? [];
+  if (!program) return undefined;
+  const complaint = clean(words.join(' '), 120);
+  return `the program ${clean(program, 30)} failed${complaint && ` (${complaint})`}`;
+};
+
 /** What an end of a test tells about its host when it starts. */
 export type EndpointFacts = {
   readonly hasTcp: boolean;
   /** The addresses that containers have or will get back, on weave and on Docker's bridge. */
   readonly used: readonly string[];
+  /** Whether weave has told which addresses it has given out. If not, none of this host's share is safe to borrow. */
+  readonly isUseKnown: boolean;
   /** The address of Docker's bridge with its prefix length, if lookups go over it. */
   readonly gateway: string | undefined;
   readonly dnsPort: number;
@@ -50,6 +63,7 @@ export const parseEndpointFacts = (lines: readonly string[]): EndpointFacts => {
   return {
     hasTcp: linesOfKind(lines, 'tcp').length > 0,
     used: linesOfKind(lines, 'used').flatMap((words) => words.join(' ').match(/\d+(?:\.\d+){3}/g) ?? []),
+    isUseKnown: linesOfKind(lines, 'used-unknown').length === 0,
     gateway: word('docker', /^[\d.]{7,15}\/\d\d?$/),
     dnsPort: Number(word('dns', /^\d{1,5}$/) ?? 53),
   };

@@ -83,7 +83,11 @@ export const storedTraffic: z.ZodType<TrafficTest> = z.lazy(() =>
         isStandIn: z.literal(true).optional(),
         rulesDigest: text(50).optional(),
         search: z
-          .object({ method: z.enum(['trace', 'counters']).nullable(), drops: list(dropSchema, 10) })
+          .object({
+            method: z.enum(['trace', 'counters']).nullable(),
+            failure: text(500).optional(),
+            drops: list(dropSchema, 10),
+          })
           .optional(),
       }),
       MAX_PEER_ROWS,

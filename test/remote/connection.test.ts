@@ -32,12 +32,12 @@ const inside = async (files: Record<string, string>, ...request: string[]) => {
   for (const [name, text] of Object.entries({
     nslookup,
     ip: files.ip ?? '#!/bin/sh\necho "$3 via 172.17.0.1 dev eth0 src 172.17.0.2"',
-    busybox: files.busybox ?? '#!/bin/sh\nexit 1',
+    busybox: files.busybox ?? '#!/bin/sh\necho PING x; exit 1',
   }))
     writeFileSync(join(folder.path, name), text, { mode: 0o755 });
   const env = { PATH: `${folder.path}:${process.env.PATH}` };
-  const words = ['source/remote/scripts/connection/inside.sh', `..${folder.path}`, ...request];
-  return (await promisify(execFile)('sh', words, { env })).stdout;
+  const words = ['connection/inside.sh', `..${folder.path}`, ...request];
+  return (await promisify(execFile)('sh', words, { env, cwd: 'source/remote/scripts' })).stdout;
 };
 
 describe('inside a container', needs('Linux', 'curl'), () => {
@@ -91,7 +91,7 @@ describe('inside a container', needs('Linux', 'curl'), () => {
   ])('a ping is judged on a path that %s', async (_, route, mtu, carried, result) => {
     const tools = {
       ip: `#!/bin/sh\n[ "$1" = route ] && echo "$3 ${route} src 10.32.0.7" || echo "7: $4: <UP> mtu ${mtu} state UP"`,
-      busybox: `#!/bin/sh\n[ $(($7 + 28)) -le ${carried} ]`,
+      busybox: `#!/bin/sh\necho PING x; [ $(($7 + 28)) -le ${carried} ]`,
     };
     expect(parseAttempt(await inside(tools, 'reach', '-', '10.32.0.2'), '10.32.0.2').result).toBe(result);
   });

@@ -149,6 +149,18 @@ describe('the bridge', () => {
     expect(read({ stubs: { ip: 'exit 1' } }).path?.bridge.known).toBe(false);
   });
 
+  it.each([
+    ['fails', 'exit 2'],
+    ['dies halfway', 'echo = bridge missing; echo = containers-known yes; echo = firewall accepts; exit 2'],
+    ['prints nothing', ''],
+  ])('is not known, nor are firewall and containers, if awk %s', (_, awk) => {
+    const unknown = { known: false, because: 'awk failed' };
+    expect(read({ stubs: { awk } })).toMatchObject({
+      path: { bridge: unknown, firewall: unknown },
+      containers: unknown,
+    });
+  });
+
   it('comes with the size of the conntrack table', () => {
     const files = {
       'proc/sys/net/netfilter/nf_conntrack_count': '250000\n',
@@ -292,6 +304,7 @@ describe('the firewall', () => {
       nft('inet site', 'forward', 'ip saddr 10.0.0.0/8 drop'),
       [{ kind: 'nftables', table: 'inet site' }],
     ],
+    ['what nft fails to list', { stubs: { nft: 'exit 1' } }, [{ kind: 'unread', program: 'nft' }]],
     ['no table that only accepts', nft('inet filter', 'forward', 'accept'), []],
     ['no chain of iptables itself', nft('ip filter', 'FORWARD', 'drop'), []],
     ['iptables-legacy', legacy(':FORWARD DROP [0:0]'), [{ kind: 'iptables-legacy' }]],
@@ -388,7 +401,7 @@ describe('the containers', () => {
       'use the plugin',
       {
         links: [BRIDGE, link('vethwl4d1387e7a@if21')],
-        docker: `'network inspect'*) echo ${id('a')} 4d1387e7a5f0 10.32.0.4/12 ;;`,
+        docker: `'network ls'*) echo 1 ;; 'network inspect'*) echo ${id('a')} 4d1387e7a5f0 10.32.0.4/12 ;;`,
       },
       { method: 'plugin', brokenLink: null, addresses: ['10.32.0.4/12'] },
     ],
@@ -437,6 +450,11 @@ describe('the containers', () => {
 
   it('are not known if Docker does not list them', () => {
     expect(read({ docker: `'ps --format'*) exit 1 ;;` }).containers?.known).toBe(false);
+  });
+
+  it('are not known if Docker fails to list those of the plugin', () => {
+    const given = { links: [BRIDGE, link('vethwl4d1387e7a@if21')], docker: 'network*) exit 1 ;;' };
+    expect(read(given).containers).toMatchObject({ known: false, because: 'docker network failed' });
   });
 
   const weavePs = (ps: string, image: string, env = ''): Given => ({

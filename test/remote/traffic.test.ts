@@ -17,6 +17,7 @@ it('takes the addresses in use from the answers of Docker and weave, and ignores
   expect(parseEndpointFacts(lines)).toEqual({
     hasTcp: false,
     used: ['172.17.0.2', '10.32.0.9', '10.32.0.5', '10.32.0.1'],
+    isUseKnown: true,
     gateway: undefined,
     dnsPort: 53,
   });
@@ -106,11 +107,11 @@ describe('an endpoint', needs('bash'), () => {
       sh: `exec ${which('bash')} "$@"`,
       systemctl: '',
       docker: '[ "$1 $2 $3" = "exec -i weave" ] || exit 64; shift 3; exec "$@"',
-      busybox: `case $* in --list) printf '%s\\n' ${applets} ;; 'unshare -pfn '*) shift 2; exec "$@" ;; 'nsenter -t 1 -n '*) shift 4; exec "$@" ;; 'ping -c 1 -W 1 -s '*' 10.40.0.2') size=$7; ${ping} ;; *) exit 64 ;; esac`,
+      busybox: `case $* in --list) printf '%s\\n' ${applets} ;; 'unshare -pfn '*) shift 2; exec "$@" ;; *' 127.0.0.1') ;; 'nsenter -t 1 -n -- '*) shift 5; exec "$@" ;; 'ping -c 1 -W 1 -s '*' 10.40.0.2') size=$7; ${ping} ;; *) exit 64 ;; esac`,
       ip: `echo "$*" >>{}/calls; case $* in '-o -d link'*) echo '4: br: <UP> mtu ${mtu} qdisc noqueue' ;; -o*) echo '3: docker0 inet 172.17.0.1/16 brd' ;; esac`,
       iptables: '[ "$*" = "-w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill" ]',
       curl: `for url; do :; done; size=\${url##*/}
-case $url in */tracker) echo ${tracker} ;; */ip) echo 10.32.0.1/12 ;; *//10.40.0.2/*) ${fetch}
+case $url in *//127.0.0.1/1) echo 0 ;; */tracker) echo ${tracker} ;; */ip) echo 10.32.0.1/12 ;; *//10.40.0.2/*) ${fetch}
 printf "%0\${size}d" 0 ;; *) ${dns} ;; esac`,
       nslookup: "echo 'Name: web.weave.local'",
       ...given.stubs,
@@ -140,6 +141,7 @@ printf "%0\${size}d" 0 ;; *) ${dns} ;; esac`,
         'link add ethwe index 2000000000 mtu 65535 type veth peer name vethwctest2 mtu 65535 netns /proc/1/ns/net',
         'link set vethwctest2 master weave up',
         'link set ethwe up',
+        'link set lo up',
         '-o -4 addr show dev docker0',
         '-o -d link show docker0',
         'link add eth0 index 2000000001 mtu 65535 type veth peer name vethwcdns2 mtu 65535 netns /proc/1/ns/net',
@@ -156,7 +158,8 @@ printf "%0\${size}d" 0 ;; *) ${dns} ;; esac`,
   });
 
   it.each<[string, Given, string]>([
-    ['has no bridge', { stubs: { ip: 'exit 1' } }, 'no-bridge'],
+    ['has no bridge', { stubs: { ip: '[ "$*" = "-o link show" ]' } }, 'no-bridge'],
+    ['has an ip that fails', { stubs: { ip: 'echo no memory >&2; exit 1' } }, 'failed ip no memory'],
     [
       'meets another test',
       {
@@ -211,6 +214,7 @@ printf "%0\${size}d" 0 ;; *) ${dns} ;; esac`,
     ['denies its name', { stubs: DENIED }, 'wrong'],
     ['has no names, and says so', { dns: 'echo 172.17.0.1:53 weave.local.', stubs: DENIED }, 'ok'],
     ['does not answer', { stubs: { nslookup: "echo ';; connection timed out'" } }, 'silent'],
+    ['a broken nslookup cannot ask', { stubs: { nslookup: 'exit 139' } }, 'unknown'],
     ['is turned off', { dns: ':' }, 'off'],
     ['has an address that weave does not tell', { dns: 'exit 7' }, 'unknown'],
   ])('looks up a name in a weaveDNS that %s', (_, given, expected) => {

@@ -66,6 +66,11 @@ export const requirements = {
     isMet: () => succeeds(`"$(command -v busybox)" sh -c 'PATH=/nowhere; ! cat /dev/null'`),
     remedy: 'install busybox, not busybox-static',
   },
+  'busybox 1.30': {
+    isMet: () => process.env.WEAVE_CONSOLE_OLD_BUSYBOX !== undefined,
+    remedy: 'run .ci/unpack DIR bullseye busybox and set WEAVE_CONSOLE_OLD_BUSYBOX=DIR/root/bin/busybox',
+  },
+  'original-awk': program('original-awk'),
   'one-time codes': {
     isMet: () => succeeds('ls /lib/*/security/pam_google_authenticator.so'),
     remedy: 'install libpam-google-authenticator',

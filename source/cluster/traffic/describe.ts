@@ -104,7 +104,7 @@ export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: Tr
 export const describeUntested = ({ hosts }: TrafficTest): readonly Message[] => {
   const untested = hosts.filter((host) => host.notTested !== null && !isCutOff(host));
   const noDns = hosts.filter(({ notTested, dns }) => notTested === null && dns === 'unknown');
-  const dns = msg`weaveDNS on ${listHosts(noDns)} was not tested: weave's image lacks nslookup, or weave did not tell its address.`;
+  const dns = msg`weaveDNS on ${listHosts(noDns)} was not tested: nslookup of weave's image is missing or has failed, or weave did not tell its address.`;
   return [
     ...groupsBy(untested, ({ notTested }) => notTested).map((same) =>
       endSentence(msg`The traffic of ${listHosts(same)} is not known: ${same[0].notTested}`),
@@ -248,16 +248,16 @@ export const trafficTable = (
 
 /** Says which filters a host has that only a test can judge, as the predicate for this many hosts: `runs firewalld`. */
 export const describeFilters = ({ unjudgedFilters, runsUfw }: BridgeFacts, hosts: number): string => {
-  const names = unjudgedFilters.map(({ kind, table }) =>
-    kind === 'iptables'
-      ? runsUfw
-        ? 'ufw'
-        : 'iptables with rules for some packets'
-      : table
-        ? `${kind} with table ${table}`
-        : kind,
+  const names = unjudgedFilters.flatMap((filter) => {
+    if (filter.kind === 'unread') return [];
+    if (filter.kind === 'iptables') return runsUfw ? 'ufw' : 'iptables with rules for some packets';
+    return filter.table ? `${filter.kind} with table ${filter.table}` : filter.kind;
+  });
+  const running = names.length > 0 ? [`${hosts === 1 ? 'runs' : 'run'} ${names.join(' and ')}`] : [];
+  const unread = unjudgedFilters.flatMap((filter) =>
+    filter.kind === 'unread' ? `may have rules that ${filter.program} failed to list` : [],
   );
-  return `${hosts === 1 ? 'runs' : 'run'} ${names.join(' and ')}`;
+  return [...running, ...unread].join(', and ');
 };
 
 /** Returns a sentence for each reason why the path of traffic on some peers is not checked. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import { type Message, msg } from '../../base/text/message.ts';
+import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { BlockingVerdict, BridgeFacts } from '../../host/bridge-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 
@@ -39,7 +40,12 @@ export type Drop = z.infer<typeof dropSchema>;
 export type SearchMethod = 'trace' | 'counters' | null;
 
 /** The result of searching one host for the rules that drop certain packets. */
-export type DropSearch = { readonly method: SearchMethod; readonly drops: readonly Drop[] };
+export type DropSearch = {
+  readonly method: SearchMethod;
+  /** Why the search did not work, as a clause. */
+  readonly failure?: string;
+  readonly drops: readonly Drop[];
+};
 
 /** Returns whose a rule of iptables is. `signs` names the programs that have chains in its table. */
 export const iptablesOwner = (chain: string, rule: Drop['rule'], signs: readonly string[]): Drop['owner'] => {
@@ -112,17 +118,20 @@ export const describeDrops = (drops: readonly Drop[]): string =>
     )
     .join(' ');
 
+type SearchedHost = Omit<DropSearch, 'drops'> & { readonly id: HostAddress };
+
+const describeMethod = ({ method, failure }: SearchedHost, names: Message): Message => {
+  if (method === 'trace') return msg`The kernel's trace on ${names} shows no drop.`;
+  if (method === 'counters')
+    return msg`On ${names} no counter of iptables shows a drop; a trace, which also sees nftables and firewalld, needs nft 0.9.9 and Linux 5.12.`;
+  return msg`The firewall of ${names} could not be watched${failure ? `: ${failure}` : ''}.`;
+};
+
 /** Says how these hosts were searched for a rule in vain. */
-export const describeSearch = (
-  hosts: readonly { readonly id: HostAddress; readonly method: SearchMethod }[],
-): Message => {
-  const sentence = (method: SearchMethod, text: (names: Message) => Message) => {
-    const some = hosts.filter((host) => host.method === method);
-    return some.length > 0 ? msg` ${text(listHosts(some))}` : '';
-  };
-  return msg`No rule was found.${sentence('trace', (names) => msg`The kernel's trace on ${names} shows no drop.`)}${sentence(
-    'counters',
-    (names) =>
-      msg`On ${names} no counter of iptables shows a drop; a trace, which also sees nftables and firewalld, needs nft 0.9.9 and Linux 5.12.`,
-  )}${sentence(null, (names) => msg`The firewall of ${names} could not be watched.`)}`;
+export const describeSearch = (hosts: readonly SearchedHost[]): Message => {
+  const groups = groupsBy(hosts, ({ method, failure }) => method ?? failure ?? '');
+  return joinMessages([
+    'No rule was found.',
+    ...groups.map((same) => describeMethod(same[0], listHosts(same))),
+  ]);
 };

@@ -98,7 +98,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     case 'traffic-script':
       return trafficScript(machine, args);
     case 'exec':
-      if (args[9] === 'connection') return insideContainer(machine, args.slice(10));
+      if (args[10] === 'connection') return insideContainer(machine, args.slice(11));
       if (args[2] === 'container-addrs')
         return result(
           0,

@@ -9,7 +9,7 @@ import { repairOn } from '../finding.ts';
 
 /** Says how the hosts were searched for a rule in vain; nothing if they were not. */
 export const describeSearches = ({ searches }: ConnectionTest): Message =>
-  searches ? describeSearch([...searches].map(([id, { method }]) => ({ id, method }))) : '';
+  searches ? describeSearch([...searches].map(([id, search]) => ({ id, ...search }))) : '';
 
 /** Whether no rule on the hosts can have escaped the search. Only then is a refusal the target's own. Counters miss nftables. */
 export const sawAllRules = (view: ClusterView, { searches = new Map() }: ConnectionTest): boolean =>

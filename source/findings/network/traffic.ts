@@ -85,9 +85,7 @@ const adviseOnDrops = (context: FindingContext, hosts: readonly HostAddress[], d
   });
 
 const describeSearchOn = ({ hosts }: TrafficTest, ids: readonly HostAddress[]): Message => {
-  const searched = hosts.flatMap(({ id, search }) =>
-    search && ids.includes(id) ? { id, method: search.method } : [],
-  );
+  const searched = hosts.flatMap(({ id, search }) => (search && ids.includes(id) ? { id, ...search } : []));
   return searched.length > 0 ? msg` ${describeSearch(searched)}` : '';
 };
 

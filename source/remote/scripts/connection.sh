@@ -10,4 +10,4 @@ pid=$(docker inspect -f '{{.Id}} {{.State.Pid}}' --type container "$1") || exit
 pid=${pid##* }
 [ "$pid" != 0 ] || { echo gone; exit 0; }
 shift
-exec docker exec "$container" busybox nsenter -t "$pid" -n sh -c "${slowness:+slowness=$slowness; }$inside" connection "$pid" "$@"
+exec docker exec "$container" busybox nsenter -t "$pid" -n -- sh -c "${slowness:+slowness=$slowness; }$inside" connection "$pid" "$@"

@@ -95,6 +95,8 @@ emit_script_version() {
   if version=$($sudo sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$version" ]; then
     release=$version
     emit script-version "$version"
+  elif ! sed -n p /dev/null && path_exists "$weave"; then
+    emit_unknown script-version failed sed
   elif path_exists "$weave"; then
     emit_unknown script-version no-version "$weave"
   else

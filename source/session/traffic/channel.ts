@@ -1,4 +1,3 @@
-import { clean } from '../../base/text/clean.ts';
 import { formatTimeout } from '../../base/text/formatting.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import { NOT_TESTED } from '../../cluster/traffic/traffic-test.ts';
@@ -6,7 +5,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import type { Command, Outcome } from '../../remote/command.ts';
 import { explainShellError, wantsPassword } from '../../remote/shell-errors.ts';
-import { linesOfKind } from '../../remote/traffic.ts';
+import { describeFailedProgram, linesOfKind } from '../../remote/traffic.ts';
 import { lastLine } from '../transfer.ts';
 
 /** The access to hosts that a traffic test needs. */
@@ -45,7 +44,8 @@ const describeEarlyEnd = (outcome: Outcome, lines: readonly string[]): ChannelSt
   if (said('taken')) return { kind: 'taken' };
   if (said('no-bridge')) return failed(NOT_TESTED.noBridge);
   if (said('awsvpc')) return failed(NOT_TESTED.awsvpc);
-  if (said('missing')) return failed(`weave's image lacks the program ${clean(`${said('missing')}`, 20)}`);
+  const broken = describeFailedProgram(lines);
+  if (broken) return failed(broken);
   if ('why' in outcome) return failed(outcome.why.text);
   if (wantsPassword(outcome.stderr))
     return { ...failed('it needs root, and sudo wants a password'), wantsPassword: true };

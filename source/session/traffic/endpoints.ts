@@ -85,7 +85,7 @@ export const openEndpoints = async (
   );
   const withTcp = up.every(({ hasTcp }) => hasTcp);
   const addresses = chooseWeaveAddresses(
-    up.map(({ report }) => report),
+    up.map(({ report, isUseKnown }) => (isUseKnown ? report : { ...report, ipam: null })),
     up.flatMap(({ used }) => used),
     test,
   );

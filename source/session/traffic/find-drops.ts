@@ -6,8 +6,8 @@ import type { Drop, DropSearch } from '../../cluster/traffic/drop.ts';
 import { routersOf } from '../../cluster/traffic/repair.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type CountedDrop, parseDrops, traceCommand } from '../../remote/trace.ts';
-import { linesOfKind, TEST_PORT } from '../../remote/traffic.ts';
-import { openChannel, startTimeout, type TrafficPorts } from './channel.ts';
+import { describeFailedProgram, linesOfKind, TEST_PORT } from '../../remote/traffic.ts';
+import { type ChannelStart, openChannel, startTimeout, type TrafficPorts } from './channel.ts';
 
 /** The packets to look for: those between the containers `ends`, and on each host the lookups from an address on Docker's bridge. */
 type Sought = {
@@ -59,6 +59,11 @@ const causedDrops = (
   return only && !other ? [{ ...only.drop, seenBy: 'busy-counter' as const }] : [];
 };
 
+const describeFailure = (start: ChannelStart): string | undefined => {
+  if (start.kind === 'up') return describeFailedProgram(start.lines);
+  return start.kind === 'failed' ? start.because : undefined;
+};
+
 /** Watches the firewalls of these hosts during each trial, and returns for each host the rules that have dropped its packets. */
 export const findDrops = async (
   view: ClusterView,
@@ -95,6 +100,7 @@ export const findDrops = async (
         id,
         channel,
         method,
+        failure: describeFailure(start),
         resolver,
         counts: said('counts') !== undefined,
         drops: new Map<string, Drop>(),
@@ -106,6 +112,7 @@ export const findDrops = async (
       watchers.map(async (watcher) => {
         const lines = watcher.method && (await watcher.channel.ask('report', reportTimeout));
         if (lines === null) watcher.method = null;
+        watcher.failure ??= describeFailedProgram(lines ?? []);
         return parseDrops(lines ?? [], sent, watcher.resolver);
       }),
     );
@@ -128,6 +135,9 @@ export const findDrops = async (
   for (const trial of trials) if (!(await run(trial)) && usesCounters) await run(trial);
   await Promise.all(watchers.map(({ channel }) => channel.close()));
   return new Map(
-    watchers.map(({ id, method, drops }) => [id, { method, drops: [...drops.values()].slice(0, 10) }]),
+    watchers.map(({ id, method, failure, drops }) => {
+      const found = [...drops.values()].slice(0, 10);
+      return [id, failure ? { method: null, failure, drops: found } : { method, drops: found }];
+    }),
   );
 };

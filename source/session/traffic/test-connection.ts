@@ -17,6 +17,7 @@ import {
   parseLookup,
 } from '../../remote/connection.ts';
 import { explainShellError } from '../../remote/shell-errors.ts';
+import { describeFailedProgram } from '../../remote/traffic.ts';
 import type { Session } from '../model.ts';
 import { lastLine } from '../transfer.ts';
 import type { TrafficPorts } from './channel.ts';
@@ -33,8 +34,8 @@ const outputOf = (outcome: Outcome): string => ('stdout' in outcome ? outcome.st
 const whyNoAnswer = (outcome: Outcome, { host, container }: ContainerMatch): Message => {
   if ('why' in outcome) return outcome.why.text;
   if (answerLines(outcome.stdout, 'gone').length > 0) return `${container.name} has stopped`;
-  const tool = answerLines(outcome.stdout, 'missing')[0]?.[0];
-  if (tool) return `weave's image lacks the program ${tool}`;
+  const broken = describeFailedProgram(outcome.stdout.split('\n'));
+  if (broken) return broken;
   const error = lastLine(outcome.stderr);
   return (
     explainShellError(outcome.stderr) ??

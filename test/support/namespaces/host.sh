@@ -2,11 +2,11 @@
 # When its input ends, so does this script, and the kernel removes all processes, links, rules and mounts with it.
 #
 # Arguments: the host's address, its container's address on weave, its iptables (`nft` or `legacy`), its awk (`busybox` or `system`),
-#            `nft` if it has that program, Node.js, and services.ts.
+#            `nft` if it has that program, Node.js, services.ts, and the busybox of weave's image.
 # Output:    `up`.
 set -eu
 [ $$ = 1 ]
-address=$1 container=$2 iptables=$3 awk=$4 has_nft=$5 node=$6 services=$7
+address=$1 container=$2 iptables=$3 awk=$4 has_nft=$5 node=$6 services=$7 image_busybox=$(command -v "$8")
 
 # The real programs stay in /run/real, for the test. The console finds those of /run/bin first.
 busybox=$(command -v busybox) nft=$(command -v nft)
@@ -18,10 +18,15 @@ ln -s "$busybox" /run/bin/sh
 [ "$awk" != busybox ] || ln -s "$busybox" /run/bin/awk
 for suffix in '' -save; do ln -s "$(command -v "iptables-$iptables")" "/run/bin/iptables$suffix"; done
 ln -s /bin/false /run/bin/systemctl
+# Weave's image has busybox for all but a few programs.
+mkdir /run/image
+for applet in busybox sh awk sed tr sort cut head cat grep sleep env true; do ln -s "$image_busybox" "/run/image/$applet"; done
 cat >/run/bin/docker <<'END'
 #!/run/bin/sh
 case $* in
-'exec -i weave '*) shift 3; exec "$@" ;;
+'exec -i weave '*) shift 3; export PATH=/run/image:$PATH; exec "$@" ;;
+'exec weave '*) shift 2; export PATH=/run/image:$PATH; exec "$@" ;;
+'inspect '*' container plain') echo "plain $(cat /run/container.pid)" ;;
 'inspect '*' container weave')
   echo '{"Status":"running","Running":true,"ExitCode":0} {"Name":"no"}'
   printf -- '- %s\n' --port 6783 --docker-bridge docker0 --ipalloc-range 10.32.0.0/12 --dns-listen-address 172.17.0.1:53 ;;
@@ -64,6 +69,7 @@ link set eth0 up
 END
 
 echo answered >/run/index.html
-nsenter --net=/run/container busybox httpd -p 80 -h /run
+nsenter --net=/run/container busybox httpd -f -p 80 -h /run &
+echo $! >/run/container.pid
 exec 3<&0
 "$node" "$services" "$container" <&3

@@ -12,6 +12,8 @@ export type Programs = {
   readonly iptables: 'nft' | 'legacy';
   readonly awk: 'busybox' | 'system';
   readonly hasNft: boolean;
+  /** The busybox of weave's image, by default the one on PATH. */
+  readonly busybox?: string;
 };
 
 /** The two hosts, and the addresses of their containers on weave. */
@@ -28,7 +30,18 @@ const startHost = async ({ address, container }: (typeof PLACES)[number], progra
   const setup = [address, container, programs.iptables, programs.awk, programs.hasNft ? 'nft' : '-'];
   const holder = spawn(
     'unshare',
-    ['--net', '--pid', '--mount-proc', '--kill-child', 'sh', script, ...setup, process.execPath, services],
+    [
+      '--net',
+      '--pid',
+      '--mount-proc',
+      '--kill-child',
+      'sh',
+      script,
+      ...setup,
+      process.execPath,
+      services,
+      programs.busybox ?? 'busybox',
+    ],
     { env: { PATH } },
   );
   const [ended, errors] = [once(holder, 'close'), text(holder.stderr)];

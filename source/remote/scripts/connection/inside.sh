@@ -2,12 +2,14 @@
 #
 # Arguments: the pid of the container, then one of these requests.
 # Output:    `lookup NAME`            `lookup RESULT SERVER SOURCE ADDRESS...`; RESULT is found, missing, failed or silent.
-#            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, no-large, refused, lost or
-#                                     unknown, and ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries TCP.
+#            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, no-large, refused or
+#                                     lost, and ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries TCP.
 #            `listeners`              `listeners ADDRESS:PORT...`, in the notation of /proc/net/tcp.
 #            `burst FUNCTION ARG...`  nothing. It calls ping_once, connect or query ten times at once, for a trace.
-#            Or `missing TOOL`.
-# Exit code: 0.
+#            Or `missing TOOL`, or `failed PROGRAM TEXT`.
+# Exit code: 0, or 1 if a program fails.
+
+. ./lib/program-failed.sh
 
 etc=/proc/$1/root/etc request=$2 seconds=2 slowness=${slowness:-1}
 shift 2
@@ -19,7 +21,11 @@ needs() { command -v "$1" >/dev/null || { echo "missing $1"; exit 0; }; }
 source_for() { ip route get "$1" 2>/dev/null | awk '{ for (i = 1; i < NF; i++) if ($i == "src") s = $(i + 1) } END { print s ? s : "-" }'; }
 
 # ping_once ADDRESS [BYTES]: the size is that of the whole packet.
-ping_once() { busybox ping -c 1 -W "$slowness" -s $((${2:-84} - 28)) "$1" >/dev/null 2>&1; }
+ping_once() {
+  reply=$(busybox ping -c 1 -W "$slowness" -s $((${2:-84} - 28)) "$1" 2>&1) && return
+  case $reply in *'PING '*) return 1 ;; esac
+  program_failed ping "$reply"
+}
 ping_thrice() { ping_once "$@" || ping_once "$@" || ping_once "$@"; }
 
 # link_to ADDRESS: prints the link on which the address is a neighbour, or fails.
@@ -64,6 +70,7 @@ reach() {
   if [ "$2" != - ]; then result=$(connect "$1" "$2")
   elif ping_thrice "$1"; then result=pinged
   else result=$(connect "$1" 9); fi
+  [ "$result" != unknown ] || program_failed curl
   case "$result $2" in 'pinged -' | 'open '[0-9]*) ! loses_large "$1" || result=no-large ;; esac
   case $result in lost | refused) arp=$(answers_arp "$1") ;; *) arp=- ;; esac
   echo "to $1 $result $arp $(source_for "$1")"
@@ -101,7 +108,7 @@ look_up() {
       case $reply in
       *NXDOMAIN* | *'No answer'*) ;;
       *"can't find"*) result=failed ;;
-      *) result=silent; break ;;
+      *) is_unanswered "$reply" || program_failed nslookup "$reply"; result=silent; break ;;
       esac
     done
     # Docker's own resolver passes a lookup on by the default route. Asking for a route sends nothing.
@@ -112,14 +119,18 @@ look_up() {
   echo "lookup $first"
 }
 
+must awk awk 'BEGIN { }'
 case $request in
-lookup) look_up "$1" ;;
+lookup) must head head -c 1 /dev/null; must sed sed -n p /dev/null; look_up "$1" ;;
 reach)
   needs curl
+  must ip ip -o link show lo
   port=$1
   shift
   for address; do reach "$address" "$port" & done ;;
-listeners) echo "listeners$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { printf " %s", $2 }')" ;;
+listeners)
+  must cat cat /proc/net/tcp
+  echo "listeners$({ echo "$said"; cat /proc/net/tcp6 2>/dev/null; } | awk '$4 == "0A" { printf " %s", $2 }')" ;;
 burst)
   seconds=1
   for _ in 1 2 3 4 5 6 7 8 9 10; do "$@" >/dev/null & done ;;

@@ -7,6 +7,8 @@
 in_weave() {
   # shellcheck disable=SC2016 # The shell in the container expands these.
   exec docker exec -i "$container" sh -c 'for tool in busybox ip curl; do command -v $tool >/dev/null || { echo "missing $tool"; exit 0; }; done
-for tool in unshare nsenter ping nc; do busybox --list | grep -qx $tool || { echo "missing $tool"; exit 0; }; done
+applets=$(busybox --list) || { echo failed busybox; exit 1; }
+applets=" $(echo $applets) "
+for tool in unshare nsenter ping nc; do case $applets in *" $tool "*) ;; *) echo "missing $tool"; exit 0 ;; esac; done
 namespaces=$1; shift; exec busybox unshare "$namespaces" sh -c "$@"' traffic "$@"
 }

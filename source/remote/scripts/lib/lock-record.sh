@@ -27,7 +27,7 @@ is_expected() {
 compare() {
   is_safe "$state" || end "$why" 77
   # Close the folder, so that no other user can flock its files and block the lock.
-  case $mode in d???------*) ;; *) chmod 700 -- "$state" ;; esac
+  case $mode in d???------*) ;; *) chmod -- 700 "$state" ;; esac
   umask 077
   { true >>"$state/lock.guard"; } 2>/dev/null || end cannot 77
   exec 8>>"$state/lock.guard"

@@ -22,11 +22,11 @@ create_new() {
   rm -f -- "$new" 2>/dev/null
   (set -C; : >"$new") 2>/dev/null || refuse 65 read-only "$dir"
   if [ "$base" = missing ]; then
-    [ "$mode" = private ] || chmod "$mode" -- "$new" || refuse 65 no-attributes "$real"
+    [ "$mode" = private ] || chmod -- "$mode" "$new" || refuse 65 no-attributes "$real"
   elif [ "$mode" = private ]; then
     # Whoever opened a copy with the old mode could still read the new content, so none is made.
     owner=$(attributes "$real" | { read -r _ u g; printf %s "$u:$g"; })
-    chown -- "$owner" "$new" && chmod 600 -- "$new" || refuse 65 no-attributes "$real"
+    chown -- "$owner" "$new" && chmod -- 600 "$new" || refuse 65 no-attributes "$real"
   else
     copy_to "$new" || refuse 65 no-space "$new"
     has_attributes "$new" || refuse 65 no-attributes "$real"

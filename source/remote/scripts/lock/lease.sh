@@ -24,7 +24,7 @@ token=$line
 [ -e "$runtime" ] || [ -L "$runtime" ] || mkdir -p -m 700 -- "$runtime" 2>/dev/null || refuse cannot
 is_safe "$runtime" || refuse "$why"
 # Close the folder, so that no other user can flock its files and block the lock.
-case $mode in d???------*) ;; *) chmod 700 -- "$runtime" ;; esac
+case $mode in d???------*) ;; *) chmod -- 700 "$runtime" ;; esac
 umask 077
 (: >>"$lease") 2>/dev/null || refuse cannot
 

@@ -126,7 +126,7 @@ function print_container(id,  method) {
 # A bridge has no more ports than this. The limits keep the output small enough, whatever a host says.
 BEGIN { MOST = 1024 }
 { sub(/\r$/, "") }
-$1 == "@" { section = $2; if (sub(/-known$/, "", $2)) known[$2] = 1; next }
+$1 == "@" { section = $2; begun[$2] = 1; if (sub(/-known$/, "", $2)) known[$2] = 1; next }
 section == "links" { read_link() }
 section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
   id = substr($1, 1, 12)
@@ -152,14 +152,17 @@ section == "running" && $1 ~ /^[0-9a-f]+$/ {
 END {
   kind = has_datapath ? "bridged_fastdp" : has_vxlan || (wants_no_bridge && !has_router_link) ? "fastdp" : ""
   if (!known["links"]) print "! bridge failed ip link"
-  else print "= bridge", bridge == "" ? "missing" : (kind == "fastdp" ? "up" : bridge) " " mtu
+  else if (bridge == "") print "= bridge missing"
+  else print "= bridge", (kind == "fastdp" ? "up" : bridge), mtu
   if (kind != "") print "= bridge-kind", kind
   if (bridge != "" && !has_router_link && kind != "fastdp") print "= router-link vethwe-bridge missing"
   for (peer in sleeve_since) if (sleeve_since[peer] != "") print "= sleeve-since", peer, sleeve_since[peer]
   count = first_line(proc "/sys/net/netfilter/nf_conntrack_count")
   if (count != "") print "= conntrack", count, first_line(proc "/sys/net/netfilter/nf_conntrack_max")
   if (!known["running"]) { print "! containers unlisted"; exit }
-  if (!known["links"] || (total && first_line(proc "/1/cgroup") == "")) { print "! containers links-hidden"; exit }
+  if (!known["links"]) { print "! containers failed ip link"; exit }
+  if (begun["endpoints"] && !known["endpoints"]) { print "! containers failed docker network"; exit }
+  if (total && first_line(proc "/1/cgroup") == "") { print "! containers links-hidden"; exit }
   print "= containers-known yes"
   for (at = 1; at <= total; at++) {
     id = running[at]

@@ -22,8 +22,10 @@ emit_firewall() {
   running_option port
   weave_port=${value:-6783}
   running_option ipalloc-range
-  timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
-    awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$firewall_awk"
+  text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
+    awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$firewall_awk") ||
+    text=
+  if [ -n "$text" ]; then printf '%s\n' "$text"; else emit_unknown firewall failed awk; fi
 }
 
 # Prints the input of bridge.awk. The links come before the containers, so that one that stops in between is in neither list.
@@ -41,7 +43,8 @@ list_links_and_containers() {
   fi
   case $links in *' vethwl'*)
     echo '@ endpoints'
-    $docker network inspect -f "$ENDPOINTS_FORMAT" $($docker network ls -q --filter driver=weavemesh --filter driver=weave) ;;
+    networks=$($docker network ls -q --filter driver=weavemesh --filter driver=weave) &&
+      { [ -z "$networks" ] || $docker network inspect -f "$ENDPOINTS_FORMAT" $networks; } && printf '\n@ endpoints-known\n' ;;
   esac
   case $extras in *attached*) list_container_details ;; esac
   echo '@ running'
@@ -70,7 +73,8 @@ emit_bridge() {
   as_root=
   [ ! -d "$root/proc/self" ] || [ -r "$root/proc/1/cgroup" ] || as_root=$sudo
   case $config in *"$nl- --no-bridged-fastdp$nl"*) no_bridge=1 ;; *) no_bridge=0 ;; esac
-  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge "$bridge_awk")
+  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge "$bridge_awk") || text=
+  [ -n "$text" ] || { emit_unknown bridge failed awk; emit_unknown containers failed awk; return; }
   printf '%s\n' "${text%"$nl"suspects *}"
   case $text in *"$nl"suspects*) ;; *) return ;; esac
   # A container that is just stopping has no link either. Docker answers about it only when it has stopped.

@@ -51,10 +51,10 @@ emit_env_file() {
   *"=$1 ("* | *'*'*) env_text=$env_text${content%.}$nl ;;
   *) [ -n "$find_file" ] || env_text=$env_text${content%.}$nl ;;
   esac
-  has awk && [ -n "$content" ] && [ ${#content} -le 65537 ] &&
-    content=$(printf %s "${content%.}" |
-      awk -v lists="$list_vars" -v values="$value_vars" -v used="$used_vars" -v salt="$salt" "$redact_awk$environment_awk") ||
-    { emit_unknown environment unreadable; return; }
+  [ -n "$content" ] && [ ${#content} -le 65537 ] || { emit_unknown environment unreadable; return; }
+  content=$(printf %s "${content%.}" |
+    awk -v lists="$list_vars" -v values="$value_vars" -v used="$used_vars" -v salt="$salt" "$redact_awk$environment_awk") ||
+    { emit_unknown environment failed awk; return; }
   IFS=$nl
   for line in $content; do
     unset IFS

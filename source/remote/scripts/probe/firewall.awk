@@ -7,7 +7,8 @@
 # Output:    `firewall VERDICT`, where VERDICT is `accepts`, `depends` (on the port, say), `policy` (no rule accepts, and the policy
 #            is DROP), or `rule CHAIN NUMBER TARGET`. If INPUT drops them, `firewall-drops-dns LINK PORT VERDICT` and
 #            `firewall-drops-link tcp|udp VERDICT`. `firewall-unjudged KIND [FAMILY TABLE]` for each filter that may drop packets of
-#            containers, `firewall-ufw yes`, and `firewall-digest` with a checksum of all rules. The rules themselves stay on the host.
+#            containers, or `firewall-unjudged unread PROGRAM` if that has failed to list its rules.
+#            `firewall-ufw yes`, and `firewall-digest` with a checksum of all rules. The rules themselves stay on the host.
 
 function range_start(cidr,  part) {
   split(cidr, part, /[.\/]/)
@@ -97,6 +98,7 @@ function report_drop(what, verdict) { if (verdict ~ /^(rule|policy)/) print "= f
 
 BEGIN { state = "NEW"; filter = "iptables"; digest = "echo = firewall-digest $(cksum)" }
 $0 == "@ known" { is_whole = 1; next }
+$1 == "@" && $2 == "failed" { unjudged["unread " $3] = 1; next }
 $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
 /^\*/ { table = substr($1, 2) }
 # Docker changes these rules with each container that starts.
@@ -117,7 +119,8 @@ END {
   # Without this setting, packets that stay on a bridge never meet iptables.
   getline is_filtered < (proc "/sys/net/bridge/bridge-nf-call-iptables")
   print is_filtered | digest
-  print "= firewall", verdict = is_filtered == 1 ? judge("FORWARD", "weave", range, range) : "accepts"
+  verdict = is_filtered == 1 ? judge("FORWARD", "weave", range, range) : "accepts"
+  print "= firewall", verdict
   if (split(dns, server, ":") == 2) report_drop("dns " docker_bridge " " server[2], lookups = judge("INPUT", docker_bridge, "", server[1], "udp", server[2]))
   report_drop("link tcp", judge("INPUT", "", "", "", "tcp", port))
   report_drop("link udp", judge("INPUT", "", "", "", "udp", port))

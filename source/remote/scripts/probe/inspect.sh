@@ -18,7 +18,7 @@ emit_unit_files() {
   for need in $needs; do
     case $need in
     /*) $sudo test -e "$root$need" ;;
-    *) [ "$(timed systemctl $timeout systemctl show "$need" -p LoadState)" = LoadState=loaded ] ;;
+    *) loaded=$(timed systemctl $timeout systemctl show "$need" -p LoadState) || continue; [ "$loaded" = LoadState=loaded ] ;;
     esac && emit has "yes $need" || emit has "no $need"
   done
   [ -n "$fragment" ] && $sudo test -f "$fragment" && can_access r "$fragment" || return
@@ -48,11 +48,12 @@ emit_launch() {
 # Prints the ports on which programs wait for connections or datagrams, in hex.
 emit_ports_in_use() {
   [ -r "$root/proc/net/tcp" ] || return
-  emit ports-known yes
   for table in tcp tcp6 udp udp6; do
+    [ -e "$root/proc/net/$table" ] || continue
     awk -v protocol="${table%6}" '$4 == (protocol == "tcp" ? "0A" : "07") && sub(/.*:/, "", $2) && !seen[$2]++ && ++count <= 2000 {
-      print "= port-in-use", protocol, $2 }' "$root/proc/net/$table"
+      print "= port-in-use", protocol, $2 }' "$root/proc/net/$table" || return
   done
+  emit ports-known yes
 }
 
 # Prints SSH_CONNECTION. sudo drops that variable, so it is then taken from the nearest parent process that has it.

@@ -20,9 +20,9 @@ find_unit_dirs() {
   for dir in $unit_dirs; do case $dir in */etc/systemd/system) root=${dir%/etc/systemd/system}; break ;; esac; done
 }
 
-# Runs unit.awk on $unit_text. Sets $parsed to its output, and $launcher.
+# Runs unit.awk on $unit_text. Sets $parsed to its output, and $launcher. If awk fails, the unit counts as not read.
 parse_unit() {
-  parsed=$(printf %s "$unit_text" | awk -v host="${host_name%%.*}" -v salt="$salt" "$redact_awk$unit_awk")
+  parsed=$(printf %s "$unit_text" | awk -v host="${host_name%%.*}" -v salt="$salt" "$redact_awk$unit_awk") || parsed= unit_text=
   case $nl$parsed in *"${nl}launches "*) launcher=${parsed#*launches }; launcher=${launcher%%"$nl"*} ;; esac
 }
 

@@ -3,18 +3,22 @@
 #
 # Arguments: the number of the test, weave's control address, Docker's bridge, the URL path of weave's answer about weaveDNS.
 # Start:     prints `used TEXT` with the addresses that weave has given out, `docker ADDRESS/LENGTH` of Docker's bridge, `dns PORT`,
-#            and `tcp` if it can test TCP. Or it ends with `taken` (another test has this number), `no-bridge` or `awsvpc`.
+#            and `tcp` if it can test TCP. Or it ends with `taken` (another test has this number), `no-bridge`, `awsvpc`
+#            or `failed PROGRAM TEXT`. It prints `used-unknown` if weave doesn't tell its addresses.
 # Input:     `join tcp|icmp ADDRESS/LENGTH [ADDRESS/LENGTH]` takes these addresses on weave and on Docker's bridge.
 #            `test TARGET...` prints `to ADDRESS RESULT MILLISECONDS [ping-only]` for each address, and `lookup RESULT` for `dns`.
 #            `send ping|large|tcp|lookup TARGET...` sends ten packets to each, for a trace. An empty line is a keep-alive.
 #            The start and each answer end with `done`. The script ends with its input, or after 20 s without a line, since a cut
 #            SSH connection doesn't end the input.
 #            All times are multiplied by $slowness, so that a starved host doesn't look like lost packets.
-# Exit code: 0, or 1 if a link can't be made.
+# Exit code: 0, or 1 if a program fails.
 
-number=$1 control=$2 docker_bridge=$3 dns_path=$4 protocol='' from=on_host slowness=${slowness:-1}
+. ./lib/program-failed.sh
 
-on_host() { busybox nsenter -t 1 -n "$@"; }
+number=$1 control=$2 docker_bridge=$3 dns_path=$4 protocol=tcp from=on_host slowness=${slowness:-1}
+
+# Before busybox 1.33, nsenter takes the options of the command for its own unless `--` comes first.
+on_host() { busybox nsenter -t 1 -n -- "$@"; }
 ask_weave() { on_host curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$control$1"; }
 
 # thrice COMMAND...: the first packet may wait for ARP, and weave's sleeve answers the first large one with the MTU of the path.
@@ -57,40 +61,72 @@ look_up() { $from nslookup -type=a "-timeout=$slowness" "-retry=$1" "-port=$dns_
 # Prints `ok`, `off`, `silent`, `wrong` or `unknown`.
 test_dns() {
   [ -z "$dns_state" ] || { echo "$dns_state"; return; }
-  case $(look_up 2) in
+  reply=$(look_up 2)
+  case $reply in
   *"$expected"*) echo ok ;;
   *Name:* | *"can't find"*) echo wrong ;;
-  *) echo silent ;;
+  *) if is_unanswered "$reply"; then echo silent; else echo unknown; fi ;;
   esac
 }
 
-# add_link NAME INDEX NAME-ON-HOST BRIDGE: sets $mtu.
+# show_link NAME COMMAND...: sets $said to what a command on the host says of one of its links. Fails if there is no such link.
+show_link() {
+  link=$1
+  shift
+  said=$(on_host "$@" "$link" 2>&1) && return
+  error=$said
+  must nsenter on_host true
+  must ip on_host ip -o link show
+  case $said in *": $link: "* | *": $link@"*) program_failed ip "$error" ;; esac
+  return 1
+}
+
+# add_link NAME INDEX NAME-ON-HOST BRIDGE: sets $mtu. Fails if there is no such bridge.
 # Weave recognises a container's link by the index of the far end of a bridge port. In a new namespace that index would be 2, and
 # `weave ps` would take the second interface of every container for a weave link. So these ends get an index that none has.
 add_link() {
-  bridge=$(on_host ip -o -d link show "$4" 2>/dev/null) || return
+  show_link "$4" ip -o -d link show || return
+  bridge=$said
   mtu=${bridge#* mtu }
   mtu=${mtu%% *}
   if ! error=$(ip link add "$1" index "$2" mtu "$mtu" type veth peer name "$3" mtu "$mtu" netns /proc/1/ns/net 2>&1); then
     case $error in *'File exists'*) echo taken; exit 0 ;; esac
-    echo "$error" >&2
-    exit 1
+    program_failed ip "$error"
   fi
   # Without a bridge, `weave` is the datapath itself.
   case $bridge in
-  *' openvswitch '*) on_host weaveutil add-datapath-interface "$4" "$3" && on_host ip link set "$3" up ;;
-  *) on_host ip link set "$3" master "$4" up ;;
-  esac && ip link set "$1" up || exit 1
+  *' openvswitch '*) must weaveutil on_host weaveutil add-datapath-interface "$4" "$3"; must ip on_host ip link set "$3" up ;;
+  *) must ip on_host ip link set "$3" master "$4" up ;;
+  esac
+  must ip ip link set "$1" up
 }
 
-# Takes the addresses, and answers `GET /BYTES` on port 80. All other ends are on the link, even stand-ins of another subnet.
+# Takes the addresses. All other ends are on the link, even stand-ins of another subnet.
 join() {
   protocol=$1
   ip addr add "$2" dev ethwe && ip route add default dev ethwe || exit 1
   [ -z "$3" ] || { ip addr add "$3" dev eth0 && ip route add "$dns_server" via "${gateway%/*}" dev eth0 && from='env'; }
+}
+
+# Answers `GET /BYTES` on port 80.
+serve() {
   # shellcheck disable=SC2016 # The shell that answers expands these.
   busybox nc -ll -p 80 -e sh -c "limit=$((3 * slowness)); "'read -r -t $limit _ size _; while read -r -t $limit line && [ ${#line} -gt 1 ]; do :; done
 case $size in /[1-9] | /[1-9][0-9][0-9][0-9] | /[1-9][0-9][0-9][0-9][0-9]) printf "HTTP/1.0 200 OK\r\nContent-Length: %s\r\n\r\n%0${size#/}d" "${size#/}" 0 ;; esac' >/dev/null 2>&1 &
+}
+
+# Tries the programs of the test on loopback, where no packet gets lost. One that is broken would look like a broken network.
+try_programs() {
+  must ip ip link set lo up
+  must ping thrice busybox ping -c 1 -W "$slowness" -s 56 127.0.0.1
+  must sort sort -n /dev/null
+  serve
+  for pause in 0.1 0.2 0.5 "$slowness" "$slowness" 0; do
+    ! download 127.0.0.1 1 || return 0
+    sleep "$pause"
+  done
+  must curl curl -q -V
+  program_failed nc
 }
 
 set -f
@@ -100,17 +136,24 @@ trap '{ ip link del ethwe; ip link del eth0; } 2>/dev/null' EXIT
 add_link ethwe 2000000000 "vethwctest$number" weave || { echo no-bridge; exit 0; }
 # A bridge for sleeve has the largest MTU there is, and weave learns that of the path.
 large=$((mtu == 65535 ? 1500 : mtu))
+try_programs
 # Weave needs finished TCP checksums, and turns their offloading off for containers. No tool in its image does that for us, but
 # a rule can fill them in. It exists only in this namespace.
 ! iptables -w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill 2>/dev/null || echo tcp
-ask_weave /ip | tr '}' '\n' | sed 's/^/used /'
+# A weave that gives out no addresses refuses this question, for which curl has the code 22.
+if owned=$(ask_weave /ip) || [ $? = 22 ]; then
+  IFS='}'
+  for owner in $owned; do echo "used $owner"; done
+  unset IFS
+else echo used-unknown; fi
 
 dns_state=unknown
 # shellcheck disable=SC2086 # The server, the domain, and some names.
 if command -v nslookup >/dev/null && about=$(ask_weave "$dns_path") && dns_state=off && set -- $about && [ $# -ge 2 ]; then
   dns_state='' dns_server=${1%:*} dns_port=${1##*:} name=$3
   case $name in [A-Za-z0-9]*."$2") expected=Name: ;; *) name=weave-console-test.$2 expected=NXDOMAIN ;; esac
-  gateway=$(on_host ip -o -4 addr show dev "$docker_bridge" 2>/dev/null | awk '{ print $4; exit }')
+  gateway=
+  show_link "$docker_bridge" ip -o -4 addr show dev && set -- $said && gateway=$4
   case $dns_server in '' | 0.0.0.0) dns_server=${gateway%/*} ;; esac
   # Without Docker's bridge, or if weaveDNS listens only on loopback for a forwarder, the host asks in place of a container.
   case ${dns_server:=127.0.0.1} in 127.*) gateway= ;; esac

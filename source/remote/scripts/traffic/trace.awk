@@ -7,6 +7,7 @@
 #            PACKETS is ping, tcp, lookup or link, and `?` for a counter. ENTRY is the chain by which the packets have entered the
 #            table, or DOCKER-USER. SIGNS lists the programs whose chains the table has, or the active zones of firewalld.
 #            FILE defines the table, and RULE is `policy` or its text. Each answer ends with `done`.
+#            It has `failed PROGRAM` if counters can't be read.
 
 function read_lines(command, list,  line, count) {
   command = host command " 2>/dev/null"
@@ -29,7 +30,9 @@ function add_sign(signs, line) { return index(signs, sign_of(line)) ? signs : si
 
 # Prints the rules of a tool that drop packets, and whose counters have risen since the last call.
 function report_counters(tool, is_first,  line, count, at, table, word, key, seen, rise, parent, moved, signs, chain, entry, depth) {
-  count = read_lines(tool "-save -c", line)
+  count = read_lines(tool "-save -c 2>/dev/null; echo $?", line)
+  # Only the host's usual iptables must be there.
+  if (line[count] != "0" && (line[count] != "127" || tool == "iptables")) print "failed", tool "-save"
   for (at = 1; at <= count; at++) {
     if (line[at] ~ /^\*/) table = substr(line[at], 2)
     split(line[at], word)
@@ -38,7 +41,9 @@ function report_counters(tool, is_first,  line, count, at, table, word, key, see
     else continue
     signs[table] = add_sign(signs[table], key)
     key = table SUBSEP chain SUBSEP key
-    key = key SUBSEP (++seen[key])
+    # Before busybox 1.34, a variable before a parenthesis is taken for a function.
+    seen[key]++
+    key = key SUBSEP seen[key]
     rise -= counter[tool, key]
     counter[tool, key] += rise
     if (rise <= 0 || is_first) continue

@@ -4,12 +4,14 @@
 # Arguments: the addresses of the containers, their TCP port, the address from which they look names up, the port of weaveDNS, the
 #            addresses of the other peers, and weave's port. Lists have commas, and `-` is none.
 # Input:     any word asks for the drops since the last answer, and an empty line is a keep-alive. It ends as traffic/endpoint.sh does.
-# Output:    that of traffic/trace.awk.
-# Exit code: 0.
+# Output:    that of traffic/trace.awk, or `failed PROGRAM TEXT`.
+# Exit code: 0, or 1 if a program fails.
+
+. ./lib/program-failed.sh
 
 trace_awk=$(cat ./traffic/trace.awk)
 ends=$1 tcp_port=$2 asker=$3 dns_port=$4 peers=$5 weave_port=$6 slowness=${slowness:-1}
-host='busybox nsenter -t 1 -m -n'
+host='busybox nsenter -t 1 -m -n --'
 table=weave_console_$(tr -d - </proc/sys/kernel/random/uuid | cut -c 1-8)
 exec 2>/dev/null
 
@@ -39,6 +41,7 @@ add_table() {
 start_trace() {
   # nft writes a line in pieces, and a request must not get between them.
   $host nft -a monitor trace | busybox awk '{ print; fflush() }' &
+  monitor=$!
   {
     add_table bridge "$(mark_arriving; mark "$ends" "arp saddr ip { $ends } arp daddr ip { $ends }"; mark "$asker" "arp saddr ip $asker")" \
       "$(mark "$asker" "arp daddr ip $asker")"
@@ -47,11 +50,14 @@ start_trace() {
   } | $host nft -i >/dev/null &
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     sleep "$((slowness / 5)).$((slowness % 5 * 2))"
-    ! $host nft list table inet "$table" >/dev/null || return 0
+    # A monitor that has died would show no drop.
+    if $host nft list table inet "$table" >/dev/null; then kill -0 "$monitor"; return; fi
   done
   return 1
 }
 
+# shellcheck disable=SC2086 # The prefix has several words.
+must nsenter $host true
 case $($host iptables -V) in *nf_tables*) modern=iptables legacy=iptables-legacy ;; *) modern=iptables-nft legacy=iptables ;; esac
 counted=
 ! read -r _ </proc/net/ip_tables_names || counted=$legacy
@@ -61,4 +67,7 @@ if [ "$asker" != - ]; then $host ip -o route show match "$asker" | awk '$1 != "d
   # shellcheck disable=SC3045 # The shell of busybox has `read -t`.
   while read -r -t $((20 * slowness)) request; do [ -z "$request" ] || echo '@ report'; done
   echo '@ end'
-} | busybox awk -v host="$host " -v modern="$modern" -v ends="$ends" -v asker="$asker" -v peers="$peers" "$trace_awk"
+} | {
+  busybox awk -v host="$host " -v modern="$modern" -v ends="$ends" -v asker="$asker" -v peers="$peers" "$trace_awk" ||
+    { echo failed awk; echo 'done'; }
+}
