@@ -15,6 +15,8 @@ export type ArgumentSpec = {
   readonly description: string;
   /** The options that can't be given together with this one. */
   readonly conflicts?: readonly string[];
+  /** The option that can be given in place of this required argument. */
+  readonly replacedBy?: string;
 };
 
 type ArgumentSpecs = Readonly<Record<string, ArgumentSpec>>;
@@ -86,6 +88,8 @@ export type ParamsSpec<Params> = {
   readonly example: Arguments;
   /** Rejects what is wrong without asking a host. Files are checked only if their readers are given. */
   readonly validate?: (args: Arguments, scripts?: ScriptReader, passwords?: PasswordSource) => void;
+  /** Rejects arguments that don't fit this number of new hosts. */
+  readonly checkNewHostCount?: (args: Arguments, count: number) => void;
   /** Rejects arguments that name an unknown host, before the console opens. */
   readonly checkHostNames?: (
     args: Arguments,

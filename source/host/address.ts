@@ -27,6 +27,18 @@ export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostP
  */
 export const isLoopback = (entry: string): boolean => ['localhost', ...LOOPBACK].includes(hostPart(entry));
 
+/** Whether a word is the IPv4 address of a single host, written in the one way that weave reports it. */
+export const isHostIp = (word: string): boolean =>
+  /^[1-9]\d*(?:\.(?:0|[1-9]\d*)){3}$/.test(word) &&
+  word.split('.').every((part, at) => Number(part) < (at === 0 ? 224 : 256)) &&
+  !isLoopback(word);
+
+/** Splits `[USER@]HOST` at its last `@`, as ssh does. */
+export const parseDestination = (word: string): { readonly user?: string; readonly host: string } => {
+  const [, user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
+  return user === undefined ? { host } : { user, host };
+};
+
 /** Returns a host name without its domain. An IP address stays as it is. */
 export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
 

@@ -2,6 +2,7 @@ import type { Secret } from '../base/text/secret.ts';
 import type { BridgeFacts } from './bridge-facts.ts';
 import type { HostContainers } from './containers.ts';
 import type { Directive } from './files/unit-directives.ts';
+import type { OwnAddress } from './own-addresses.ts';
 import type { Known } from './probe-fields.ts';
 import type { Tombstone } from './tombstone.ts';
 import type { UpgradeFacts } from './upgrade-facts.ts';
@@ -209,6 +210,8 @@ export type HostFacts = {
   readonly reclaimed: Known<readonly Tombstone[]>;
   /** Destinations of all routes except those of weave. */
   readonly routes: Known<readonly string[]>;
+  /** The addresses at which other hosts may reach this one. Missing if they could not be listed, and in older snapshots. */
+  readonly addresses?: readonly OwnAddress[];
   readonly start: StartFacts;
   /** The path of the containers' traffic, and the containers. Older snapshots lack both. */
   readonly path?: BridgeFacts;

@@ -125,6 +125,9 @@ export type HostConfig = {
   readonly controlAddress: HostPort;
 };
 
+/** Returns the name by which people log in to a host. It may be an alias of ssh_config. */
+export const loginName = ({ host, ssh }: Pick<HostConfig, 'host' | 'ssh'>): string => ssh?.name ?? host;
+
 /**
  * Whether a host's config still waited for ssh_config (`unresolved`) in `before`, and `now` is another object. Earlier
  * results for the host are then out of date, because they rest on guessed settings.

@@ -13,6 +13,7 @@ import type {
   UnitFacts,
   UnitFile,
 } from './host-facts.ts';
+import { readOwnAddresses } from './own-addresses.ts';
 import {
   HOST_BEGIN,
   HOST_END,
@@ -228,6 +229,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
       bridge: parseYesNo(fields.first('left-bridge')),
     },
     routes: readRoutes(fields),
+    addresses: readOwnAddresses(fields),
     fatalLogLines: fields.all('last-words').slice(0, 4).map(logLine),
     lastLine: logLine(fields.first('last-line') ?? '') || null,
     start: readStart(fields),

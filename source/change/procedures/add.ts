@@ -5,17 +5,25 @@ import { type Checklist, defineProcedure, type TargetedInput } from '../procedur
 import { joinCluster } from '../steps/join.ts';
 import { updatePeerLists } from '../steps/peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { type AddressChoice, joinParams } from './params/cluster-address.ts';
 
 /**
  * Builds the steps of `add`: configure the new hosts like a peer, start weave on one after the other, then update and
  * connect the other peers.
  */
-const buildChecklist = ({ id: run, target, newHosts, others: members }: TargetedInput): Checklist => {
-  const join = joinCluster({ run, members, newHosts: [target, ...newHosts] });
+const buildChecklist = ({
+  id: run,
+  target,
+  newHosts,
+  others: members,
+  params,
+}: TargetedInput<AddressChoice>): Checklist => {
+  const join = joinCluster({ run, members, newHosts: [target, ...newHosts], addressChoice: params });
   const ids = hostAddresses(join.hosts);
   const isSingle = newHosts.length === 0;
   return {
     title: msg`Add ${listHosts(ids)}`,
+    aboutHosts: join.describeAddresses,
     hosts: [...members, ...join.hosts],
     undo: msg`Remove ${listHosts(ids)} again${isSingle ? '' : ', one after the other'}: d in the console.`,
     steps: (saved) => [
@@ -44,6 +52,7 @@ export const addPeer = defineProcedure({
   scope: 'spare',
   key: { name: 'a' },
   effect: 'adds',
+  params: joinParams,
   build: buildChecklist,
 });
 
@@ -57,5 +66,6 @@ export const addSeveralPeers = defineProcedure({
   newHosts: 'several',
   isChosen: ({ newHosts = [] }) => newHosts.length > 0,
   effect: 'adds',
+  params: joinParams,
   build: buildChecklist,
 });

@@ -1,8 +1,6 @@
 import { majorityOf } from '../../base/majority.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
-import { possibleInitialEntries } from '../../cluster/members/list-entries.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
-import { portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
@@ -49,7 +47,6 @@ import {
   weaveAnswers,
 } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
-import type { PeerEntries } from '../checks/network/network.ts';
 import { checkRule } from '../checks/reports.ts';
 import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service/service.ts';
 import { willStillStart } from '../checks/service/start.ts';
@@ -59,6 +56,7 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep } from '../steps/files.ts';
+import { entriesForCreation } from '../steps/peer-entries.ts';
 import { primeStep } from '../steps/prime.ts';
 import { startWeaveFields } from '../steps/restart.ts';
 import { checkStep, finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
@@ -71,22 +69,10 @@ import { choosesNetwork, createParams, type NetworkChoice } from './params/creat
 const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoice>): Checklist => {
   const ids = hostAddresses(members);
   const network = networkParts(ids, params);
-  const possible = new Map(members.map((host) => [host.address, possibleInitialEntries(host, members)]));
-  const chooseEntry = (context: CheckContext, id: HostAddress): string =>
-    possible
-      .get(id)
-      ?.find((entry) => ids.every((on) => lookUpHost(context, on).facts?.resolves.get(entry) !== false)) ??
-    id;
-  const entries: PeerEntries = {
-    chosen: chooseEntry,
-    candidates: (_, view) => {
-      const port = portAfterCopy(view, ids, []);
-      return new Map([...possible.values()].flat().map((entry) => [entry, port]));
-    },
-  };
+  const entries = entriesForCreation(members, params.hostNetwork);
   return {
     title: 'Create cluster',
-    aboutHosts: network.describe,
+    aboutHosts: (context) => [...network.describe(context), ...entries.describe(context)],
     afterwards: network.afterwards,
     choice: {
       does: 'choose the IP range and encryption',
@@ -115,7 +101,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoi
           saveState: (context) =>
             changeState.write({
               absentPeers: ids.filter((id) => lookUpHost(context, id).problem !== null),
-              peerList: ids.map((id) => chooseEntry(context, id)),
+              peerList: ids.map((id) => entries.chosen(context, id)),
               copySource: hostWithMostSettings(context, ids),
             }),
         }),
@@ -278,7 +264,7 @@ export const createCluster = defineProcedure({
 });
 
 /**
- * Creates a cluster with a chosen IP range or password. It has a stored name of its own, because an earlier release would
+ * Creates a cluster with a chosen IP range, password or network. It has a stored name of its own, because an earlier release would
  * resume it without them.
  */
 export const createClusterWithChoices = {

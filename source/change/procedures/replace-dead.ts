@@ -13,6 +13,7 @@ import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { captureReusedName, unlessNameReused, unmarkReusedNameStep } from '../steps/reused-name.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
+import { type AddressChoice, joinParams } from './params/cluster-address.ts';
 
 /** Version 0.2.0 ran `weave forget` before the start. What it began keeps that order, or a resume would pass over the start. */
 const orderState = defineState({ forgetsLate: flagField('forgets-late') });
@@ -22,12 +23,18 @@ const orderState = defineState({ forgetsLate: flagField('forgets-late') });
  * the dead peer's name, and would then own its addresses without knowing which are in use. If the new host has the old
  * address, PEERS and the connection targets stay as they are.
  */
-const buildChecklist = (plan: TargetedInput): Checklist => {
+const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
   const { id: run, target, newHosts, others } = plan;
   const [id, [next = ''], ids] = [target.address, hostAddresses(newHosts), hostAddresses(others)];
   const isReinstalled = next === id;
   const ifMoved = <T>(parts: readonly T[]) => (isReinstalled ? [] : parts);
-  const join = joinCluster({ run, members: others, newHosts, leaving: isReinstalled ? undefined : id });
+  const join = joinCluster({
+    run,
+    members: others,
+    newHosts,
+    leaving: isReinstalled ? undefined : id,
+    addressChoice: plan.params,
+  });
   const dead = reclaimDeadPeer(plan, isReinstalled);
   const forget = (saved: SavedState, isLate: boolean) =>
     (orderState.read(saved).forgetsLate === true) === isLate ? forgetSteps(plan, saved) : [];
@@ -35,6 +42,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     title: isReinstalled
       ? msg`Replace ${hostRef(id)} with its new installation`
       : msg`Replace dead peer ${hostRef(id)} with ${hostRef(next)}`,
+    aboutHosts: join.describeAddresses,
     hosts: [...others, ...ifMoved([target]), ...join.hosts],
     afterwards: isReinstalled ? undefined : dead.reminder,
     steps: (saved) => [
@@ -78,6 +86,7 @@ const shared = {
   scope: 'member',
   newHosts: 'one',
   runsWithoutMajority: true,
+  params: joinParams,
   build: buildChecklist,
 } as const;
 

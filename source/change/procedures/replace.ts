@@ -9,15 +9,22 @@ import { leaveCluster } from '../steps/leave.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
+import { type AddressChoice, joinParams } from './params/cluster-address.ts';
 
 /**
  * Builds the steps that replace a running peer. The new host joins first, so the cluster never has fewer peers than
  * before, and the old one is untouched if the new one fails.
  */
-const buildChecklist = (plan: TargetedInput): Checklist => {
+const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
   const { id: run, target, newHosts, others } = plan;
   const [id, [next]] = [target.address, hostAddresses(newHosts)];
-  const join = joinCluster({ run, members: [...others, target], newHosts, leaving: id });
+  const join = joinCluster({
+    run,
+    members: [...others, target],
+    newHosts,
+    leaving: id,
+    addressChoice: plan.params,
+  });
   const remaining = [...others, ...join.hosts];
   const afterJoin = { ...plan, others: remaining };
   const leave = leaveCluster(target, hostAddresses(remaining));
@@ -26,6 +33,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     about: [
       msg`${hostRef(next)} joins first. ${hostRef(id)} is not touched until ${hostRef(next)} is linked and its traffic is tested.`,
     ],
+    aboutHosts: join.describeAddresses,
     hosts: [...others, target, ...join.hosts],
     steps: (saved) => [
       preCheck({
@@ -64,5 +72,6 @@ export const replacePeer = defineProcedure({
   key: { name: 'X' },
   yieldsToCluster: true,
   effect: 'removes',
+  params: joinParams,
   build: buildChecklist,
 });

@@ -1,15 +1,8 @@
-import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import { pathOnHost, withLayoutOf } from '../../cluster/host-layout.ts';
-import {
-  chooseNewEntry,
-  listEntryFor,
-  matchListStyle,
-  possibleEntries,
-} from '../../cluster/members/list-entries.ts';
+import { listEntryFor, matchListStyle } from '../../cluster/members/list-entries.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
-import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { clusterHealthy, clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import {
@@ -32,11 +25,12 @@ import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts
 import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { unlessOnlyPeer, warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
-import type { PeerEntries } from '../checks/network/network.ts';
 import { checkRule } from '../checks/reports.ts';
 import { unitRuns } from '../checks/service/service.ts';
+import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { configureNewHostSteps, type NewHost, newHostStarts, startNewHostSteps } from './new-host.ts';
+import { entriesForJoining } from './peer-entries.ts';
 import { connectStep, savedEntry } from './peer-lists.ts';
 import { hostAddresses, requireHost, type Step } from './step.ts';
 
@@ -48,30 +42,7 @@ type Joining = {
   readonly newHosts: readonly HostConfig[];
   /** The peer that the same change removes. The new hosts list it only if it is among `members`, and only until then. */
   readonly leaving?: HostAddress;
-};
-
-/** Returns how PEERS will name the members `ids` and the new hosts. */
-const peerEntries = (ids: readonly HostAddress[], hosts: readonly HostConfig[]): PeerEntries => {
-  const newIds = hostAddresses(hosts);
-  const newEntries = memoize((context: CheckContext) => {
-    const memberFacts = factsOfHosts(context, ids);
-    const choose = (host: HostConfig) =>
-      chooseNewEntry(context.view, host, lookUpHost(context, host.address).facts, memberFacts);
-    return new Map(hosts.map((host) => [host.address, choose(host)]));
-  });
-  return {
-    chosen: (context, host) => newEntries(context).get(host) ?? listEntryFor(context.view, host),
-    candidates: (on, view) => {
-      const ofPeers = new Map(
-        ids.map((one) => [view ? listEntryFor(view, one) : one, findWeavePort(view, one)]),
-      );
-      const asked = [
-        ...(newIds.includes(on) ? ofPeers.keys() : []),
-        ...(view ? hosts.flatMap((host) => possibleEntries(view, host)) : newIds),
-      ];
-      return new Map(asked.map((entry) => [entry, ofPeers.get(entry) ?? portAfterCopy(view, newIds, ids)]));
-    },
-  };
+  readonly addressChoice: AddressChoice;
 };
 
 /**
@@ -97,13 +68,13 @@ const nextPeerList = (
  * Returns the parts of a change in which hosts join the cluster. `configure` must come before every step that changes a
  * peer or starts weave, because a change that is resumed at a copy starts at its pre-check again.
  */
-export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
+export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: Joining) => {
   const model = members.find(({ layout }) => layout?.hasUnit);
   const hosts = newHosts.map((host) => withLayoutOf(host, model));
   const [ids, newIds] = [hostAddresses(members), hostAddresses(hosts)];
   const nextIds = [...ids, ...newIds].filter((id) => id !== leaving);
   const isSingle = hosts.length === 1;
-  const entries = peerEntries(ids, hosts);
+  const entries = entriesForJoining(ids, hosts, addressChoice);
   const chooseCopySource = (context: CheckContext) =>
     ids.find((one) => {
       const { report, facts } = lookUpHost(context, one);
@@ -146,6 +117,8 @@ export const joinCluster = ({ run, members, newHosts, leaving }: Joining) => {
   return {
     /** The new hosts, with the paths that they will have. */
     hosts,
+    /** Returns the lines of the plan that say at which addresses the new hosts are reached. */
+    describeAddresses: entries.describe,
     /** The checks that the cluster can take new peers. */
     clusterChecks: [
       ...warnOfAbsentPeers(ids),

@@ -79,13 +79,17 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   const kind = selectedKind(verb, options);
   const { scope, params, command, members } = procedures[kind];
   if (params === undefined) return { kind, hosts: words, args: {} };
-  const hosts = members === 'new' ? words : scope === 'cluster' ? [] : words.slice(0, 1);
+  const takesSeveralHosts =
+    members === 'new' || kindsOfCommand(kind).some((one) => takesNewHosts(procedures[one], 1));
+  const hosts = takesSeveralHosts ? words : words.slice(0, scope === 'cluster' ? 0 : 1);
   const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
   if (rest.length > 0)
     throw new UsageProblem(
       `${params.usage ?? `${command} takes no further argument.`}${params.hidesWords ? '' : ` Leave out ${rest.join(' ')}.`}`,
     );
-  const forms = positionalSpecs(params.args).map(([, { syntax }]) => syntax);
+  const forms = positionalSpecs(params.args)
+    .filter(([, { replacedBy }]) => replacedBy === undefined || given[replacedBy] === undefined)
+    .map(([, { syntax }]) => syntax);
   const required = forms.filter((form) => form.startsWith('<')).length;
   if (required > 0 && words.length < (scope === 'cluster' ? 0 : 1) + required)
     throw new UsageProblem(
@@ -96,6 +100,8 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
     ...Object.fromEntries(optionSpecs(params.args).map(([key]) => [key, given[key]])),
   };
   params.validate?.(args, scriptReader, passwordSource);
+  const newHostCount = hosts.length - (scope === 'member' ? 1 : 0);
+  if (newHostCount > 0) params.checkNewHostCount?.(args, newHostCount);
   return { kind, hosts, args };
 };
 

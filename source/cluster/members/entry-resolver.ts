@@ -74,8 +74,12 @@ const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
 const buildIndexes = memoize((hosts: readonly HostState[]) => {
   const configured = indexBy(hosts, ({ peer }) => [peer.address]);
   const own = indexBy(hosts, (host) => [host.peer.host, ...selfConnectionAddresses(host)]);
+  const assigned = indexBy(
+    hosts,
+    ({ lastReading }) => lastReading?.facts.addresses?.map(({ ip }) => ip) ?? [],
+  );
   const byAddress = (word: string) =>
-    configured.get(word) ?? own.get(word) ?? indexByDialledAddress(hosts).get(word);
+    configured.get(word) ?? own.get(word) ?? indexByDialledAddress(hosts).get(word) ?? assigned.get(word);
   const answers: (readonly [entry: string, ip: string, on: HostAddress])[] = [];
   const isNew = createRepeatFilter();
   for (const { peer, lastReading } of hosts)

@@ -5,6 +5,7 @@ import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { type ClusterAddress, possibleIps } from './cluster-address.ts';
 import { createEntryResolver } from './entry-resolver.ts';
 
 /** Returns the entry that PEERS has for each host. */
@@ -20,8 +21,16 @@ const entriesByHost = memoize(({ peers, outside }: ClusterView): ReadonlyMap<Hos
  */
 export const listEntryFor = (view: ClusterView, id: HostAddress): string => entriesByHost(view).get(id) ?? id;
 
+/** Returns an address with the port that most entries of PEERS have, if they have one. */
+export const withListPort = (view: ClusterView, address: string): string =>
+  address + (mostCommon(view.peers.map(({ id }) => portSuffix(listEntryFor(view, id)))) ?? '');
+
 /** Returns the entries by which PEERS could name a new host. Those most like the existing entries come first. */
-export const possibleEntries = (view: ClusterView, { address, host }: HostConfig): readonly string[] => {
+export const possibleEntries = (
+  view: ClusterView,
+  { address, host }: HostConfig,
+  inCluster: ClusterAddress = { kind: 'as-named' },
+): readonly string[] => {
   const listed = entriesByHost(view).get(address);
   if (listed !== undefined) return [listed];
   const entries = view.peers.map(({ id }) => listEntryFor(view, id));
@@ -39,22 +48,28 @@ export const possibleEntries = (view: ClusterView, { address, host }: HostConfig
         ? [host]
         : [];
   const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
-  const words = [...inListStyle, address, ...(isIp(address) || isLoopback(host) ? [] : [host])];
+  const words = [
+    ...inListStyle,
+    address,
+    ...(isIp(address) || isLoopback(host) ? [] : [host]),
+    ...possibleIps(inCluster),
+  ];
   return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
 };
 
 /**
  * Chooses the entry in PEERS for a new host: the first of `possibleEntries` that works on all hosts, or else its address. A
- * name that the config doesn't give must resolve to this very host on all members.
+ * name must resolve on all members to the host's address in the cluster. If that is not known, a name of the config is trusted.
  */
 export const chooseNewEntry = (
   view: ClusterView,
   target: HostConfig,
   own: HostFacts | null,
   members: readonly HostFacts[],
+  inCluster: ClusterAddress = { kind: 'as-named' },
 ): string => {
-  const possible = possibleEntries(view, target);
-  const given = [target.address, target.host].map(hostPart);
+  const possible = possibleEntries(view, target, inCluster);
+  const given = inCluster.kind === 'found' ? [inCluster.ip] : [target.address, target.host].map(hostPart);
   const isGiven = (entry: string): boolean => given.includes(hostPart(entry));
   const leadsThere = (entry: string, { file: { resolved } }: HostFacts): boolean => {
     const ip = resolved[entry];
@@ -65,7 +80,9 @@ export const chooseNewEntry = (
   const works = (entry: string): boolean =>
     [own, ...members].every((facts) => facts?.resolves.get(entry) !== false) &&
     (isGiven(entry) || (members.length > 0 && members.every((facts) => leadsThere(entry, facts))));
-  return possible.find(works) ?? target.address;
+  return (
+    possible.find(works) ?? (inCluster.kind === 'found' ? withListPort(view, inCluster.ip) : target.address)
+  );
 };
 
 /**

@@ -52,7 +52,14 @@ export const nsenter: StandIn = ({ host }, args) => {
   );
 };
 
-/** The simulated ip: the routes and the links. Of the MTUs that it sets, only that of the bridge counts. */
+const listAddresses = (address: string): readonly string[] =>
+  [
+    '1: lo    inet 127.0.0.1/8 scope host lo',
+    `2: eth0    inet ${address}/24 scope global eth0`,
+    '3: docker0    inet 172.17.0.1/16 brd 172.17.255.255 scope global docker0',
+  ].map((line) => `${line}\\       valid_lft forever preferred_lft forever`);
+
+/** The simulated ip: the addresses, the routes and the links. Of the MTUs that it sets, only that of the bridge counts. */
 export const ip: StandIn = ({ host, proc }, args) => {
   const call = args.join(' ');
   const [, device, mtu] = /^link set dev (\S+) mtu (\d+)$/.exec(call) ?? [];
@@ -64,6 +71,7 @@ export const ip: StandIn = ({ host, proc }, args) => {
       `${host.address.replace(/\.\d+$/, '.0/24')} dev eth0 proto kernel scope link src ${host.address} \n` +
         '172.17.0.0/16 dev docker0 proto kernel scope link src 172.17.0.1 linkdown \n',
     );
+  if (call === '-o -4 addr show') return result(0, lines(listAddresses(host.address)));
   if (call === '-o link show') {
     proc.update(host);
     return result(0, lines(listLinks(host)));

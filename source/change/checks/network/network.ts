@@ -14,6 +14,7 @@ import {
   type CheckIssue,
   check,
   inconclusive,
+  isBlocking,
   mergeIssues,
   withReads,
 } from '../check.ts';
@@ -24,6 +25,8 @@ import { obstaclesToIssues } from '../service/start.ts';
 export type PeerEntries = {
   /** Returns the entry that was chosen for a host. */
   readonly chosen: (context: CheckContext, host: HostAddress) => string;
+  /** Returns what speaks against the entry of a new host, such as that it has no address on the peers' network. */
+  readonly issue?: (context: CheckContext, host: HostAddress) => CheckIssue;
   /** Returns the entries that the host `on` must try so that they can be chosen and checked, with the port of each. */
   readonly candidates: (on: HostAddress, view: ClusterView | undefined) => ReadonlyMap<string, number>;
 };
@@ -32,7 +35,11 @@ export type PeerEntries = {
 const entryReads = (hosts: readonly HostAddress[], { candidates }: PeerEntries): readonly HostRead[] =>
   hosts.map((host) => ({ host, entries: (view) => candidates(host, view) }));
 
-/** Checks that the new hosts can resolve all entries of PEERS, and that the members can resolve the new entries. */
+/** Returns what speaks against the entries of the new hosts that could be read; null if nothing does. */
+const entryIssues = (context: CheckContext, hosts: readonly HostAddress[], { issue }: PeerEntries) =>
+  mergeIssues(readableHosts(context, hosts).map((host) => issue?.(context, host) ?? null));
+
+/** Checks that the new hosts have clear entries, that they can resolve all entries of PEERS, and that the members can resolve theirs. */
 export const peerEntriesResolve = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
@@ -41,6 +48,8 @@ export const peerEntriesResolve = (
   withReads(
     entryReads([...members, ...hosts], peerEntries),
     check('resolves', 'Every entry of PEERS resolves', (context) => {
+      const doubt = entryIssues(context, hosts, peerEntries);
+      if (doubt !== null && isBlocking(doubt)) return doubt;
       const all = [...members, ...hosts];
       const entries = (on: HostAddress, answer: false | null): readonly string[] =>
         (hosts.includes(on) ? all : hosts)
@@ -52,6 +61,7 @@ export const peerEntriesResolve = (
       const asked = readableHosts(context, all);
       const open = Map.groupBy(asked, (on) => listNames(entries(on, null)));
       return mergeIssues([
+        doubt,
         ...obstaclesToIssues(asked.map((on) => [on, nameObstacle(entries(on, false))])),
         ...[...open].map(([words, on]) =>
           words === ''
@@ -134,6 +144,9 @@ export const portsOpen = (
   withReads(
     entryReads([...members, ...hosts], peerEntries),
     check('ports', "Weave's port is open between all hosts", (context) => {
+      // Without the right address, advice about ports would mislead.
+      const doubt = entryIssues(context, hosts, peerEntries);
+      if (doubt !== null && isBlocking(doubt)) return doubt;
       const [fresh, old] = [readableHosts(context, hosts), readableHosts(context, members)];
       const newPort = portAfterCopy(context.view, hosts, members);
       const failed = [...old, ...fresh].flatMap((to) => {

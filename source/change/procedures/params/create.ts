@@ -3,10 +3,16 @@ import { ipv4Range, isIpv4Range, rangesOverlap } from '../../../host/address.ts'
 import { BY_SCRIPT } from '../../../host/startup/container-launch.ts';
 import type { Arguments, ParamsSpec, Prompt } from '../../params.ts';
 import { defineState, textField } from '../../saved-state.ts';
+import { networkOption, parseNetwork, restoreAddressChoice, storeAddressChoice } from './cluster-address.ts';
 import { type NewPassword, passwordParams } from './password.ts';
 
 /** What a person sets for a new cluster. What is missing comes from the files on the hosts, or is weave's default. */
-export type NetworkChoice = { readonly range?: string; readonly password?: NewPassword };
+export type NetworkChoice = {
+  readonly range?: string;
+  readonly password?: NewPassword;
+  /** The network of the hosts over which the peers connect. */
+  readonly hostNetwork?: string;
+};
 
 const createState = defineState({ range: textField('range') });
 
@@ -31,8 +37,9 @@ const rangeOf = ({ range }: Arguments) => (typeof range === 'string' ? requireRa
 const wantsPassword = (args: Arguments): boolean =>
   Boolean(args.encrypt || args.askPassword || args.typed) || args.passwordFile !== undefined;
 
-/** Whether these arguments set the range or the encryption. */
-export const choosesNetwork = (args: Arguments): boolean => args.range !== undefined || wantsPassword(args);
+/** Whether these arguments set the range, the encryption or the hosts' network. */
+export const choosesNetwork = (args: Arguments): boolean =>
+  args.range !== undefined || args.network !== undefined || wantsPassword(args);
 
 const ENCRYPTION_ANSWERS: Readonly<Record<string, Arguments>> = {
   no: {},
@@ -49,7 +56,7 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
         `Leave it empty to use the range in the hosts' files, or else ${BY_SCRIPT['ipalloc-range']}.`,
       ],
       label: 'IP range',
-      toArguments: (range) => ({ ask: 'encryption', range: range || undefined }),
+      toArguments: (range) => ({ ask: 'encryption', range: range || undefined, network: args.network }),
     };
   if (args.ask !== 'encryption') return passwordParams.openQuestion(args);
   return {
@@ -62,7 +69,7 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
       const [, chosen] =
         Object.entries(ENCRYPTION_ANSWERS).find(([word]) => answer !== '' && word.startsWith(answer)) ?? [];
       if (!chosen) throw new UsageProblem('Type yes, own or no.');
-      return { range: args.range, ...chosen };
+      return { range: args.range, network: args.network, ...chosen };
     },
   };
 };
@@ -79,23 +86,39 @@ export const createParams: ParamsSpec<NetworkChoice> = {
       description: 'encrypt the traffic, with a generated password unless you give one',
     },
     ...passwordParams.args,
+    network: networkOption,
   },
   example: {},
   validate: (args, scripts, passwords) => {
     rangeOf(args);
+    parseNetwork(args);
     passwordParams.validate(args, scripts, passwords);
   },
   resolve: (args, lookups) => {
     const password = wantsPassword(args) ? passwordParams.resolve(args, lookups) : undefined;
-    return { ...password, saved: { ...password?.saved, ...createState.write({ range: rangeOf(args) }) } };
+    return {
+      ...password,
+      saved: {
+        ...password?.saved,
+        ...createState.write({ range: rangeOf(args) }),
+        ...storeAddressChoice(args),
+      },
+    };
   },
   restore: (stored) => {
     const { range } = createState.read(stored.saved);
     const isValid = range === undefined || (range !== null && /^[\d./]+$/.test(range) && isIpv4Range(range));
-    return isValid ? { range: range ?? undefined, password: passwordParams.restore(stored) } : undefined;
+    const choice = restoreAddressChoice(stored.saved);
+    if (!isValid || choice === undefined) return undefined;
+    return {
+      range: range ?? undefined,
+      password: passwordParams.restore(stored),
+      hostNetwork: choice.network,
+    };
   },
   toArguments: (saved) => ({
     range: createState.read(saved).range ?? undefined,
+    network: restoreAddressChoice(saved)?.network,
     encrypt: passwordParams.restore({ saved }) !== undefined,
     ...passwordParams.toArguments(saved),
   }),

@@ -1,16 +1,20 @@
+import { listNames } from '../../../base/text/formatting.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../../cluster/describe/peer-status.ts';
+import { ownAddressesOf } from '../../../cluster/members/cluster-address.ts';
 import { createEntryResolver } from '../../../cluster/members/entry-resolver.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import { findMoves, isListed, listedAddresses } from '../../../cluster/members/moves.ts';
-import { hostPart, isIp, isLoopback } from '../../../host/address.ts';
+import { hostPart, isHostIp, isIp, rangesOverlap } from '../../../host/address.ts';
 import { currentReport } from '../../../host/host-state.ts';
 import type { AddressChange, HostAddress } from '../../../host/inventory.ts';
+import { addressesWithin } from '../../../host/own-addresses.ts';
 import { isPeerName, isWeaveAddress } from '../../../remote/weave.ts';
 import type { PeerName } from '../../../weave/peer-report.ts';
 import type { Arguments, ParamsSpec, StoredParams } from '../../params.ts';
 import { defineState, textField } from '../../saved-state.ts';
+import { networkOption, parseNetwork } from './cluster-address.ts';
 
 /** A peer's change of address. */
 export type MoveParams = AddressChange & {
@@ -30,12 +34,6 @@ const moveState = defineState({
 /** Returns the parameters of a move in their stored form. */
 export const storeMove = (move: MoveParams): StoredParams => ({ saved: moveState.write(move) });
 
-/** Whether a word is the IPv4 address of a single host, written in the one way that weave reports it. */
-const isHostIp = (word: string): boolean =>
-  /^[1-9]\d*(?:\.(?:0|[1-9]\d*)){3}$/.test(word) &&
-  word.split('.').every((part, at) => Number(part) < (at === 0 ? 224 : 256)) &&
-  !isLoopback(word);
-
 const restoreMove = ({ saved }: StoredParams): MoveParams | undefined => {
   const { from, to, host, name } = moveState.read(saved);
   if (!from || !to || !host || name === undefined) return undefined;
@@ -44,7 +42,14 @@ const restoreMove = ({ saved }: StoredParams): MoveParams | undefined => {
   return isValid ? { from, to, host, name } : undefined;
 };
 
-const readArguments = ({ host, address }: Arguments): readonly [word: string, to: string] => {
+/** A move as it was typed: the word that names the peer, and its new address or the network of that address. */
+type MoveRequest = { readonly word: string } & ({ readonly address: string } | { readonly network: string });
+
+const readArguments = (args: Arguments): MoveRequest => {
+  const { host, address } = args;
+  const network = parseNetwork(args);
+  if (typeof host === 'string' && address === undefined && network !== undefined)
+    return { word: host, network };
   if (typeof host !== 'string' || typeof address !== 'string')
     throw new UsageProblem('Name the host and its new address, as in: move h5 10.0.0.18');
   if (!isHostIp(address))
@@ -52,7 +57,22 @@ const readArguments = ({ host, address }: Arguments): readonly [word: string, to
       `${JSON.stringify(address)} is not the IPv4 address of a host, such as 10.0.0.18.`,
     );
   if (host === address) throw new UsageProblem(`${address} is named twice. Name the old address first.`);
-  return [host, address];
+  if (network !== undefined && !rangesOverlap(address, network))
+    throw new UsageProblem(
+      `${address} is not in ${network}. Give either the new address for PEERS, or its network.`,
+    );
+  return { word: host, address };
+};
+
+/** Returns the only one of a host's addresses `found` in a network. Throws UsageProblem if there is none, or several. */
+const requireOneAddress = (word: string, network: string, found: readonly string[]): string => {
+  const [only, other] = found;
+  if (only !== undefined && other === undefined) return only;
+  const problem =
+    only === undefined
+      ? `No new address of ${word} in ${network} is known`
+      : `${word} has several addresses in ${network}: ${listNames(found)}`;
+  throw new UsageProblem(`${problem}. Nothing was changed. Name the address in place of --network.`);
 };
 
 /** Returns the old address of the host that `word` names, which is its entry in PEERS. Throws UsageProblem. */
@@ -73,11 +93,22 @@ const resolveMove = (
   view: ClusterView,
   findHost: (word: string) => HostAddress,
 ): StoredParams => {
-  const [word, to] = readArguments(args);
+  const request = readArguments(args);
+  const { word } = request;
   const seen = findMoves(view).find(({ from, host, nickname, name }) =>
     [from, host, nickname, name].includes(word),
   );
   const from = seen?.from ?? findOldAddress(word, view, findHost);
+  const addressIn = (network: string): string => {
+    if (seen && rangesOverlap(seen.to, network)) return seen.to;
+    const own = ownAddressesOf(view, seen?.host ?? findHost(word)) ?? [];
+    return requireOneAddress(
+      word,
+      network,
+      addressesWithin(own, network).filter((ip) => ip !== from),
+    );
+  };
+  const to = 'address' in request ? request.address : addressIn(request.network);
   if (from === to)
     throw new UsageProblem(
       `${word} is known at ${to} already. If a peer still has its old address, name that.`,
@@ -108,7 +139,8 @@ const resolveMove = (
 export const moveParams: ParamsSpec<MoveParams> = {
   args: {
     host: { syntax: '<HOST>', description: 'the peer that has moved: its name, or its old address' },
-    address: { syntax: '<ADDRESS>', description: 'the IP address that it has now' },
+    address: { syntax: '<ADDRESS>', description: 'the IP address that it has now', replacedBy: 'network' },
+    network: networkOption,
   },
   example: { host: '127.77.0.15', address: '127.78.0.15' },
   validate: readArguments,

@@ -1,6 +1,18 @@
-# Part of probe.sh: routes, names, and whether the ports of other hosts can be reached.
+# Part of probe.sh: addresses, routes, names, and whether the ports of other hosts can be reached.
+
+# Prints the IPv4 addresses of the host, without their lifetimes, which differ at every reading.
+emit_addresses() {
+  lines=$(ip -o -4 addr show) || return
+  while [ -n "$lines" ]; do
+    line=${lines%%"$nl"*}
+    emit address "${line%%\\*}"
+    lines=${lines#"$line"}
+    lines=${lines#"$nl"}
+  done
+}
 
 emit_routes() {
+  emit_addresses
   if ! has ip; then emit_unknown routes no-tool ip
   elif routes=$(ip route list); then emit routes-known yes; [ -z "$routes" ] || emit route "$routes"
   else emit_unknown routes failed 'ip route list'; fi

@@ -1,0 +1,47 @@
+import { listNames } from '../../../base/text/formatting.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
+import { type ClusterAddress, ownAddressesOf } from '../../../cluster/members/cluster-address.ts';
+import { findPeerNetwork } from '../../../cluster/members/peer-network.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { block, type CheckContext, type CheckIssue, inconclusive, warn } from '../check.ts';
+
+const listOwnAddresses = ({ view }: CheckContext, id: HostAddress): string =>
+  listNames(ownAddressesOf(view, id)?.map(({ ip }) => ip) ?? []) || 'no IPv4 address';
+
+/** Returns why a new host has no clear address in the cluster, or null. `howToChoose` completes a sentence of advice. */
+export const unclearAddressIssue = (
+  context: CheckContext,
+  id: HostAddress,
+  address: ClusterAddress,
+  howToChoose: string,
+): CheckIssue => {
+  switch (address.kind) {
+    case 'unknown':
+      return inconclusive(
+        msg`The addresses of ${hostRef(id)} are not known, because "ip addr" listed none there. Install iproute2 on ${hostRef(id)}.`,
+      );
+    case 'none':
+      return block(
+        msg`${hostRef(id)} has no address on the peers' network (${listNames(address.networks)}). It has ${listOwnAddresses(context, id)}. Connect it to that network, or ${howToChoose}.`,
+      );
+    case 'several':
+      return block(
+        msg`${hostRef(id)} has several addresses that could go into PEERS: ${listNames(address.ips)}. To choose one, ${howToChoose}.`,
+      );
+    default:
+      return null;
+  }
+};
+
+/** Returns what speaks against the address that a person has given for a new host, or null. */
+export const givenAddressIssue = (context: CheckContext, id: HostAddress, ip: string): CheckIssue => {
+  const own = ownAddressesOf(context.view, id);
+  if (own === undefined || own.some((one) => one.ip === ip)) return null;
+  if (findPeerNetwork(context.view).listed.includes(ip))
+    return block(
+      msg`${ip} is the address of a peer. ${hostRef(id)} has ${listOwnAddresses(context, id)}. Correct --address.`,
+    );
+  return warn(
+    msg`${hostRef(id)} has ${listOwnAddresses(context, id)}, but not ${ip}. That is right only if a NAT forwards ${ip} to it.`,
+  );
+};

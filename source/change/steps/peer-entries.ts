@@ -1,0 +1,134 @@
+import { memoize } from '../../base/memoize.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import {
+  type ClusterAddress,
+  findAddressIn,
+  findClusterAddress,
+  ownAddressesOf,
+} from '../../cluster/members/cluster-address.ts';
+import {
+  chooseNewEntry,
+  listEntryFor,
+  matchListStyle,
+  possibleEntries,
+  possibleInitialEntries,
+  withListPort,
+} from '../../cluster/members/list-entries.ts';
+import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
+import { hostPart } from '../../host/address.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { factsOfHosts, lookUpHost } from '../checks/host-lookup.ts';
+import { givenAddressIssue, unclearAddressIssue } from '../checks/network/cluster-address.ts';
+import type { PeerEntries } from '../checks/network/network.ts';
+import type { AddressChoice } from '../procedures/params/cluster-address.ts';
+import { hostAddresses, requireHost } from './step.ts';
+
+/** The entries of a change, with the lines that its plan shows about them. */
+type DescribedEntries = PeerEntries & { readonly describe: (context: CheckContext) => readonly string[] };
+
+/** Returns a line with both addresses of a host, if people log in at another one than the peers will use. */
+const describeAddresses = (view: ClusterView, host: HostConfig, entry: string): readonly string[] => {
+  const isSame = [host.address, host.host].some((word) => hostPart(word) === hostPart(entry));
+  if (isSame) return [];
+  return [`${hostDisplayName(view, host.address)}: SSH goes to ${host.host}, and PEERS gets ${entry}.`];
+};
+
+/** Returns how PEERS will name the members `ids` and the hosts that join them. */
+export const entriesForJoining = (
+  ids: readonly HostAddress[],
+  hosts: readonly HostConfig[],
+  { addresses, network }: AddressChoice = {},
+): DescribedEntries => {
+  const newIds = hostAddresses(hosts);
+  const givenAddress = (id: HostAddress) => addresses?.[newIds.indexOf(id)];
+  const addressOf = (view: ClusterView, host: HostConfig, members?: readonly HostFacts[]): ClusterAddress =>
+    network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, members);
+  const possible = (view: ClusterView, host: HostConfig): readonly string[] => {
+    const given = givenAddress(host.address);
+    return given ? [withListPort(view, given)] : possibleEntries(view, host, addressOf(view, host));
+  };
+  const choose = (context: CheckContext, host: HostConfig): string => {
+    const { view } = context;
+    const given = givenAddress(host.address);
+    if (given) return withListPort(view, given);
+    const members = factsOfHosts(context, ids);
+    const own = lookUpHost(context, host.address).facts;
+    return chooseNewEntry(view, host, own, members, addressOf(view, host, members));
+  };
+  const newEntries = memoize(
+    (context: CheckContext) => new Map(hosts.map((host) => [host.address, choose(context, host)])),
+  );
+  const chosen: PeerEntries['chosen'] = (context, id) =>
+    newEntries(context).get(id) ?? listEntryFor(context.view, id);
+  return {
+    chosen,
+    issue: (context, id) => {
+      const given = givenAddress(id);
+      if (given) return givenAddressIssue(context, id, given);
+      const address = addressOf(context.view, requireHost(hosts, id), factsOfHosts(context, ids));
+      return unclearAddressIssue(
+        context,
+        id,
+        address,
+        'start this change from the command line with --address IP',
+      );
+    },
+    candidates: (on, view) => {
+      const ofPeers = new Map(ids.map((id) => [view ? listEntryFor(view, id) : id, findWeavePort(view, id)]));
+      const asked = [
+        ...(newIds.includes(on) ? ofPeers.keys() : []),
+        ...(view ? hosts.flatMap((host) => possible(view, host)) : newIds),
+      ];
+      return new Map(asked.map((entry) => [entry, ofPeers.get(entry) ?? portAfterCopy(view, newIds, ids)]));
+    },
+    describe: (context) =>
+      hosts.flatMap((host) => {
+        const entry = matchListStyle(context.view, chosen(context, host.address), factsOfHosts(context, ids));
+        return describeAddresses(context.view, host, entry);
+      }),
+  };
+};
+
+/** Returns a line about the subnets that all these hosts have, if there is a choice between them. */
+const describeSharedSubnets = (view: ClusterView, ids: readonly HostAddress[]): readonly string[] => {
+  const [first = [], ...others] = ids.map((id) => ownAddressesOf(view, id) ?? []);
+  const subnets = [...new Set(first.map(({ subnet }) => subnet))];
+  const shared = subnets.filter((subnet) => others.every((own) => own.some((one) => one.subnet === subnet)));
+  if (subnets.length < 2 || shared.length === 0) return [];
+  return [
+    `PEERS gets the hosts as you named them. They all have an address in ${listNames(shared)}: --network CIDR chooses the network for weave.`,
+  ];
+};
+
+/** Returns how PEERS of a new cluster will name its hosts: as they were named, or by their addresses in `network`. */
+export const entriesForCreation = (hosts: readonly HostConfig[], network?: string): DescribedEntries => {
+  const ids = hostAddresses(hosts);
+  const addressOf = (view: ClusterView | undefined, id: HostAddress): ClusterAddress =>
+    network && view ? findAddressIn(network, view, id) : { kind: 'as-named' };
+  const asNamed = new Map(hosts.map((host) => [host.address, possibleInitialEntries(host, hosts)]));
+  const possible = (view: ClusterView | undefined, id: HostAddress): readonly string[] => {
+    const address = addressOf(view, id);
+    return address.kind === 'found' ? [address.ip] : (asNamed.get(id) ?? []);
+  };
+  const chosen: PeerEntries['chosen'] = (context, id) =>
+    possible(context.view, id).find((entry) =>
+      ids.every((on) => lookUpHost(context, on).facts?.resolves.get(entry) !== false),
+    ) ?? id;
+  return {
+    chosen,
+    issue: (context, id) =>
+      unclearAddressIssue(context, id, addressOf(context.view, id), 'correct --network'),
+    candidates: (_, view) => {
+      const port = portAfterCopy(view, ids, []);
+      return new Map(ids.flatMap((id) => possible(view, id)).map((entry) => [entry, port]));
+    },
+    describe: (context) => {
+      if (network === undefined) return describeSharedSubnets(context.view, ids);
+      return hosts.flatMap((host) => describeAddresses(context.view, host, chosen(context, host.address)));
+    },
+  };
+};

@@ -1,0 +1,73 @@
+import { hostPart, isIp, isIpv4, rangesOverlap } from '../../host/address.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import { type HostAddress, type HostConfig, loginName } from '../../host/inventory.ts';
+import { addressesWithin, type OwnAddress } from '../../host/own-addresses.ts';
+import { allHosts, type ClusterView } from '../cluster-view.ts';
+import { addressesOnPeerNetwork, findPeerNetwork } from './peer-network.ts';
+
+// A host has an address to log in to, and an address in the cluster, which goes into PEERS. This file finds the second.
+
+/** The address that a new host gets in the cluster, or why it has none. */
+export type ClusterAddress =
+  /** The host is listed as it was named, because its own addresses say nothing against that. */
+  | { readonly kind: 'as-named' }
+  | { readonly kind: 'found'; readonly ip: string }
+  /** The host has not listed its addresses, and there is more than one network. */
+  | { readonly kind: 'unknown' }
+  | { readonly kind: 'none'; readonly networks: readonly string[] }
+  | { readonly kind: 'several'; readonly ips: readonly string[] };
+
+/** Returns the addresses that a host had at its last reading; undefined if they are not known. */
+export const ownAddressesOf = (view: ClusterView, id: HostAddress): readonly OwnAddress[] | undefined =>
+  allHosts(view).find(({ peer }) => peer.address === id)?.lastReading?.facts.addresses;
+
+const onlyOneOf = (ips: readonly string[], networks: readonly string[]): ClusterAddress => {
+  const [ip, other] = ips;
+  if (ip === undefined) return { kind: 'none', networks };
+  return other === undefined ? { kind: 'found', ip } : { kind: 'several', ips };
+};
+
+/** Finds the address of a host in the network that a person has named. */
+export const findAddressIn = (network: string, view: ClusterView, id: HostAddress): ClusterAddress => {
+  const own = ownAddressesOf(view, id);
+  if (own === undefined) return { kind: 'unknown' };
+  const ips = addressesWithin(own, network);
+  return onlyOneOf(ips.includes(id) ? [id] : ips, [network]);
+};
+
+/** Finds the address of a new host on the peers' network. `members` may have resolved the name by which it was named. */
+export const findClusterAddress = (
+  view: ClusterView,
+  host: HostConfig,
+  members: readonly HostFacts[] = [],
+): ClusterAddress => {
+  const network = findPeerNetwork(view);
+  const isConfigured = isIp(host.address) && loginName(host) !== host.address;
+  const isReinstalled = view.peers.some(({ id }) => id === host.address);
+  if (isConfigured || isReinstalled || network.subnets.length === 0) return { kind: 'as-named' };
+
+  const logsInElsewhere = view.peers.some(({ host: { peer } }) =>
+    isIpv4(peer.host) ? !network.listed.includes(peer.host) : network.otherSubnets.length > 0,
+  );
+  const own = ownAddressesOf(view, host.address);
+  if (own === undefined) return { kind: logsInElsewhere ? 'unknown' : 'as-named' };
+
+  const ips = addressesOnPeerNetwork(network, own);
+  const named = [host.address, host.host].flatMap((word) => [
+    hostPart(word),
+    ...members.map(({ file }) => file.resolved[word]),
+  ]);
+  const isBesidePeers = (ip: string) => network.subnets.some((subnet) => rangesOverlap(subnet, ip));
+  const preferred = ips.find((ip) => named.includes(ip) && (isBesidePeers(ip) || !logsInElsewhere));
+  if (preferred !== undefined) return { kind: 'found', ip: preferred };
+  // Peers with only one network reach a host behind a NAT where people reach it.
+  const hasOneNetwork = !logsInElsewhere && network.otherSubnets.length === 0;
+  if (ips.length === 0 && hasOneNetwork) return { kind: 'as-named' };
+  return onlyOneOf(ips, network.subnets);
+};
+
+/** Returns the IP addresses that may still become the address of a host in the cluster. */
+export const possibleIps = (address: ClusterAddress): readonly string[] => {
+  if (address.kind === 'found') return [address.ip];
+  return address.kind === 'several' ? address.ips : [];
+};

@@ -1,0 +1,55 @@
+import { memoize } from '../../base/memoize.ts';
+import { hostPart, isIpv4, isLoopback, rangesOverlap } from '../../host/address.ts';
+import type { OwnAddress } from '../../host/own-addresses.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+import type { ClusterView } from '../cluster-view.ts';
+
+/** The network over which the peers connect to each other. People may log in over another one. */
+export type PeerNetwork = {
+  /** The IPv4 addresses for which the entries of PEERS stand. */
+  readonly listed: readonly string[];
+  /** The subnets in which the peers have these addresses. There are none if PEERS lists addresses of a NAT. */
+  readonly subnets: readonly string[];
+  /** The further subnets of the peers, which weave doesn't use. */
+  readonly otherSubnets: readonly string[];
+};
+
+/** Finds the peers' network from PEERS and the addresses of their hosts. */
+export const findPeerNetwork = memoize(({ peers }: ClusterView): PeerNetwork => {
+  const facts = peers.flatMap(({ host }) => host.lastReading?.facts ?? []);
+  const words = facts.flatMap(
+    (one) => launchPeers(one)?.map((entry) => one.file.resolved[entry] ?? entry) ?? [],
+  );
+  const listed = [...new Set(words)].map(hostPart).filter((ip) => isIpv4(ip) && !isLoopback(ip));
+  const own = facts.flatMap(({ addresses = [] }) => addresses);
+  const subnets = new Set(own.flatMap(({ ip, subnet }) => (listed.includes(ip) ? subnet : [])));
+  const otherSubnets = new Set(own.flatMap(({ subnet }) => (subnets.has(subnet) ? [] : subnet)));
+  return { listed, subnets: [...subnets], otherSubnets: [...otherSubnets] };
+});
+
+const PRIVATE_RANGES = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'];
+/** The shared address space, which VPNs such as Tailscale use. */
+const SHARED_RANGE = '100.64.0.0/10';
+
+const isWithin = (ranges: readonly string[], ip: string): boolean =>
+  ranges.some((range) => rangesOverlap(range, ip));
+
+const scopeOf = (ip: string): 'private' | 'shared' | 'public' => {
+  if (isWithin(PRIVATE_RANGES, ip)) return 'private';
+  return rangesOverlap(SHARED_RANGE, ip) ? 'shared' : 'public';
+};
+
+/**
+ * Returns the addresses of a host that can be on the peers' network: those in a subnet with a peer. In a routed network there are
+ * none, so every address counts that is as private or public as those of the peers, and is in none of their other subnets.
+ */
+export const addressesOnPeerNetwork = (
+  { listed, subnets, otherSubnets }: PeerNetwork,
+  own: readonly OwnAddress[],
+): readonly string[] => {
+  const ips = [...new Set(own.map(({ ip }) => ip))];
+  const adjacent = ips.filter((ip) => isWithin(subnets, ip));
+  if (adjacent.length > 0) return adjacent;
+  const scopes = new Set(listed.map(scopeOf));
+  return ips.filter((ip) => scopes.has(scopeOf(ip)) && !isWithin(otherSubnets, ip));
+};
