@@ -1,6 +1,6 @@
 import type { Millis } from './base/time.ts';
 import type { ConnectionProblem } from './host/connection-problem.ts';
-import type { HostAddress, HostPort } from './host/inventory.ts';
+import type { HostAddress, HostPort, Route } from './host/inventory.ts';
 import type { Slowness } from './host/slowness.ts';
 import type { JournalEntry } from './journal/entry.ts';
 import type { Command, Outcome } from './remote/command.ts';
@@ -51,6 +51,8 @@ export interface PeerLink {
   readonly tunnel: Tunnel;
   /** Returns why the system's `ssh` holds the connection; undefined if it doesn't. */
   bySystemSsh?(): string | undefined;
+  /** Returns which of the host's routes has worked; undefined if none has yet, or if there is no choice. */
+  route?(): Route | undefined;
   /** Returns how slow the host was seen to be; undefined if it is quick. */
   slowness?(): Slowness | undefined;
 }

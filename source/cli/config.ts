@@ -19,6 +19,7 @@ import {
 import { type ClusterConfig, colors } from '../disk/config-schema.ts';
 import { describeFileError } from '../disk/files.ts';
 import { addCluster, removeCluster, replaceConfig } from '../disk/save-config.ts';
+import { entryForDestination } from './cluster/destination.ts';
 import { printAndSucceed, requireTerminal } from './console/terminal.ts';
 import { addSshOptions, type CommandLine, formatCommandLine, parseList } from './options.ts';
 
@@ -74,7 +75,7 @@ export const configCommand = ({ program, start }: CommandLine): void => {
   addSshOptions(add('add'))
     .description('save a cluster in the config file; connects to no host')
     .argument('<NAME>', 'a name for the cluster')
-    .option('--hosts <LIST>', 'its peers and spares, written as in PEERS; comma-separated', parseList)
+    .option('--hosts <LIST>', 'its peers and spares, each as [USER@]HOST; comma-separated', parseList)
     .addOption(legacyListOption('--peers <LIST>'))
     .addOption(legacyListOption('--spares <LIST>'))
     .addOption(new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors))
@@ -105,7 +106,7 @@ export const listClusters = ({ config }: FileOption): readonly string[] => {
 
 /** Saves a new cluster in the config file, and returns the lines to print. */
 export const addToConfig = ({ name, hosts, settings, config }: NewCluster): readonly string[] => {
-  const { path } = addCluster(name, { ...settings, hosts: hosts.map((address) => ({ address })) }, config);
+  const { path } = addCluster(name, { ...settings, hosts: hosts.map(entryForDestination) }, config);
   return [`Saved ${name} in ${path}. To open it:`, `  ${formatCommandLine([], { cluster: name, config })}`];
 };
 

@@ -24,6 +24,9 @@ const absolutePath = z.string().regex(/^\/[^\0\n]*$/, 'must be an absolute path'
 /** The schema of a user name as `ssh -l` takes it, such as `jane@corp.example` or `CORP\jane`. */
 const userName = z.string().regex(/^(?!-|.*\s-|.*\\$)[^\p{C}'`";&<>|(){}]+$/u, 'must be a user name');
 
+/** Whether a text is a user name that is safe to give to ssh. */
+export const isUserName = (text: string): boolean => userName.safeParse(text).success;
+
 /** `[user@]host[:port]`, comma-separated as for `ssh -J`. IPv6 addresses in brackets; `none` for no jump host. */
 const jumpPattern = /^(?:\w[\w.@\\+-]*@)?(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9_][A-Za-z0-9._-]*)(?::\d{1,5})?$/;
 /** The schema of the `jump` setting: jump hosts as for `ssh -J`, or `none`. */

@@ -13,7 +13,7 @@ import {
 import { dirname, resolve } from 'node:path';
 import { decodeFile } from '../base/text/bytes.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { type AddressChange, afterAddressChange, withNewAddress } from '../host/inventory.ts';
+import { type AddressChange, afterAddressChange, withNewAddress, withNewPeer } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
 import {
   CONFIG_BYTES,
@@ -166,11 +166,9 @@ const changeHosts = (
     return { ...clusters, [name]: { ...entry.config, hosts: change(entry.config.hosts) } };
   });
 
-/** Adds a host to a cluster of the config file, unless it is there. Throws UsageProblem if the cluster is gone. */
-export const addHost = (path: string, name: string, host: HostEntry): void =>
-  changeHosts(path, name, (hosts) =>
-    hosts.some(({ address }) => address === host.address) ? hosts : [...hosts, host],
-  );
+/** Records a new peer in a cluster of the config file, as `withNewPeer` does. Throws UsageProblem if the cluster is gone. */
+export const addHost = (path: string, name: string, host: HostEntry, clusterAddress?: string): void =>
+  changeHosts(path, name, (hosts) => withNewPeer(hosts, host, clusterAddress));
 
 /** Gives a host of a cluster in the config file its new address. Throws UsageProblem if the cluster is gone. */
 export const moveHost = (path: string, name: string, change: AddressChange): void =>

@@ -1,4 +1,4 @@
-import { formatHostPort, type HostPort } from './inventory.ts';
+import { formatHostPort, type HostConfig, type HostPort } from './inventory.ts';
 
 /** The port on which weave peers connect to each other, unless another is set. */
 export const DEFAULT_PORT = 6783;
@@ -15,6 +15,12 @@ export const hostPart = (entry: string): string =>
     .slice(0, entry.length - portSuffix(entry).length)
     .replace(/^\[|[\].]$/g, '')
     .toLowerCase();
+
+/** Whether a PEERS entry is the address by which the config knows a host, or the one that SSH goes to. */
+export const isLoginAddress = (
+  { address, host }: Pick<HostConfig, 'address' | 'host'>,
+  entry: string,
+): boolean => [address, host].some((word) => hostPart(word) === hostPart(entry));
 
 /** Whether a word has the form of an IPv4 address: four numbers with dots between them, of any size. */
 export const isIpv4 = (word: string): boolean => /^\d+(\.\d+){3}$/.test(word);

@@ -3,7 +3,7 @@ import type { PeerReport } from '../weave/peer-report.ts';
 import type { ConnectionProblem } from './connection-problem.ts';
 import { type HostHistory, runKey } from './history.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from './host-facts.ts';
-import type { HostAddress, HostConfig } from './inventory.ts';
+import type { HostAddress, HostConfig, Route } from './inventory.ts';
 import type { Slowness } from './slowness.ts';
 
 /**
@@ -18,6 +18,8 @@ export type PollResult = {
   readonly at: Millis;
   /** Why the system's `ssh` had to connect instead of the built-in client. */
   readonly bySystemSsh?: string;
+  /** Which of the host's routes SSH has taken. */
+  readonly route?: Route;
   readonly slowness?: Slowness;
 } & (
   | {

@@ -1,7 +1,7 @@
 import type { Millis } from '../base/time.ts';
 import type { ConnectionProblem } from './connection-problem.ts';
 
-/** Identifies a host: its address as in PEERS. */
+/** Identifies a host: its `address` in the config, or the word that named it. `listEntryFor` finds its entry in PEERS. */
 export type HostAddress = string;
 
 /** A line of the events page. `wall` is its time in ms since 1970. */
@@ -80,6 +80,21 @@ export type HostLayout = {
   readonly needs: readonly string[];
 };
 
+/** What proves that a host is a certain peer: the peer name of its running weave, or else its address in the cluster. */
+export type ExpectedPeer = { readonly name: string | null; readonly ip: string | null };
+
+/** One way to log in to a host: at its address, by its name in ssh_config, or through another peer. */
+export type Route = {
+  readonly kind: 'direct' | 'ssh-config' | 'jump';
+  readonly login: HostConfig;
+  /** The peer that serves as jump host. */
+  readonly through?: HostAddress;
+  /** Set if the route may lead to another machine, which must then prove to be this peer. */
+  readonly expected?: ExpectedPeer;
+  /** Set if the route is not expected to work, so that its failure says nothing about the host. */
+  readonly isUnlikely?: true;
+};
+
 /** The settings of one host in the config: how to reach it, and where weave's files are there. */
 export type HostConfig = {
   readonly address: HostAddress;
@@ -98,6 +113,8 @@ export type HostConfig = {
   readonly identity: readonly string[];
   readonly knownHosts: readonly string[];
   readonly ssh?: SshOptions;
+  /** The ways to try in place of the settings above, for a host that was found in PEERS and is in no config. */
+  readonly routes?: readonly Route[];
   /** Set while ssh_config hasn't said how to reach the host. The settings above are guesses then, and nobody connects. */
   readonly unresolved?: ConnectionProblem;
   /** The time limit of weave's report, if it is not the usual one. All other limits of the host grow with it. */
@@ -129,11 +146,11 @@ export type HostConfig = {
 export const loginName = ({ host, ssh }: Pick<HostConfig, 'host' | 'ssh'>): string => ssh?.name ?? host;
 
 /**
- * Whether a host's config still waited for ssh_config (`unresolved`) in `before`, and `now` is another object. Earlier
- * results for the host are then out of date, because they rest on guessed settings.
+ * Whether a host has got other login settings: ssh_config has answered at last, or a person has named another user. Earlier
+ * results for the host are then out of date.
  */
 export const isNewlyResolved = (before: HostConfig, now: HostConfig): boolean =>
-  before.unresolved !== undefined && before !== now;
+  (before.unresolved !== undefined && before !== now) || before.user !== now.user;
 
 /** The old and the new IP address of a host. */
 export type AddressChange = { readonly from: string; readonly to: string };
@@ -154,6 +171,30 @@ export const afterAddressChange = <Host extends { readonly address: string }>(
     if (host.address !== from) return host;
     return hosts.some(({ address }) => address === to) ? [] : moved(host);
   });
+
+/**
+ * Returns the hosts with a new peer. If PEERS lists it at `clusterAddress`, that becomes its `address`, and the one that people log in
+ * to becomes its `host`. A spare keeps its place and its settings.
+ */
+export const withNewPeer = <Host extends { readonly address: string; readonly host?: string | undefined }>(
+  hosts: readonly Host[],
+  peer: Host,
+  clusterAddress = peer.address,
+): Host[] => {
+  const spare = hosts.find(({ address }) => address === peer.address);
+  if (clusterAddress === peer.address) return spare ? [...hosts] : [...hosts, peer];
+  const login = spare ?? peer;
+  const listed = { ...login, address: clusterAddress, host: login.host ?? login.address };
+  // An earlier host at that address is gone, or the new peer could not have it.
+  const others = hosts.filter(({ address }) => address !== clusterAddress);
+  return spare ? others.map((host) => (host === spare ? listed : host)) : [...others, listed];
+};
+
+/** Returns the hosts with this one added, or in the place of the one that has its address. */
+export const withHostConfig = (hosts: readonly HostConfig[], host: HostConfig): readonly HostConfig[] => {
+  const at = hosts.findIndex(({ address }) => address === host.address);
+  return at < 0 ? [...hosts, host] : hosts.with(at, host);
+};
 
 /** A cluster as the config describes it. Not all of its `hosts` are members: only those that PEERS lists. */
 export type Inventory = {

@@ -7,6 +7,7 @@ import { createExec, type Exec } from './exec.ts';
 import { createHostKeys } from './login/host-keys.ts';
 import { createKeyring } from './login/login-keys.ts';
 import { createPasswords } from './login/passwords.ts';
+import { connectByRoutes, type HostAccess, type PeerVerifier } from './routed-host.ts';
 import { createChangingShell, createShell } from './shells.ts';
 import { formatDestination } from './ssh-problems.ts';
 import { createTimeLimits } from './time-limits.ts';
@@ -26,6 +27,8 @@ const readsGap = 8;
 export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'> & {
   /** The socket of an SSH agent. */
   readonly agent?: string;
+  /** Without it, a host is reached only by its own settings, and not by its `routes`. */
+  readonly verify?: PeerVerifier;
 };
 
 /** SSH connections to all hosts. Each opens when it is first used. */
@@ -42,7 +45,10 @@ export interface Fleet {
 }
 
 /** Creates the connections to the hosts of an inventory. They share passwords, keys and jump hosts. */
-export const createFleet = (inventory: Inventory, { clock, agent, questions, onSlow }: FleetParts): Fleet => {
+export const createFleet = (
+  inventory: Inventory,
+  { clock, agent, questions, onSlow, verify }: FleetParts,
+): Fleet => {
   const parts = {
     clock,
     onSlow,
@@ -65,7 +71,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
     return connection;
   };
 
-  const connectTo = (peer: HostConfig) => {
+  const connectDirectly = (peer: HostConfig): HostAccess => {
     const jump = jumpTo(peer);
     const connection = createConnection(peer, { ...parts, questions, jump });
     // Nobody is asked again because a host allows few sessions.
@@ -82,6 +88,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
         bySystemSsh: connection.bySystemSsh,
       },
       changing: createChangingShell(exec),
+      logIn: () => connection.open().then((login) => (login.kind === 'open' ? null : login.why)),
       retryNow: () => {
         for (let way = peer; way.jump.length > 0; way = { ...way, jump: way.jump.slice(0, -1) })
           jumpTo(way)?.retryNow();
@@ -91,8 +98,13 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
       close: () => Promise.all([connection.close(), spare.close()]),
     };
   };
+  const connectTo = (peer: HostConfig): HostAccess =>
+    peer.routes && verify
+      ? connectByRoutes(peer, peer.routes, { connectTo: connectDirectly, verify, clock })
+      : connectDirectly(peer);
   const first = inventory.hosts.map((peer) => [peer.address, connectTo(peer)] as const);
   const hosts = new Map(first);
+  const users = new Map(inventory.hosts.map(({ address, user }) => [address, user]));
 
   const known = (id: HostAddress) => {
     const host = hosts.get(id);
@@ -103,6 +115,12 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
     peer: (id) => known(id).link,
     reach: (peer) => {
       if (hosts.get(peer.address)?.where === null) hosts.set(peer.address, connectTo(peer));
+      // A person may name a new host again, with another user.
+      if ((users.get(peer.address) ?? peer.user) !== peer.user) {
+        void hosts.get(peer.address)?.close();
+        hosts.set(peer.address, connectTo(peer));
+      }
+      users.set(peer.address, peer.user);
       // A host that is found under another address keeps its connection.
       const same = () => first.find(([, { where }]) => where === formatDestination(peer))?.[1];
       const host = hosts.get(peer.address) ?? same() ?? connectTo(peer);

@@ -17,7 +17,7 @@ import {
   withListPort,
 } from '../../cluster/members/list-entries.ts';
 import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
-import { hostPart } from '../../host/address.ts';
+import { isLoginAddress } from '../../host/address.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
@@ -32,8 +32,7 @@ type DescribedEntries = PeerEntries & { readonly describe: (context: CheckContex
 
 /** Returns a line with both addresses of a host, if people log in at another one than the peers will use. */
 const describeAddresses = (view: ClusterView, host: HostConfig, entry: string): readonly string[] => {
-  const isSame = [host.address, host.host].some((word) => hostPart(word) === hostPart(entry));
-  if (isSame) return [];
+  if (isLoginAddress(host, entry)) return [];
   return [`${hostDisplayName(view, host.address)}: SSH goes to ${host.host}, and PEERS gets ${entry}.`];
 };
 

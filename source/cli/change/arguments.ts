@@ -12,6 +12,7 @@ import {
 import { takesNewHosts } from '../../change/procedure.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../change/procedures/index.ts';
 import { passwordSource } from '../../disk/password.ts';
+import { parseDestination } from '../../host/address.ts';
 import type { Inventory } from '../../host/inventory.ts';
 import { splitClusterWord } from '../cluster/cluster-argument.ts';
 import type { CommonOptions } from '../options.ts';
@@ -115,7 +116,8 @@ export const hostWords = (
 ): readonly string[] => {
   const spec = procedures[kind];
   const { command } = spec;
-  const [host = null, ...more] = spec.members === 'new' ? [] : hosts;
+  const [host = null, ...more] =
+    spec.members === 'new' ? [] : hosts.map((word) => parseDestination(word).host);
   if (spec.scope !== 'cluster' && host === null) {
     const forAll = kindsOfCommand(kind)
       .map((one) => procedures[one])

@@ -6,7 +6,12 @@ import { primePeer } from '../../change/procedures/prime.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { isLocked } from '../../session/change/lock-view.ts';
 import type { Opening } from '../../ui/ui-state.ts';
-import { clusterForChange, loadCluster, refuseReadOnly } from '../cluster/choose-cluster.ts';
+import {
+  clusterForChange,
+  loadCluster,
+  optionsForChange,
+  refuseReadOnly,
+} from '../cluster/choose-cluster.ts';
 import { isClusterName, splitClusterWord } from '../cluster/cluster-argument.ts';
 import { openCluster } from '../console/default-command.ts';
 import { detectTerminal, requireTerminal } from '../console/terminal.ts';
@@ -41,8 +46,9 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
       .description(description)
       .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', '');
     if (alias !== undefined) command.alias(alias);
-    if (members === 'new') command.argument('[HOSTS...]', 'only these hosts of the config');
-    else if (scope === 'spare') command.argument('[ADDRESS...]', 'addresses or names');
+    if (members === 'new')
+      command.argument('[HOSTS...]', 'each as [USER@]HOST; by default all hosts of the config');
+    else if (scope === 'spare') command.argument('[ADDRESS...]', 'each as you log in to it: [USER@]HOST');
     else if (takesNewHosts(procedures[verb], 1))
       command
         .argument('[OLD]', 'the peer: address or name')
@@ -93,11 +99,12 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
     return primeWithoutTerminal(options, hosts[0] ?? null);
   const plan = formatCommandLine(['plan', ...typedWords(typed)], options);
   const terminal = requireTerminal(options, command, `To print the plan: ${plan}`);
-  const cluster = await clusterForChange(kind, hosts, await loadCluster(options));
+  const selection = optionsForChange(kind, hosts, options);
+  const cluster = await clusterForChange(kind, hosts, await loadCluster(selection));
   const { inventory } = cluster;
   const open = async (opening: Opening) => {
     const { openConsole } = await import('../console/open-console.tsx');
-    return openConsole(cluster, terminal, { opening, clusterOptions: resumeOptions(options) });
+    return openConsole(cluster, terminal, { opening, clusterOptions: resumeOptions(selection) });
   };
   // Without a host, `prime` only shows what a prime waits for.
   if (kind === primePeer.kind && (hosts.length === 0 || inventory.readOnly))

@@ -6,8 +6,10 @@ import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
 import { type ConfigEntries, type ConfigEntry, loadConfigEntries, noSuchCluster } from '../../disk/config.ts';
 import { isAddress } from '../../disk/config-schema.ts';
 import type { Overrides } from '../../disk/inventory.ts';
+import { parseDestination } from '../../host/address.ts';
+import { withHostConfig } from '../../host/inventory.ts';
 import { pollHostOnce } from '../../session/polling/poll-once.ts';
-import { isHostName } from '../find/find-host.ts';
+import { findHostsNamed } from '../find/find-host.ts';
 import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
 import { type Cluster, clusterFromPeers, configuredCluster } from './cluster.ts';
 import { configuredEntries, typedOptions, withNamedTarget } from './cluster-argument.ts';
@@ -133,18 +135,32 @@ export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
   return found === null ? cluster : { ...cluster, inventory: found, discover: undefined };
 };
 
-const withHost = async (cluster: Cluster, address: string): Promise<Cluster> => {
+/** Returns the options that select the cluster of a change. Without a config, the named hosts are enough to create one. */
+export const optionsForChange = <Options extends CommonOptions>(
+  kind: ChangeKind,
+  hosts: readonly string[],
+  options: Options,
+): Options => {
+  const needsNoConfig = procedures[kind].members === 'new' && hosts.length > 0 && options.peers === undefined;
+  return needsNoConfig && configuredEntries(options).length === 0 ? { ...options, peers: hosts } : options;
+};
+
+/** Adds the host `[USER@]HOST`, or gives it that user if the cluster has it. */
+const withHost = async (cluster: Cluster, destination: string): Promise<Cluster> => {
   const { inventory } = cluster;
-  if (inventory.hosts.some((host) => host.address === address)) return cluster;
-  const hosts = [...inventory.hosts, await cluster.hostAt(address)];
+  if (inventory.hosts.some((host) => host.address === destination)) return cluster;
+  const hosts = withHostConfig(inventory.hosts, await cluster.hostAt(destination));
   return { ...cluster, inventory: { ...inventory, hosts } };
 };
 
 /** Adds the host that `word` names, unless the cluster has it: a host must not count twice, by its address and by its name. */
 const withNewHost = async (cluster: Cluster, word: string): Promise<Cluster> => {
+  const { host, user } = parseDestination(word);
   const wider = await withHost(cluster, word);
-  const isKnown = wider !== cluster && isIP(word) === 0 && (await isHostName(word, cluster.inventory));
-  return isKnown ? cluster : wider;
+  if (wider.inventory.hosts.length === cluster.inventory.hosts.length) return wider;
+  const [known, other] = await findHostsNamed(host, cluster.inventory);
+  if (known === undefined) return wider;
+  return user === undefined || other !== undefined ? cluster : withHost(cluster, `${user}@${known.address}`);
 };
 
 const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({
@@ -174,7 +190,7 @@ export const clusterForChange = async (
     return whole;
   }
   for (const address of addresses) whole = await withHost(whole, address);
-  return filterHosts(whole, (address) => addresses.includes(address));
+  return filterHosts(whole, (address) => addresses.some((word) => parseDestination(word).host === address));
 };
 
 /** Throws UsageProblem if the config or `--read-only` forbids changes. */

@@ -1,5 +1,6 @@
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { type ConfigEntry, loadConfigEntries } from '../../disk/config.ts';
+import { parseDestination } from '../../host/address.ts';
 import type { CommonOptions } from '../options.ts';
 
 type Selection = Pick<CommonOptions, 'cluster' | 'config' | 'peers' | 'isClusterFromEnvironment'>;
@@ -44,7 +45,7 @@ export const withNamedTarget = <Options extends CommonOptions>(
   const options = typedOptions(given);
   if (options.peers !== undefined) throw new UsageProblem(`Name either ${word} or --peers, not both.`);
   if (isClusterName(word, options)) return { ...options, cluster: word };
-  const [, user = options.user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
+  const { user = options.user, host } = parseDestination(word);
   return { ...options, peers: [host], user };
 };
 

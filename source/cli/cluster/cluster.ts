@@ -1,31 +1,36 @@
-import { lookup } from 'node:dns/promises';
 import { resolve } from 'node:path';
-import { UsageProblem } from '../../base/text/usage-problem.ts';
-import { type ListedMembers, listedMembers } from '../../cluster/members/members.ts';
-import { type ClusterConfig, type HostEntry, isAddress } from '../../disk/config-schema.ts';
+import { listedMembers } from '../../cluster/members/members.ts';
+import type { ClusterConfig, HostEntry } from '../../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../../disk/inventory.ts';
 import { addCluster, addHost, moveHost } from '../../disk/save-config.ts';
-import { isLoopback } from '../../host/address.ts';
+import { parseDestination, parseHostPort } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import {
   type AddressChange,
   afterAddressChange,
+  type HostAddress,
   type HostConfig,
   type Inventory,
+  type Route,
   withNewAddress,
+  withNewPeer,
 } from '../../host/inventory.ts';
 import { createSshConfig } from '../../ssh/ssh-config.ts';
-import type { SshHostSettings } from '../../ssh/ssh-settings.ts';
 import { type CommonOptions, formatCommandLine } from '../options.ts';
+import { requireDestination } from './destination.ts';
+import { type Discovery, type PlannedHost, planLogins } from './discovery.ts';
+
+/** The address of a new peer in PEERS, if people log in at another one, and the route that has led to it. */
+type NewPeer = { readonly clusterAddress?: string; readonly route?: Route['kind'] };
 
 /** The cluster that a command works on: its inventory of hosts, and functions to discover, add and save hosts. */
 export type Cluster = InventoryReading & {
   /** Hosts that a config of format 1 keeps out of a new cluster. */
   readonly spares?: readonly string[];
-  /** Returns the config for any other address, which is reached like the first host. Throws UsageProblem. */
-  readonly hostAt: (address: string) => Promise<HostConfig>;
+  /** Returns the config for `[USER@]HOST`. A host that the config lacks is reached like the others. Throws UsageProblem. */
+  readonly hostAt: (destination: string) => Promise<HostConfig>;
   /** Adds a new peer to the config. */
-  readonly addHost: (address: string) => void;
+  readonly addHost: (address: string, how?: NewPeer) => void;
   /** Returns the config of a host at its new address. Its own settings stay, and ssh_config is asked anew. */
   readonly movedHost: (change: AddressChange) => Promise<HostConfig>;
   /** Gives a host its new address in the config. */
@@ -33,7 +38,7 @@ export type Cluster = InventoryReading & {
   /** Returns the inventory of all peers that this host lists, or null. Set only if a single host was named. */
   readonly discover?: (host: HostState) => Promise<Inventory | null>;
   /** Saves the cluster in the config, and returns a message on how to open it. Set only if it is in no config. */
-  readonly save?: () => string;
+  readonly save?: (routeTo?: (id: HostAddress) => Route['kind'] | undefined) => string;
 };
 
 /** The reader of ssh_config. It is shared, so that each host is looked up only once. */
@@ -42,31 +47,82 @@ const sshConfig = createSshConfig();
 const wholeInventory = async (name: string, config: ClusterConfig, over: Overrides): Promise<Inventory> =>
   (await readInventory(name, config, over, sshConfig)).whole();
 
-/** Returns a config entry for this address with the settings of the first host. */
-const entryLikeFirstHost = ({ hosts }: ClusterConfig, address: string): HostEntry => ({
-  ...hosts[0],
-  host: undefined,
-  address,
+/** Returns the settings of planned hosts and of their routes. `cluster` has the settings that they share. */
+const resolvePlanned = (
+  cluster: ClusterConfig,
+  planned: readonly PlannedHost[],
+  over: Overrides,
+): Promise<readonly HostConfig[]> => {
+  const resolveEntry = async (entry: HostEntry) =>
+    (await wholeInventory('', { ...cluster, hosts: [entry] }, over)).hosts[0] as HostConfig;
+  const resolveHost = async ({ entry, routes }: PlannedHost): Promise<HostConfig> => {
+    const host = await resolveEntry(entry);
+    if (routes === undefined) return host;
+    const resolved = routes.map(async ({ entry: own, ...route }) => ({
+      ...route,
+      login: await resolveEntry(own),
+    }));
+    return { ...host, routes: await Promise.all(resolved) };
+  };
+  return Promise.all(planned.map(resolveHost));
+};
+
+/** Returns the entry to save for a host: that of the route that has worked, or else of the first one that needs no proof. */
+const entryToSave = ({ entry, routes = [] }: PlannedHost, taken: Route['kind'] | undefined): HostEntry =>
+  routes.find(({ kind, expected }) => (taken ? kind === taken : expected === undefined))?.entry ?? entry;
+
+/** Returns a config entry for this address with the settings of the first host that is not reached through another one. */
+const entryLikeOthers = ({ hosts }: ClusterConfig, address: string): HostEntry => {
+  const isBehindPeer = ({ jump = '' }: HostEntry) => {
+    const lastHop = parseHostPort(parseDestination(jump.split(',').at(-1) ?? '').host).host;
+    return hosts.some((one) => (one.host ?? one.address) === lastHop);
+  };
+  return { ...(hosts.find((host) => !isBehindPeer(host)) ?? hosts[0]), host: undefined, address };
+};
+
+const withUser = ({ entry, routes }: PlannedHost, user: string): PlannedHost => ({
+  entry: { ...entry, user },
+  routes: routes?.map((route) => ({ ...route, entry: { ...route.entry, user } })),
 });
 
 /** Returns the functions that find out how to reach a host that the config lacks. `current` returns the config as it is now. */
 const hostFinders = (
   current: () => ClusterConfig,
   over: Overrides,
-): Pick<Cluster, 'hostAt' | 'movedHost'> => {
-  const resolveEntry = async (entry: HostEntry) =>
-    (await wholeInventory('', { ...current(), hosts: [entry] }, over)).hosts[0] as HostConfig;
+  discovery: () => Discovery | null = () => null,
+) => {
+  const named = new Map<string, PlannedHost>();
+  const planLogin = async (address: string): Promise<PlannedHost> => {
+    const entry = current().hosts.find((host) => host.address === address);
+    if (entry !== undefined) return { entry };
+    return (await discovery()?.newHost(address)) ?? { entry: entryLikeOthers(current(), address) };
+  };
+  const resolveOne = async (planned: PlannedHost, options = over) =>
+    (await resolvePlanned(current(), [planned], options))[0] as HostConfig;
   return {
-    hostAt: async (address) => {
-      if (isAddress(address)) return resolveEntry(entryLikeFirstHost(current(), address));
-      throw new UsageProblem(
-        `${JSON.stringify(address)} is not an address. Use a host name or an IP address, without port and user.`,
-      );
+    hostAt: async (destination: string) => {
+      const { address, user } = requireDestination(destination);
+      const usual = await planLogin(address);
+      const planned = user === undefined ? usual : withUser(usual, user);
+      named.set(address, planned);
+      return resolveOne(planned, user === undefined ? over : { ...over, user });
     },
-    movedHost: (change) => {
-      const old = current().hosts.find(({ address }) => address === change.from);
-      return resolveEntry(withNewAddress(old ?? entryLikeFirstHost(current(), change.from), change));
+    movedHost: (change: AddressChange) => {
+      const entry =
+        current().hosts.find(({ address }) => address === change.from) ??
+        entryLikeOthers(current(), change.from);
+      const routes = discovery()
+        ?.hosts.find((host) => host.entry.address === change.from)
+        ?.routes?.map((route) => ({
+          ...route,
+          entry: withNewAddress(route.entry, change),
+          expected: route.expected && { ...route.expected, ip: change.to },
+        }));
+      return resolveOne({ entry: withNewAddress(entry, change), routes });
     },
+    /** Returns the entry to save for a host that `hostAt` has found. */
+    newEntry: (address: string, route?: Route['kind']): HostEntry =>
+      entryToSave(named.get(address) ?? { entry: entryLikeOthers(current(), address) }, route),
   };
 };
 
@@ -76,80 +132,61 @@ export const configuredCluster = async (
   name: string,
   config: ClusterConfig,
   over: Overrides,
-): Promise<Cluster> => ({
-  ...(await readInventory(name, config, over, sshConfig)),
-  ...hostFinders(() => config, over),
-  moveHost: (change) => moveHost(path, name, change),
-  addHost: (address) => addHost(path, name, entryLikeFirstHost(config, address)),
-});
-
-/**
- * Builds a config from the peers that the host `named` lists. If ssh_config says nothing about the others, they are
- * reached like that host.
- */
-const configFromListedPeers = async (
-  named: string,
-  { members, itself, resolved }: ListedMembers,
-  { user, port }: Overrides,
-): Promise<ClusterConfig> => {
-  const addresses = members.filter(isAddress);
-  const target = (host: string) => ({ host, user, port });
-  // ssh_config says about this name what it says about every host.
-  const anyHost = 'nobody.invalid';
-  await sshConfig.learn([...addresses, named, anyHost].map(target));
-  const sshSettings = (way: SshHostSettings | null): Readonly<Record<string, unknown>> =>
-    way === null ? {} : { user: way.user, port: way.port, jump: way.proxyJump, identity: way.identity };
-  const usual = sshSettings(sshConfig.way(target(anyHost)));
-  const ownSettings = (host: string): Partial<ClusterConfig> =>
-    Object.fromEntries(
-      Object.entries(sshSettings(sshConfig.way(target(host)))).filter(
-        ([key, value]) => value !== undefined && JSON.stringify(value) !== JSON.stringify(usual[key]),
-      ),
-    );
-  const others = addresses.filter((address) => address !== itself);
-  const areKnown = others.some((host) => Object.keys(ownSettings(host)).length > 0);
-  /**
-   * Returns the entry of a peer. A name that only the peers can resolve is reached by the address that they find for it.
-   */
-  const hostEntry = async (address: string): Promise<HostEntry> => {
-    if (address === itself) return address === named ? { address } : { address, host: named };
-    const [way, ip] = [sshConfig.way(target(address)), resolved[address]];
-    const isDirect =
-      way === null || (way.host === address && way.proxyJump === undefined && !way.ssh?.hasProxyCommand);
-    const isUnknown =
-      ip !== undefined &&
-      isAddress(ip) &&
-      !isLoopback(ip) &&
-      isDirect &&
-      !(await lookup(address).then(Boolean, () => false));
-    return isUnknown ? { address, host: ip } : { address };
+): Promise<Cluster> => {
+  const { newEntry, ...finders } = hostFinders(() => config, over);
+  return {
+    ...(await readInventory(name, config, over, sshConfig)),
+    ...finders,
+    moveHost: (change) => moveHost(path, name, change),
+    addHost: (address, how) => addHost(path, name, newEntry(address), how?.clusterAddress),
   };
-  return { ...(areKnown ? {} : ownSettings(named)), hosts: await Promise.all(addresses.map(hostEntry)) };
+};
+
+/** Returns the config with those of these settings that all hosts have written once, for the cluster. */
+const withSharedSettings = (config: ClusterConfig, settings: object): ClusterConfig => {
+  const shared = Object.fromEntries(
+    Object.entries(settings).filter(([key, value]) =>
+      config.hosts.every((host) => host[key as keyof HostEntry] === value),
+    ),
+  );
+  const hosts = config.hosts.map(
+    (host) => Object.fromEntries(Object.entries(host).filter(([key]) => !(key in shared))) as HostEntry,
+  );
+  return { ...config, ...shared, hosts };
+};
+
+/** Returns the config for the words of `--peers`. `--user` and `--jump` become settings of the cluster, so that a host can have its own. */
+const configFromPeers = (peers: readonly string[], { user, jump }: Overrides): ClusterConfig => {
+  const entries = peers.map((word) => requireDestination(word, '--peers'));
+  const hosts = [...new Map(entries.map((entry) => [entry.address, entry])).values()];
+  const config = { ...(user && { user }), ...(jump && { jump }), hosts };
+  const firstUser = hosts[0]?.user;
+  return firstUser === undefined ? config : withSharedSettings(config, { user: firstUser });
 };
 
 /** Builds the `Cluster` for the hosts of `--peers`, which need no config. Throws UsageProblem. */
 export const clusterFromPeers = async (
   peers: readonly string[],
   { cluster: given, config: file }: CommonOptions,
-  over: Overrides,
+  { user, jump, ...over }: Overrides,
 ): Promise<Cluster> => {
-  const [first = ''] = peers;
-  const name = given ?? (peers.length === 1 ? first : 'unnamed');
-  const wrong = peers.find((peer) => !isAddress(peer));
-  if (wrong !== undefined)
-    throw new UsageProblem(
-      `--peers: ${JSON.stringify(wrong)} is not a host name or an IP address. Use --port and --user for the rest.`,
-    );
-  let config: ClusterConfig = { hosts: [...new Set(peers)].map((address) => ({ address })) };
+  let config = configFromPeers(peers, { user, jump });
+  const name = given ?? (peers.length === 1 ? parseDestination(peers[0] ?? '').host : 'unnamed');
+  let discovery: Discovery | null = null;
   let saved: { readonly path: string; readonly name: string } | null = null;
+  const { newEntry, ...finders } = hostFinders(
+    () => config,
+    over,
+    () => discovery,
+  );
+  const reading = await readInventory(name, config, over, sshConfig);
   return {
-    ...(await readInventory(name, config, over, sshConfig)),
-    ...hostFinders(() => config, over),
-    addHost: (address) => {
-      const host = entryLikeFirstHost(config, address);
-      if (saved !== null) addHost(saved.path, saved.name, host);
-      else if (config.hosts.every((one) => one.address !== address))
-        config = { ...config, hosts: [...config.hosts, host] };
+    ...reading,
+    ...finders,
+    addHost: (address, { clusterAddress, route } = {}) => {
+      const host = newEntry(address, route);
+      if (saved !== null) addHost(saved.path, saved.name, host, clusterAddress);
+      else config = { ...config, hosts: withNewPeer(config.hosts, host, clusterAddress) };
     },
     moveHost: (change) => {
       if (saved !== null) moveHost(saved.path, saved.name, change);
@@ -158,10 +195,15 @@ export const clusterFromPeers = async (
         config = { ...config, hosts };
       }
     },
-    save: () => {
+    save: (routeTo) => {
       const { interval: intervalMs, identity, naming: _, ...settings } = over;
       const files = identity?.map((path) => (path.startsWith('~') ? path : resolve(path)));
-      const all = { ...config, ...settings, ...(files && { identity: files }), intervalMs };
+      const hosts = config.hosts.map((entry) => {
+        const planned = discovery?.hosts.find((host) => host.entry === entry);
+        return planned ? entryToSave(planned, routeTo?.(entry.address)) : entry;
+      });
+      const reached = withSharedSettings({ ...config, hosts }, discovery?.inherited ?? {});
+      const all = { ...reached, ...settings, ...(files && { identity: files }), intervalMs };
       saved = addCluster(name, all, file, true);
       return `Saved as ${saved.name}${over.readOnly ? ', read-only' : ''}: ${formatCommandLine([], { cluster: saved.name, config: file })} opens it.`;
     },
@@ -169,8 +211,9 @@ export const clusterFromPeers = async (
       discover: async (host: HostState) => {
         const listed = listedMembers(host);
         if (listed === null) return null;
-        config = await configFromListedPeers(first, listed, over);
-        return wholeInventory(name, config, over);
+        discovery = await planLogins(host, listed, { user: config.user, port: over.port, jump }, sshConfig);
+        config = { ...config, hosts: discovery.hosts.map(({ entry }) => entry) };
+        return { ...reading.inventory, hosts: await resolvePlanned(config, discovery.hosts, over) };
       },
     }),
   };

@@ -4,7 +4,7 @@ import { systemClock } from '../../disk/clock.ts';
 import type { HostAddress, Inventory } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import { createHostPoller } from '../../session/polling/host-poller.ts';
-import { pollOnce } from '../../session/polling/poll-once.ts';
+import { pollOnce, verifyPeer } from '../../session/polling/poll-once.ts';
 import type { SessionParts } from '../../session/session.ts';
 import type { Questions } from '../../ssh/login/questions.ts';
 
@@ -38,6 +38,8 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     clock: systemClock,
     agent,
     questions,
+    verify: (link, login, expected) =>
+      verifyPeer(login, createHostPoller(link, { ...login, sudo: 'never' }, systemClock), expected),
     onSlow: questions ? undefined : ({ text }) => printWaitNotice(text),
   });
   // The salt is made on first use, and is the same for all hosts.

@@ -1,9 +1,10 @@
 import packageJson from '../../../package.json' with { type: 'json' };
+import { allHosts } from '../../cluster/cluster-view.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { journalFolder, openJournal } from '../../disk/journal.ts';
 import { saveLastTraffic } from '../../disk/last-traffic.ts';
-import type { Inventory } from '../../host/inventory.ts';
+import type { HostAddress, Inventory, Route } from '../../host/inventory.ts';
 import type { Journal } from '../../ports.ts';
 import type { ChangeService } from '../../session/change/model.ts';
 import { openChangeService } from '../../session/change/service.ts';
@@ -24,6 +25,10 @@ export const withSession = async <T>(
   const session = openSession(connections.parts);
   return work(session, connections).finally(session.stop);
 };
+
+/** Returns which of its routes has led to a host; undefined if none has, or if there was no choice. */
+export const routeInUse = (session: Session, id: HostAddress): Route | undefined =>
+  allHosts(session.snapshot().view).find(({ peer }) => peer.address === id)?.poll?.route;
 
 /** Returns a function that saves a traffic test on disk, as the last one of the session's cluster. */
 export const createTrafficKeeper =
@@ -69,7 +74,7 @@ export const createChangeService = (
     version: packageJson.version,
     resume,
     onTrafficTested,
-    onAdded: addHost,
+    onAdded: (id, clusterAddress) => addHost(id, { clusterAddress, route: routeInUse(session, id)?.kind }),
     movedHost,
     onMoved: moveHost,
   });

@@ -4,7 +4,7 @@ import { buildChangeRecord } from '../../change/history/record.ts';
 import { journalFolder, lastJournal } from '../../disk/journal.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
 import { auditLogs } from '../../findings/timeline/changes.ts';
-import type { HostConfig } from '../../host/inventory.ts';
+import { type HostConfig, type Inventory, withHostConfig } from '../../host/inventory.ts';
 import type { Faults } from '../../ports.ts';
 import { followLock } from '../../session/change/lock-view.ts';
 import type { Session } from '../../session/model.ts';
@@ -24,7 +24,7 @@ import { resolveTargetInConsole } from '../find/find-host.ts';
 import { readLock } from '../lock.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
-import { createChangeService, createTrafficKeeper } from './session.ts';
+import { createChangeService, createTrafficKeeper, routeInUse } from './session.ts';
 
 /** How a cluster is reached, and what a console offers for it. */
 export type WatchOptions = {
@@ -48,14 +48,15 @@ export type WatchedCluster = OverviewSource & {
  * cluster.
  */
 const withDiscovery = (
+  named: HostConfig | undefined,
   pollerOf: (peer: HostConfig) => HostPoller,
   discover: NonNullable<Cluster['discover']>,
-  adopt: (inventory: Parameters<typeof connect>[0]) => void,
+  adopt: (inventory: Inventory) => void,
 ) => {
   let isDone = false;
   return (peer: HostConfig): HostPoller => {
     const poller = pollerOf(peer);
-    if (isDone) return poller;
+    if (isDone || peer.address !== named?.address) return poller;
     return {
       ...poller,
       poll: async (onlyWatching) => {
@@ -104,9 +105,10 @@ export const watchCluster = async (
       isWanted: () => needsHistory,
     },
   };
-  const pollerOf = discover
-    ? withDiscovery(parts.pollerOf, discover, (found) => session.setInventory(found))
-    : parts.pollerOf;
+  const [named, ...hostsToAdd] = inventory.hosts;
+  const adopt = (found: Inventory) =>
+    session.setInventory({ ...found, hosts: hostsToAdd.reduce(withHostConfig, found.hosts) });
+  const pollerOf = discover ? withDiscovery(named, parts.pollerOf, discover, adopt) : parts.pollerOf;
   const session: Session = openSession({ ...parts, pollerOf });
   for (const coming of cluster.late)
     void coming.then((peer) => {
@@ -151,11 +153,11 @@ export const watchCluster = async (
         bell: terminal.bell && inventory.bell !== false,
         findTarget: (kind, word) => resolveTargetInConsole(kind, word, session.snapshot()),
         options: terminal,
-        save: save ?? null,
+        save: save ? () => save((id) => routeInUse(session, id)?.kind) : null,
         questions,
         shell: async (peer) => {
           if (inventory.copy) return `A ${inventory.copy.kind} has no shell.`;
-          return faults ? 'The demo has no shell.' : shell(peer);
+          return faults ? 'The demo has no shell.' : shell(routeInUse(session, peer.address)?.login ?? peer);
         },
         // In a ticket, a rehearsal must not pass for the real change.
         copy: (text) => copyToClipboard(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),

@@ -6,6 +6,7 @@ import { hostAddresses } from '../../change/steps/step.ts';
 import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { hostsNamed, ownersNamed } from '../../cluster/describe/names.ts';
 import { findOldNames } from '../../cluster/members/old-names.ts';
+import { isIp } from '../../host/address.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
 import { type Connections, withPoll } from '../cluster/connect.ts';
@@ -121,6 +122,9 @@ export const findHostsForConsole = async (
 export const resolveTargetInConsole = (kind: ChangeKind, word: string, { inventory, view }: Model): string =>
   isConfiguredAddress(word, inventory) ? word : resolveTarget(kind, word, inventory, view);
 
-/** Whether any host of the cluster has this name. Polls the cluster. */
-export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>
-  withPoll(inventory, (view) => hostsNamed(word, inventory.hosts, view).length > 0, word);
+/** Returns the hosts of the cluster that have this name, or this address to log in to. For a name, it polls the cluster. */
+export const findHostsNamed = async (word: string, inventory: Inventory): Promise<readonly HostConfig[]> => {
+  const hasAliases = inventory.hosts.some(({ routes }) => routes?.some(({ login }) => login.host === word));
+  if (isIp(word) && !hasAliases) return inventory.hosts.filter(({ host }) => host === word);
+  return withPoll(inventory, (view) => hostsNamed(word, inventory.hosts, view), word);
+};

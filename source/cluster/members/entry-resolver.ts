@@ -2,6 +2,8 @@ import { memoize } from '../../base/memoize.ts';
 import { hostPart, LOOPBACK, portSuffix, shortName } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { loginName } from '../../host/inventory.ts';
+import { loginInUse } from '../../host/routes.ts';
 import { launchOption, launchVariable } from '../../host/startup/startup.ts';
 import type { PeerReport } from '../../weave/peer-report.ts';
 
@@ -34,8 +36,9 @@ const ownEndpoints = memoize((connections: PeerReport['connections']) =>
 export const selfConnectionAddresses = ({ lastReport }: HostState): readonly string[] =>
   lastReport ? ownEndpoints(lastReport.report.connections) : [];
 
-const namesOf = ({ peer, lastReport, lastReading }: HostState): readonly string[] => [
+const namesOf = ({ peer, poll, lastReport, lastReading }: HostState): readonly string[] => [
   peer.address,
+  loginName(poll?.route?.login ?? peer),
   peer.host,
   lastReading?.facts.hostname ?? '',
   lastReport?.report.nickname ?? '',
@@ -73,7 +76,11 @@ const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
 
 const buildIndexes = memoize((hosts: readonly HostState[]) => {
   const configured = indexBy(hosts, ({ peer }) => [peer.address]);
-  const own = indexBy(hosts, (host) => [host.peer.host, ...selfConnectionAddresses(host)]);
+  const own = indexBy(hosts, (host) => [
+    host.peer.host,
+    loginInUse(host).host,
+    ...selfConnectionAddresses(host),
+  ]);
   const assigned = indexBy(
     hosts,
     ({ lastReading }) => lastReading?.facts.addresses?.map(({ ip }) => ip) ?? [],

@@ -85,7 +85,7 @@ export type StartResult = { readonly ok: true; readonly maintenance: ActiveChang
 
 /** Plans, starts and resumes changes, and reads and breaks the cluster's lock. A read-only session has none. */
 export interface ChangeService {
-  /** Waits until it is known who is a peer. Also watches a target that isn't in the config. Rejects if that is no address. */
+  /** Waits until it is known who is a peer. Also watches a target `[USER@]HOST` that isn't in the config. Rejects if that is no address. */
   prepare(target: HostAddress | null): Promise<void>;
   /** Stops watching a target that `prepare` added, if its change was not started. */
   forget(target: HostAddress): void;
@@ -139,6 +139,6 @@ export type ChangeServiceParts = {
   readonly onTrafficTested?: (test: TrafficTest) => void;
   /** Called when all peers know the new address of a host. */
   readonly onMoved?: (change: AddressChange) => void;
-  /** Called when a host became a peer. */
-  readonly onAdded: (host: HostAddress) => void;
+  /** Called when a host became a peer. `clusterAddress` is its address in PEERS, if people log in at another one. */
+  readonly onAdded: (host: HostAddress, clusterAddress?: string) => void;
 };

@@ -13,9 +13,10 @@ import { changeState } from '../../change/saved-state.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
-import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
+import { type HostAddress, type HostConfig, type Inventory, withHostConfig } from '../../host/inventory.ts';
 import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
 import { FORCE_UNLOCK } from '../../lock/note.ts';
+import type { LockRecord } from '../../lock/record.ts';
 import { mergeVoters } from '../../lock/votes.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import { waitUntil } from '../emitter.ts';
@@ -24,6 +25,7 @@ import type { Session } from '../model.ts';
 import { addressChangeOf, createAddressFollower } from './address-change.ts';
 import { buildLockView, followLock, type LockView } from './lock-view.ts';
 import { type ChangeRequest, type ChangeService, type ChangeServiceParts, refuse } from './model.ts';
+import { adoptRecordedNames } from './recorded-names.ts';
 import { differencesFromReview, STALE_PLAN } from './reviewed-plan.ts';
 import { startLockedChange, startPlan } from './start.ts';
 import { lockChangedMessage, type MinorityPolicy, takeLock } from './take-lock.ts';
@@ -122,10 +124,21 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
     if (target !== null && !isPeerName(target) && findHostConfig(target) === null) {
       const host = await parts.hostAt(target);
       const { inventory } = session.snapshot();
-      session.setInventory({ ...inventory, hosts: [...inventory.hosts, host] });
-      temporaryHosts.add(target);
+      if (findHostConfig(host.address) === null) temporaryHosts.add(host.address);
+      session.setInventory({ ...inventory, hosts: withHostConfig(inventory.hosts, host) });
     }
     await untilFilesRead(session, clock);
+  };
+
+  /** Returns a new host with the user by which the same person has named it. A colleague has a user of their own. */
+  const withRecordedUser = (
+    id: HostAddress | null,
+    { who: owner, user, target }: LockRecord,
+  ): string | null => {
+    const isOwnNewHost =
+      id !== null && id === target && owner === me && !isPeerName(id) && findHostConfig(id) === null;
+    const isUsual = session.snapshot().inventory.hosts.some((one) => one.user === user);
+    return isOwnNewHost && user !== '' && !isUsual ? `${user}@${id}` : id;
   };
 
   return {
@@ -199,7 +212,9 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       await addresses.follow(addressChangeOf(kind, params));
       // Before weave runs, only the lock record says which hosts the new cluster has.
       const isCreation = procedures[kind].members === 'new';
-      for (const peer of isCreation ? record.peers : [target, ...newHosts]) await prepare(peer);
+      await adoptRecordedNames(session, record);
+      for (const peer of isCreation ? record.peers : [target, ...newHosts])
+        await prepare(withRecordedUser(peer, record));
       const hosts = isCreation
         ? record.peers.flatMap((peer) => findHostConfig(peer) ?? [])
         : participatingHosts(kind);

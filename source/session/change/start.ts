@@ -1,14 +1,19 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import { consoleCommand } from '../../base/text/message.ts';
 import { openPlan } from '../../change/engine/open-run.ts';
+import type { Run } from '../../change/engine/run.ts';
 import type { RunUpdate } from '../../change/engine/run-steps.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import type { Procedure } from '../../change/procedure.ts';
-import { runningChange } from '../../change/procedures/index.ts';
+import { findProcedure, runningChange } from '../../change/procedures/index.ts';
 import { changeState } from '../../change/saved-state.ts';
+import { savedEntry } from '../../change/steps/peer-lists.ts';
 import { commandOf } from '../../change/steps/step.ts';
-import { addedHosts } from '../../cluster/cluster-view.ts';
+import { addedHosts, allHosts } from '../../cluster/cluster-view.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { hostPart, isLoginAddress } from '../../host/address.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import type { OpenedEntry } from '../../journal/entry.ts';
 import { excludedPeers, type LockRecord } from '../../lock/record.ts';
 import type { Journal } from '../../ports.ts';
@@ -59,6 +64,24 @@ const createSwitch = (begin: () => () => void) => {
       end = null;
     }
   };
+};
+
+/** Tells of the hosts that a finished change has `added`, and of those of a new cluster that it has listed at another address than SSH goes to. */
+const reportNewPeers = (
+  { onAdded, session }: ChangeServiceParts,
+  { procedure, saved }: Run,
+  added: readonly HostAddress[],
+): void => {
+  const { peerList = [] } = changeState.read(saved);
+  const isCreation = findProcedure(procedure.kind)?.members === 'new';
+  const hostOf = createEntryResolver(allHosts(session.snapshot().view));
+  for (const host of procedure.hosts) {
+    const id = host.address;
+    if (!isCreation && !added.includes(id)) continue;
+    const entry = isCreation ? peerList.find((one) => hostOf(one) === id) : savedEntry(saved, id);
+    if (entry && !isLoginAddress(host, entry)) onAdded(id, hostPart(entry));
+    else if (added.includes(id)) onAdded(id);
+  }
 };
 
 /**
@@ -114,7 +137,7 @@ export const startLockedChange = async (
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
   const setFastPolling = createSwitch(() => session.pollFast());
   const setReadingsPostponed = createSwitch(() => session.postponeReadings());
-  const maintenance = runEffects(first, {
+  const maintenance: ActiveChange = runEffects(first, {
     session,
     clock,
     reason: record.reason,
@@ -129,7 +152,7 @@ export const startLockedChange = async (
       append: journal.append,
       onFinished: () => {
         session.setChange({ ...running, isPeer: changesMembership ? running.effect === 'adds' : undefined });
-        for (const host of addedHosts(running)) parts.onAdded(host);
+        reportNewPeers(parts, maintenance.snapshot().run, addedHosts(running));
         if (procedure.addressChange) parts.onMoved?.(procedure.addressChange);
       },
     },

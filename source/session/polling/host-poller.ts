@@ -138,7 +138,9 @@ export const createHostPoller = (
     poll: async (onlyWatching = false) => {
       const result = withSlowness(await poll(onlyWatching));
       const bySystemSsh = link.bySystemSsh?.();
-      return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
+      const route = link.route?.();
+      if (bySystemSsh === undefined && route === undefined) return result;
+      return { ...result, bySystemSsh, route };
     },
     read: async () => {
       const command = readHostCommand({ ...peer, unit: detected.unit }, salt());

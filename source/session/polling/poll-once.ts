@@ -4,8 +4,10 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { hostsForChange } from '../../cluster/members/members.ts';
 import { isIp } from '../../host/address.ts';
+import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import { type HostState, newHostState, type PollResult, updateHost } from '../../host/host-state.ts';
-import type { HostConfig, Inventory } from '../../host/inventory.ts';
+import type { ExpectedPeer, HostConfig, Inventory } from '../../host/inventory.ts';
+import { wrongHostProblem } from '../../host/routes.ts';
 import type { HostPoller } from './polling.ts';
 
 /** Fetches weave's report and the facts of one host, once and in parallel. `onPolled` gets the state before the facts. */
@@ -24,6 +26,20 @@ export const pollHostOnce = async (
   if (result.kind === 'silent' && result.why.kind === 'timeout' && reading.slowness && !result.slowness)
     result = { ...(await poller.poll()), at: reading.at };
   return updateHost(after(result), { kind: 'read', id, reading });
+};
+
+/** Returns why a host is not the expected peer; null if it proves to be. The report is enough for a peer whose name is known. */
+export const verifyPeer = async (
+  host: HostConfig,
+  poller: HostPoller,
+  expected: ExpectedPeer,
+): Promise<ConnectionProblem | null> => {
+  if (expected.name === null) return wrongHostProblem(await pollHostOnce(host, poller), expected);
+  const result = await poller.poll();
+  return wrongHostProblem(
+    updateHost(newHostState(host), { kind: 'polled', id: host.address, result }),
+    expected,
+  );
 };
 
 /** How often to check whether only spares are missing. Nobody waits for a spare that is switched off. */

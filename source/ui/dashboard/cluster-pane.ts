@@ -3,7 +3,9 @@ import { formatCount, listNames, plural } from '../../base/text/formatting.ts';
 import { formatIsoMinute } from '../../change/describe/record.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount } from '../../cluster/containers.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
 import { describePeer } from '../../cluster/describe/peer-status.ts';
+import { describeRoutes } from '../../cluster/describe/routes.ts';
 import { describeDatapath } from '../../cluster/describe/transport.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest } from '../../cluster/traffic/describe.ts';
@@ -44,8 +46,14 @@ function describeAddresses(view: ClusterView): string {
   return `${use.isComplete ? '' : 'at least '}${formatCount(use.used)} of ${formatCount(use.usable)} used in ${use.range}`;
 }
 
+function routeFields(view: ClusterView): readonly Field[] {
+  const routes = describeRoutes(view);
+  return routes === null ? [] : [['SSH', renderForView(view, routes)]];
+}
+
 const clusterFields = memoize((view: ClusterView): readonly Field[] => [
   ['weave', describeWeave(view)],
+  ...routeFields(view),
   ['addresses', describeAddresses(view)],
   ['containers', describeContainers(view)],
 ]);

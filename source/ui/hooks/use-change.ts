@@ -5,6 +5,7 @@ import { isOnlyWatching } from '../../change/engine/run-steps.ts';
 import { type ChangeRecord, withRecord } from '../../change/history/record.ts';
 import { chooseKind, procedures } from '../../change/procedures/index.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
+import { parseDestination } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { sudoModeFor } from '../../remote/command.ts';
 import { hasKnownOwner, type LockView, unreadLock } from '../../session/change/lock-view.ts';
@@ -84,6 +85,13 @@ const maxLockAge = (view: LockView | null, peers: number, hasNews: boolean): Mil
   return Math.min(Math.max(5_000, peers * 1_000), view?.kind === 'free' ? 30_000 : 10_000);
 };
 
+/** Returns a request with `HOST` for each `USER@HOST`. */
+const withoutUsers = (request: ChangeRequest): ChangeRequest => ({
+  ...request,
+  target: request.target && parseDestination(request.target).host,
+  ...(request.newHosts && { newHosts: request.newHosts.map((word) => parseDestination(word).host) }),
+});
+
 /** The dependencies of `useChange`. */
 export type ChangeSources = {
   readonly session: Session;
@@ -135,7 +143,8 @@ export function useChange(
     return {
       afterLogins: whenLoggedIn,
       cancelPlan: () => cancelPlan(),
-      plan: async (asked: ChangeRequest) => {
+      plan: async (typed: ChangeRequest) => {
+        const asked = withoutUsers(typed);
         let request = asked;
         if (service === null) return 'This console is read-only.';
         questions?.allowSudo();
@@ -148,7 +157,7 @@ export function useChange(
           return why;
         };
         try {
-          for (const host of [asked.target, ...(asked.newHosts ?? [])]) await service.prepare(host);
+          for (const host of [typed.target, ...(typed.newHosts ?? [])]) await service.prepare(host);
           request = { ...asked, kind: chooseKind(asked.kind, asked, session.snapshot().view) };
           const { kind, args } = request;
           if (procedures[kind].params)

@@ -8,6 +8,7 @@ import { allHosts } from '../../cluster/cluster-view.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { spareHosts } from '../../cluster/members/spare-hosts.ts';
+import { parseDestination } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
@@ -41,13 +42,20 @@ export const openChangePlan = async (
 /** Returns the hosts that a typed answer names. A name that a known host has stands for its address. */
 const typedHosts = ({ session }: Ui, answer: string): readonly HostAddress[] => {
   const hostOf = createEntryResolver(allHosts(session.snapshot().view));
-  return answer.split(/[\s,]+/).flatMap((word) => (word === '' ? [] : (hostOf(word) ?? word)));
+  return answer
+    .split(/[\s,]+/)
+    .filter(Boolean)
+    .map((word) => {
+      const { user, host } = parseDestination(word);
+      const id = hostOf(host) ?? host;
+      return user === undefined ? id : `${user}@${id}`;
+    });
 };
 
 /** Returns why these typed hosts can't be taken, or null. */
 const refuseHosts = (hosts: readonly string[]): string | null => {
   if (hosts.length === 0) return 'Type an address, or press Esc.';
-  const wrong = hosts.find((host) => !isWeaveAddress(host));
+  const wrong = hosts.find((host) => !isWeaveAddress(parseDestination(host).host));
   return wrong === undefined ? null : `"${wrong}" is not an address.`;
 };
 
@@ -70,7 +78,7 @@ export const openPlanToAdd = (ui: Ui, hosts: readonly HostAddress[]): void =>
 /** Asks for the addresses of hosts, which the config need not have, then shows the plan to add them. */
 export const askAddressToAdd = (ui: Ui) =>
   ui.ask({
-    about: ['Add which hosts? Their addresses, as they should be in PEERS, with spaces between them.'],
+    about: ['Add which hosts? Name each as you log in to it, [USER@]HOST, with spaces between them.'],
     prompt: 'Address',
     refuse: (text) =>
       refuseHosts(typedHosts(ui, text)) ?? refuseChange(ui, addPeer.kind, typedHosts(ui, text)),

@@ -20,7 +20,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { argumentsPrompt, askArguments } from './ask-arguments.ts';
 import { goTo, type KeyBinding, type KeyContext, type Ui } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
-import { askReplacement, openChangePlan } from './open-plan.ts';
+import { askAddressToAdd, askReplacement, openChangePlan } from './open-plan.ts';
 import {
   aliveRefusal,
   clusterChangeLabel,
@@ -84,7 +84,8 @@ const specialKeys: readonly KeyBinding[] = [
     on: ['dashboard'],
     help: 'add a peer',
     label: (where) => (hasNoClusterYet(where) ? null : clusterChangeLabel('add')(where)),
-    run: goTo({ screen: 'add' }),
+    run: (ui) =>
+      ui.session.snapshot().view.outside.length === 0 ? askAddressToAdd(ui) : goTo({ screen: 'add' })(ui),
   },
   {
     on: ['dashboard', 'peer', 'findings', 'traffic', 'prime'],

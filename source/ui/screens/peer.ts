@@ -1,6 +1,7 @@
 import { formatCount, formatPercent, formatTimeAgo } from '../../base/text/formatting.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
+import { describeLogin } from '../../cluster/describe/routes.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { textWithCountdown } from '../../host/connection-problem.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from '../../host/host-facts.ts';
@@ -57,11 +58,10 @@ export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
 
 /** Returns how a host is reached, and how it starts weave. */
 export function hostFields(state: PeerView['host']): readonly Field[] {
-  const { peer, poll, lastReading } = state;
-  const { user, host, port } = peer;
+  const { poll, lastReading } = state;
   const isOld = lastReading !== null && currentReading(state)?.kind !== 'facts';
   return [
-    ['SSH', `${user}@${host}${port === 22 ? '' : `:${port}`}`],
+    ['SSH', describeLogin(state)],
     ...(poll?.bySystemSsh ? [['', `connected with the system's ssh: ${poll.bySystemSsh}`] as const] : []),
     ...(isOld ? [['', 'The rest is from the last reading, not from now.', 'dim'] as const] : []),
     ...(lastReading === null

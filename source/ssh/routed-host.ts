@@ -1,0 +1,120 @@
+import type { Clock, Millis } from '../base/time.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import type { ExpectedPeer, HostConfig, Route } from '../host/inventory.ts';
+import type { ChangingShell, PeerLink } from '../ports.ts';
+
+/** All access to one host. */
+export type HostAccess = {
+  /** `user@host:port`; null while ssh_config hasn't said how to reach the host. */
+  readonly where: string | null;
+  readonly link: PeerLink;
+  readonly changing: ChangingShell;
+  /** Logs in if necessary. Returns why that failed, or null. */
+  readonly logIn: () => Promise<ConnectionProblem | null>;
+  readonly retryNow: () => void;
+  readonly close: () => Promise<unknown>;
+};
+
+/** Returns why the host behind a link is not the expected peer; null if it proves to be. It only reads. */
+export type PeerVerifier = (
+  link: PeerLink,
+  login: HostConfig,
+  expected: ExpectedPeer,
+) => Promise<ConnectionProblem | null>;
+
+type RoutingParts = {
+  readonly connectTo: (login: HostConfig) => HostAccess;
+  readonly verify: PeerVerifier;
+  readonly clock: Clock;
+};
+
+/** How long a route that led to another host is not verified again. */
+const rejectionTime: Millis = 30_000;
+
+/** Whether no sshd was reached. A refused login or host key is no reason to try another way in. */
+const isOutOfReach = ({ kind, waitsFor, answered }: ConnectionProblem): boolean =>
+  ['refused', 'timeout', 'unreachable', 'dns'].includes(kind) && waitsFor === undefined && !answered;
+
+/**
+ * Returns the access to a host that has several possible routes. They are tried in their order until one works, and that one
+ * stays. Until then every request fails unsent, so no command or sudo password reaches a host that has not proved itself.
+ */
+export const connectByRoutes = (
+  peer: HostConfig,
+  routes: readonly Route[],
+  { connectTo, verify, clock }: RoutingParts,
+): HostAccess => {
+  const candidates = routes.map((route) => ({ route, access: connectTo(route.login) }));
+  const rejections = new Map<Route, { readonly why: ConnectionProblem; readonly until: Millis }>();
+  const failingWith = (why: ConnectionProblem) => connectTo({ ...peer, jump: [], unresolved: why });
+  const untried: ConnectionProblem = {
+    kind: 'unreachable',
+    layer: 'ssh',
+    unasked: true,
+    text: `No way to ${peer.address} is known yet.`,
+  };
+  let current = failingWith(untried);
+  let chosen: Route | undefined;
+  let searching: Promise<HostAccess> | null = null;
+
+  const findRejection = async (route: Route, { link }: HostAccess): Promise<ConnectionProblem | null> => {
+    if (route.expected === undefined) return null;
+    const earlier = rejections.get(route);
+    if (earlier !== undefined && clock.now() < earlier.until) return earlier.why;
+    const why = await verify(link, route.login, route.expected);
+    if (why !== null) rejections.set(route, { why, until: clock.now() + rejectionTime });
+    return why;
+  };
+
+  const search = async (): Promise<HostAccess> => {
+    const rejected: ConnectionProblem[] = [];
+    let failure: ConnectionProblem | undefined;
+    for (const { route, access } of candidates) {
+      const why = await access.logIn();
+      if (why === null) {
+        const rejection = await findRejection(route, access);
+        if (rejection === null) {
+          chosen = route;
+          return access;
+        }
+        rejected.push(rejection);
+      } else if (!isOutOfReach(why)) {
+        failure = why;
+        break;
+      } else if (!route.isUnlikely) failure ??= why;
+    }
+    const text = [...rejected, ...(failure ? [failure] : [])].map((one) => one.text).join(' ');
+    return failingWith({ ...(failure ?? untried), text });
+  };
+
+  const find = async (): Promise<HostAccess> => {
+    if (searching === null && chosen !== undefined) return current;
+    searching ??= search().then((access) => {
+      current = access;
+      searching = null;
+      return access;
+    });
+    return searching;
+  };
+
+  return {
+    where: peer.address,
+    logIn: async () => (await find()).logIn(),
+    link: {
+      shell: { read: async (...args) => (await find()).link.shell.read(...args) },
+      tunnel: { get: async (...args) => (await find()).link.tunnel.get(...args) },
+      slowness: () => current.link.slowness?.(),
+      bySystemSsh: () => current.link.bySystemSsh?.(),
+      route: () => chosen,
+    },
+    changing: {
+      change: async (...args) => (await find()).changing.change(...args),
+      open: (...args) => current.changing.open(...args),
+    },
+    retryNow: () => {
+      rejections.clear();
+      for (const { access } of candidates) access.retryNow();
+    },
+    close: () => Promise.all(candidates.map(({ access }) => access.close())),
+  };
+};
