@@ -45,6 +45,12 @@ export const parseDestination = (word: string): { readonly user?: string; readon
   return user === undefined ? { host } : { user, host };
 };
 
+/** Returns `host` with the user that `[USER@]HOST` names, if it names one. */
+export const withUserOf = (destination: string, host: string): string => {
+  const { user } = parseDestination(destination);
+  return user === undefined ? host : `${user}@${host}`;
+};
+
 /** Returns a host name without its domain. An IP address stays as it is. */
 export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
 

@@ -51,9 +51,18 @@ it('writes a new peer into the file once, with the settings of the first one', a
 it('takes host names and IP addresses in --peers, and nothing else', async () => {
   const peers = ['10.0.0.1', '::1', 'fd00::b', 'h1.example'];
   expect(addresses((await loadCluster({ peers, color })).inventory.hosts)).toEqual(peers);
-  for (const wrong of ['-x', '127.77.0.11:44145', 'root@10.0.0.11', '[::1]', '10.0.0.256', '10.0.0', '$(x)'])
+  for (const wrong of [
+    '-x',
+    '127.77.0.11:44145',
+    '-o@10.0.0.11',
+    '@10.0.0.11',
+    '[::1]',
+    '10.0.0.256',
+    '10.0.0',
+    '$(x)',
+  ])
     await expect(loadCluster({ peers: ['10.0.0.1', wrong], color })).rejects.toThrow(
-      `--peers: "${wrong}" is not a host name or an IP address. Use --port and --user for the rest.`,
+      `--peers: "${wrong}" is not a host name or an IP address. Name a host as [USER@]HOST, and its SSH port with --port.`,
     );
 });
 

@@ -17,12 +17,13 @@ import { systemClock } from '../../disk/clock.ts';
 import { formatPlan, savePlan, withChecksum } from '../../disk/plan-file.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { describeLikelyCause } from '../../findings/likely-cause.ts';
+import { withUserOf } from '../../host/address.ts';
 import type { HostAddress, Inventory } from '../../host/inventory.ts';
 import type { RemoteShell } from '../../ports.ts';
 import { addressChangeOf, withAddressChange } from '../../session/change/address-change.ts';
 import { isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
 import { createHostReader } from '../../session/read-host.ts';
-import { clusterForChange, loadCluster } from '../cluster/choose-cluster.ts';
+import { clusterForChange, loadCluster, optionsForChange } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { splitClusterWord } from '../cluster/cluster-argument.ts';
 import { withPoll } from '../cluster/connect.ts';
@@ -117,7 +118,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
   refuseForeignOptions(verb, options);
   const parsed = parseChange(verb, ownWords, options);
   const since = options.since === undefined ? null : loadSnapshot(options.since);
-  const known = await loadCluster(options);
+  const known = await loadCluster(optionsForChange(parsed.kind, parsed.hosts, options));
   const hosts =
     word === syncConfig.alias && ownWords.length === 0
       ? await withPoll(known.inventory, findMostTypicalPeer)
@@ -194,7 +195,8 @@ export const withPlan = async <T>(
       clock: systemClock,
     });
     const { target, newHosts = [] } = resolveHosts(kind, words, inventory, view);
-    const addresses = target === null ? hosts : [target, ...newHosts];
+    const addresses =
+      target === null ? hosts : [target, ...newHosts].map((id, at) => withUserOf(hosts[at] ?? id, id));
     return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
   };
   return withPoll(inventory, plan, ...words);

@@ -8,7 +8,7 @@ import { allHosts } from '../../cluster/cluster-view.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { spareHosts } from '../../cluster/members/spare-hosts.ts';
-import { parseDestination } from '../../host/address.ts';
+import { parseDestination, withUserOf } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
@@ -46,9 +46,8 @@ const typedHosts = ({ session }: Ui, answer: string): readonly HostAddress[] => 
     .split(/[\s,]+/)
     .filter(Boolean)
     .map((word) => {
-      const { user, host } = parseDestination(word);
-      const id = hostOf(host) ?? host;
-      return user === undefined ? id : `${user}@${id}`;
+      const { host } = parseDestination(word);
+      return withUserOf(word, hostOf(host) ?? host);
     });
 };
 
