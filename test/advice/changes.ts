@@ -87,6 +87,7 @@ export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[
   plan.change.send({ kind: 'pause' });
   if (!begun.ok) throw new Error(begun.why);
   const change = begun.maintenance;
+  site.changes.push(change);
   const fail = (why: string) =>
     new Error([`${procedures[plan.request.kind].command}: ${why}`, ...linesOf(site, change)].join('\n'));
   let [place, since] = ['', site.clock.now()];

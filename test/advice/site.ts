@@ -9,6 +9,7 @@ import { Stage } from '../../source/demo/stage.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import { reportConnection } from '../../source/findings/connection/report.ts';
 import { collectFindings, type Finding } from '../../source/findings/index.ts';
+import type { ActiveChange } from '../../source/session/change/model.ts';
 import { testConnection } from '../../source/session/traffic/test-connection.ts';
 import { createTrafficTester } from '../../source/session/traffic/test-traffic.ts';
 import { openConsole } from '../simulation/console.ts';
@@ -123,6 +124,8 @@ export const openSite = async (
     pass: (time: number): Promise<void> => complete(site.clock.sleep(time)),
     /** The names of the advice that was followed here. */
     followed: [] as string[],
+    /** The changes that were started here. */
+    changes: [] as ActiveChange[],
     /** The connection that is tested whenever the findings are asked for. */
     connection: null as { readonly from: string; readonly to: string } | null,
     faults: createFaultMenu(

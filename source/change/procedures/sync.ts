@@ -27,6 +27,7 @@ import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps
 import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
 import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
+import { captureTargetChanges, updateTargetsSteps } from '../steps/update-targets.ts';
 
 /** Builds the steps of `sync`: copy the target's environment files and unit to the other peers, and enable weave at boot. */
 const buildChecklist = (plan: TargetedInput): Checklist => {
@@ -62,11 +63,14 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           ),
           onlyInPlan(encryptionKept(from, ids)),
         ],
-        saveState: (context) =>
-          changeState.write({
-            absentPeers: ids.filter((id) => lookUpHost(context, id).facts === null),
-            peerList: lookUpHost(context, from).facts?.file.peers ?? [],
-          }),
+        saveState: (context) => {
+          const peerList = lookUpHost(context, from).facts?.file.peers ?? [];
+          const absentPeers = ids.filter((id) => lookUpHost(context, id).facts === null);
+          return Object.assign(
+            changeState.write({ absentPeers, peerList }),
+            ...hostAddresses(others).map((id) => captureTargetChanges(context, id, peerList)),
+          );
+        },
       }),
       copyEnvironmentFileStep(run, plan.target, {
         from,
@@ -101,6 +105,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         }),
       ),
       ...members.map((host) => enableUnitStep(host, saved)),
+      ...others.flatMap((host) => updateTargetsSteps(host, saved)),
       finalCheck({
         why: 'Nothing was restarted: running peers keep their old settings until then.',
         preconditions: [

@@ -29,7 +29,14 @@ import { replaySnapshot, snapshotOption } from '../snapshot/replay.ts';
 import { printAllClusters } from './all-clusters.ts';
 import { checkResult, printPluginResult } from './nagios.ts';
 import { earlyStatusLines, statusPage } from './page.ts';
-import { readStatus, refuseTestIfReadOnly, runningAdd, toDocument, toMeasured } from './read-status.ts';
+import {
+  readStatus,
+  refuseTestIfReadOnly,
+  runningAdd,
+  toDocument,
+  toMeasured,
+  withRunningChange,
+} from './read-status.ts';
 
 const formats = ['text', 'json', 'prometheus', 'nagios'] as const;
 
@@ -174,7 +181,7 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
     }
     if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
     const status = {
-      view: { ...view, traffic: lastTraffic ?? undefined, change: runningAdd(lock) },
+      view: withRunningChange({ ...view, traffic: lastTraffic ?? undefined }, lock),
       lock,
       clock: systemClock,
     };

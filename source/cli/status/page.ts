@@ -14,6 +14,7 @@ import { describeHealth, type Finding, findingsInWorkOrder } from '../../finding
 import { currentReport } from '../../host/host-state.ts';
 import {
   adviceGivenLock,
+  describeLockedChange,
   groupMessagesByText,
   isLocked,
   type LockView,
@@ -59,9 +60,16 @@ export const earlyStatusLines = (view: ClusterView): readonly string[] => {
   ];
 };
 
+/** Returns the health of the cluster. A running change comes first, since it explains much of the rest. */
+const headline = (view: ClusterView, lock: LockView): string => {
+  const health = describeHealth(view).text;
+  if (lock.kind !== 'held' || lock.record === null) return health;
+  return `change in progress, ${describeLockedChange(lock.record, viewNames(view).host)}; ${health}`;
+};
+
 /** Returns the lines that `status` prints for one cluster. */
 export const statusPage = ({ view, lock, clock }: Status): readonly string[] => [
-  `${view.cluster}: ${describeHealth(view).text}${'timedOut' in lock ? '; reading the lock ran out of time' : ''}`,
+  `${view.cluster}: ${headline(view, lock)}${'timedOut' in lock ? '; reading the lock ran out of time' : ''}`,
   describeQuorum(view).text,
   lockLine(lock, viewNames(view)),
   ...(lock.kind === 'left-behind' ? [`Resume it first: ${renderForView(view, lockCommands.resume)}`] : []),

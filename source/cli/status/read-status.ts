@@ -2,7 +2,12 @@ import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { Clock } from '../../base/time.ts';
 import { addPeer } from '../../change/procedures/add.ts';
 import { runningChange } from '../../change/procedures/index.ts';
-import { addedHosts, type ClusterView, type RunningChange } from '../../cluster/cluster-view.ts';
+import {
+  addedHosts,
+  type ClusterView,
+  changedHosts,
+  type RunningChange,
+} from '../../cluster/cluster-view.ts';
 import { loadLastTraffic, saveLastTraffic } from '../../disk/last-traffic.ts';
 import { statusDocument } from '../../findings/json/status-document.ts';
 import type { StatusDocument } from '../../findings/json/status-schema.ts';
@@ -33,6 +38,14 @@ export const runningAdd = (lock: LockView): RunningChange | null => {
   return target === undefined ? null : runningChange(addPeer.kind, target, newHosts);
 };
 
+/** Returns the view with what findings must know of the change that holds the lock. */
+export const withRunningChange = (view: ClusterView, lock: LockView): ClusterView => {
+  const record = lock.kind === 'held' ? lock.record : null;
+  const change = record && runningChange(record.procedure, record.target, record.newHosts);
+  const writesLists = change?.effect === 'adds' || change?.effect === 'removes';
+  return { ...view, change: runningAdd(lock), relistedHosts: writesLists ? changedHosts(change) : [] };
+};
+
 /** Throws UsageProblem if this cluster may not be tested. */
 export const refuseTestIfReadOnly = ({ readOnly, cluster }: Inventory): void => {
   if (readOnly)
@@ -60,7 +73,7 @@ export const readStatus = (connections: Connections, test?: TrafficRequest): Pro
       view = { ...view, traffic };
     }
     const lock = await readLock(inventory, polled, read);
-    return { view: { ...view, change: runningAdd(lock) }, lock, clock };
+    return { view: withRunningChange(view, lock), lock, clock };
   });
 
 /** Returns a status as `status --json` prints it. */

@@ -48,7 +48,7 @@ import {
 import { differInPassword } from '../network/broken-links.ts';
 import { lacksFullList } from './launch-setup.ts';
 import { adviseOnLockedOutPeers } from './password-advice.ts';
-import { adviseEditByHand } from './peer-list-advice.ts';
+import { adviseEditByHand, isMendedByChange, onlyFollowsFiles } from './peer-list-advice.ts';
 
 /** Describes the finding that is made if a rule fails. */
 type Alarm = {
@@ -129,6 +129,13 @@ const adviseOnLists = (context: FindingContext, rule: Rule, ids: readonly HostAd
   };
 };
 
+/** What replaces the severity and advice of a difference that is only a step of the running change. */
+const STILL_TO_COME = {
+  severity: 'info',
+  remedy: 'The running change is about to correct this.',
+  suggestedChange: undefined,
+} as const;
+
 const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof alarms)[number], 'id'>) => {
   const { rule, id, severity, refused, suggestedChange } = alarm;
   const results = context.results.get(rule.id) ?? [];
@@ -144,6 +151,7 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
   const isAboutLists = differing.length > 0 && (rule === peerListRule || rule === activePeerListRule);
   const canSync = () => context.peers.some(({ facts }) => facts && !adoptionObstacle(facts));
   if (isAboutLists && (lacksFullList(context) || (rule === peerListRule && !canSync()))) return [];
+  if (rule === activePeerListRule && onlyFollowsFiles(context)) return [];
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
   const [example] = refusals;
   const shutOut = refused === 'password' ? lockedOut(context) : [];
@@ -191,6 +199,7 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
         : undefined,
     ...(isLockedOut && !isOutvoted && !isTogether && adviseOnLockedOutPeers(context, peers)),
     ...(isAboutLists && !isOutvoted && adviseOnLists(context, rule, peers)),
+    ...(isAboutLists && isMendedByChange(context, rule) && STILL_TO_COME),
   });
 };
 

@@ -1,8 +1,11 @@
 import { majorityOf } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import { type Message, msg } from '../../base/text/message.ts';
+import { type Message, messageKey, msg } from '../../base/text/message.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { lockMembers } from '../../cluster/members/members.ts';
+import { activePeerListRule, peerListRule } from '../../cluster/rules/peer-list-rules.ts';
+import { createRuleContext, failedResults, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { FindingContext } from '../finding.ts';
 
@@ -18,4 +21,33 @@ export const adviseEditByHand = (context: FindingContext, ids: readonly HostAddr
   return hasWrongEntries && voters.length - unknown.length < majorityOf(voters.length)
     ? msg`Correct PEERS on ${listHosts(ids)} by hand: with so many wrong entries, no change gets the lock.`
     : null;
+};
+
+/**
+ * Whether every running list that differs does so just as PEERS on its host, as after the return of a peer that has missed a
+ * change. That is one problem, and a sync corrects both.
+ */
+export const onlyFollowsFiles = ({ results, quorum }: FindingContext): boolean => {
+  const inFiles = failedResults(results.get(peerListRule.id) ?? []);
+  const inUse = failedResults(results.get(activePeerListRule.id) ?? []);
+  return (
+    quorum.ipam.phase === 'ready' &&
+    inUse.every(({ host, reason }) =>
+      inFiles.some((file) => file.host === host && messageKey(file.reason) === messageKey(reason)),
+    )
+  );
+};
+
+/** Whether the lists of a rule differ only in the hosts that a running change adds or removes. */
+export const isMendedByChange = (context: FindingContext, rule: Rule): boolean => {
+  const { relistedHosts = [], peers } = context;
+  if (relistedHosts.length === 0) return false;
+  const staying = peers.filter(({ id }) => !relistedHosts.includes(id));
+  const cluster = createRuleContext(
+    staying.map(({ host }) => host),
+    createEntryResolver(allHosts(context)),
+    relistedHosts,
+  );
+  const ids = staying.map(({ id }) => id);
+  return failedResults(rule.check(cluster, ids)).length === 0;
 };

@@ -20,6 +20,7 @@ import {
 } from '../check.ts';
 import { lookUpHost, readableHosts } from '../host-lookup.ts';
 import { obstaclesToIssues } from '../service/start.ts';
+import { adviseToAdmit } from './admit-hosts.ts';
 
 /** The entries by which PEERS will name the hosts of a change. */
 export type PeerEntries = {
@@ -123,14 +124,25 @@ const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]):
     : msg`${hostsAt('on')} can't reach ${where} (${reach}).`;
 };
 
-/** Returns the issue for all these failed probes, with the advice to open the ports that are closed. */
-const portsIssue = (context: CheckContext, failed: readonly PortProbe[]): CheckIssue =>
-  mergeIssues([
+/** Returns the issue for all these failed probes, with the advice to open the closed ports. `entryOf` names a host as PEERS does. */
+const portsIssue = (
+  context: CheckContext,
+  failed: readonly PortProbe[],
+  entryOf: (id: HostAddress) => string,
+): CheckIssue => {
+  const closed = failed.filter(({ reach }) => !['open', 'unknown'].includes(reach));
+  const issue = mergeIssues([
     ...groupProbesByFailure(failed).map((probes) => failedProbesIssue(context, probes)),
-    ...failed.map(({ reach, port }) =>
-      ['open', 'unknown'].includes(reach) ? null : `Open ${firewallPorts(port)}.`,
-    ),
+    ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
   ]);
+  const hosts = groupsBy(closed, ({ to }) => to).map((probes) => ({
+    id: probes[0].to,
+    port: probes[0].port,
+    sources: probes.map(({ on }) => entryOf(on)),
+  }));
+  const details = adviseToAdmit(context, hosts);
+  return issue && details.length > 0 ? { ...issue, details } : issue;
+};
 
 /**
  * Checks that weave's port can be reached in both directions between the new hosts and all others. Where weave doesn't
@@ -161,7 +173,7 @@ export const portsOpen = (
         const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
         return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));
       });
-      return portsIssue(context, failed);
+      return portsIssue(context, failed, (id) => peerEntries.chosen(context, id));
     }),
   );
 
@@ -186,6 +198,6 @@ export const reachesRunningPeers = (
         portProbes(context, readableHosts(context, hosts), to, entryOf(view, to), findWeavePort(view, to)),
       );
       const failed = probes.filter(({ reach }) => reach !== 'open');
-      return portsIssue(context, failed);
+      return portsIssue(context, failed, (id) => listEntryFor(view, id));
     }),
   );

@@ -1,0 +1,68 @@
+import { groupsBy } from '../../../base/majority.ts';
+import { allHostRefs, commandLines, type Message, msg } from '../../../base/text/message.ts';
+import { type Drop, predictedDrop } from '../../../cluster/traffic/drop.ts';
+import { type Repair, repairFor } from '../../../cluster/traffic/repair.ts';
+import { hostPart, isIpv4 } from '../../../host/address.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import type { CheckContext } from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
+
+/** A host whose weave port is closed to others. `sources` has their entries in PEERS. */
+export type ClosedHost = {
+  readonly id: HostAddress;
+  readonly port: number;
+  readonly sources: readonly string[];
+};
+
+/** Matches a table of nftables that can filter IPv4, and whose name needs no quotes. */
+const NFT_TABLE = /^(ip|inet) (\w[\w.-]*)$/;
+
+/** Returns the repair for a table of nftables. A reading doesn't tell the names of its input chains, so the commands look them up. */
+const repairTable = (name: string, repair: (place: Partial<Drop>) => Repair): Repair | [] => {
+  const [, family, table] = NFT_TABLE.exec(name) ?? [];
+  if (family !== 'ip' && family !== 'inet') return [];
+  // The rule is in single quotes, which must end for the variable.
+  const { commands } = repair({ tool: 'nft', owner: null, family, table, entry: "'$chain'" });
+  const chains = `nft list table ${name} | awk '$1 == "chain" { name = $2 } /hook input/ { print name }'`;
+  return {
+    commands: commands.map((command) => `for chain in $(${chains}); do ${command}; done`),
+    lasting: `To keep that over a reboot, add the rules to the file that defines the table ${name}.`,
+  };
+};
+
+/** Returns the repairs that admit only the sources, in the terms of the host's firewall. Empty if an address is not known. */
+const findRepairs = (context: CheckContext, { id, port, sources }: ClosedHost): readonly Repair[] => {
+  const { facts } = lookUpHost(context, id);
+  const peers = sources.map((entry) => facts?.file.resolved[entry] ?? hostPart(entry));
+  const path = facts?.path;
+  // The firewall is read only where weave runs.
+  if (!path?.firewall?.known || !peers.every(isIpv4)) return [];
+  const repair = (place: Partial<Drop>) =>
+    repairFor(
+      context.view,
+      id,
+      { ...predictedDrop('link', { kind: 'policy' }, path), ...place },
+      { peers, port },
+    );
+  if (path.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
+    return [repair({ owner: 'firewalld', tool: 'nft' })];
+  const repairs = path.unjudgedFilters.flatMap(({ kind, table = '' }) => {
+    if (kind === 'nftables') return repairTable(table, repair);
+    return kind === 'firewalld' ? [] : repair({ tool: kind });
+  });
+  return repairs.length > 0 ? repairs : [repair({})];
+};
+
+/** Returns the commands that open weave's ports on these hosts. Hosts that need the same commands are named together. */
+export const adviseToAdmit = (context: CheckContext, hosts: readonly ClosedHost[]): readonly Message[] => {
+  const repairable = hosts
+    .map((host) => ({ ...host, repairs: findRepairs(context, host) }))
+    .filter(({ repairs }) => repairs.length > 0);
+  return groupsBy(repairable, ({ repairs }) => JSON.stringify(repairs)).map((alike) => {
+    const [{ repairs }] = alike;
+    const commands = [...new Set(repairs.flatMap((one) => one.commands))];
+    const lasting = [...new Set(repairs.map((one) => one.lasting))].join(' ');
+    const names = allHostRefs(alike.map(({ id }) => id));
+    return msg`Unless a firewall on the way is the cause, run on ${names}:${commandLines(commands)}${lasting}`;
+  });
+};

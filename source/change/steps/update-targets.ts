@@ -1,0 +1,95 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
+import { weaveEndpoint } from '../../host/address.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { quote } from '../../remote/quote.ts';
+import { isWeaveAddress, weaveForget } from '../../remote/weave.ts';
+import { hasRing } from '../../weave/peer-report.ts';
+import { type CheckContext, inconclusive } from '../checks/check.ts';
+import { lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
+import { hostPeerList } from '../checks/membership/peer-lists.ts';
+import { weaveAnswers } from '../checks/membership/peers.ts';
+import { peerCheck } from '../checks/reports.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
+import { commandAction } from './action.ts';
+import { connectStep } from './peer-lists.ts';
+import { type Step, step } from './step.ts';
+import { undoByCommands } from './undo.ts';
+
+// A peer that was away while others were added or removed has missed their `weave connect` and `weave forget`, too.
+
+const state = defineState({ missing: listField('missing-targets'), stale: listField('stale-targets') });
+
+/**
+ * Returns the saved state that says how the targets of the weave on `on` must follow when its PEERS becomes `wanted`. That must
+ * not change the mesh: it is told only of peers that it sees already, and forgets only hosts to which it has no link.
+ */
+export const captureTargetChanges = (
+  context: CheckContext,
+  on: HostAddress,
+  wanted: readonly string[],
+): SavedState => {
+  const { report } = lookUpHost(context, on);
+  // Before the prime, the targets decide the quorum.
+  if (report === null || !hasRing(report)) return {};
+  const hostOf = (entry: string) => resolvePeerList(context, [entry])[0] ?? entry;
+  const listed = new Set(hostPeerList(context, on)?.map(hostOf));
+  const dialled = new Set(report.targets.map(hostOf));
+  const members = new Set([on, ...wanted.map(hostOf)]);
+  const isSeen = (id: HostAddress) => report.peers.some(({ name }) => name === lookUpHost(context, id).name);
+  const isLinked = (target: string) =>
+    report.connections.some(
+      ({ state, address }) => state === 'established' && address === weaveEndpoint(target),
+    );
+  const missing = wanted.filter((entry) => {
+    const id = hostOf(entry);
+    return id !== on && !listed.has(id) && !dialled.has(id) && isSeen(id);
+  });
+  const stale = report.targets.filter((target) => {
+    const id = hostOf(target);
+    return listed.has(id) && !members.has(id) && !isSeen(id) && !isLinked(target);
+  });
+  return missing.length + stale.length === 0 ? {} : state.write({ missing, stale }, on);
+};
+
+const forgetTargetsStep = (peer: HostConfig, stale: readonly string[]): Step => {
+  const on = peer.address;
+  const forgotten = peerCheck(inconclusive)(
+    on,
+    `forgotten:${on}`,
+    msg`${hostRef(on)} doesn't connect to ${listHosts(stale)}`,
+    ({ targets }) => {
+      const left = stale.filter((target) => targets.includes(target));
+      return left.length === 0 ? null : msg`${hostRef(on)} still connects to ${listHosts(left)}.`;
+    },
+  );
+  return step({
+    id: `forget:${on}`,
+    title: msg`Disconnect ${hostRef(on)} from ${listHosts(stale)}`,
+    label: msg`disconnect ${hostRef(on)}`,
+    why: 'Weave stops trying to connect to hosts that are no longer peers.',
+    on,
+    needsWeave: true,
+    optional: 'harmless, the next restart does the same',
+    preconditions: [weaveAnswers(on)],
+    action: commandAction(() => (stale.every(isWeaveAddress) ? weaveForget(peer, stale) : null)),
+    postconditions: [forgotten],
+    undo: undoByCommands(on, `weave connect ${stale.map(quote).join(' ')}`),
+  });
+};
+
+const group: Step['group'] = {
+  id: 'targets',
+  title: () => 'Update the peer list in use',
+  label: () => 'update list',
+  why: 'The running weave follows its new PEERS. Nothing restarts, and no link is closed.',
+};
+
+/** Returns the steps that make the saved changes to the targets of a peer. Most peers need none. */
+export const updateTargetsSteps = (peer: HostConfig, saved: SavedState): readonly Step[] => {
+  const { missing = [], stale = [] } = state.read(saved, peer.address);
+  return [
+    ...(missing.length > 0 ? [connectStep(peer, ...missing)] : []),
+    ...(stale.length > 0 ? [forgetTargetsStep(peer, stale)] : []),
+  ].map((one) => ({ ...one, group }));
+};
