@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { buildChangeRecord } from '../../source/change/history/record.ts';
 import { statusPage } from '../../source/cli/status/page.ts';
 import { withRunningChange } from '../../source/cli/status/read-status.ts';
-import { lockRecord } from '../support/lock-record.ts';
+import { aRecord } from '../support/lock-record.ts';
 import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
 import { adviceOfFinding, followAndWait } from './follow.ts';
 import { openSite, type Site } from './site.ts';
@@ -104,7 +104,7 @@ it('status begins with a running change, and only notes the lists that it has ye
   await site.pass(180_000);
   await site.findings();
   const pageWhileAdding = (target = '') => {
-    const record = lockRecord({ procedure: 'add-peer', target });
+    const record = aRecord({ procedure: 'add-peer', target });
     const lock = { kind: 'held', record, whose: 'other', evidence: [] } as const;
     return statusPage({
       view: withRunningChange(site.session.snapshot().view, lock),
