@@ -10,7 +10,9 @@ import {
 } from '../base/text/message.ts';
 import type { CheckRecord } from '../change/checks/check.ts';
 import type { Procedure } from '../change/procedure.ts';
+import { createCluster } from '../change/procedures/create.ts';
 import { procedures } from '../change/procedures/index.ts';
+import { movePeer } from '../change/procedures/move.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { fixCommand, irreversibleFixes } from './finding.ts';
 import { collectFindings, type Finding } from './index.ts';
@@ -23,7 +25,10 @@ const isOneOf =
   ({ id }: Finding) =>
     ids.includes(id);
 
-const explainsSilence = (finding: Finding): boolean => traitsOf(finding).absence !== undefined;
+const explainsSilence = (finding: Finding): boolean =>
+  traitsOf(finding).absence !== undefined ||
+  // The host is at another address, or weave has never been started.
+  [movePeer, createCluster].some(({ kind }) => kind === finding.suggestedChange?.kind);
 
 const explainsLinks = (finding: Finding): boolean => {
   const { isLinkFault, isAboutTraffic } = traitsOf(finding);

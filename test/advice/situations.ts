@@ -145,7 +145,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   'a peer restarted with a short list': {
     make: on('h2', (machine, stage) => stage.writeList(machine, stage.addresses.slice(0, 2)), restart),
-    row: ['list-drift: sync h1', 'list-drift: sync h1'],
+    row: ['list-drift: sync h1'],
   },
   'Restart= in one unit': {
     make: on('h2', ({ files }) =>
