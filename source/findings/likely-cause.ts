@@ -9,6 +9,7 @@ import {
   partsOf,
 } from '../base/text/message.ts';
 import type { CheckRecord } from '../change/checks/check.ts';
+import { checkName } from '../change/checks/check.ts';
 import type { Procedure } from '../change/procedure.ts';
 import { createCluster } from '../change/procedures/create.ts';
 import { procedures } from '../change/procedures/index.ts';
@@ -77,10 +78,10 @@ const symptoms: readonly {
 ];
 
 /** Whether a finding causes a block: it is of a kind that can, and they are about the same host if both name any. */
-const causes = (finding: Finding, { check, because }: CheckRecord): boolean => {
-  const [name = ''] = check.split(':');
+const causes = (finding: Finding, block: CheckRecord): boolean => {
+  const name = checkName(block);
   if (!symptoms.some(({ checks, canCause }) => checks.includes(name) && canCause(finding))) return false;
-  const hosts = hostsIn(because);
+  const hosts = hostsIn(block.because);
   return hosts.length === 0 || finding.peers.length === 0 || finding.peers.some((id) => hosts.includes(id));
 };
 

@@ -257,6 +257,9 @@ export const runChecks = (checks: readonly Check[], context: CheckContext): read
     ...one.run(context),
   }));
 
+/** Returns the id of a result's check without the host that it may end in. */
+export const checkName = ({ check }: CheckRecord): string => check.replace(/:.*/, '');
+
 /** Returns all that a result says: its explanation, then its details. */
 export const resultTexts = ({ because, details = [] }: CheckResult) => [because, ...details];
 

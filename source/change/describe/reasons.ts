@@ -1,5 +1,5 @@
 import { hostsIn, type Message, messageKey } from '../../base/text/message.ts';
-import { type CheckContext, type CheckRecord, mergeIssues } from '../checks/check.ts';
+import { type CheckContext, type CheckRecord, checkName, mergeIssues } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 
 /** Returns what a sentence stands for. All that are only about hosts which can't be reached stand for that one fact. */
@@ -9,12 +9,25 @@ const reasonKey = (sentence: Message, context: CheckContext | null): string => {
   return areAway ? hosts.join(' ') : messageKey(sentence);
 };
 
+/** For a check, the others that fail on the same host for the same reason. */
+const EFFECTS: Readonly<Record<string, readonly string[]>> = {
+  docker: ['unit-needs', 'docker-fits', 'images', 'later-steps'],
+  root: ['new-file', 'files-editable', 'later-steps'],
+  'weave-version': ['script', 'unit-needs'],
+  'no-ring-data': ['clean'],
+  'no-partition': ['full-mesh'],
+};
+
 /** Returns the results that are causes. What is unknown about a host mostly follows from what has failed there. */
 const withoutEffects = (results: readonly CheckRecord[]): readonly CheckRecord[] => {
   const wrongChange = results.filter(({ isWrongChange }) => isWrongChange);
   if (wrongChange.length > 0) return wrongChange;
   const failed = results.filter(({ level }) => level === 'block');
-  return failed.length > 0 ? failed : results;
+  if (failed.length === 0) return results;
+  const followsFrom = (effect: CheckRecord, cause: CheckRecord) =>
+    EFFECTS[checkName(cause)]?.includes(checkName(effect)) &&
+    hostsIn(cause.because).some((id) => hostsIn(effect.because).includes(id));
+  return failed.filter((one) => !failed.some((cause) => followsFrom(one, cause)));
 };
 
 /** Returns the failed and unknown results that are worth showing, so that each reason is given once. */

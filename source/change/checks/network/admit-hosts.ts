@@ -46,9 +46,9 @@ const findRepairs = (context: CheckContext, { id, port, sources }: ClosedHost): 
     );
   if (path.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
     return [repair({ owner: 'firewalld', tool: 'nft' })];
-  const repairs = path.unjudgedFilters.flatMap(({ kind, table = '' }) => {
-    if (kind === 'nftables') return repairTable(table, repair);
-    return kind === 'firewalld' ? [] : repair({ tool: kind });
+  const repairs = path.unjudgedFilters.flatMap((filter) => {
+    if (filter.kind === 'nftables') return repairTable(filter.table ?? '', repair);
+    return filter.kind === 'firewalld' || filter.kind === 'unread' ? [] : repair({ tool: filter.kind });
   });
   return repairs.length > 0 ? repairs : [repair({})];
 };
