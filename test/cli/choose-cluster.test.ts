@@ -6,6 +6,7 @@ import {
   chooseCluster,
   clusterForChange,
   loadCluster,
+  optionsForChange,
   refuseReadOnly,
 } from '../../source/cli/cluster/choose-cluster.ts';
 
@@ -111,4 +112,42 @@ it('takes any host for add, and only the named ones for create', async () => {
   const { inventory } = await clusterForChange('bootstrap', ['10.0.0.9', '10.0.0.1'], cluster);
   expect(addresses(inventory.hosts)).toEqual(['10.0.0.1', '10.0.0.9']);
   expect(await clusterForChange('bootstrap', [], cluster)).toEqual(cluster);
+});
+
+it('takes USER@HOST in --peers and for a new host, before --user', async () => {
+  const cluster = await loadCluster({ peers: ['10.0.0.1', 'ops@10.0.0.2'], user: 'me', color });
+  const { inventory } = await clusterForChange('add-peer', ['jane@corp@10.0.0.9'], cluster);
+  expect(inventory.hosts.map(({ user, address }) => [user, address])).toEqual([
+    ['me', '10.0.0.1'],
+    ['ops', '10.0.0.2'],
+    ['jane@corp', '10.0.0.9'],
+  ]);
+});
+
+it('saves both addresses and the user of a new peer, but not the jump through another peer', async () => {
+  const hosts = [
+    { address: '10.0.1.1', jump: 'ops@web2:22' },
+    { address: '10.0.1.2', host: 'web2' },
+  ];
+  const config = write('both.json', { prod: { hosts } });
+  const cluster = await clusterForChange(
+    'add-peer',
+    ['admin@10.0.0.9'],
+    await loadCluster({ config, color }),
+  );
+  cluster.addHost('10.0.0.9', { clusterAddress: '10.0.1.9' });
+  expect(JSON.parse(readFileSync(config, 'utf8')).clusters.prod.hosts).toEqual([
+    ...hosts,
+    { address: '10.0.1.9', host: '10.0.0.9', user: 'admin' },
+  ]);
+});
+
+it('creates a cluster of the named hosts where no cluster is configured', () => {
+  const config = write('empty.json', {});
+  expect(optionsForChange('bootstrap', ['a', 'b'], { config, color })).toEqual({
+    config,
+    color,
+    peers: ['a', 'b'],
+  });
+  expect(optionsForChange('add-peer', ['a'], { config, color })).toEqual({ config, color });
 });

@@ -65,6 +65,21 @@ it('finds a whole cluster by one host, without a config', async () => {
   expect(readStatus(stdout).peers.map(({ address }) => address)).toEqual(addresses);
 });
 
+it.each([
+  ['reaches the peers by their names in ssh_config', ['h2', 'h3'], ['report', 'report', 'report']],
+  ['does not take the host behind a name for another peer', ['h3', 'h2'], ['report', 'silent', 'silent']],
+])("%s, where their addresses can't be reached", async (_, [second, third], expected) => {
+  // Each host has a port of its own, which ssh_config then knows only under its name.
+  const config = configWith(identity, knownHosts)
+    .replace(`Host ${addresses[1]}`, `Host ${second}`)
+    .replace(`Host ${addresses[2]}`, `Host ${third}`);
+  const named = sshHome(join(folder.path, `as-${second}`), config);
+  const { stdout } = await runCli(['status', '--json', '--peers', 'web1'], named.env);
+  expect(readStatus(stdout).peers.map(({ reach }) => (reach === 'report' ? reach : 'silent'))).toEqual(
+    expected,
+  );
+});
+
 it('opens the live grid of that cluster with no key at all, and saves it with one', async () => {
   const screen: Screen = openScreen(['web1'], { columns: 100, rows: 24 }, env);
   try {

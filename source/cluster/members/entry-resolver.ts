@@ -6,6 +6,7 @@ import { loginName } from '../../host/inventory.ts';
 import { loginInUse } from '../../host/routes.ts';
 import { launchOption, launchVariable } from '../../host/startup/startup.ts';
 import type { PeerReport } from '../../weave/peer-report.ts';
+import { inferFromNumbering } from './numbering.ts';
 
 /** A function that finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
 export type EntryResolver = (entry: string) => HostAddress | null;
@@ -85,8 +86,13 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
     hosts,
     ({ lastReading }) => lastReading?.facts.addresses?.map(({ ip }) => ip) ?? [],
   );
+  const inferred = buildIndex(inferFromNumbering(hosts));
   const byAddress = (word: string) =>
-    configured.get(word) ?? own.get(word) ?? indexByDialledAddress(hosts).get(word) ?? assigned.get(word);
+    configured.get(word) ??
+    own.get(word) ??
+    indexByDialledAddress(hosts).get(word) ??
+    assigned.get(word) ??
+    inferred.get(word);
   const answers: (readonly [entry: string, ip: string, on: HostAddress])[] = [];
   const isNew = createRepeatFilter();
   for (const { peer, lastReading } of hosts)

@@ -1,5 +1,12 @@
 import { listHosts } from '../../../base/text/formatting.ts';
-import { allHostRefs, changeRef, hostRef, joinMessages, msg } from '../../../base/text/message.ts';
+import {
+  allHostRefs,
+  changeRef,
+  hostRef,
+  joinMessages,
+  type Message,
+  msg,
+} from '../../../base/text/message.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import {
@@ -63,6 +70,21 @@ export const peerListWithout = (
   return [...list.filter((_, at) => hosts[at] !== removed), ...missing];
 };
 
+/** Says that PEERS has `entries` that match no host. The config may have one of them by its login address, which only the host could tell. */
+const describeUnconfigured = (
+  context: CheckContext,
+  entries: readonly string[],
+  members: readonly HostAddress[],
+): Message => {
+  const listed = resolvePeerList(context, firstPeerList(context, members));
+  const unmatched = members.filter(
+    (id) => !listed.includes(id) && lookUpHost(context, id).lastFacts === null,
+  );
+  const problem = msg`PEERS names ${listHosts(entries)}, which the config here doesn't have.`;
+  if (unmatched.length === 0) return msg`${problem} Add it there first.`;
+  return msg`${problem} That may be ${listHosts(unmatched)}, which can't be read. Name only one peer with --peers, or give the host both "address" (as in PEERS) and "host" (for SSH) in the config.`;
+};
+
 /**
  * Checks that PEERS on every member names all peers, and no host that the config lacks. `only` limits the check to one
  * host. `leaving` is a host that is being removed, which PEERS may list or omit.
@@ -72,7 +94,7 @@ export const peerListsComplete = (
   { only, leaving }: { readonly only?: HostAddress; readonly leaving?: HostAddress } = {},
 ): Check => {
   const title = msg`PEERS${only && msg` on ${hostRef(only)}`} names all peers`;
-  return checkOn(only ? [only] : members, only ? 'whole-list' : 'same-lists', title, (context) => {
+  const complete = checkOn(only ? [only] : members, only ? 'whole-list' : 'same-lists', title, (context) => {
     if (members.length === 1 && only !== undefined) return null;
     const cluster = toRuleContext(context, leaving);
     const asked = only === undefined ? readableHosts(context, members) : [only];
@@ -88,14 +110,14 @@ export const peerListsComplete = (
     const { hosts, by } = findUnconfiguredPeers(cluster, members);
     // A single peer needs no list.
     if (by === 'peers') return null;
-    if (hosts.length > 0)
-      return msg`PEERS names ${listHosts(hosts)}, which the config here doesn't have. Add it there first.`;
+    if (hosts.length > 0) return describeUnconfigured(context, hosts, members);
     // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
     const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
     const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
     if (lacking.length === 0 || listed.includes(null)) return null;
     return msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
   });
+  return { ...complete, precedesLookAhead: true };
 };
 
 /** Checks that PEERS on the host names another peer. Otherwise weave has a quorum of 1 and makes its own cluster at once. */

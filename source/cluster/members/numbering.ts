@@ -1,0 +1,33 @@
+import { formatIpv4, hostPart, ipv4Range, isIpv4 } from '../../host/address.ts';
+import type { HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+
+const toNumber = (ip: string): number => ipv4Range(ip)?.[0] ?? 0;
+
+/**
+ * Returns the addresses in PEERS of hosts that were never read, and that the config has only by their login addresses. That works
+ * where a site numbers its hosts alike in both networks, as in 10.0.0.14 and 10.0.1.14. At least two peers must show that, and none
+ * may differ.
+ */
+export const inferFromNumbering = (
+  hosts: readonly HostState[],
+): readonly (readonly [ip: string, id: HostAddress])[] => {
+  const numbered = hosts.filter(({ peer }) => isIpv4(peer.host));
+  const unread = numbered.filter(
+    ({ lastReading, lastReport }) => lastReading === null && lastReport === null,
+  );
+  if (unread.length === 0) return [];
+  const entries = new Set(hosts.flatMap(({ lastReading }) => launchPeers(lastReading?.facts) ?? []));
+  const listed = new Set([...entries].map(hostPart));
+  const distances = numbered.flatMap(({ peer, lastReading }) => {
+    const own = lastReading?.facts.addresses?.find(({ ip }) => listed.has(ip));
+    return own ? toNumber(own.ip) - toNumber(peer.host) : [];
+  });
+  const [distance = 0] = distances;
+  if (distance === 0 || distances.length < 2 || distances.some((other) => other !== distance)) return [];
+  return unread.flatMap(({ peer }) => {
+    const ip = formatIpv4(toNumber(peer.host) + distance);
+    return listed.has(ip) && !listed.has(peer.address) ? [[ip, peer.address] as const] : [];
+  });
+};
