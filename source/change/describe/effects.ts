@@ -6,22 +6,13 @@ import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/stages.ts';
 import { commandOf, receivingHosts, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
-import {
-  type DraftLine,
-  indentedLine,
-  line,
-  type PanelLine,
-  renderPanelLines,
-  verbatimLine,
-} from './panel.ts';
+import { diffLine, diffLines } from './diff-lines.ts';
+import { type DraftLine, indentedLine, line, renderPanelLines, verbatimLine } from './panel.ts';
 import { hostName, renderForRun } from './titles.ts';
 
 /** Builds the panel lines for the details of a check's result. */
 export const detailLines = (details: readonly Message[] = []): readonly DraftLine[] =>
   details.map((text) => indentedLine(text));
-
-const diffLine = (text: string): PanelLine =>
-  verbatimLine(text, text.startsWith('+') ? 'good' : text.startsWith('-') ? 'warning' : 'plain');
 
 /** Returns the path of the file that a step changes, as its host sees it. */
 export const shownPath = (run: Run, step: Step): string | undefined => {
@@ -48,10 +39,10 @@ const wellKnownFileName = ({ context }: Run, step: Step): string | null =>
 /** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
 const stepEffectLines = (run: Run, step: Step): readonly DraftLine[] => {
   if (step.action.kind === 'human') return [indentedLine(endSentence(step.action.instruction))];
-  const diff = stepDiffLines(run, step);
-  if (isCollapsedFile(run, step, diff))
-    return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.length} lines`)];
-  if (diff.length > 0) return diff.map(diffLine);
+  const diff = run.context && stepDiff(step, run.context);
+  if (diff && isCollapsedFile(run, step, diff.lines))
+    return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.lines.length} lines`)];
+  if (diff && diff.lines.length > 0) return diffLines(diff);
   const commands = run.context === null ? [] : stepCommands(step, run.context);
   const alike = groupsBy(commands, ({ command }) => command.says);
   return alike.flatMap((same) => {

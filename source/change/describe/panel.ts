@@ -26,6 +26,8 @@ export type PanelLine<Text = string> = {
   readonly keep?: true;
   /** Text at the right edge, such as the elapsed time. */
   readonly right?: string;
+  /** What to show in its place where fewer than `columns` are free. */
+  readonly narrow?: { readonly columns: number; readonly lines: readonly PanelLine[] };
 };
 
 /** A panel line that is not rendered yet. */

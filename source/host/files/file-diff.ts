@@ -1,5 +1,6 @@
 import { clean } from '../../base/text/clean.ts';
 import { REDACTED, Secret } from '../../base/text/secret.ts';
+import { type PeerListChange, peerListChange } from './peer-list-change.ts';
 import type { FilePart } from './redaction.ts';
 
 type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart | undefined };
@@ -32,6 +33,8 @@ const diffParts = (before: readonly FilePart[], after: readonly FilePart[]): rea
 export type FileDiff = {
   /** The lines to show. Each starts with `- ` or `+ `, and has its secrets redacted. */
   readonly lines: readonly string[];
+  /** The edits of peer lists. Each says the same as `count` of the lines, from the one at `first`. */
+  readonly peerLists: readonly (PeerListChange & { readonly first: number; readonly count: number })[];
   /** The complete diff with its secrets, to compare it with another diff. */
   readonly whole: Secret;
   /** The names of the added settings that `lines` doesn't show in full. */
@@ -84,17 +87,28 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
   const hidden = added.filter((part) => !isShownInFull(part));
   const runs = added.filter(runsOtherProgram);
   const names = (some: readonly FilePart[]) => [...new Set(some.map(({ sets }) => clean(sets ?? '', 80)))];
+  const linesOfChanges = changes.map(({ sign, part }) => {
+    if (sign === '  ') return [];
+    const shown = part?.shown ?? '';
+    // The same blank on both sides would look as if nothing had changed.
+    const marked = sign === '+ ' && removed.has(shown) ? shown.replace(REDACTED, '(hidden, another)') : shown;
+    // In a diff, "removed" would read as deleted.
+    const text = shown === part?.text ? shown : marked.replaceAll(REDACTED, '(hidden)');
+    return text.split('\n').map((line) => `${sign}${visible(line)}`);
+  });
+  const countLines = (from: number, to: number) => linesOfChanges.slice(from, to).flat().length;
+  /** Of several assignments to one variable, only the last has an effect. */
+  const counts = (part: FilePart, file: readonly FilePart[]) =>
+    file.findLast(({ sets }) => sets === part.sets) === part;
+  const peerLists = changes.flatMap(({ sign, part }, at) => {
+    const next = changes[at + 1];
+    if (sign !== '- ' || next?.sign !== '+ ' || !part || !next.part) return [];
+    const change = counts(part, before) && counts(next.part, after) && peerListChange(part, next.part);
+    return change ? { ...change, first: countLines(0, at), count: countLines(at, at + 2) } : [];
+  });
   return {
-    lines: changes.flatMap(({ sign, part }) => {
-      if (sign === '  ') return [];
-      const shown = part?.shown ?? '';
-      // The same blank on both sides would look as if nothing had changed.
-      const marked =
-        sign === '+ ' && removed.has(shown) ? shown.replace(REDACTED, '(hidden, another)') : shown;
-      // In a diff, "removed" would read as deleted.
-      const text = shown === part?.text ? shown : marked.replaceAll(REDACTED, '(hidden)');
-      return text.split('\n').map((line) => `${sign}${visible(line)}`);
-    }),
+    lines: linesOfChanges.flat(),
+    peerLists,
     whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),
     managedBy: detectManagingTool(before),
     hidden: names(hidden),

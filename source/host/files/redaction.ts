@@ -26,6 +26,8 @@ export type FilePart = {
   readonly sets: string | null;
   /** Set for a directive such as `Description=`, which is only text: redacting it hides nothing that runs. */
   readonly isProse?: boolean;
+  /** The value of a variable that holds arguments of `weave launch`, such as PEERS. It may have secrets. */
+  readonly launchArguments?: string;
 };
 
 /** Returns a function that tests a text against `pattern`. Patterns are strings, because redact.awk uses the same ones. */
@@ -162,7 +164,12 @@ const assignmentPart = (text: string, line: number, passed: PassedVariables): Fi
   // A carriage return ends a line for systemd, too.
   const shown = second || /\r(?!\n)/.test(text) ? REDACTED : redactValue(name, value, passed);
   const key = /^[^\r=]*=/.exec(text)?.[0] ?? `${name}=`;
-  return { text, shown: shown === value ? text : `${key}"${shown}${lineEnds}"`, sets: name };
+  return {
+    text,
+    shown: shown === value ? text : `${key}"${shown}${lineEnds}"`,
+    sets: name,
+    ...(passed.holders.includes(name) && !second && { launchArguments: value }),
+  };
 };
 
 /** Hides the text of a comment, which may hold an old password. */

@@ -23,26 +23,6 @@ const frameTones: Readonly<Record<Panel['kind'], FrameTone>> = {
   good: 'good',
 };
 
-/** Replaces a `-`/`+` pair of PEERS lines that is wider than `room` with one line for each removed or added peer. */
-function shortenPeersDiff(lines: readonly PanelLine[], room: number): readonly PanelLine[] {
-  return lines.flatMap((one, index): readonly PanelLine[] => {
-    const next = lines[index + 1];
-    const before = lines[index - 1];
-    const isPair = (a?: PanelLine, b?: PanelLine): boolean =>
-      /^-.*PEERS=/.test(a?.text ?? '') &&
-      /^\+.*PEERS=/.test(b?.text ?? '') &&
-      Math.max(a?.text.length ?? 0, b?.text.length ?? 0) > room;
-    if (isPair(before, one)) return [];
-    if (!isPair(one, next) || next === undefined) return [one];
-    const words = (text: string): readonly string[] => text.replace(/^[-+] *PEERS=|["']/g, '').split(/\s+/);
-    const onlyIn = (own: PanelLine, other: PanelLine, prefix: string) =>
-      words(own.text)
-        .filter((word) => !words(other.text).includes(word))
-        .map((word) => ({ ...own, text: `${prefix} ${word}` }));
-    return [...onlyIn(one, next, '- PEERS: remove'), ...onlyIn(next, one, '+ PEERS: add')];
-  });
-}
-
 /** Draws one line of a panel in lines of at most `room` columns. Nothing is cut: a person must see all that they confirm. */
 function panelLines(one: PanelLine, isFirst: boolean, room: number): readonly Line[] {
   if (one.text === '') return [blank];
@@ -82,9 +62,9 @@ function actionLines({ actions }: Panel, room: number): readonly Line[] {
 /** Returns the pane for the panel of a change, which ends with its keys. `field`, the lines of an open dialog, replaces the keys. */
 export function panelPane(panel: Panel, columns: number, field: readonly Line[] | null = null): PaneContent {
   const room = mainTextWidth(columns);
-  const drawn = shortenPeersDiff(panel.lines, room - 2).flatMap((one, index) =>
-    panelLines(one, index === 0, room),
-  );
+  const drawn = panel.lines
+    .flatMap((one) => (one.narrow && one.narrow.columns > room - 2 ? one.narrow.lines : one))
+    .flatMap((one, index) => panelLines(one, index === 0, room));
   const lines = separated(drawn, field ?? actionLines(panel, room));
   return mainPane(columns, panel.title, frameTones[panel.kind], lines);
 }

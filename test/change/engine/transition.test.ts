@@ -527,6 +527,7 @@ describe('the confirmation of a group', () => {
       whole: new Secret(text()[1] ?? ''),
       hidden: [],
       runs: [],
+      peerLists: [],
       managedBy: null,
       named: new Secret(''),
     });

@@ -1,0 +1,20 @@
+import type { FileDiff } from '../../host/files/file-diff.ts';
+import { type PanelLine, verbatimLine } from './panel.ts';
+
+/** Builds the panel line for a line of a diff, which begins with its sign. */
+export const diffLine = (text: string): PanelLine =>
+  verbatimLine(text, text.startsWith('+') ? 'good' : 'warning');
+
+/** Builds the panel lines of a diff. Where a list of peers doesn't fit, they name only the peers that come and go. */
+export const diffLines = ({ lines, peerLists }: FileDiff): readonly PanelLine[] =>
+  lines.map((text, at) => {
+    const list = peerLists.find(({ first, count }) => at >= first && at < first + count);
+    if (!list) return diffLine(text);
+    const { variable, removed, added, first, count } = list;
+    const summary = [
+      ...removed.map((peer) => `- ${variable}: remove ${peer}`),
+      ...added.map((peer) => `+ ${variable}: add ${peer}`),
+    ];
+    const columns = Math.max(...lines.slice(first, first + count).map(({ length }) => length));
+    return { ...diffLine(text), narrow: { columns, lines: at === first ? summary.map(diffLine) : [] } };
+  });
