@@ -91,6 +91,18 @@ const matchOnHost = memoize((containers: HostContainers, word: string) => {
   return { exact, partial, because: gap ?? (lacksNames ? 'weave does not tell their DNS names' : null) };
 });
 
+/** Returns the addresses that a host itself has on the weave network, by `weave expose`. */
+export const exposedAddresses = (host: HostState): readonly string[] => {
+  const containers = currentContainers(host);
+  return containers.known ? (containers.value.exposed ?? []).map(withoutPrefix) : [];
+};
+
+/** Returns the peer that has exposed itself at this address. */
+export const findExposingHost = (
+  { peers }: Pick<ClusterView, 'peers'>,
+  address: string,
+): HostAddress | undefined => peers.find(({ host }) => exposedAddresses(host).includes(address))?.id;
+
 /** A container, and the peer on which it runs. */
 export type ContainerMatch = { readonly host: HostAddress; readonly container: ListedContainer };
 

@@ -1,4 +1,5 @@
 import { clean } from '../base/text/clean.ts';
+import { isIpv4 } from './address.ts';
 import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 
 /** The Linux bridge `weave`, to which the containers of a host are linked. */
@@ -8,7 +9,7 @@ type Bridge = { readonly state: 'up' | 'down'; readonly mtu: number } | { readon
 export type BlockingVerdict =
   /** No rule accepts them, and the policy of the chain is DROP. */
   | { readonly kind: 'policy' }
-  /** A rule drops or rejects them. `position` counts from 1, as `iptables --line-numbers` does. `chain` is safe in a shell. */
+  /** A rule drops or rejects them. `position` counts from 1, as `iptables --line-numbers` does. */
   | { readonly kind: 'rule'; readonly chain: string; readonly position: number; readonly target: string };
 
 /** What the host's FORWARD chain does with a new connection between two containers. `depends`: on its port, say. */
@@ -47,12 +48,17 @@ export type BridgeFacts = {
   readonly droppedLookups?: {
     readonly link: string;
     readonly port: number;
+    readonly address?: string;
     readonly verdict: BlockingVerdict;
   };
   /** How the INPUT chain drops new packets from other hosts to weave's port, for each protocol of which it drops all. */
   readonly droppedLinks: readonly { readonly protocol: 'tcp' | 'udp'; readonly verdict: BlockingVerdict }[];
   readonly unjudgedFilters: readonly UnjudgedFilter[];
   readonly runsUfw: boolean;
+  /** Set if firewalld keeps its rules in iptables, as on RHEL 7. In nftables, it is among the unjudged filters. */
+  readonly hasFirewalldChains?: true;
+  /** The kind of iptables that the host and its Docker don't use, if it may have tables of both kinds. */
+  readonly otherIptables?: { readonly backend: 'legacy' | 'nft'; readonly hasWeaveRules: boolean };
   /** A checksum of all rules, by which a change of them is noticed. */
   readonly rulesDigest?: string;
   /** The entries of the kernel's connection tracking table, and its limit; null if the kernel doesn't track connections. */
@@ -68,16 +74,13 @@ const readBridge = (fields: ProbeFields): Known<Bridge> => {
     : fields.unknown('bridge');
 };
 
-/** Parses `policy` or `rule CHAIN NUMBER TARGET`. `base` stands in for a chain whose name is not safe. */
-const parseBlocking = (
-  [kind, chain, position, target]: readonly string[],
-  base: string,
-): BlockingVerdict | null => {
+/** Parses `policy` or `rule CHAIN NUMBER TARGET`. */
+const parseBlocking = ([kind, chain, position, target]: readonly string[]): BlockingVerdict | null => {
   if (kind === 'policy') return { kind };
   if (kind !== 'rule' || !chain || (target !== 'DROP' && target !== 'REJECT')) return null;
   return {
     kind,
-    chain: /^\w[\w.-]{0,39}$/.test(chain) ? chain : base,
+    chain: clean(chain, 100),
     position: parseInteger(position) ?? 0,
     target,
   };
@@ -87,8 +90,7 @@ const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
   if ((fields.first('firewall') ?? fields.why('firewall')) === undefined) return null;
   const words = (fields.first('firewall') ?? '').split(' ');
   const [kind] = words;
-  const verdict =
-    kind === 'accepts' || kind === 'depends' ? ({ kind } as const) : parseBlocking(words, 'FORWARD');
+  const verdict = kind === 'accepts' || kind === 'depends' ? ({ kind } as const) : parseBlocking(words);
   return verdict ? knownFact(verdict) : fields.unknown('firewall');
 };
 
@@ -96,12 +98,14 @@ const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
 const readInputDrops = (fields: ProbeFields): Pick<BridgeFacts, 'droppedLookups' | 'droppedLinks'> => {
   const [, link, port, how = ''] =
     /^(\w[\w.-]{0,14}) (\d{1,5})(?: (.*))?$/.exec(fields.first('firewall-drops-dns') ?? '') ?? [];
-  const verdict = parseBlocking(how.split(' '), 'INPUT') ?? { kind: 'policy' };
+  const verdict = parseBlocking(how.split(' ')) ?? { kind: 'policy' };
+  const address = fields.first('firewall-dns-address') ?? '';
+  const isOneAddress = isIpv4(address) && address !== '0.0.0.0';
   return {
-    ...(link && { droppedLookups: { link, port: Number(port), verdict } }),
+    ...(link && { droppedLookups: { link, port: Number(port), verdict, ...(isOneAddress && { address }) } }),
     droppedLinks: fields.all('firewall-drops-link').flatMap((line) => {
       const [protocol, ...words] = line.split(' ');
-      const verdict = parseBlocking(words, 'INPUT');
+      const verdict = parseBlocking(words);
       return verdict && (protocol === 'tcp' || protocol === 'udp') ? { protocol, verdict } : [];
     }),
   };
@@ -140,6 +144,12 @@ const readDatapath = (
   };
 };
 
+const readOtherIptables = (fields: ProbeFields): Pick<BridgeFacts, 'otherIptables'> => {
+  const [tool, content] = splitFirstWord(fields.first('firewall-other') ?? '');
+  const backend = (['legacy', 'nft'] as const).find((one) => tool === `iptables-${one}`);
+  return backend ? { otherIptables: { backend, hasWeaveRules: content === 'weave' } } : {};
+};
+
 const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)) (down|off-bridge|missing)$/;
 
 /** Reads the facts about the path of traffic from the probe's output; undefined for an older snapshot, which has none. */
@@ -162,6 +172,8 @@ export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined =>
         : readFirewall(fields),
     unjudgedFilters: readFilters(fields),
     runsUfw: fields.first('firewall-ufw') === 'yes',
+    ...(fields.first('firewall-firewalld') === 'yes' && { hasFirewalldChains: true }),
+    ...readOtherIptables(fields),
     ...(digest && { rulesDigest: clean(digest, 50) }),
     conntrack: count != null && max ? { count, max } : null,
   };

@@ -178,6 +178,8 @@ export type StartFacts = {
   readonly disk: { readonly folder: string; readonly freeKib: number } | null;
   /** The backend of the host's own iptables. */
   readonly iptables?: 'nft' | 'legacy' | null;
+  /** Set if that is nft, and is not known to forward the packets of containers without weave's own rules. */
+  readonly needsWeaveRules?: true;
 };
 
 /** All that the probe script reports about a host. Its texts are safe to print. */

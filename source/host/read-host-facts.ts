@@ -117,6 +117,7 @@ const readStart = (fields: ProbeFields): StartFacts => {
     images: fields.first('images-known') ? cleaned('image') : null,
     disk: readDisk(fields),
     iptables: readIptables(fields.first('iptables')),
+    ...(fields.first('needs-weave-rules') === 'yes' && { needsWeaveRules: true }),
   };
 };
 

@@ -20,6 +20,7 @@ import libProgramFailed from './scripts/lib/program-failed.sh' with { type: 'tex
 import libReason from './scripts/lib/reason.sh' with { type: 'text' };
 import libRequestReport from './scripts/lib/request-report.sh' with { type: 'text' };
 import libReset from './scripts/lib/reset.sh' with { type: 'text' };
+import libRules from './scripts/lib/rules.awk' with { type: 'text' };
 import libTimeLimit from './scripts/lib/time-limit.sh' with { type: 'text' };
 import libTombstones from './scripts/lib/tombstones.sh' with { type: 'text' };
 import libUnitOverride from './scripts/lib/unit-override.sh' with { type: 'text' };
@@ -87,6 +88,7 @@ const includes = {
   'lib/reason.sh': libReason,
   'lib/request-report.sh': libRequestReport,
   'lib/reset.sh': libReset,
+  'lib/rules.awk': libRules,
   'lib/time-limit.sh': libTimeLimit,
   'lib/tombstones.sh': libTombstones,
   'lib/unit-override.sh': libUnitOverride,

@@ -29,30 +29,42 @@ export const traceCommand = (peer: HostConfig, watched: Watched): Command<'chang
 /** A rule that has dropped `count` packets since the last report. */
 export type CountedDrop = { readonly drop: Drop; readonly count: number };
 
+/** What the reader of a report must know. `isTarget`: the packets are for this host itself, and not for a container. */
+type Watcher = { readonly resolver?: Drop['resolver']; readonly isTarget?: boolean };
+
+/** Returns which packets a counter has counted. Those between containers only pass through a host, so its own are weave's. */
+const countedPackets = (sent: Drop['packets'], hook: string | undefined, { isTarget }: Watcher) =>
+  sent !== 'lookup' && !isTarget && (hook === 'input' || hook === 'output') ? 'link' : sent;
+
 /** Parses a report of the trace. A counter doesn't tell which packets it has counted, so they are taken to be those that were `sent`. */
 export const parseDrops = (
   lines: readonly string[],
   sent: Drop['packets'],
-  resolver?: Drop['resolver'],
+  watcher: Watcher = {},
 ): readonly CountedDrop[] =>
   linesOfKind(lines, 'drop').flatMap(
     ([seen, count, tool, family, table, chain = '', entry, hook, ...rest]) => {
+      // Weave's guard against unencrypted packets is no fault, and must get no exception.
+      if (chain === 'WEAVE-IPSEC-IN') return [];
       const [list = '-', file = '-', ...words] = rest;
       const signs = list.split(',').filter((one) => one !== '' && one !== '-');
       const rule = words.join(' ') === 'policy' ? null : clean(words.join(' '), 400);
-      // Packets between containers only pass through a host, so what it drops of its own is weave's.
-      const isOwn = sent !== 'lookup' && (hook === 'input' || hook === 'output');
-      const packets = seen !== '?' ? seen : isOwn ? 'link' : sent;
+      const packets = seen === '?' ? countedPackets(sent, hook, watcher) : seen;
       const { data } = dropSchema.safeParse({
-        ...{ packets, tool, family, table, chain, rule, entry, hook },
+        packets,
         seenBy: seen === '?' ? 'counter' : 'trace',
-        ...(packets === 'lookup' && { resolver }),
-        ...(table === 'firewalld'
-          ? { owner: table, zones: signs }
-          : {
-              owner: tool === 'nft' ? null : iptablesOwner(chain, rule, signs),
-              ...(file !== '-' && { file }),
-            }),
+        tool,
+        family,
+        table,
+        chain,
+        rule,
+        entry,
+        hook,
+        owner: tool === 'nft' ? null : iptablesOwner(chain, rule, signs),
+        ...(table === 'firewalld' && { owner: table, zones: signs }),
+        ...(table !== 'firewalld' && file !== '-' && { file: file.replaceAll('%20', ' ') }),
+        ...(packets === 'lookup' && { resolver: watcher.resolver }),
+        ...(packets === 'link' && signs.includes('ipsec') && { hasIpsecRules: true }),
       });
       return data ? { drop: data, count: Number(count) } : [];
     },

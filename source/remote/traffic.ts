@@ -55,17 +55,20 @@ export type EndpointFacts = {
   /** The address of Docker's bridge with its prefix length, if lookups go over it. */
   readonly gateway: string | undefined;
   readonly dnsPort: number;
+  readonly dnsAddress: string | undefined;
 };
 
 /** Parses what an end of a test prints when it starts. */
 export const parseEndpointFacts = (lines: readonly string[]): EndpointFacts => {
   const word = (kind: string, form: RegExp) => linesOfKind(lines, kind)[0]?.find((one) => form.test(one));
+  const gateway = word('docker', /^[\d.]{7,15}\/\d\d?$/);
   return {
     hasTcp: linesOfKind(lines, 'tcp').length > 0,
     used: linesOfKind(lines, 'used').flatMap((words) => words.join(' ').match(/\d+(?:\.\d+){3}/g) ?? []),
     isUseKnown: linesOfKind(lines, 'used-unknown').length === 0,
-    gateway: word('docker', /^[\d.]{7,15}\/\d\d?$/),
+    gateway,
     dnsPort: Number(word('dns', /^\d{1,5}$/) ?? 53),
+    dnsAddress: word('dns', /^\d+(?:\.\d+){3}$/) ?? gateway?.split('/')[0],
   };
 };
 

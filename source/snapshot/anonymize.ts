@@ -16,9 +16,8 @@ const NAMELESS = new Set(
   `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman container container-absent container-debug
   left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
   running-password-digest systemd reclaimed-known tool timed-out clock-ms clock-s
-  bridge router-link conntrack containers-known unlisted-containers firewall-drops-test bridge-kind vxlan-down firewall-digest firewall-ufw`.split(
-    /\s+/,
-  ),
+  bridge router-link conntrack containers-known unlisted-containers firewall-drops-test bridge-kind vxlan-down firewall-digest firewall-ufw
+  firewall-firewalld firewall-other`.split(/\s+/),
 );
 /** The words that are kept in events. All others are dropped, since events may name hosts that are gone, and quote people. */
 const EVENT_WORDS = new Set(

@@ -77,6 +77,7 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
       notTested: host.notTested && safeText(host.notTested),
       search: host.search && {
         ...host.search,
+        failure: host.search.failure && safeText(host.search.failure),
         drops: host.search.drops.map((drop) =>
           typeof drop.rule === 'string' ? { ...drop, rule: safeText(drop.rule) } : drop,
         ),

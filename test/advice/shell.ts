@@ -39,7 +39,7 @@ const effects: readonly (readonly [RegExp, Effect])[] = [
     ({ host: { path } }, max) => Object.assign(path, { conntrack: { ...path.conntrack, max: Number(max) } }),
   ],
   [
-    /^firewall-cmd (?:--permanent )?--(?:zone=dmz --(change-interface=weave|add-forward)|add-rich-rule=".* port=53 .*")$/,
+    /^firewall-cmd (?:--permanent )?--(?:zone=block --(change-interface=weave|add-forward)|add-rich-rule=".* port=53 .*")$/,
     ({ host: { path } }, option) => {
       const opened =
         option === undefined

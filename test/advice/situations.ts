@@ -42,7 +42,8 @@ const ATTACH = 'container-detached: weave attach 10.46.0.1/12 db-2';
 const bothWays = (options: string) => [`firewall-cmd ${options}`, `firewall-cmd --permanent ${options}`];
 const CLEAR_FLOWS =
   "docker exec weave sh -c 'ip link add vethwcflows type veth && weaveutil add-datapath-interface datapath vethwcflows; ip link del vethwcflows'";
-const DNS_RULE = 'rule priority=-32000 family=ipv4 source address=172.17.0.0/16 port port=53';
+const DNS_RULE =
+  'rule priority=-32000 family=ipv4 source address=172.17.0.0/16 destination address=172.17.0.1 port port=53';
 
 /** The faults of the demo's menu, on h2 of three peers with containers. */
 export const faults: Readonly<Record<string, Row>> = {
@@ -61,7 +62,7 @@ export const faults: Readonly<Record<string, Row>> = {
   flush: ['forward-blocked: restart h2'],
   'drop-rule': ['forward-blocked: iptables -I DOCKER-USER -i weave -o weave -j ACCEPT'],
   firewalld: [
-    `forward-blocked: ${['--change-interface=weave', '--add-forward'].flatMap((option) => bothWays(`--zone=dmz ${option}`)).join('; ')}`,
+    `forward-blocked: ${['--change-interface=weave', '--add-forward'].flatMap((option) => bothWays(`--zone=block ${option}`)).join('; ')}`,
     `dns-blocked: ${['udp', 'tcp'].flatMap((protocol) => bothWays(`--add-rich-rule="${DNS_RULE} protocol=${protocol} accept"`)).join('; ')}`,
   ],
   vxlan: [`flows-stale: ${CLEAR_FLOWS}`, 'link-fallback: open UDP 6784'],

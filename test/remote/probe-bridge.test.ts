@@ -214,6 +214,17 @@ describe('the firewall', () => {
       dropsAt('DOCKER-USER', 1),
     ],
     [
+      'has a comment of several lines',
+      user('-m comment --comment "a\n*nat\n-A b\n" -j DROP'),
+      dropsAt('DOCKER-USER', 1),
+    ],
+    [
+      'has a comment that looks like an option',
+      user('-m comment --comment -j -j DROP'),
+      dropsAt('DOCKER-USER', 1),
+    ],
+    ['drops in a chain with an odd name', [...user('-j a:"b'), '-A a:"b -j DROP'], dropsAt('a:"b', 1)],
+    [
       'logs, and then drops in another chain',
       [...user('-j LOG', '-g SITE'), '-A SITE -j DROP'],
       dropsAt('SITE', 1),
@@ -332,6 +343,26 @@ describe('the firewall', () => {
     ];
     expect(digest(':INPUT DROP [1:84]', ...ofContainer)).toBe(digest(':INPUT DROP [0:0]'));
     expect(digest('-A FORWARD -j LOG')).not.toBe(digest());
+  });
+
+  it("takes weave's rules for encryption neither for a filter nor for a change", () => {
+    const rules = [
+      WEAVE,
+      '-A INPUT -j WEAVE-IPSEC-IN',
+      '-A OUTPUT ! -p esp -m policy --dir out --pol none -m mark --mark 0x20000/0x20000 -j DROP',
+      '-A WEAVE-IPSEC-IN -s 10.0.0.2/32 -p udp -m udp --dport 6784 -m mark ! --mark 0x20000/0x20000 -j DROP',
+      '*mangle',
+      '-A WEAVE-IPSEC-IN -s 10.0.0.2/32 -p esp -m esp --espspi 3101 -j WEAVE-IPSEC-IN-MARK',
+    ];
+    expect(read({ rules }).path).toEqual(read({ rules: [WEAVE] }).path);
+  });
+
+  it("knows firewalld by its chains, and weave's rules in the other iptables", () => {
+    const given = { rules: ['-A INPUT -j INPUT_direct'], ...legacy('-A FORWARD -o weave -j WEAVE-EXPOSE') };
+    expect(read(given).path).toMatchObject({
+      hasFirewalldChains: true,
+      otherIptables: { backend: 'legacy', hasWeaveRules: true },
+    });
   });
 
   it('keeps its rules on the host', () => {

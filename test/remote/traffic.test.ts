@@ -68,7 +68,17 @@ it.each([
     'tcp 1 nft inet site a a forward - - \u001b[2Jdrop',
     { rule: expect.not.stringContaining('\u001b') },
   ],
-  ['no chain that is not safe in a shell', "tcp 1 nft inet site a a';reboot forward - - drop", undefined],
+  [
+    'a chain with an odd name',
+    'tcp 1 iptables ip filter a:b FORWARD forward - - -A a:b -j DROP',
+    { chain: 'a:b' },
+  ],
+  [
+    'a file with a blank',
+    'tcp 1 nft inet site a a forward - /etc/my%20site.nft drop',
+    { file: '/etc/my site.nft', rule: 'drop' },
+  ],
+  ['no entry that is not safe in a shell', "tcp 1 nft inet site a a';reboot forward - - drop", undefined],
 ])('a trace reports %s', (_, line, expected) => {
   expect(parseDrops([`drop ${line}`], 'ping')[0]?.drop).toEqual(
     expected && expect.objectContaining(expected),

@@ -117,6 +117,8 @@ it.each([
     '28.5.2',
   ],
   ['apt-cache', 'none', '  Installed: 20.10.24\n  Candidate: 20.10.24', undefined],
+  ['yum', 'a newer one', 'Updated Packages\ndocker.x86_64  25.0.8-1.amzn2.0.1  amzn2extra-docker', '25.0.8'],
+  ['yum', 'one in two lines', 'docker-ce.x86_64\n    3:26.1.4-1.el7  docker-ce-stable', '26.1.4'],
   ['dnf', 'a newer one', 'Available Upgrades\ndocker-ce.x86_64  3:29.0.1-1.el9  docker-ce-stable', '29.0.1'],
 ])('asks %s which Docker an update would bring: %s', (tool, _, answer, expected) => {
   const { run, peer } = openHost({ [tool]: `echo '${answer}'` });

@@ -198,17 +198,26 @@ it.each<[string, string, Site, string, string]>([
   expect(JSON.stringify(document)).toContain(words);
 });
 
-it('offers a repair on the host with the rule, but none that misses a target outside weave', async () => {
+it('offers a repair on the host with the rule, for only that connection', async () => {
   const inside = await ask('db:80', { reach: refused, drops: drop('tcp') });
-  expect(inside.findings[0]?.repair).toEqual([
-    { address: h2, command: 'iptables -I FORWARD -i weave -o weave -j ACCEPT' },
-  ]);
+  expect(inside.findings[0]?.repair).toEqual(
+    [
+      '-s 10.32.0.7 -d 10.40.0.1 -p tcp --dport 80',
+      '-s 10.40.0.1 -d 10.32.0.7 -p tcp --sport 80 ! --syn',
+    ].map((packets) => ({
+      address: h2,
+      command: `iptables -I FORWARD -i weave -o weave ${packets} -j ACCEPT`,
+    })),
+  );
   const outside = await ask('10.9.0.1:80', {
     reach: to('lost -', '10.9.0.1'),
     drops: drop('tcp'),
     dropsOn: h1,
   });
-  expect([outside.answer, outside.findings[0]?.repair]).toEqual(['rule', undefined]);
+  expect(outside.findings[0]?.repair?.[0]).toEqual({
+    address: h1,
+    command: 'iptables -I FORWARD -s 10.32.0.7 -d 10.9.0.1 -p tcp --dport 80 -j ACCEPT',
+  });
 });
 
 describe('the arguments', () => {

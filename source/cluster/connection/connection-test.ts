@@ -40,7 +40,9 @@ export const reachedTarget = (result: Attempt['result'], port: number | null): b
 export type Suspect = Attempt & {
   /** The container that has the address. */
   readonly owner: ContainerMatch | undefined;
-  /** The TCP ports on which it listens; null if they are not known. */
+  /** The peer that has the address itself, by `weave expose`. */
+  readonly exposedBy?: HostAddress;
+  /** The TCP ports on which the container listens; null if they are not known. */
   readonly listeners: readonly { readonly address: string; readonly port: number }[] | null;
 };
 

@@ -15,7 +15,7 @@ export type PeerNetwork = {
 };
 
 /** Finds the peers' network from PEERS and the addresses of their hosts. */
-export const findPeerNetwork = memoize(({ peers }: ClusterView): PeerNetwork => {
+export const findPeerNetwork = memoize(({ peers }: Pick<ClusterView, 'peers'>): PeerNetwork => {
   const facts = peers.flatMap(({ host }) => host.lastReading?.facts ?? []);
   const words = facts.flatMap(
     (one) => launchPeers(one)?.map((entry) => one.file.resolved[entry] ?? entry) ?? [],

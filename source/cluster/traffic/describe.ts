@@ -247,9 +247,13 @@ export const trafficTable = (
 };
 
 /** Says which filters a host has that only a test can judge, as the predicate for this many hosts: `runs firewalld`. */
-export const describeFilters = ({ unjudgedFilters, runsUfw }: BridgeFacts, hosts: number): string => {
+export const describeFilters = (
+  { unjudgedFilters, runsUfw, hasFirewalldChains }: BridgeFacts,
+  hosts: number,
+): string => {
   const names = unjudgedFilters.flatMap((filter) => {
     if (filter.kind === 'unread') return [];
+    if (filter.kind === 'iptables' && hasFirewalldChains) return 'firewalld';
     if (filter.kind === 'iptables') return runsUfw ? 'ufw' : 'iptables with rules for some packets';
     return filter.table ? `${filter.kind} with table ${filter.table}` : filter.kind;
   });

@@ -1,9 +1,12 @@
 import { namesWithVerb } from '../../base/text/formatting.ts';
+import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { iptablesBackend, isVersion } from '../../host/release.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { type Drop, describeDrops, predictedDrop } from './drop.ts';
+import type { Flow } from './exceptions.ts';
 import { blockingVerdict, type TrafficPath, testOfRules } from './path-faults.ts';
-import { repairFor } from './repair.ts';
+import { repairFor, routersOf } from './repair.ts';
 
 type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
 
@@ -56,16 +59,51 @@ export const diagnoseBridge = ({ bridge, routerLinkFaults }: TrafficPath): Diagn
   };
 };
 
-/** Diagnoses the rules that drop packets on a host. */
-export const diagnoseDrops = (view: Tested, id: HostAddress, drops: readonly Drop[]): Diagnosis => {
-  const repairs = drops.map((drop) => repairFor(view, id, drop));
-
+/** Diagnoses the rules that drop packets on a host. With a `flow`, the repair opens only that. */
+export const diagnoseDrops = (
+  view: Tested,
+  id: HostAddress,
+  drops: readonly Drop[],
+  flow?: Flow,
+): Diagnosis => {
+  const repairs = drops.map((drop) => repairFor(view, id, drop, routersOf(view, id), flow));
+  const commands = [...new Set(repairs.flatMap((repair) => repair.commands))];
+  const lasting = [...new Set(repairs.map((repair) => repair.lasting))].join(' ');
+  const because = describeDrops(drops);
+  if (commands.length === 0) return { because, advice: lasting, afterwards: '' };
+  const opensAllPorts = !flow && drops.some(({ packets }) => packets === 'ping' || packets === 'tcp');
   return {
-    because: describeDrops(drops),
-    advice: "Let weave's packets pass there. The rule stays in force for all others:",
-    commands: [...new Set(repairs.flatMap(({ commands }) => commands))],
-    afterwards: [...new Set(repairs.map(({ lasting }) => lasting))].join(' '),
+    because,
+    advice: opensAllPorts
+      ? "Open all ports between containers there, as weave's own rule does:"
+      : "Let weave's packets pass there. The rule stays in force for all others:",
+    commands,
+    afterwards: lasting,
   };
+};
+
+/** Returns the kind of iptables to which weave writes its rules, if the host and its Docker use the other one. */
+const foreignBackend = ({ peers }: Tested, { id, otherIptables }: TrafficPath) => {
+  if (!otherIptables) return undefined;
+  const host = peers.find((peer) => peer.id === id)?.host;
+  const version = (host && currentReport(host))?.version ?? '';
+  // RHEL 8 has no program that lists the legacy tables, so only the version tells there.
+  const writesThere = isVersion(version) && iptablesBackend(version) === otherIptables.backend;
+  return writesThere || otherIptables.hasWeaveRules ? otherIptables.backend : undefined;
+};
+
+/** What to say if weave's rules are in this kind of iptables, and Docker's in the other. */
+const MIXED_BACKENDS = {
+  legacy: {
+    cause:
+      "Weave writes its own rules to the legacy tables, where they can't overrule a policy in nf_tables.",
+    cure: 'To end the mix for good, switch the host to iptables-legacy and reboot it, or upgrade to weave 2.9.0 or later.',
+  },
+  nft: {
+    cause:
+      "Weave writes its own rules to nf_tables, where they can't overrule a policy in the legacy tables.",
+    cure: 'To end the mix for good, switch the host to iptables-nft and reboot it.',
+  },
 };
 
 /** Returns the rules that the last test saw drop these packets on a host, if they are still there. */
@@ -83,6 +121,15 @@ export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => 
   const diagnosis = diagnoseDrops(view, path.id, drops);
   if (drops.some(({ rule, tool, table }) => rule !== null || tool !== 'iptables' || table !== 'filter'))
     return diagnosis;
+  const backend = foreignBackend(view, path);
+  if (backend) {
+    const { cause, cure } = MIXED_BACKENDS[backend];
+    return {
+      ...diagnosis,
+      because: `${diagnosis.because} ${cause}`,
+      afterwards: `${diagnosis.afterwards} ${cure}`,
+    };
+  }
   return {
     ...diagnosis,
     because: `${diagnosis.because} Weave's own rules are missing there, as happens when a firewall is reloaded.`,

@@ -1,13 +1,18 @@
 import * as z from 'zod';
 import { groupsBy } from '../../base/majority.ts';
+import { clean } from '../../base/text/clean.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { BlockingVerdict, BridgeFacts } from '../../host/bridge-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 
-/** The schema of a drop. Its names go into commands that people paste, so it allows only those that need no quotes. */
+/** A name that needs no quotes. Only such names go into the commands that people paste. */
+const PLAIN_NAME = /^[\w/][\w./+-]{0,99}$/;
+
+/** The schema of a drop. */
 export const dropSchema = z.lazy(() => {
-  const name = z.string().regex(/^[\w/][\w./+-]{0,99}$/);
+  const name = z.string().regex(PLAIN_NAME);
+  const shownOnly = z.string().transform((raw) => clean(raw, 300));
   return z.object({
     /** `link`: the packets between the routers, which carry all others. */
     packets: z.enum(['ping', 'tcp', 'lookup', 'link']),
@@ -17,7 +22,7 @@ export const dropSchema = z.lazy(() => {
     tool: z.enum(['nft', 'iptables', 'iptables-legacy', 'iptables-nft']),
     family: z.enum(['ip', 'inet', 'bridge', 'arp', 'netdev']),
     table: name,
-    chain: name,
+    chain: shownOnly,
     /** The text of the rule, or only its position; null for the policy of the chain. */
     rule: z.union([z.string().max(400), z.int()]).nullable(),
     /** The chain at whose top an exception belongs, and the hook that leads there. */
@@ -25,11 +30,15 @@ export const dropSchema = z.lazy(() => {
     hook: z.enum(['prerouting', 'input', 'forward', 'output', 'postrouting']),
     owner: z.enum(['firewalld', 'ufw', 'docker']).nullable(),
     /** The file that defines a table of nftables. */
-    file: name.optional(),
+    file: shownOnly.optional(),
     /** The zones that firewalld uses. */
     zones: z.array(name).max(100).optional(),
-    /** For a lookup: Docker's bridge, the port of weaveDNS, and the subnet of that bridge. */
-    resolver: z.object({ link: name, port: z.int(), network: name.optional() }).optional(),
+    /** For a lookup: Docker's bridge, its subnet, and the port and address of the name server. */
+    resolver: z
+      .object({ link: name, port: z.int(), network: name.optional(), address: z.ipv4().optional() })
+      .optional(),
+    /** Set if its table has weave's rules for encryption. */
+    hasIpsecRules: z.literal(true).optional(),
   });
 });
 
@@ -60,18 +69,29 @@ export const iptablesOwner = (chain: string, rule: Drop['rule'], signs: readonly
 export const predictedDrop = (
   packets: Drop['packets'],
   verdict: BlockingVerdict,
-  { runsUfw, droppedLookups }: BridgeFacts,
+  { runsUfw, hasFirewalldChains, droppedLookups }: BridgeFacts,
 ): Drop => {
   const hook = packets === 'lookup' || packets === 'link' ? 'input' : 'forward';
-  const [chain, rule] =
-    verdict.kind === 'rule' ? [verdict.chain, verdict.position] : [hook.toUpperCase(), null];
-  return {
-    ...{ packets, hook, chain, rule, entry: chain },
-    ...({ seenBy: 'reading', tool: 'iptables', family: 'ip', table: 'filter' } as const),
-    owner: iptablesOwner(chain, rule, runsUfw ? ['ufw'] : []),
-    ...(packets === 'lookup' &&
-      droppedLookups && { resolver: { link: droppedLookups.link, port: droppedLookups.port } }),
+  const base = hook.toUpperCase();
+  const chain = verdict.kind === 'rule' ? verdict.chain : base;
+  const rule = verdict.kind === 'rule' ? verdict.position : null;
+  const signs = [...(runsUfw ? ['ufw'] : []), ...(hasFirewalldChains ? ['firewalld'] : [])];
+  const drop: Drop = {
+    packets,
+    seenBy: 'reading',
+    tool: 'iptables',
+    family: 'ip',
+    table: 'filter',
+    chain,
+    rule,
+    // FORWARD may lead to the same chain as INPUT, so an exception there would also open a port of other machines.
+    entry: hook === 'forward' && PLAIN_NAME.test(chain) ? chain : base,
+    hook,
+    owner: iptablesOwner(chain, rule, signs),
   };
+  if (packets !== 'lookup' || !droppedLookups) return drop;
+  const { verdict: _, ...resolver } = droppedLookups;
+  return { ...drop, resolver };
 };
 
 const PACKETS: Readonly<Record<Drop['packets'], string>> = {

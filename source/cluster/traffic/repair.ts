@@ -2,11 +2,16 @@ import { hostPart, isIpv4 } from '../../host/address.ts';
 import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { findWeavePort } from '../weave-port.ts';
+import { exposedAddresses } from '../containers.ts';
+import { findPeerNetwork } from '../members/peer-network.ts';
+import { findWeavePort, firewallPorts } from '../weave-port.ts';
 import type { Drop } from './drop.ts';
+import { type Exception, exceptionsFor, type Flow, type WeaveNetwork } from './exceptions.ts';
+import { trafficPaths } from './path-faults.ts';
+import { repairByDirectRules, repairFirewalld } from './repair-firewalld.ts';
+import { forEachPeer, iptablesInsertions, nftCommand, type Repair, words } from './rule-syntax.ts';
 
-/** The commands that let weave's packets pass a rule and no others, and a sentence on how that lasts over a reboot. */
-export type Repair = { readonly commands: readonly string[]; readonly lasting: string };
+export type { Repair };
 
 /** The addresses of the other peers as weave on a host sees them, and weave's port. */
 type Routers = { readonly peers: readonly string[]; readonly port: number };
@@ -14,96 +19,34 @@ type Routers = { readonly peers: readonly string[]; readonly port: number };
 /** Returns the routers with which weave on this host links. */
 export const routersOf = (view: Pick<ClusterView, 'peers'>, id: HostAddress): Routers => {
   const host = view.peers.find((peer) => peer.id === id)?.host;
-  const known = (host && currentReport(host))?.connections.map(({ address }) => address) ?? [];
-  const all = (known.length > 0 ? known : view.peers.map((peer) => peer.id)).map(hostPart);
+  const linked = (host && currentReport(host))?.connections.map(({ address }) => hostPart(address)) ?? [];
+  const own = [id, ...(host?.lastReading?.facts.addresses ?? []).map(({ ip }) => ip)];
+  const all = new Set([...linked, ...findPeerNetwork(view).listed]);
   return {
-    peers: [...new Set(all)].filter((one) => isIpv4(one) && one !== id).sort(),
+    peers: [...all].filter((one) => isIpv4(one) && !own.includes(one)).sort(),
     port: findWeavePort(view, id),
   };
 };
 
-/** Packets to accept. A hook knows only some of the links, and replies are matched by their source port. */
-type Match = {
-  readonly from?: string;
-  readonly to?: string;
-  readonly peers?: readonly string[];
-  readonly protocol?: 'tcp' | 'udp';
-  readonly ports?: readonly number[];
-  readonly isReply?: boolean;
-  readonly isArp?: true;
-};
-
-const isLeaving = ({ hook }: Drop): boolean => hook === 'output' || hook === 'postrouting';
-
-const matchesOf = (drop: Drop, { peers, port }: Routers): readonly Match[] => {
-  const { packets, hook, family, resolver = { link: 'docker0', port: 53 } } = drop;
-  const side = isLeaving(drop) ? 'to' : 'from';
-  if (packets === 'link')
-    return [
-      { peers, protocol: 'tcp', ports: [port] },
-      { peers, protocol: 'udp', ports: [port, port + 1] },
-    ];
-  if (packets === 'lookup')
-    return [
-      ...(['udp', 'tcp'] as const).map((protocol) => ({
-        [side]: family === 'bridge' ? 'veth*' : resolver.link,
-        ...{ protocol, ports: [resolver.port], isReply: isLeaving(drop) },
-      })),
-      // The family bridge also sees the ARP that comes before a lookup.
-      ...(family === 'bridge' ? [{ [side]: 'veth*', isArp: true as const }] : []),
-    ];
-  // The family bridge sees the ports of a bridge, and not the bridge.
-  const link = family === 'bridge' ? 'vethw*' : 'weave';
-  return [hook === 'forward' ? { from: link, to: link } : { [side]: link }];
-};
-
-const words = (...given: readonly (string | false | undefined)[]): string => given.filter(Boolean).join(' ');
-
-const iptablesRule = (drop: Drop, { from, to, peers, protocol, ports, isReply }: Match): string =>
-  words(
-    from && `-i ${from}`,
-    to && `-o ${to}`,
-    peers && `${isLeaving(drop) ? '-d' : '-s'} ${peers.join()}`,
-    ports && `-p ${protocol} --${isReply ? 's' : 'd'}port ${ports.join(':')}`,
-    '-j ACCEPT',
+const describeNetwork = (
+  view: Pick<ClusterView, 'peers'>,
+  id: HostAddress,
+  routers: Routers,
+): WeaveNetwork => {
+  const host = view.peers.find((peer) => peer.id === id)?.host;
+  const own = host && currentReport(host);
+  const report = own ?? view.peers.map((peer) => currentReport(peer.host)).find(Boolean);
+  // Links within --trusted-subnets are not encrypted, in spite of a password.
+  const trusted = (own?.connections ?? []).flatMap(({ transport, address }) =>
+    transport?.isEncrypted === false ? hostPart(address) : [],
   );
-
-const nftRule = (drop: Drop, { from, to, peers, protocol, ports, isReply, isArp }: Match): string =>
-  words(
-    from && `iifname "${from}"`,
-    to && `oifname "${to}"`,
-    peers && `ip ${isLeaving(drop) ? 'd' : 's'}addr { ${peers.join(', ')} }`,
-    ports && `${protocol} ${isReply ? 's' : 'd'}port ${ports.join('-')}`,
-    isArp && 'ether type arp',
-    'accept',
-  );
-
-const forEachPeer = (peers: readonly string[] | undefined, command: string): string =>
-  peers ? `for peer in ${peers.join(' ')}; do ${command}; done` : command;
-
-const ufwCommand = (drop: Drop, { from, to, peers, protocol, ports }: Match): string => {
-  if (!ports) return `ufw route prepend allow in on ${from} out on ${to}`;
-  const [way, ends] = isLeaving(drop) ? ['out', 'to $peer'] : ['in', 'from $peer to any'];
-  const where = peers ? ends : `on ${from} to any`;
-  return forEachPeer(peers, `ufw prepend allow ${way} ${where} port ${ports.join(':')} proto ${protocol}`);
-};
-
-/** The zones that firewalld always has, with the least access to the host first. A new one would need a reload, which loses settings. */
-const SPARE_ZONES = ['dmz', 'block', 'drop', 'work'];
-
-/** Returns the options of firewall-cmd that accept these packets. */
-const firewalldOptions = (drop: Drop, match: Match): readonly string[] => {
-  const { tool, entry, chain, zones = [], resolver } = drop;
-  const { peers, protocol, ports } = match;
-  if (tool !== 'nft') return [`--direct --add-rule ipv4 filter ${entry} 0 ${iptablesRule(drop, match)}`];
-  if (!ports) {
-    const zone = SPARE_ZONES.find((one) => !zones.includes(one)) ?? 'trusted';
-    return [`--zone=${zone} --change-interface=weave`, `--zone=${zone} --add-forward`];
-  }
-  const zone = zones.findLast((one) => `${chain}_`.startsWith(`filter_IN_${one}_`));
-  const source = peers ? '$peer' : (resolver?.network ?? '172.17.0.0/16');
-  const rule = `rule priority=-32000 family=ipv4 source address=${source} port port=${ports.join('-')} protocol=${protocol} accept`;
-  return [words(zone && `--zone=${zone}`, `--add-rich-rule="${rule}"`)];
+  const range = report?.ipam?.range ?? '';
+  return {
+    ...routers,
+    encrypted: report?.encryption ? routers.peers.filter((peer) => !trusted.includes(peer)) : [],
+    range: /^[\d.]+\/\d+$/.test(range) ? range : undefined,
+    exposed: host ? exposedAddresses(host) : [],
+  };
 };
 
 /** Whether the rules that `ufw` adds come before this one. Those of before.rules and DOCKER-USER come earlier still. */
@@ -114,46 +57,74 @@ const isAfterUfwRules = ({ owner, table, chain, entry, packets, hook }: Drop): b
   entry !== 'DOCKER-USER' &&
   (hook !== 'output' || packets === 'link');
 
-/** Returns the repair for a drop on the host `id`, in the terms of the firewall that has made the rule. */
+const hasUfwSyntax = ({ protocol, isEncrypted }: Exception): boolean => protocol !== 'icmp' && !isEncrypted;
+
+const ufwCommand = ({ hook }: Drop, exception: Exception): string =>
+  forEachPeer(exception, (source, target) => {
+    const { inLink, outLink, protocol, ports } = exception;
+    return words(
+      hook === 'forward' ? 'ufw route prepend allow' : 'ufw prepend allow',
+      inLink ? `in on ${inLink}` : hook === 'input' && 'in',
+      outLink ? `out on ${outLink}` : hook === 'output' && 'out',
+      source && `from ${source}`,
+      protocol && `to ${target ?? 'any'}`,
+      ports && `port ${ports.join(':')}`,
+      protocol && `proto ${protocol}`,
+    );
+  });
+
+const repairUfw = (drop: Drop, exceptions: readonly Exception[]): Repair => ({
+  // ufw accepts the answers by itself.
+  commands: exceptions.filter(({ isReply }) => !isReply).map((one) => ufwCommand(drop, one)),
+  lasting: 'ufw keeps that over a reboot. Before ufw 0.36, write "insert 1" in place of "prepend".',
+});
+
+const repairNftables = (drop: Drop, exceptions: readonly Exception[]): Repair => ({
+  commands: exceptions.map((one) => nftCommand(drop, one)),
+  lasting: `To keep that over a reboot, make it the first rule of chain ${drop.entry} in ${drop.file ?? 'the file that defines this table'}.`,
+});
+
+const savedRules = ({ owner, entry }: Drop): string => {
+  if (owner !== 'ufw') return 'the saved rules, such as /etc/iptables/rules.v4 or /etc/sysconfig/iptables';
+  return entry === 'DOCKER-USER' ? '/etc/ufw/after.rules' : '/etc/ufw/before.rules';
+};
+
+const repairIptables = (drop: Drop, exceptions: readonly Exception[]): Repair => ({
+  commands: iptablesInsertions(drop, exceptions).map((insertion) => `${drop.tool} ${insertion}`),
+  lasting: `To keep that over a reboot, put it before the other rules of that chain in ${savedRules(drop)}.`,
+});
+
+const repairByHand = ({ packets }: Drop, { port }: Routers): Repair => ({
+  commands: [],
+  lasting:
+    packets === 'link'
+      ? `No IPv4 address of another peer is known, so open ${firewallPorts(port)} for the peers by hand.`
+      : 'No command is known that opens only this way, so add an exception before that rule by hand.',
+});
+
+/**
+ * Returns the repair for a drop on the host `id`, in the terms of the firewall that has made the rule. With a `flow` it opens only
+ * that, and otherwise the way between all containers, to weaveDNS, or to the `routers`. It has no commands if too little is known.
+ */
 export const repairFor = (
   view: Pick<ClusterView, 'peers'>,
   id: HostAddress,
   drop: Drop,
   routers = routersOf(view, id),
+  flow?: Flow,
 ): Repair => {
-  const { tool, family, table, entry, owner, file } = drop;
-  const matches = matchesOf(drop, routers);
-  if (owner === 'firewalld')
-    return {
-      commands: matches.flatMap((match) =>
-        firewalldOptions(drop, match).flatMap((options) =>
-          ['', '--permanent '].map((when) =>
-            forEachPeer(tool === 'nft' ? match.peers : undefined, `firewall-cmd ${when}${options}`),
-          ),
-        ),
-      ),
-      lasting: `With --permanent, that lasts over a reload and a reboot.${tool === 'nft' && !matches[0]?.ports ? ' That zone has no other use there. It also decides which services containers reach at an address of weave expose.' : ''}`,
-    };
-  if (isAfterUfwRules(drop))
-    return {
-      commands: matches.map((match) => ufwCommand(drop, match)),
-      lasting: 'ufw keeps that over a reboot.',
-    };
-  if (tool === 'nft')
-    return {
-      commands: matches.map(
-        (match) => `nft 'insert rule ${family} ${table} ${entry} ${nftRule(drop, match)}'`,
-      ),
-      lasting: `To keep that over a reboot, make it the first rule of chain ${entry} in ${file ?? 'the file that defines this table'}.`,
-    };
-  const saved =
-    owner === 'ufw'
-      ? `/etc/ufw/${entry === 'DOCKER-USER' ? 'after' : 'before'}.rules`
-      : 'the saved rules, such as /etc/iptables/rules.v4 or /etc/sysconfig/iptables';
-  return {
-    commands: matches.map((match) =>
-      words(tool, table !== 'filter' && `-t ${table}`, `-I ${entry}`, iptablesRule(drop, match)),
-    ),
-    lasting: `To keep that over a reboot, put it before the other rules of that chain in ${saved}.`,
-  };
+  const network = describeNetwork(view, id, routers);
+  const exceptions = exceptionsFor(drop, network, flow);
+  if (exceptions.length === 0) return repairByHand(drop, routers);
+  if (drop.tool === 'nft')
+    return drop.owner === 'firewalld'
+      ? repairFirewalld(drop, exceptions, network.range)
+      : repairNftables(drop, exceptions);
+  const runsFirewalld = trafficPaths(view).some((path) => path.id === id && path.hasFirewalldChains);
+  // A permanent rule that names a chain of weave would keep firewalld from starting.
+  const namesWeaveChain = drop.hasIpsecRules && drop.table === 'mangle';
+  if (drop.tool === 'iptables' && (runsFirewalld || drop.owner === 'firewalld') && !namesWeaveChain)
+    return repairByDirectRules(drop, exceptions);
+  if (isAfterUfwRules(drop) && exceptions.every(hasUfwSyntax)) return repairUfw(drop, exceptions);
+  return repairIptables(drop, exceptions);
 };

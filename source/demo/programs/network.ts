@@ -82,8 +82,9 @@ export const ip: StandIn = ({ host, proc }, args) => {
   return line ? result(0, `${line}\n`) : failure(1, `Device "${name}" does not exist.`);
 };
 
-/** The simulated iptables, which only prints its version. */
-export const iptables: StandIn = () => result(0, 'iptables v1.8.9 (nf_tables)\n');
+/** The simulated iptables, which tells a plan that every release of weave works on the host. */
+export const iptables: StandIn = (_, [option]) =>
+  result(0, option === '-S' ? '-P FORWARD ACCEPT\n' : 'iptables v1.8.9 (nf_tables)\n');
 
 const WEAVE_RULES = [
   '-A FORWARD -i weave -o docker0 -j DROP',

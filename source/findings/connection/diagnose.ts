@@ -137,7 +137,8 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   const obstacle =
     isOnWeave && !answersArp && result !== 'open' ? whyNoPath(view, from, address, owner) : null;
   if (obstacle) return noPath(test, obstacle);
-  if (isOnWeave && !owner && answersArp === false) return diagnoseVacancy(view, test, address);
+  if (isOnWeave && !owner && !suspect.exposedBy && answersArp === false)
+    return diagnoseVacancy(view, test, address);
 
   const tcpRule = result === 'open' ? null : blameRule(view, test, 'tcp');
   const pingRule = port === null ? blameRule(view, test, 'ping') : null;
@@ -164,7 +165,7 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
           }),
     };
   // Without ARP nothing passes. The trace counts it among the pings.
-  const rule = answersArp === false ? blameRule(view, test, 'ping', 'tcp', 'link') : (tcpRule ?? pingRule);
+  const rule = answersArp === false ? blameRule(view, test, 'ping', 'tcp', 'link') : (pingRule ?? tcpRule);
   if (rule) return rule;
   if (answersArp === false)
     return noPath(

@@ -173,12 +173,20 @@ export const describeDockerUpdate = (facts: HostFacts): Message | null => {
 };
 
 /**
- * Returns an obstacle if this weave uses nft and the host's iptables is legacy or not known. On a legacy host the router
- * dies at its start, or puts its rules in other tables than Docker's.
+ * Returns an obstacle if this weave and its host use different kinds of iptables. The router then puts its rules in other tables
+ * than Docker's, or dies at its start.
  */
 export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
   const { iptables } = facts.start;
-  if (!isVersion(weave) || iptablesBackend(weave) === 'legacy') return null;
+  if (!isVersion(weave)) return null;
+  if (iptablesBackend(weave) === 'legacy') {
+    if (iptables !== 'nft' || !facts.start.needsWeaveRules) return null;
+    return possibleObstacle(
+      (on) =>
+        msg`iptables on ${on} uses nf_tables, and weave ${weave} writes legacy rules. Docker's policy may then drop all packets between containers.`,
+      'Switch the host to iptables-legacy and reboot it first, or use weave 2.9.0 or later.',
+    );
+  }
   if (iptables === null)
     return possibleObstacle(
       (on) => msg`The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,

@@ -19,6 +19,7 @@ export PATH LC_ALL
 exec 2>/dev/null </dev/null
 
 . ./lib/lock-folder.sh
+. ./lib/export-settings.sh
 
 timeout=
 ! command -v timeout >/dev/null || timeout="timeout $((4 * ${slowness:-1}))"
@@ -33,6 +34,7 @@ emit_boots() {
 
 # Prints `TIME lost|found NAME(NICKNAME)` for each peer that weave could no longer reach, and for its next connection.
 emit_contacts() {
+  export_settings "$unit" ''
   $timeout docker logs -t --tail 5000 "$container" 2>&1 | awk '
     / Removed unreachable peer / { lost[$NF] = 1; print $1, "lost", $NF }
     /\]: connection added/ {

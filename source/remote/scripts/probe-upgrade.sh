@@ -38,6 +38,10 @@ emit_docker_update() {
   elif has dnf; then
     version=$($sudo $long_timeout dnf -C -q list --upgrades docker-ce docker moby-engine |
       awk '$1 ~ /^(docker|moby)/ { print $2 }')
+  elif has yum; then
+    # yum moves the version to the next line after a long name.
+    version=$($sudo $long_timeout yum -C -q list updates docker-ce docker moby-engine |
+      awk '/^(docker|moby)/ { if (NF > 1) print $2; else if ((getline) > 0) print $1 }')
   else return; fi
   [ -z "$version" ] || emit docker-update "$version"
 }

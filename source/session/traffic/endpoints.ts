@@ -21,6 +21,7 @@ export type Endpoint = {
   readonly address: string;
   readonly asker: string | undefined;
   readonly dnsPort: number;
+  readonly dnsAddress: string | undefined;
   readonly isStandIn: boolean;
 };
 
@@ -89,12 +90,14 @@ export const openEndpoints = async (
     up.flatMap(({ used }) => used),
     test,
   );
-  const joining = up.map(async ({ id, channel, gateway, used, dnsPort }, at) => {
+  const joining = up.map(async ({ id, channel, gateway, used, dnsPort, dnsAddress }, at) => {
     const address = addresses[at] ?? standInAddress(test, at);
     const leg = (gateway && chooseDockerAddress(gateway, used, test)) || undefined;
     const answer = await channel.ask(['join', withTcp ? 'tcp' : 'icmp', address, leg ?? []].flat().join(' '));
     const isStandIn = addresses[at] === null;
-    return answer ? { id, channel, dnsPort, isStandIn, address: bare(address), asker: leg && bare(leg) } : [];
+    return answer
+      ? { id, channel, dnsPort, dnsAddress, isStandIn, address: bare(address), asker: leg && bare(leg) }
+      : [];
   });
   const missing = scripts.flatMap(({ id, start }) =>
     start.kind === 'up'

@@ -69,7 +69,9 @@ const searchFirewalls = (
     [...new Set([...ends, ...askers])].map(({ id }) => id),
     {
       ends: ends.map(({ address }) => address),
-      lookups: new Map(askers.flatMap(({ id, asker }) => (asker ? [[id, asker]] : []))),
+      lookups: new Map(
+        askers.flatMap(({ id, asker, dnsAddress }) => (asker ? [[id, { asker, server: dnsAddress }]] : [])),
+      ),
       dnsPort: askers[0]?.dnsPort,
     },
     askers.length > 0 ? [...trials, { packets: 'lookup', send: lookUp }] : trials,
@@ -118,8 +120,18 @@ export const exchangePackets = async (
   const failing = () => ways.filter(isAlive).filter(({ reach }) => isFailure(reach.result));
   const hasFailure = () => failing().length > 0 || [...alive.values()].some(hasNoDns);
 
-  const [always, never] = [() => true, () => false];
-  await round(always, always);
+  const testEverything = () =>
+    round(
+      () => true,
+      () => true,
+    );
+  const checkEndsAreAlive = () =>
+    round(
+      () => false,
+      () => false,
+    );
+
+  await testEverything();
   // A busy moment can cost a few packets. Total silence has had three tries already.
   if (hasFailure()) await round(({ result }) => isFailure(result) && result !== 'none', hasNoDns);
   const searches = hasFailure()
@@ -130,7 +142,7 @@ export const exchangePackets = async (
         ports,
       )
     : undefined;
-  if (hasFailure()) await round(never, never);
+  if (hasFailure()) await checkEndsAreAlive();
   await close();
 
   return {

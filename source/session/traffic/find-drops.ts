@@ -12,7 +12,9 @@ import { type ChannelStart, openChannel, startTimeout, type TrafficPorts } from 
 /** The packets to look for: those between the containers `ends`, and on each host the lookups from an address on Docker's bridge. */
 type Sought = {
   readonly ends: readonly string[];
-  readonly lookups: ReadonlyMap<HostAddress, string>;
+  readonly lookups: ReadonlyMap<HostAddress, { readonly asker: string; readonly server?: string }>;
+  /** The host that may itself have one of `ends`, as by `weave expose`. */
+  readonly targetHost?: HostAddress;
   readonly tcpPort?: number;
   readonly dnsPort?: number;
 };
@@ -31,9 +33,15 @@ const reportTimeout: Millis = 15_000;
 const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
   `${tool} ${table} ${chain} ${rule}`;
 
-/** Whether a drop has hit a copy of an ARP request that nobody needs. A bridge gives one to each of its ports, and to its host. */
-const isStrayCopy = ({ family, packets, hook }: Drop): boolean =>
-  family === 'bridge' && hook === (packets === 'lookup' ? 'forward' : 'input');
+/**
+ * Whether a drop has hit a packet that nobody needs: one of the copies of an ARP request that a bridge gives to each port and to its
+ * host, or the answer that a host sends in the name of a container when a rule rejects a packet.
+ */
+const isStray = ({ family, packets, hook }: Drop, isTarget: boolean): boolean => {
+  if (packets === 'link') return false;
+  if (packets === 'lookup' || isTarget) return family === 'bridge' && hook === 'forward';
+  return hook === 'input' || hook === 'output';
+};
 
 /** Returns the drops of a report that are due to our packets. `noise` is what the counters have done without them. */
 const causedDrops = (
@@ -41,7 +49,7 @@ const causedDrops = (
   noise: readonly CountedDrop[],
   sent: Trial['packets'],
 ) => {
-  const traced = report.filter(({ drop }) => drop.seenBy === 'trace' && !isStrayCopy(drop));
+  const traced = report.filter(({ drop }) => drop.seenBy === 'trace');
   if (traced.length > 0) return traced.map(({ drop }) => drop);
   const possible = report.filter(
     ({ drop }) => drop.seenBy !== 'trace' && (sent !== 'lookup' || drop.hook !== 'forward'),
@@ -68,7 +76,7 @@ const describeFailure = (start: ChannelStart): string | undefined => {
 export const findDrops = async (
   view: ClusterView,
   hosts: readonly HostAddress[],
-  { ends, lookups, tcpPort = TEST_PORT, dnsPort = 53 }: Sought,
+  { ends, lookups, targetHost, tcpPort = TEST_PORT, dnsPort = 53 }: Sought,
   trials: readonly Trial[],
   { change, clock }: TrafficPorts,
 ): Promise<ReadonlyMap<HostAddress, DropSearch>> => {
@@ -80,7 +88,7 @@ export const findDrops = async (
       const command = traceCommand(config, {
         ends,
         tcpPort,
-        asker: lookups.get(id),
+        asker: lookups.get(id)?.asker,
         dnsPort,
         peers,
         weavePort: port,
@@ -95,13 +103,14 @@ export const findDrops = async (
       const said = (kind: string) => linesOfKind(start.kind === 'up' ? start.lines : [], kind)[0];
       const method = (['trace', 'counters'] as const).find((one) => one === said('method')?.[0]) ?? null;
       const [link, network] = said('resolver') ?? [];
-      const resolver = link ? { link, network, port: dnsPort } : undefined;
+      const resolver = link ? { link, network, port: dnsPort, address: lookups.get(id)?.server } : undefined;
       return {
         id,
         channel,
         method,
         failure: describeFailure(start),
         resolver,
+        isTarget: id === targetHost,
         counts: said('counts') !== undefined,
         drops: new Map<string, Drop>(),
       };
@@ -113,7 +122,7 @@ export const findDrops = async (
         const lines = watcher.method && (await watcher.channel.ask('report', reportTimeout));
         if (lines === null) watcher.method = null;
         watcher.failure ??= describeFailedProgram(lines ?? []);
-        return parseDrops(lines ?? [], sent, watcher.resolver);
+        return parseDrops(lines ?? [], sent, watcher).filter(({ drop }) => !isStray(drop, watcher.isTarget));
       }),
     );
 

@@ -3,10 +3,11 @@ import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { type ConnectionTest, reachedTarget } from '../../cluster/connection/connection-test.ts';
 import { type ConnectionRequest, findSource, planConnection } from '../../cluster/connection/request.ts';
-import { type ContainerMatch, findContainers } from '../../cluster/containers.ts';
+import { type ContainerMatch, findContainers, findExposingHost } from '../../cluster/containers.ts';
 import { withDetectedSetups } from '../../cluster/host-layout.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type ConnectionReport, reportConnection } from '../../findings/connection/report.ts';
+import { isIpv4 } from '../../host/address.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import type { Outcome } from '../../remote/command.ts';
 import {
@@ -71,7 +72,9 @@ export const testConnection = async (
     if (lookup === undefined) return { request, notTested: whyNoAnswer(outcome, from) };
     const { result, server, source } = lookup;
     if (result === 'silent' && server !== null && source !== null) {
-      const watched = { ends: [], lookups: new Map([[from.host, source]]) };
+      // Docker's own resolver passes the lookup on to a server that the container doesn't know.
+      const known = isIpv4(server) && !server.startsWith('127.') ? server : undefined;
+      const watched = { ends: [], lookups: new Map([[from.host, { asker: source, server: known }]]) };
       const trial = burst('lookup', 'query', server, name.replace(/\.$/, ''));
       return { request, lookup, searches: await findDrops(view, [from.host], watched, [trial], ports) };
     }
@@ -90,16 +93,31 @@ export const testConnection = async (
 
   const { address, source } = attempt;
   const [owner] = findContainers(view, address).matches;
-  const watched = { ends: [source ?? [], address].flat(), lookups: new Map(), tcpPort: port ?? DISCARD_PORT };
+  const exposedBy = findExposingHost(view, address);
+  // An address outside weave may be one of the container's own host.
+  const targetHost = owner ? undefined : (exposedBy ?? from.host);
+  const watched = {
+    ends: [source ?? [], address].flat(),
+    lookups: new Map(),
+    targetHost,
+    tcpPort: port ?? DISCARD_PORT,
+  };
   const trials = [
     ...(port === null ? [burst('ping', 'ping_once', address)] : []),
     burst('tcp', 'connect', address, String(watched.tcpPort)),
   ];
   const [searches, listeners] = await Promise.all([
-    findDrops(view, [...new Set([from.host, owner?.host ?? from.host])], watched, trials, ports),
+    findDrops(view, [...new Set([from.host, owner?.host ?? exposedBy ?? from.host])], watched, trials, ports),
     owner && port !== null ? ask(owner, 'listeners').then(outputOf).then(parseListeners) : null,
   ]);
-  return { request, lookup, attempts, notTested, searches, suspect: { ...attempt, owner, listeners } };
+  return {
+    request,
+    lookup,
+    attempts,
+    notTested,
+    searches,
+    suspect: { ...attempt, owner, exposedBy, listeners },
+  };
 };
 
 /** Runs a connection test for the console. It never rejects. */

@@ -272,6 +272,18 @@ describe('DOCKER_API_VERSION', () => {
   });
 });
 
+it.each([
+  ['2.8.1', true, true],
+  ['2.8.1', undefined, false],
+  ['2.9.0', true, false],
+] as const)(
+  'weave %s on nf_tables that needs its rules (%s) gets a warning: %s',
+  (version, needsWeaveRules, warns) => {
+    const facts = { ...factsOf('h1'), start: startFacts({ iptables: 'nft', needsWeaveRules }) };
+    expect(iptablesObstacle(facts, version) !== null).toBe(warns);
+  },
+);
+
 it('names the ways out for legacy iptables', () => {
   const facts = { ...factsOf('h1'), start: startFacts({ iptables: 'legacy' }) };
   expect(textOf(iptablesObstacle(facts, '2.9.0')?.remedy)).toBe(

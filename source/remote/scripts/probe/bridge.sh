@@ -1,6 +1,7 @@
 # Part of probe.sh: the path that the traffic of containers takes on this host, and the containers on it.
 
 bridge_awk=$(cat ./probe/bridge.awk)
+rules_awk=$(cat ./lib/rules.awk)
 firewall_awk=$(cat ./probe/firewall.awk)
 list_rules=$(cat ./probe/rules.sh)
 
@@ -23,7 +24,7 @@ emit_firewall() {
   weave_port=${value:-6783}
   running_option ipalloc-range
   text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
-    awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$firewall_awk") ||
+    awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
     text=
   if [ -n "$text" ]; then printf '%s\n' "$text"; else emit_unknown firewall failed awk; fi
 }

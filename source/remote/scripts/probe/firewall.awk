@@ -8,7 +8,9 @@
 #            is DROP), or `rule CHAIN NUMBER TARGET`. If INPUT drops them, `firewall-drops-dns LINK PORT VERDICT` and
 #            `firewall-drops-link tcp|udp VERDICT`. `firewall-unjudged KIND [FAMILY TABLE]` for each filter that may drop packets of
 #            containers, or `firewall-unjudged unread PROGRAM` if that has failed to list its rules.
-#            `firewall-ufw yes`, and `firewall-digest` with a checksum of all rules. The rules themselves stay on the host.
+#            `firewall-dns-address ADDRESS` beside dropped lookups. `firewall-other TOOL [weave]` if the host has tables of both
+#            kinds of iptables, with `weave` if weave's rules are in those that it doesn't use. `firewall-firewalld yes` if that uses
+#            iptables, `firewall-ufw yes`, and `firewall-digest` with a checksum of all rules. The rules themselves stay on the host.
 
 function range_start(cidr,  part) {
   split(cidr, part, /[.\/]/)
@@ -53,7 +55,8 @@ function matches(rule,  word, count, at, all, one, is_negated) {
   for (at = 3; at <= count && target == ""; at++) {
     is_negated = word[at - 1] == "!"
     if (word[at] == "-j" || word[at] == "-g") { is_goto = word[at] == "-g"; target = word[at + 1]; continue }
-    if (word[at] !~ /^-/ || word[at] == "-m" || word[at] == "--comment") continue
+    if (word[at] !~ /^-/ || word[at] == "-m") continue
+    if (word[at] == "--comment") { word[++at] = "text"; continue }
     if (word[at] ~ /^-[io]$/) one = names_link(word[at + 1])
     else if (word[at] ~ /^-[sd]$/) one = covers(word[at + 1], word[at] == "-s" ? source : destination)
     else if (word[at] == "-p" && protocol != "") one = word[at + 1] == protocol ? 2 : 0
@@ -97,31 +100,40 @@ function judge(chain, on, from, to, by, number,  verdict) {
 function report_drop(what, verdict) { if (verdict ~ /^(rule|policy)/) print "= firewall-drops-" what, verdict }
 
 BEGIN { state = "NEW"; filter = "iptables"; digest = "echo = firewall-digest $(cksum)" }
+unfinished != "" { $0 = unfinished " " $0; unfinished = "" }
+is_unfinished($0) { unfinished = $0; next }
 $0 == "@ known" { is_whole = 1; next }
 $1 == "@" && $2 == "failed" { unjudged["unread " $3] = 1; next }
+$1 == "@" && $2 ~ /^iptables-/ { other = $2 }
 $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
 /^\*/ { table = substr($1, 2) }
 # Docker changes these rules with each container that starts.
 /^#/ || table == "nat" && filter ~ /^ip/ || /^(:|-A )DOCKER/ && !/^(:|-A )DOCKER-USER / || /^-A PREROUTING -d [0-9.]*\/32 ! -i (lo|docker|br-)/ { next }
+# With a password, weave drops its own unencrypted packets, and changes these rules with each new link.
+/^(:|-A )WEAVE-IPSEC-/ || /^-A OUTPUT ! -p (esp|50) -m policy --dir out --pol none -m mark --mark 0x20000\/0x20000 -j DROP$/ { next }
 /^:/ { $3 = "" }
-/^-A|^:.* DROP/ || filter !~ /^ip/ { print | digest }
+/^-A|^:.* DROP/ && !/^-A (IN|OUT)PUT -j WEAVE-IPSEC-/ || filter !~ /^ip/ { print | digest }
+/^-A/ && !/Weave Net control port/ { $0 = without_texts($0) }
+filter == other && /^-A FORWARD .*-o weave .*-j (WEAVE-|ACCEPT)/ && !/-i weave -o weave/ { other_has = " weave" }
+filter == "iptables" && /^-A INPUT .*-j INPUT_direct$/ { has_firewalld = 1 }
 / -j (NOTRACK|CT --notrack)/ { has_notrack = 1 }
 filter == "iptables" && table == "filter" && $1 != ":OUTPUT" && $2 != "OUTPUT" {
   if (/^:/) policy[$1] = $2
-  if ($1 == "-A") { gsub(/"([^"\\]|\\.)*"/, "text"); rules[$2, ++size[$2]] = $0 }
+  if ($1 == "-A") rules[$2, ++size[$2]] = without_texts($0)
   next
 }
 # Weave's own rules keep containers from its ports and from Docker's bridge.
 tolower($0) ~ /[ \t](drop|reject)([ ;]|$)/ && !/ -i docker0 .*(--dport 678[34]|-o weave) -j DROP|Weave Net control port/ { unjudged[filter] = 1 }
 
 END {
-  if (!is_whole) { print "! firewall failed iptables-save"; exit }
+  if (!is_whole || unfinished != "") { print "! firewall failed iptables-save"; exit }
   # Without this setting, packets that stay on a bridge never meet iptables.
   getline is_filtered < (proc "/sys/net/bridge/bridge-nf-call-iptables")
   print is_filtered | digest
   verdict = is_filtered == 1 ? judge("FORWARD", "weave", range, range) : "accepts"
   print "= firewall", verdict
   if (split(dns, server, ":") == 2) report_drop("dns " docker_bridge " " server[2], lookups = judge("INPUT", docker_bridge, "", server[1], "udp", server[2]))
+  if (lookups ~ /^(rule|policy)/) print "= firewall-dns-address", server[1]
   report_drop("link tcp", judge("INPUT", "", "", "", "tcp", port))
   report_drop("link udp", judge("INPUT", "", "", "", "udp", port))
   state = "ESTABLISHED"
@@ -129,6 +141,8 @@ END {
   if (verdict == "depends" || lookups == "depends") unjudged["iptables"] = 1
   for (filter in unjudged) print "= firewall-unjudged", filter
   if (size["ufw-before-input"]) print "= firewall-ufw yes"
+  if (has_firewalld) print "= firewall-firewalld yes"
+  if (other != "") print "= firewall-other", other other_has
   fflush()
   close(digest)
 }

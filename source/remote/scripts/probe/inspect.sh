@@ -73,7 +73,7 @@ inspect() {
   case $extras in *launch*) emit_launch; emit_ports_in_use ;; esac
   case $extras in *ssh*) emit_ssh_connection ;; esac
   [ -z "$will_start" ] || { emit_images & emit_disks; }
-  case $extras in *starts* | *upgrade*) emit iptables "$($timeout iptables -V)" ;; esac
+  case $extras in *starts* | *upgrade*) emit_iptables ;; esac
   # These two are in probe-upgrade.sh.
   case $extras in *upgrade*) emit_upgrade ;; esac
   case $extras in *packages*) emit_docker_update ;; esac

@@ -14,6 +14,17 @@ emit_systemd_version() {
   emit systemd "$2"
 }
 
+# Prints the version of iptables, and whether containers depend on weave's rules being in its tables: Docker's policy drops the rest.
+emit_iptables() {
+  version=$($timeout iptables -V)
+  emit iptables "$version"
+  case $version in *nf_tables*) ;; *) return ;; esac
+  case $($sudo $timeout iptables -S) in
+  *'-P FORWARD ACCEPT'* | *'-A DOCKER-USER -i weave -o weave -j ACCEPT'*) ;;
+  *) emit needs-weave-rules yes ;;
+  esac
+}
+
 list_images() { $docker images --format '{{.Repository}}:{{.Tag}}'; }
 
 # Prints weave's images on the host, without their owner.

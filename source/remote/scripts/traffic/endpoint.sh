@@ -2,7 +2,8 @@
 # container is. The namespace vanishes with its links when this script ends, however it ends. Weave and Docker are asked for nothing.
 #
 # Arguments: the number of the test, weave's control address, Docker's bridge, the URL path of weave's answer about weaveDNS.
-# Start:     prints `used TEXT` with the addresses that weave has given out, `docker ADDRESS/LENGTH` of Docker's bridge, `dns PORT`,
+# Start:     prints `used TEXT` with the addresses that weave has given out, `docker ADDRESS/LENGTH` of Docker's bridge, `dns PORT`
+#            with the address of weaveDNS if that is not the bridge's,
 #            and `tcp` if it can test TCP. Or it ends with `taken` (another test has this number), `no-bridge`, `awsvpc`
 #            or `failed PROGRAM TEXT`. It prints `used-unknown` if weave doesn't tell its addresses.
 # Input:     `join tcp|icmp ADDRESS/LENGTH [ADDRESS/LENGTH]` takes these addresses on weave and on Docker's bridge.
@@ -158,7 +159,7 @@ if command -v nslookup >/dev/null && about=$(ask_weave "$dns_path") && dns_state
   # Without Docker's bridge, or if weaveDNS listens only on loopback for a forwarder, the host asks in place of a container.
   case ${dns_server:=127.0.0.1} in 127.*) gateway= ;; esac
   [ -z "$gateway" ] || { add_link eth0 2000000001 "vethwcdns$number" "$docker_bridge" && echo "docker $gateway"; }
-  echo "dns $dns_port"
+  if [ "$dns_server" = "${gateway%/*}" ]; then echo "dns $dns_port"; else echo "dns $dns_port $dns_server"; fi
 fi
 echo 'done'
 

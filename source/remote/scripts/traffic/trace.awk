@@ -6,12 +6,15 @@
 #              drop PACKETS COUNT TOOL FAMILY TABLE CHAIN ENTRY HOOK SIGNS FILE RULE
 #            PACKETS is ping, tcp, lookup or link, and `?` for a counter. ENTRY is the chain by which the packets have entered the
 #            table, or DOCKER-USER. SIGNS lists the programs whose chains the table has, or the active zones of firewalld.
-#            FILE defines the table, and RULE is `policy` or its text. Each answer ends with `done`.
+#            FILE defines the table, with `%20` for a blank, and RULE is `policy` or its text. Each answer ends with `done`.
 #            It has `failed PROGRAM` if counters can't be read.
 
 function read_lines(command, list,  line, count) {
   command = host command " 2>/dev/null"
-  while ((command | getline line) > 0) list[++count] = line
+  while ((command | getline line) > 0) {
+    if (count && is_unfinished(list[count])) list[count] = list[count] " " line
+    else list[++count] = line
+  }
   close(command)
   return count
 }
@@ -21,6 +24,8 @@ function or_none(text) { return text == "" ? "-" : text }
 
 # Returns the sign of the program that a rule of iptables gives away.
 function sign_of(line) {
+  line = without_texts(line)
+  if (line ~ /-A (IN|OUT)PUT -j WEAVE-IPSEC-/) return "ipsec,"
   if (line ~ /-A ufw-before-input /) return "ufw,"
   if (line ~ /-A INPUT .*-j INPUT_direct/) return "firewalld,"
   return line ~ /-A FORWARD .*-j DOCKER-USER/ ? "docker," : ""
@@ -58,12 +63,28 @@ function report_counters(tool, is_first,  line, count, at, table, word, key, see
   }
 }
 
+# Returns the position of a rule in a chain of iptables, or 0. nft can't be asked for every name that iptables allows.
+function position_of(table, chain, handle,  line, count, at, is_inside, position) {
+  count = read_lines("nft -a list table ip " table, line)
+  for (at = 1; at <= count; at++) {
+    if (line[at] ~ /^\tchain /) is_inside = index(line[at], "\tchain " chain " {") == 1
+    else if (is_inside && line[at] ~ / # handle [0-9]+$/ && ++position && line[at] ~ " " handle "$") return position
+  }
+  return 0
+}
+
+# Returns the file that defines a table of nftables. The backups of editors and package managers define nothing.
+function file_of(table,  file, count, at) {
+  count = read_lines("grep -rlsE '^[^#]*table +([a-z]+ +)?" table "( |$)' /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables /etc/nftables.d", file)
+  for (at = 1; at <= count; at++) if (file[at] !~ /([~#]|\.(bak|old|orig|sw[op]|rpm[a-z]+|dpkg-[a-z]+))$/) break
+  gsub(/ /, "%20", file[at])
+  return file[at]
+}
+
 # Prints a drop of the trace. A rule that iptables has made is quoted as iptables prints it, which finds it by its position.
-function report_trace(packets, family, table, chain, base, entry, handle, rule,  line, count, at, position, signs, hook, file) {
+function report_trace(packets, family, table, chain, base, entry, handle, rule,  line, count, at, position, signs, hook) {
   if (family == "ip" && base ~ /^(PREROUTING|INPUT|FORWARD|OUTPUT|POSTROUTING)$/) {
-    count = read_lines("nft -a list chain ip " table " " chain, line)
-    for (at = 1; at <= count; at++) if (line[at] ~ /^\t\t.* # handle [0-9]+$/ && ++position && line[at] ~ " " handle "$") break
-    if (at > count) position = 0
+    position = position_of(table, chain, handle)
     count = read_lines(modern " -t " table " -S", line)
     for (at = 1; at <= count; at++) {
       signs = add_sign(signs, line[at])
@@ -75,8 +96,7 @@ function report_trace(packets, family, table, chain, base, entry, handle, rule, 
   for (at = 1; at <= count && hook == ""; at++) if (match(line[at], / hook [a-z]+/)) hook = substr(line[at], RSTART + 6, RLENGTH - 6)
   count = table == "firewalld" ? read_lines("firewall-cmd --get-active-zones", line) : 0
   for (at = 1; at <= count; at++) if (match(line[at], /^[^ ]+/)) signs = signs substr(line[at], 1, RLENGTH) ","
-  read_lines("grep -rlsE '^[^#]*table +([a-z]+ +)?" table "( |$)' /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables /etc/nftables.d", file)
-  print "drop", packets, 1, "nft", family, table, chain, entry, or_none(hook), or_none(signs), or_none(file[1]), rule
+  print "drop", packets, 1, "nft", family, table, chain, entry, or_none(hook), or_none(signs), or_none(file_of(table)), rule
 }
 
 # Returns the kind of the packet in this line of the trace; "" if somebody else traces it.
@@ -91,12 +111,17 @@ function packets_of(  at, of_ends, of_peers) {
   return of_ends > 1 ? ($0 ~ / tcp sport / ? "tcp" : "ping") : of_peers ? "link" : ""
 }
 
+# A line break in a comment continues a rule of the trace, up to its verdict.
+unfinished != "" && !/^(trace id |@ (report|end)$)/ { $0 = unfinished " " $0 }
+{ unfinished = "" }
+$1 == "trace" && $7 == "rule" && !/\(verdict [^ ]+( [^ ]+)?\) *$/ { unfinished = $0; next }
+
 # `trace id ID FAMILY TABLE CHAIN`, then `packet: ...` at each base chain, `rule TEXT # handle N (verdict ...)` or `policy VERDICT`.
 $1 == "trace" && $7 == "packet:" { packets[$3] = packets_of(); base[$3] = entry[$3] = $6; next }
-$1 == "trace" && packets[$3] != "" && is_name($5) && is_name($6) && is_name(base[$3]) {
+$1 == "trace" && packets[$3] != "" && is_name($5) && is_name(base[$3]) {
   if ($6 == "DOCKER-USER") entry[$3] = $6
   if ($7 == "policy" && $8 == "drop") { handle = 0; rule = "policy" }
-  else if ($7 == "rule" && match($0, / # handle [0-9]+ \(verdict drop\)/)) {
+  else if ($7 == "rule" && match($0, / # handle [0-9]+ \(verdict drop\) *$/)) {
     handle = substr($0, RSTART + 10) + 0
     rule = substr($0, index($0, " rule ") + 6, RSTART - index($0, " rule ") - 6)
     sub(/counter packets [0-9]+ bytes [0-9]+/, "counter", rule)

@@ -9,6 +9,7 @@
 
 . ./lib/program-failed.sh
 
+rules_awk=$(cat ./lib/rules.awk)
 trace_awk=$(cat ./traffic/trace.awk)
 ends=$1 tcp_port=$2 asker=$3 dns_port=$4 peers=$5 weave_port=$6 slowness=${slowness:-1}
 host='busybox nsenter -t 1 -m -n --'
@@ -68,6 +69,7 @@ if [ "$asker" != - ]; then $host ip -o route show match "$asker" | awk '$1 != "d
   while read -r -t $((20 * slowness)) request; do [ -z "$request" ] || echo '@ report'; done
   echo '@ end'
 } | {
-  busybox awk -v host="$host " -v modern="$modern" -v ends="$ends" -v asker="$asker" -v peers="$peers" "$trace_awk" ||
+  busybox awk -v host="$host " -v modern="$modern" -v ends="$ends" -v asker="$asker" -v peers="$peers" "$rules_awk
+$trace_awk" ||
     { echo failed awk; echo 'done'; }
 }

@@ -1,0 +1,127 @@
+import { rangesOverlap } from '../../host/address.ts';
+import type { Drop } from './drop.ts';
+
+// Decides which packets a repair accepts. The other files of a repair only put that into the words of a firewall.
+
+/** The packets of one container that somebody has asked about. A connection without a port is a ping. */
+export type Flow =
+  | { readonly kind: 'lookup'; readonly source: string }
+  | {
+      readonly kind: 'connection';
+      readonly source: string;
+      readonly target: string;
+      readonly port: number | null;
+      readonly isOnWeave: boolean;
+    };
+
+/** What an exception needs to know about weave on its host. */
+export type WeaveNetwork = {
+  readonly peers: readonly string[];
+  /** Those of the peers whose links are encrypted. */
+  readonly encrypted: readonly string[];
+  readonly port: number;
+  readonly range: string | undefined;
+  readonly exposed: readonly string[];
+};
+
+/** Packets to accept. A field that is left out allows any value, and no list is empty. */
+export type Exception = {
+  readonly inLink?: string;
+  readonly outLink?: string;
+  readonly sources?: readonly string[];
+  readonly targets?: readonly string[];
+  readonly protocol?: 'tcp' | 'udp' | 'icmp' | 'esp' | 'arp';
+  /** The port of the server, or its first and last. */
+  readonly ports?: readonly number[];
+  /** Set for the answers of the server. They can't open a connection. */
+  readonly isReply?: true;
+  /** Set if the packets must travel inside IPsec. */
+  readonly isEncrypted?: true;
+  /** Leaves out the host's own packets. It has these addresses on weave now. */
+  readonly exceptHost?: readonly string[];
+};
+
+/** Whether a drop hits packets on their way out of the host or the bridge. */
+export const isLeaving = ({ hook }: Drop): boolean => hook === 'output' || hook === 'postrouting';
+
+const replyTo = (request: Exception): Exception => ({
+  ...request,
+  inLink: request.outLink,
+  outLink: request.inLink,
+  sources: request.targets,
+  targets: request.sources,
+  isReply: true,
+});
+
+/** Returns the directions of an exchange that pass the hook of a drop. `isForHost`: the host itself answers. */
+const bothWays = (drop: Drop, request: Exception, isForHost = false): readonly Exception[] => {
+  if (isForHost || drop.hook === 'input' || drop.hook === 'output')
+    return [isLeaving(drop) ? replyTo(request) : request];
+  return [request, replyTo(request)];
+};
+
+/** The family bridge sees the ports of a bridge, and not the bridge. */
+const weaveLinks = ({ family }: Drop): Exception => {
+  const link = family === 'bridge' ? 'vethw*' : 'weave';
+  return { inLink: link, outLink: link };
+};
+
+/** The family bridge also sees the ARP that comes before all other packets. */
+const arpBetween = ({ family }: Drop, ends: Exception): readonly Exception[] =>
+  family === 'bridge' ? [{ ...ends, protocol: 'arp' }] : [];
+
+const betweenRouters = (drop: Drop, { peers, encrypted, port }: WeaveNetwork): readonly Exception[] => {
+  const withPeers = (some: readonly string[], packets: Exception): readonly Exception[] =>
+    some.length === 0 ? [] : [{ ...packets, [isLeaving(drop) ? 'targets' : 'sources']: some }];
+  // Weave's guard against unencrypted VXLAN is at the end of this table, so a plain exception would get around it.
+  const guarded = drop.tool !== 'nft' && drop.table === 'filter' ? encrypted : [];
+  const others = peers.filter((peer) => !guarded.includes(peer));
+  return [
+    ...withPeers(peers, { protocol: 'tcp', ports: [port] }),
+    ...withPeers(others, { protocol: 'udp', ports: [port, port + 1] }),
+    ...withPeers(guarded, { protocol: 'udp', ports: [port] }),
+    ...withPeers(guarded, { protocol: 'udp', ports: [port + 1], isEncrypted: true }),
+    ...withPeers(encrypted, { protocol: 'esp' }),
+  ];
+};
+
+const toNameServer = (drop: Drop, flow: Flow | undefined): readonly Exception[] => {
+  const { link, port, address, network } = drop.resolver ?? { link: 'docker0', port: 53 };
+  const inLink = drop.family === 'bridge' ? 'veth*' : link;
+  const ends = { inLink, sources: flow && [flow.source], targets: address ? [address] : undefined };
+  const isForHost = drop.hook !== 'forward' && (!flow || rangesOverlap(address ?? '', network ?? ''));
+  const requests: readonly Exception[] = [
+    { ...ends, protocol: 'udp', ports: [port] },
+    { ...ends, protocol: 'tcp', ports: [port] },
+    ...arpBetween(drop, { inLink }),
+  ];
+  return requests.flatMap((request) => bothWays(drop, request, isForHost));
+};
+
+const ofConnection = (drop: Drop, flow: Flow & { kind: 'connection' }): readonly Exception[] => {
+  const { source, target, port, isOnWeave } = flow;
+  const ends = { ...(isOnWeave && weaveLinks(drop)), sources: [source], targets: [target] };
+  const service: Exception = port === null ? { protocol: 'icmp' } : { protocol: 'tcp', ports: [port] };
+  return [{ ...ends, ...service }, ...arpBetween(drop, ends)].flatMap((request) => bothWays(drop, request));
+};
+
+const betweenContainers = (drop: Drop, { range, exposed }: WeaveNetwork): readonly Exception[] => {
+  const links = weaveLinks(drop);
+  if (drop.hook === 'forward') return [links];
+  if (drop.hook === 'input' || drop.hook === 'output' || range === undefined) return [];
+  // These hooks know only one link, and also see what containers exchange with the host and with other networks.
+  return [{ ...links, sources: [range], targets: [range], exceptHost: exposed }, ...arpBetween(drop, links)];
+};
+
+const wantedPackets = (drop: Drop, weave: WeaveNetwork, flow: Flow | undefined): readonly Exception[] => {
+  if (drop.packets === 'link') return betweenRouters(drop, weave);
+  if (drop.packets === 'lookup') return toNameServer(drop, flow);
+  return flow?.kind === 'connection' ? ofConnection(drop, flow) : betweenContainers(drop, weave);
+};
+
+/** Returns the exceptions that let the dropped packets pass: those of `flow`, or else of all containers. Empty if too little is known. */
+export const exceptionsFor = (drop: Drop, weave: WeaveNetwork, flow?: Flow): readonly Exception[] =>
+  wantedPackets(drop, weave, flow).map((exception) => {
+    if (drop.hook === 'forward') return exception;
+    return { ...exception, [isLeaving(drop) ? 'inLink' : 'outLink']: undefined };
+  });

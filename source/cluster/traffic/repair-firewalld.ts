@@ -1,0 +1,121 @@
+import type { Drop } from './drop.ts';
+import type { Exception } from './exceptions.ts';
+import {
+  forEachPeer,
+  iptablesInsertions,
+  iptablesRule,
+  nftCommand,
+  type Repair,
+  words,
+} from './rule-syntax.ts';
+
+const PERMANENT = 'firewall-cmd --permanent';
+const NOW_AND_PERMANENT = ['firewall-cmd', PERMANENT];
+const LASTS = 'With --permanent, that lasts over a reload and a reboot.';
+
+/** The zones that firewalld always has, and that open no port of the host. A new one would need a reload, which loses settings. */
+const CLOSED_ZONES = ['block', 'drop'];
+/** The policy for packets that pass through the host, to which the rules of zones don't apply. */
+const POLICY = 'weave-allowed';
+
+const nowAndPermanent = (options: string): readonly string[] =>
+  NOW_AND_PERMANENT.map((program) => `${program} ${options}`);
+
+/** Whether a rule is known to come after firewalld's direct rules: it is in a zone, or rejects what no zone has accepted. */
+const isAfterDirectRules = ({ chain, rule, hook }: Drop): boolean =>
+  rule === null ||
+  /^(?:IN|FWD[IO]?)_/.test(chain) ||
+  rule === `-A ${hook.toUpperCase()} -j REJECT --reject-with icmp-host-prohibited`;
+
+/** Returns the repair for a host whose firewalld keeps its rules in iptables. It removes all others when it reloads. */
+export const repairByDirectRules = (drop: Drop, exceptions: readonly Exception[]): Repair => {
+  const base = drop.hook.toUpperCase();
+  if (drop.table === 'filter' && isAfterDirectRules(drop)) {
+    const rules = exceptions.map(
+      (one) => `--direct --add-rule ipv4 filter ${base} 0 ${iptablesRule(drop, one)}`,
+    );
+    return { commands: rules.flatMap(nowAndPermanent), lasting: LASTS };
+  }
+  const isDockers = drop.entry === 'DOCKER-USER';
+  const insertions = iptablesInsertions(drop, exceptions, isDockers ? drop.entry : base);
+  return {
+    commands: [
+      // At boot, firewalld starts before Docker has made its chain.
+      ...(isDockers ? [`${PERMANENT} --direct --add-chain ipv4 filter DOCKER-USER`] : []),
+      ...insertions.flatMap((insertion) => nowAndPermanent(`--direct --add-passthrough ipv4 ${insertion}`)),
+    ],
+    lasting: LASTS,
+  };
+};
+
+const addRichRule = (command: string, exception: Exception): string =>
+  forEachPeer(exception, (source, target) => {
+    const { protocol, ports } = exception;
+    const rule = words(
+      'rule priority=-32000 family=ipv4',
+      source && `source address=${source}`,
+      target && `destination address=${target}`,
+      ports && `port port=${ports.join('-')} protocol=${protocol}`,
+      protocol === 'icmp' && 'icmp-type name=echo-request',
+      protocol === 'esp' && 'protocol value=esp',
+      'accept',
+    );
+    return `${command} --add-rich-rule="${rule}"`;
+  });
+
+const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonly Exception[]): Repair => {
+  const zone = zones.findLast((one) => `${chain}_`.startsWith(`filter_IN_${one}_`));
+  const commands = exceptions.flatMap((exception) => {
+    // A rich rule can't name a link, so the lookups of containers are known by their subnet.
+    const sources = exception.sources ?? [resolver?.network ?? '172.17.0.0/16'];
+    return NOW_AND_PERMANENT.map((program) =>
+      addRichRule(words(program, zone && `--zone=${zone}`), { ...exception, sources }),
+    );
+  });
+  return { commands, lasting: LASTS };
+};
+
+const repairByPolicy = (drop: Drop, exceptions: readonly Exception[]): Repair => {
+  const inPolicy = `${PERMANENT} --policy=${POLICY}`;
+  return {
+    commands: [
+      `${PERMANENT} --get-policies | grep -qw ${POLICY} || ${PERMANENT} --new-policy=${POLICY}`,
+      `${inPolicy} --add-ingress-zone=ANY --add-egress-zone=ANY`,
+      ...exceptions.filter(({ isReply }) => !isReply).map((one) => addRichRule(inPolicy, one)),
+      ...exceptions.map((one) => nftCommand(drop, one)),
+    ],
+    lasting:
+      'The policy needs firewalld 0.9, and holds from the next reload or reboot. The rules of nft hold until then. If firewalld forbids them, run firewall-cmd --reload, which loses all settings that are not permanent.',
+  };
+};
+
+/** Returns the repair for a rule in firewalld's own table of nftables. `range` has the addresses of all containers. */
+export const repairFirewalld = (
+  drop: Drop,
+  exceptions: readonly Exception[],
+  range: string | undefined,
+): Repair => {
+  if (drop.hook === 'input') return repairInZone(drop, exceptions);
+  if (drop.hook === 'forward') {
+    if (exceptions.some(({ sources }) => sources)) return repairByPolicy(drop, exceptions);
+    const isBetweenContainers = exceptions.every(({ protocol }) => !protocol);
+    const zone = CLOSED_ZONES.find((one) => !drop.zones?.includes(one));
+    if (isBetweenContainers && zone)
+      return {
+        commands: [`--zone=${zone} --change-interface=weave`, `--zone=${zone} --add-forward`].flatMap(
+          nowAndPermanent,
+        ),
+        lasting: `${LASTS} That zone has no other use there, and opens no port of the host. If containers use services at an address of weave expose, add these to the zone first.`,
+      };
+    if (isBetweenContainers && range)
+      return repairByPolicy(
+        drop,
+        exceptions.map((one) => ({ ...one, sources: [range], targets: [range] })),
+      );
+  }
+  return {
+    commands: exceptions.map((one) => nftCommand(drop, one)),
+    lasting:
+      'That ends when firewalld reloads. To keep it, allow these packets in the policy that has the rule.',
+  };
+};

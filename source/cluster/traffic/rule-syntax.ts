@@ -1,0 +1,78 @@
+import type { Drop } from './drop.ts';
+import { type Exception, isLeaving } from './exceptions.ts';
+
+/** The commands that let certain packets pass a rule, and sentences on how that lasts over a reboot. */
+export type Repair = { readonly commands: readonly string[]; readonly lasting: string };
+
+/** The mark by which weave knows the packets that have arrived inside its IPsec. */
+const IPSEC_MARK = '0x20000/0x20000';
+
+/** Joins the words that are given. */
+export const words = (...given: readonly (string | false | undefined)[]): string =>
+  given.filter(Boolean).join(' ');
+
+const echoType = ({ isReply }: Exception): string => (isReply ? 'echo-reply' : 'echo-request');
+const portSide = ({ isReply }: Exception): string => (isReply ? 'sport' : 'dport');
+
+/** Writes an exception as a rule of iptables, without its chain. */
+export const iptablesRule = (drop: Drop, exception: Exception): string => {
+  const { inLink, outLink, sources, targets, protocol, ports, isReply, isEncrypted, exceptHost } = exception;
+  return words(
+    inLink && `-i ${inLink}`,
+    outLink && `-o ${outLink}`,
+    sources && `-s ${sources.join()}`,
+    targets && `-d ${targets.join()}`,
+    protocol && `-p ${protocol}`,
+    ports && `--${portSide(exception)} ${ports.join(':')}`,
+    protocol === 'tcp' && isReply && '! --syn',
+    protocol === 'icmp' && `--icmp-type ${echoType(exception)}`,
+    isEncrypted && (isLeaving(drop) ? '-m policy --dir out --pol ipsec' : `-m mark --mark ${IPSEC_MARK}`),
+    exceptHost && `-m addrtype ! --${isLeaving(drop) ? 'src' : 'dst'}-type LOCAL`,
+    '-j ACCEPT',
+  );
+};
+
+/** Returns the arguments of iptables that put these exceptions at the top of `chain`. */
+export const iptablesInsertions = (drop: Drop, exceptions: readonly Exception[], chain = drop.entry) => {
+  const insert = (rule: string) => words(drop.table !== 'filter' && `-t ${drop.table}`, `-I ${chain}`, rule);
+  const rules = exceptions.map((exception) => iptablesRule(drop, exception));
+  const marksPackets = drop.hasIpsecRules && drop.table === 'mangle' && ['INPUT', 'OUTPUT'].includes(chain);
+  if (!marksPackets) return rules.map(insert);
+  // Weave encrypts only what these chains have marked, so they must come first at every moment.
+  const jump = `-j WEAVE-IPSEC-${isLeaving(drop) ? 'OUT' : 'IN'}`;
+  return [insert(jump), ...rules.map((rule) => insert(`2 ${rule}`))];
+};
+
+const nftSet = (items: readonly string[]): string =>
+  items.length === 1 ? items.join() : `{ ${items.join(', ')} }`;
+
+/** Writes the command of nft that puts an exception before a drop. */
+export const nftCommand = (drop: Drop, exception: Exception): string => {
+  const { inLink, outLink, sources, targets, protocol, ports, isReply, exceptHost = [] } = exception;
+  const address = (side: string) => (protocol === 'arp' ? `arp ${side} ip` : `ip ${side}`);
+  const rule = words(
+    inLink && `iifname "${inLink}"`,
+    outLink && `oifname "${outLink}"`,
+    protocol === 'arp' && 'ether type arp',
+    sources && `${address('saddr')} ${nftSet(sources)}`,
+    targets && `${address('daddr')} ${nftSet(targets)}`,
+    exceptHost.length > 0 && `${address(isLeaving(drop) ? 'saddr' : 'daddr')} != ${nftSet(exceptHost)}`,
+    ports && `${protocol} ${portSide(exception)} ${ports.join('-')}`,
+    protocol === 'tcp' && isReply && 'tcp flags & (syn | ack) != syn',
+    protocol === 'icmp' && `icmp type ${echoType(exception)}`,
+    protocol === 'esp' && 'ip protocol esp',
+    'accept',
+  );
+  return `nft 'insert rule ${drop.family} ${drop.table} ${drop.entry} ${rule}'`;
+};
+
+/** Writes a command for a program that takes one source and one target at a time. Several peers make a loop. */
+export const forEachPeer = (
+  { sources = [], targets = [] }: Exception,
+  command: (source?: string, target?: string) => string,
+): string => {
+  const loop = (peers: readonly string[], body: string) => `for peer in ${peers.join(' ')}; do ${body}; done`;
+  if (sources.length > 1) return loop(sources, command('$peer', targets[0]));
+  if (targets.length > 1) return loop(targets, command(sources[0], '$peer'));
+  return command(sources[0], targets[0]);
+};
