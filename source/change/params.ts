@@ -39,6 +39,8 @@ export type StoredParams = {
   readonly saved: SavedState;
   readonly secret?: Secret;
   readonly substitute?: Secret;
+  /** The text of a weave script, for a change whose `secret` is a password. It is not stored either. */
+  readonly script?: Secret;
 };
 
 /** Where a new password comes from. `readFile` throws UsageProblem if the file can't be read. */

@@ -39,7 +39,7 @@ export type Checklist = {
   /** Lines that the plan shows below the title. */
   readonly about?: readonly Message[];
   /** Returns further lines for the plan, which depend on what the hosts say. */
-  readonly aboutHosts?: (context: CheckContext) => readonly string[];
+  readonly aboutHosts?: (context: CheckContext) => readonly Message[];
   /** The choice that the plan offers. It opens the plan again with `args` in place of the same arguments. */
   readonly choice?: { readonly does: string; readonly label: string; readonly args: Arguments };
   /**

@@ -35,6 +35,7 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
       newestDockerApi: docker.newestApi ?? systemByRelease['2.9.0'].newestDockerApi,
     };
   files.write('bin/weave', standInScript('weave', release), 0o755);
+  if (plan.isBare) machine.makeBare();
   for (const [name, script] of offlineScripts(path)) files.write(`bin/${name}`, script, 0o755);
   const unitPlace = `etc/systemd/system/${startup.unitName}`;
   if (startup.environmentFile !== null) files.write(startup.environmentPath, startup.environmentFile, 0o600);

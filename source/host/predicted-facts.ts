@@ -115,3 +115,12 @@ export const withSystemdFile = (facts: HostFacts, name: string, text: string): H
     ...(setup && { setup: { ...setup, unitFiles } }),
   });
 };
+
+/** Returns the facts as they will be once the weave script of this version is installed at `path`. */
+export const withWeaveScript = (facts: HostFacts, path: string, version: string): HostFacts => {
+  const { setup, start } = facts;
+  const next = { ...facts, scriptVersion: knownFact(version), start: { ...start, missingScript: null } };
+  if (!setup) return next;
+  const has = new Map([...setup.has].map(([name, isThere]) => [name, isThere || setup.root + name === path]));
+  return { ...next, setup: { ...setup, has } };
+};

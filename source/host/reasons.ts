@@ -83,6 +83,7 @@ export const REASONS = {
     'no-curl': 'The host has no curl, and no container of weave that has one. Install curl.',
     'prime-waits': 'weave prime waits for more peers, and continues in the background.',
     'download-failed': 'The download failed, and nothing was installed: %s',
+    'pull-stalled': 'The registry sent nothing for %s seconds.',
     'script-unwritten': 'The new weave script could not be written, and was not installed: %s',
     'script-differs': 'The weave script was discarded: its checksum differs from the plan. Try again.',
     'script-invalid': 'The weave script was discarded: it has a syntax error. Is its source complete?',

@@ -1,3 +1,4 @@
+import { mostCommon } from '../base/majority.ts';
 import { parseSha256 } from './probe-fields.ts';
 
 /**
@@ -23,6 +24,12 @@ export const isImageName = (text: string): boolean => /^[A-Za-z0-9][\w.:/-]{0,20
 
 /** Returns an image name or its owner without `docker.io/`, which Red Hat's Docker puts in front. */
 export const shortImageName = (name: string): string => name.replace(/^docker\.io\//, '');
+
+/** Returns the names of the three Docker images of a version of weave. */
+export const imageNames = (owner: string, version: string): readonly string[] =>
+  [`weave:${version}`, `weaveexec:${version}`, 'weavedb:latest'].map((image) =>
+    shortImageName(`${owner}/${image}`),
+  );
 
 /** Makes a release of the words `VERSION DIGEST OWNER` from a host, a file or a lock record; null if one is invalid. */
 export const parseRelease = ([version = '', digest = '', owner = '']: readonly string[]): Release | null =>
@@ -62,4 +69,10 @@ export const upgradeProgress = (peers: readonly { readonly version: string | nul
   );
   if (newer === undefined || more.length > 0) return null;
   return `${peers.filter(({ version }) => version === newer).length} of ${peers.length} peers on ${newer}`;
+};
+
+/** Returns the release whose digest occurs most often. */
+export const mostCommonRelease = (releases: readonly Release[]): Release | undefined => {
+  const digest = mostCommon(releases.map((one) => one.digest));
+  return releases.find((one) => one.digest === digest);
 };

@@ -15,6 +15,8 @@ export type ScriptPlace = (typeof scriptPlaces)[number];
 export type UpgradeFacts = {
   /** The release of each copy of the script that is there. */
   readonly scripts: Readonly<Partial<Record<ScriptPlace, Release>>>;
+  /** Set if the installed script can't be run, as after a download without `chmod`. */
+  readonly isNotExecutable?: true;
   /** The CPU architecture of the host. */
   readonly architecture: string | null;
   /** The architecture of each image of weave, by its `shortImageName`. */
@@ -42,6 +44,7 @@ export const readUpgradeFacts = (fields: ProbeFields): UpgradeFacts | undefined 
         return release === null ? [] : [[place, release]];
       }),
     ),
+    ...(fields.first('not-executable') !== undefined && { isNotExecutable: true }),
     architecture: text('architecture'),
     images: fields.first('image-for') === undefined ? null : new Map(images),
     owner: owner === null ? null : shortImageName(owner),

@@ -7,6 +7,7 @@ import fileRetire from './scripts/files/retire.sh' with { type: 'text' };
 import fileWrite from './scripts/files/write.sh' with { type: 'text' };
 import unitWrite from './scripts/files/write-unit.sh' with { type: 'text' };
 import history from './scripts/history.sh' with { type: 'text' };
+import libDownload from './scripts/lib/download.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
 import libInWeave from './scripts/lib/in-weave.sh' with { type: 'text' };
@@ -61,6 +62,7 @@ import imagesLoad from './scripts/upgrade/images-load.sh' with { type: 'text' };
 import imagesPull from './scripts/upgrade/images-pull.sh' with { type: 'text' };
 import imagesSend from './scripts/upgrade/images-send.sh' with { type: 'text' };
 import scriptPlace from './scripts/upgrade/script-place.sh' with { type: 'text' };
+import scriptPreview from './scripts/upgrade/script-preview.sh' with { type: 'text' };
 import scriptSwap from './scripts/upgrade/script-swap.sh' with { type: 'text' };
 import bridgeMtu from './scripts/weave/bridge-mtu.sh' with { type: 'text' };
 import weavePrime from './scripts/weave/prime.sh' with { type: 'text' };
@@ -75,6 +77,7 @@ import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 /** The files that scripts include, by their path in `scripts/`. */
 const includes = {
   'connection/inside.sh': connectionInside,
+  'lib/download.sh': libDownload,
   'lib/edit.sh': libEdit,
   'lib/export-settings.sh': libExportSettings,
   'lib/in-weave.sh': libInWeave,
@@ -139,6 +142,7 @@ export const scripts = {
   probe: assemble(probe),
   report: assemble(report),
   scriptPlace: assemble(scriptPlace),
+  scriptPreview: assemble(scriptPreview),
   scriptSwap: assemble(scriptSwap),
   tombstoneAdd: assemble(tombstoneAdd),
   tombstoneRemove: assemble(tombstoneRemove),

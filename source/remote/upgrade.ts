@@ -14,9 +14,6 @@ const IMAGE_TIMEOUT = 1_800_000;
 const scriptPath = ({ weave }: HostConfig, place: ScriptPlace): string =>
   place === 'installed' ? weave : `${weave}.${place}`;
 
-/** The download of a weave script, with the same options as in `scripts/upgrade/script-place.sh`. */
-const CURL = 'curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000';
-
 /** Builds a command that prints `BYTES_FOLLOW`, a size, and then bytes, as a `Feed` needs it. */
 const senderCommand = (
   name: string,
@@ -27,7 +24,7 @@ const senderCommand = (
 
 /** Builds the command that downloads a weave script and prints it. It stores nothing: it is for the checksum in the plan. */
 export const previewDownload = (address: string): Command<'reads'> =>
-  senderCommand('script-preview', `echo ${BYTES_FOLLOW} 0; exec ${CURL} "$1"`, [address]);
+  senderCommand('script-preview', scripts.scriptPreview, [address]);
 
 /** Builds the command that prints a weave script of this host, to copy it to another. */
 export const sendScript = (peer: HostConfig, place: ScriptPlace): Command<'reads'> =>
@@ -39,19 +36,42 @@ export const sendScript = (peer: HostConfig, place: ScriptPlace): Command<'reads
 export const sendImages = (peer: HostConfig, images: readonly string[]): Command<'reads'> =>
   senderCommand('images-send', scripts.imagesSend, [...weaveSetupArguments(peer), ...images], IMAGE_TIMEOUT);
 
-/**
- * Builds the command that writes `weave.new`: whole and with this sha256, or not at all.
- * The script comes from the URL `address`, from `input`, or from another host by `feed`.
- */
+/** Where a host gets a script: from the URL `address`, from `input`, or from another host by `feed`. */
+export type ScriptSource = { readonly address?: string; readonly input?: Secret; readonly feed?: Feed };
+
+/** Builds the command that writes `weave.new`: whole and with this sha256, or not at all. */
 export const placeScript = (
   peer: HostConfig,
   digest: string,
-  { address = '', ...bytes }: { readonly address?: string; readonly input?: Secret; readonly feed?: Feed },
+  { address = '', ...bytes }: ScriptSource,
 ): Command<'changes'> =>
   changes('script-place', scripts.scriptPlace, [scriptPath(peer, 'new'), digest, address], 90_000, {
     says: `${address === '' ? 'cat' : `curl ${address}`} >weave.new`,
     ...bytes,
   });
+
+/**
+ * Builds the command that installs weave's script at `path`: whole and with this sha256, or not at all. A file that is there
+ * is kept as a backup of the change `run`.
+ */
+export const installScript = (
+  path: string,
+  digest: string,
+  run: string,
+  { address = '', ...bytes }: ScriptSource,
+): Command<'changes'> => {
+  const sender = bytes.feed ? `ssh ${bytes.feed.from} cat weave` : 'cat';
+  return changes(
+    'script-place',
+    scripts.scriptPlace,
+    [path, digest, address, `${path}.weave-console-${run}`],
+    90_000,
+    {
+      says: `${address === '' ? sender : `curl ${address}`} >weave`,
+      ...bytes,
+    },
+  );
+};
 
 /** Builds the command that pulls images by `docker pull`. */
 export const pullImages = (peer: HostConfig, images: readonly string[]): Command<'changes'> =>

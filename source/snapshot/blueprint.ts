@@ -35,6 +35,8 @@ export type HostBlueprint = {
   readonly hasSsh: boolean;
   readonly machineId: string;
   readonly scriptVersion: string;
+  /** Whether it has neither weave's script nor its data. */
+  readonly isBare: boolean;
   readonly docker: Docker | null;
   readonly startup: StartupBlueprint;
   readonly unit: { readonly isEnabled: boolean; readonly isActive: boolean } | null;
@@ -147,6 +149,7 @@ export const createBlueprint = (view: ClusterView, spares: readonly string[]): B
       hasSsh: fresh.includes(host) || facts !== null || report !== null,
       machineId: String(numberOf(facts?.machineId.known ? facts.machineId.value : id)).padStart(32, '0'),
       scriptVersion,
+      isBare: !hadWeave && facts?.scriptVersion.known === false,
       docker: docker !== 'podman' && /^[\w.+~-]+$/.test(docker?.version ?? '') ? docker : null,
       startup: like.facts
         ? {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
@@ -11,7 +11,9 @@ import { type Command, commandLine, revealInput } from '../../source/remote/comm
 import { readHostCommand } from '../../source/remote/read-host.ts';
 import {
   EXIT_HOST_UNCHANGED,
+  installScript,
   placeScript,
+  previewDownload,
   pullImages,
   sendScript,
   swapScript,
@@ -145,5 +147,46 @@ it('knows the images that Red Hat’s Docker lists with docker.io/ in front', ()
   });
   expect(readHostFacts(run(readHostCommand(peer, '', { upgrade: true })).stdout)).toMatchObject({
     facts: { upgrade: { images: new Map([['rajchaudhuri/weave:2.9.0', 'amd64']]) } },
+  });
+});
+
+it('keeps the script that an installation replaces, also if it is sent twice', () => {
+  const { peer, send, files } = openHost();
+  const install = installScript(peer.weave, digestOf(script), 'r1', { input: new Secret(script) });
+  expect([send(install).status, send(install).status]).toEqual([0, 0]);
+  expect(files()).toEqual({ weave: script, 'weave.weave-console-r1': 'old' });
+});
+
+it('installs nothing of a script that is cut off', () => {
+  const { peer, send, files } = openHost();
+  const input = new Secret(script.slice(0, 300));
+  expect(send(installScript(peer.weave, digestOf(script), 'r1', { input })).status).toBe(EXIT_HOST_UNCHANGED);
+  expect(files()).toEqual({ weave: 'old' });
+});
+
+it('makes the folder of the script, so that every account can run it', () => {
+  const { folder, send } = openHost();
+  const path = `${folder}/opt/bin/weave`;
+  send(installScript(path, digestOf(script), 'r1', { input: new Secret(script) }), 'umask 077; ');
+  expect([path, dirname(path)].map((one) => statSync(one).mode & 0o777)).toEqual([0o755, 0o755]);
+});
+
+it('downloads by wget on a host without curl', () => {
+  expect(openHost({ wget: 'echo "$*"' }).run(previewDownload('URL')).stdout).toBe(
+    'weave-console-bytes 0\n-nv -t 1 -T 20 -O - URL\n',
+  );
+});
+
+it.each([
+  ['never answers', '', 45],
+  ['stops in the middle', 'echo Pulling; ', 300],
+])('gives up on a registry that %s', (_, output, seconds) => {
+  const { peer, send } = openHost({
+    docker: `${output}exec sleep 600`,
+    timeout: `[ "$1" != ${seconds} ] || exit 124; shift; exec "$@"`,
+  });
+  expect(send(pullImages(peer, ['site/weave:2.9.0']))).toMatchObject({
+    status: EXIT_HOST_UNCHANGED,
+    stderr: expect.stringMatching(`pull-stalled ${seconds}\n$`),
   });
 });

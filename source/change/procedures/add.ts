@@ -23,7 +23,7 @@ const buildChecklist = ({
   const isSingle = newHosts.length === 0;
   return {
     title: msg`Add ${listHosts(ids)}`,
-    aboutHosts: join.describeAddresses,
+    aboutHosts: join.describe,
     hosts: [...members, ...join.hosts],
     undo: msg`Remove ${listHosts(ids)} again${isSingle ? '' : ', one after the other'}: d in the console.`,
     steps: (saved) => [

@@ -2,7 +2,9 @@ import { majorityOf } from '../../base/majority.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { downloadUrl, type Release } from '../../host/release.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
+import type { ScriptSource } from '../../remote/upgrade.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import {
   enoughPeersForQuorum,
@@ -30,7 +32,7 @@ import {
 } from '../checks/config/copied-files.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
-import { lookUpHost, readableHosts } from '../checks/host-lookup.ts';
+import { factsOfHosts, lookUpHost, readableHosts } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable } from '../checks/hosts.ts';
 import {
   addressesValid,
@@ -56,6 +58,7 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep } from '../steps/files.ts';
+import { installWeave } from '../steps/install-weave.ts';
 import { entriesForCreation } from '../steps/peer-entries.ts';
 import { primeStep } from '../steps/prime.ts';
 import { startWeaveFields } from '../steps/restart.ts';
@@ -63,16 +66,42 @@ import { checkStep, finalCheck, hostAddresses, preCheck, type Step, step } from 
 import { undoByHand } from '../steps/undo.ts';
 import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
-import { choosesNetwork, createParams, type NetworkChoice } from './params/create.ts';
+import { type CreateChoice, choosesNetwork, createParams } from './params/create.ts';
 
-/** Builds the steps of `create`: write files and units, start weave everywhere, wait for all links, and prime one peer. */
-const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoice>): Checklist => {
+/** Returns the scripts of the hosts if all have one of the same version. Otherwise a person must choose, so none is right. */
+const agreedScripts = (context: CheckContext, ids: readonly HostAddress[]): readonly Release[] => {
+  const scripts = factsOfHosts(context, ids).map(({ upgrade }) => upgrade?.scripts.installed);
+  const versions = new Set(scripts.map((script) => script?.version));
+  return versions.size === 1 ? scripts.flatMap((script) => script ?? []) : [];
+};
+
+/** Returns where the chosen script is, besides on the hosts. Only the console that began the change has its text. */
+const chosenScript = ({ weave }: CreateChoice): ScriptSource | undefined => {
+  if (weave?.text) return { input: weave.text };
+  return weave?.source === 'download' ? { address: downloadUrl(weave.release.version) } : undefined;
+};
+
+/** Builds the steps of `create`: install weave, write files and units, start weave everywhere, wait for all links, and prime one peer. */
+const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoice>): Checklist => {
   const ids = hostAddresses(members);
   const network = networkParts(ids, params);
+  const template = (context: CheckContext) => hostWithMostSettings(context, ids);
+  const install = installWeave({
+    run,
+    hosts: members,
+    peers: [],
+    rightScripts: (context) => (params.weave ? [params.weave.release] : agreedScripts(context, ids)),
+    template,
+    given: chosenScript(params),
+  });
   const entries = entriesForCreation(members, params.hostNetwork);
   return {
     title: 'Create cluster',
-    aboutHosts: (context) => [...network.describe(context), ...entries.describe(context)],
+    aboutHosts: (context) => [
+      ...network.describe(context),
+      ...entries.describe(context),
+      ...install.describe(context),
+    ],
     afterwards: network.afterwards,
     choice: {
       does: 'choose the IP range and encryption',
@@ -93,18 +122,21 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<NetworkChoi
             weaveRunsNowhere(ids),
             peersComeFromFile(ids),
             mandatory(hasNoOldWeaveData(...ids)),
-            ...readyForWeave(ids, (context) => hostWithMostSettings(context, ids), [], entries),
+            ...install.preconditions(readyForWeave(ids, template, [], entries)),
             unitsReadEnvironmentFile(members),
             onlyInPlan(noSettingLost(ids)),
             noPeerEntryDropped(ids),
           ]),
-          saveState: (context) =>
-            changeState.write({
+          saveState: (context) => ({
+            ...install.saveState(context),
+            ...changeState.write({
               absentPeers: ids.filter((id) => lookUpHost(context, id).problem !== null),
               peerList: ids.map((id) => entries.chosen(context, id)),
-              copySource: hostWithMostSettings(context, ids),
+              copySource: template(context),
             }),
+          }),
         }),
+        ...install.steps(saved),
         ...members.map((host) =>
           copyEnvironmentFileStep(run, host, {
             from,

@@ -42,7 +42,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     title: isReinstalled
       ? msg`Replace ${hostRef(id)} with its new installation`
       : msg`Replace dead peer ${hostRef(id)} with ${hostRef(next)}`,
-    aboutHosts: join.describeAddresses,
+    aboutHosts: join.describe,
     hosts: [...others, ...ifMoved([target]), ...join.hosts],
     afterwards: isReinstalled ? undefined : dead.reminder,
     steps: (saved) => [

@@ -33,7 +33,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     about: [
       msg`${hostRef(next)} joins first. ${hostRef(id)} is not touched until ${hostRef(next)} is linked and its traffic is tested.`,
     ],
-    aboutHosts: join.describeAddresses,
+    aboutHosts: join.describe,
     hosts: [...others, target, ...join.hosts],
     steps: (saved) => [
       preCheck({

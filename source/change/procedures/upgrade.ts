@@ -30,6 +30,7 @@ import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
 import { willStartAnyVersion } from '../checks/service/start.ts';
 import {
   hasRoomForImages,
+  imagesOfTarget,
   runsVersion,
   type TargetRelease,
   targetImagesPresent,
@@ -113,7 +114,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
           ]),
       ...comeBackChecks(turn),
       targetScriptPresent(supplied, target),
-      targetImagesPresent(supplied, target),
+      targetImagesPresent(supplied, imagesOfTarget(target)),
       ...targetStartChecks([id], target).map((one) => warningsAs('pass', one)),
       lockHeldOn(id),
     ],
@@ -219,7 +220,7 @@ const checklistBuilder =
           ...targetStartChecks(changed, target),
           warnOfRiskyStart(changed),
           warnOfClosedPorts(changed, all),
-          hasRoomForImages(changed, target),
+          hasRoomForImages(changed, imagesOfTarget(target)),
           ...(place === 'old' ? [targetScriptPresent(changed, target)] : []),
           withReads(
             readsOn(changed, 'upgrade'),

@@ -17,6 +17,7 @@ import { peerListOmitsSelf } from '../checks/config/config-copy.ts';
 import { canWriteCopiedFile } from '../checks/config/copied-files.ts';
 import { copyHasClusterPassword } from '../checks/config/encryption.ts';
 import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts';
+import { copyHasRunningSettings } from '../checks/config/running-settings.ts';
 import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
 import { factsOfHosts, findSilentPeers, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
@@ -26,9 +27,11 @@ import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../check
 import { unlessOnlyPeer, warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
+import { scriptsInUse } from '../checks/service/installation.ts';
 import { unitRuns } from '../checks/service/service.ts';
 import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
+import { installWeave } from './install-weave.ts';
 import { configureNewHostSteps, type NewHost, newHostStarts, startNewHostSteps } from './new-host.ts';
 import { entriesForJoining } from './peer-entries.ts';
 import { connectStep, savedEntry } from './peer-lists.ts';
@@ -80,6 +83,13 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       const { report, facts } = lookUpHost(context, one);
       return report !== null && facts?.file.state === 'there';
     }) ?? null;
+  const install = installWeave({
+    run,
+    hosts,
+    peers: members,
+    rightScripts: scriptsInUse(ids),
+    template: chooseCopySource,
+  });
   const onEachHost = (checksOf: (host: HostConfig) => readonly Check[]): readonly Check[] =>
     hosts.flatMap((host) => checksOf(host).map((one) => (isSingle ? one : checkOfHost(host.address, one))));
   const canTakeCopy = (host: HostConfig): readonly Check[] => {
@@ -117,8 +127,6 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
   return {
     /** The new hosts, with the paths that they will have. */
     hosts,
-    /** Returns the lines of the plan that say at which addresses the new hosts are reached. */
-    describeAddresses: entries.describe,
     /** The checks that the cluster can take new peers. */
     clusterChecks: [
       ...warnOfAbsentPeers(ids),
@@ -127,14 +135,17 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       peerListsComplete(ids),
     ],
     /** The checks that the new hosts are clean, and that weave will start and link there with the copied files. */
-    hostChecks: [
+    hostChecks: install.preconditions([
       addressesValid(newIds),
       checkRule(passwordRule, ids),
       copyHasClusterPassword(chooseCopySource, ids),
+      copyHasRunningSettings(chooseCopySource, ids),
       ...readyForWeave(newIds, chooseCopySource, ids, entries),
       ...onEachHost(canTakeCopy),
       allPeerListsEditable(ids),
-    ],
+    ]),
+    /** Returns the lines of the plan that say which addresses the new hosts have, and what is installed. */
+    describe: (context: CheckContext) => [...entries.describe(context), ...install.describe(context)],
     /** Returns what the pre-check saves. */
     saveState: (context: CheckContext): SavedState => {
       const memberFacts = factsOfHosts(context, ids);
@@ -147,18 +158,21 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
           peerList: nextPeerList(context, ids, added, leaving),
           copySource: chooseCopySource(context),
         }),
+        install.saveState(context),
         ...[...added].map(([id, entry]) =>
           changeState.write({ newEntry: entry === id ? undefined : entry }, isSingle ? undefined : id),
         ),
       );
     },
-    /** Returns the steps that write the files of all new hosts, each with the whole list of peers. */
-    configure: (saved: SavedState): readonly Step[] =>
-      newIds
+    /** Returns the steps that install weave where it is missing, and write the files of all new hosts, each with the whole list of peers. */
+    configure: (saved: SavedState): readonly Step[] => [
+      ...install.steps(saved),
+      ...newIds
         .map((id) => newHost(id, saved))
         .flatMap((one) =>
           configureNewHostSteps(run, one, (context) => firstList(context, one, saved), configure),
         ),
+    ],
     /** Returns the checks that the configured hosts will start and link, for an earlier step that can't be undone. */
     startChecks: (saved: SavedState): readonly Check[] =>
       onEachHost(({ address }) => [

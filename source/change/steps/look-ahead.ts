@@ -19,7 +19,7 @@ import { commandOf, isAlreadyDone, type Step } from './step.ts';
 // Tries a change on predicted facts before its first command, so that a foreseeable failure doesn't stop it halfway.
 
 /** Returns the context with the facts of some hosts replaced by predicted ones. */
-const withPredictedFacts = (
+export const withPredictedFacts = (
   context: CheckContext,
   changed: ReadonlyMap<HostAddress, HostFacts>,
 ): CheckContext => {

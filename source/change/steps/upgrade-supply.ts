@@ -6,20 +6,28 @@ import {
   loadImages,
   placeScript,
   pullImages,
+  type ScriptSource,
   sendImages,
   sendScript,
 } from '../../remote/upgrade.ts';
-import { type CheckContext, type HostRead, mandatoryCheck, readsOn, withReads } from '../checks/check.ts';
+import {
+  type Check,
+  type CheckContext,
+  type HostRead,
+  mandatoryCheck,
+  readsOn,
+  withReads,
+} from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { lockHeldOn } from '../checks/service/service.ts';
 import {
-  findMissingImages,
+  findImageHolder,
   findTargetScriptPlace,
   hasRoomForImages,
-  requiredImages,
+  type ImageSet,
+  imagesOfTarget,
   type TargetRelease,
   targetImagesPresent,
-  targetReleaseOnHost,
   targetScriptPresent,
   upgradeFactsOf,
 } from '../checks/service/upgrade.ts';
@@ -36,6 +44,11 @@ type Supply = {
   readonly target: TargetRelease;
   readonly donors: readonly HostConfig[];
 };
+
+/** The images that a host needs, and the hosts that may have them. */
+type ImageSupply = { readonly images: ImageSet; readonly donors: readonly HostConfig[] };
+
+type ReadingAge = Pick<HostRead, 'mayBeOld'>;
 
 /** Names the host or the local file that the script of an upgrade comes from. */
 export const describeSource = ({ source, from }: UpgradeTarget) => (source === 'host' ? hostRef(from) : from);
@@ -57,8 +70,21 @@ const supplyStepFields = (id: string, title: string, label: string, { address }:
   }) as const;
 
 /** Returns the reads of the donors' scripts and images. */
-const donorReads = (donors: readonly HostConfig[], age: Pick<HostRead, 'mayBeOld'>): readonly HostRead[] =>
+export const donorReads = (donors: readonly HostConfig[], age: ReadingAge): readonly HostRead[] =>
   readsOn(hostAddresses(donors), 'upgrade').map((read) => ({ ...read, ...age }));
+
+/** Returns how to copy the target's script from a donor that has it, if there is one. */
+export const scriptFromDonor = (
+  context: CheckContext,
+  donors: readonly HostConfig[],
+  target: TargetRelease,
+): ScriptSource | undefined => {
+  for (const donor of reachableFirst(context, donors)) {
+    const place = findTargetScriptPlace(upgradeFactsOf(context, donor.address), target);
+    if (place) return { feed: { from: donor.address, command: sendScript(donor, place) } };
+  }
+  return undefined;
+};
 
 /** Returns the step that puts the new script on a peer as `weave.new`: by download, from this console, or from a donor. */
 const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply): Step => {
@@ -66,14 +92,8 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
     if (upgrade.source === 'download')
       return placeScript(peer, target.digest, { address: downloadUrl(target.version) });
     if (upgrade.text) return placeScript(peer, target.digest, { input: upgrade.text });
-    for (const donor of reachableFirst(context, donors)) {
-      const place = findTargetScriptPlace(upgradeFactsOf(context, donor.address), target);
-      if (place)
-        return placeScript(peer, target.digest, {
-          feed: { from: donor.address, command: sendScript(donor, place) },
-        });
-    }
-    return null;
+    const source = scriptFromDonor(context, donors, target);
+    return source ? placeScript(peer, target.digest, source) : null;
   };
   return step({
     ...supplyStepFields('place', 'Put the new script on', 'put new script', peer),
@@ -97,67 +117,52 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
 const undoImages = nothingToUndo('the images are not in use');
 
 /** Returns the step that pulls the release's images on a peer. If the pull fails, the step counts as skipped. */
-const pullImagesStep = (peer: HostConfig, { target }: Supply): Step =>
+export const pullImagesStep = (
+  peer: HostConfig,
+  { images }: ImageSupply,
+  checks: readonly Check[] = [],
+): Step =>
   step({
     ...supplyStepFields('pull', 'Pull the images on', 'pull images', peer),
     why: "Weave keeps running. A host that can't pull gets them through SSH in the next step.",
     optional: 'the images are copied through SSH instead',
-    preconditions: [
-      lockHeldOn(peer.address),
-      targetScriptPresent([peer.address], target),
-      hasRoomForImages([peer.address], target),
-    ],
-    action: {
-      kind: 'command',
-      command: (context) =>
-        pullImages(
-          peer,
-          requiredImages(
-            upgradeFactsOf(context, peer.address),
-            targetReleaseOnHost(context, peer.address, target),
-          ),
-        ),
-      fallback: { code: EXIT_HOST_UNCHANGED, step: `copy:${peer.address}`, couldNot: 'pull' },
-    },
-    postconditions: [targetImagesPresent([peer.address], target)],
+    preconditions: [lockHeldOn(peer.address), ...checks, hasRoomForImages([peer.address], images)],
+    action: commandAction(
+      (context) => pullImages(peer, images.names(upgradeFactsOf(context, peer.address))),
+      {
+        fallback: { code: EXIT_HOST_UNCHANGED, step: `copy:${peer.address}`, couldNot: 'pull' },
+      },
+    ),
+    postconditions: [targetImagesPresent([peer.address], images)],
     undo: undoImages,
   });
 
-/**
- * Returns the step that copies missing images from a donor to a peer through SSH. `index` is the peer's place in the
- * order.
- */
-const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: number): Step => {
+/** Returns the step that copies missing images from a donor to a peer through SSH. `age` is that of the donors' readings. */
+export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply, age: ReadingAge): Step => {
   const id = peer.address;
   const command = (context: CheckContext) => {
     const own = upgradeFactsOf(context, id);
-    const from =
-      own &&
-      reachableFirst(context, donors).find(
-        ({ address }) => findMissingImages(upgradeFactsOf(context, address), own, target).length === 0,
-      );
-    return own && from
-      ? loadImages(peer, { from: from.address, command: sendImages(from, requiredImages(own, target)) })
-      : null;
+    const names = images.names(own);
+    const from = own && findImageHolder(context, reachableFirst(context, donors), own, names);
+    return from ? loadImages(peer, { from: from.address, command: sendImages(from, names) }) : null;
   };
   return step({
     ...supplyStepFields('copy', 'Copy missing images to', 'copy images', peer),
     why: 'They pass through this console, from a host that has them. Weave keeps running.',
     preconditions: [
       lockHeldOn(id),
-      hasRoomForImages([id], target),
-      // Reading every donor for every peer would take time by the square of the cluster's size.
+      hasRoomForImages([id], images),
       withReads(
-        donorReads(donors, index === 0 ? {} : { mayBeOld: true }),
+        donorReads(donors, age),
         mandatoryCheck('image-source', 'A host has the images', (context) => {
           const own = upgradeFactsOf(context, id);
           if (!own || command(context)) return null;
-          return msg`No host has ${requiredImages(own, target).join(', ')} for ${own.architecture}. Bring them to ${hostRef(id)} with docker load.`;
+          return msg`No host has ${images.names(own).join(', ')} for ${own.architecture}. Bring them to ${hostRef(id)} with docker load.`;
         }),
       ),
     ],
     action: commandAction(command, { unchanged: [EXIT_HOST_UNCHANGED] }),
-    postconditions: [targetImagesPresent([id], target)],
+    postconditions: [targetImagesPresent([id], images)],
     undo: undoImages,
   });
 };
@@ -166,7 +171,13 @@ const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: num
  * Returns the steps that bring a release's script and images to the peers while weave keeps running. A rollback needs the
  * image steps, too, because the old images may have been pruned.
  */
-export const distributeReleaseSteps = (peers: readonly HostConfig[], supply: Supply): readonly Step[] =>
-  [...(supply.target.place === 'new' ? [placeScriptStep] : []), pullImagesStep, copyImagesStep].flatMap(
-    (buildStep) => peers.map((peer, index) => buildStep(peer, supply, index)),
-  );
+export const distributeReleaseSteps = (peers: readonly HostConfig[], supply: Supply): readonly Step[] => {
+  const { target, donors } = supply;
+  const images = { images: imagesOfTarget(target), donors };
+  return [
+    ...(target.place === 'new' ? peers.map((peer) => placeScriptStep(peer, supply)) : []),
+    ...peers.map((peer) => pullImagesStep(peer, images, [targetScriptPresent([peer.address], target)])),
+    // Reading every donor for every peer would take time by the square of the cluster's size.
+    ...peers.map((peer, index) => copyImagesStep(peer, images, index === 0 ? {} : { mayBeOld: true })),
+  ];
+};

@@ -39,7 +39,7 @@ export const applyCommand = ({ program, start }: CommandLine): void => {
     .argument('<FILE>', 'a file that plan --out wrote')
     .option('--check', 'only compare the plan with the cluster')
     .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', '')
-    .option('--from <FILE>', "upgrade: where the plan's weave script is on this machine")
+    .option('--from <FILE>', "where the plan's weave script is on this machine")
     .option('--password-file <FILE>', "where the plan's password file is on this machine")
     .addHelpText(
       'after',

@@ -36,6 +36,8 @@ export class Machine {
   dockerRuns = true;
   reachesRegistry = true;
   readonly images: Set<string>;
+  /** Whether it came without weave, and so has only the images that it has pulled or loaded since. */
+  wasBare = false;
   /** The Docker that its package lists offer, if that is another one. */
   dockerUpdate: string | null = null;
   unit = INACTIVE;
@@ -82,6 +84,13 @@ export class Machine {
   /** Whether Docker is too new for the API version of the installed weave. */
   get dockerRefusesWeave(): boolean {
     return !isFork(this.scriptVersion) && Number.parseInt(this.system.docker, 10) >= 25;
+  }
+
+  /** Removes weave's script and images, as on a new machine that has only Docker. */
+  makeBare(): void {
+    this.files.remove('bin/weave');
+    this.images.clear();
+    this.wasBare = true;
   }
 
   /** Writes the machine id and the boot id to their files. */

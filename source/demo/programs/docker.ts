@@ -44,9 +44,8 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean, world:
 };
 
 /** Returns the images on a host. A script that somebody installs by hand brings its images along. */
-const imagesOn = ({ images, scriptVersion }: Machine): readonly string[] => [
-  ...new Set([...releaseImages(scriptVersion), ...images]),
-];
+const imagesOn = ({ images, scriptVersion, wasBare }: Machine): readonly string[] =>
+  wasBare ? [...images] : [...new Set([...releaseImages(scriptVersion), ...images])];
 
 /** The verbs of docker for images. An archive is filler and a last line with the names, so a cut one has none. */
 const imageVerbs: Readonly<Record<string, StandIn>> = {

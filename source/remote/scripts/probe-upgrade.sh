@@ -19,6 +19,7 @@ emit_script() {
 emit_upgrade() {
   emit upgrade yes
   emit_script installed "$weave"
+  $sudo test -x "$weave" || emit not-executable yes
   emit_script new "$weave.new"
   emit_script old "$weave.old"
   emit architecture "$($docker version --format '{{.Server.Arch}}')"

@@ -140,6 +140,7 @@ const specialKeys: readonly KeyBinding[] = [
     help: 'create a cluster of new hosts',
     label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : null),
     ...planKeyFields(createCluster.kind),
+    run: (ui) => declaredKey(createCluster.kind).run?.(ui),
   },
   {
     on: ['config'],

@@ -73,7 +73,7 @@ describe('before a host is added', () => {
       spare({ leftovers: { container: null, volume: null, bridge: false } }),
     ],
     [
-      'the new host has an older weave script',
+      'the new host has an older weave script, and no peer has one to copy',
       'block weave-version',
       facts({ scriptVersion: { known: true, value: '2.6.0' } }),
     ],

@@ -1,6 +1,7 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { NEWEST_VERSION } from '../../../host/release.ts';
 import {
   configuredPeerName,
   hostSpecificSettings,
@@ -22,7 +23,7 @@ import {
   wrongChange,
 } from '../check.ts';
 import { existingUnitsUsable } from '../config/unit-files.ts';
-import { checkHostFacts, lookUpHost, readableHosts } from '../host-lookup.ts';
+import { checkHostFacts, hostsWhere, lookUpHost, readableHosts } from '../host-lookup.ts';
 import {
   checkEachHost,
   clocksInSync,
@@ -36,24 +37,44 @@ import type { PeerEntries } from '../network/network.ts';
 import { peerEntriesResolve, portsOpen } from '../network/network.ts';
 import { warnOfClosedVxlanPort } from '../network/transport.ts';
 import { answeringPeerReports } from '../reports.ts';
+import { scriptsInUse } from '../service/installation.ts';
 import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
 
-/** Checks that the new hosts have a weave version that the members run. In a new cluster, all must have the same one. */
-const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  checkEachHost(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
+const VERSION_CHECK = ['weave-version', 'The same version of weave is installed'] as const;
+
+/** Checks that the new hosts will have a weave version that the members run. It fails only if no member can supply the script. */
+const hasVersionOfPeers = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  checkEachHost(hosts, ...VERSION_CHECK, (context, id) => {
     const running = answeringPeerReports(context, members).map(({ report }) => report.version);
-    if (members.length > 0 && running.length === 0) return inconclusive('No peer tells its version.');
+    if (running.length === 0) return inconclusive('No peer tells its version.');
+    // With WEAVE_VERSION, a script starts another version than its own.
+    const fitting = [...running, ...scriptsInUse(members)(context).map(({ version }) => version)];
     return checkHostFacts(context, id, ({ scriptVersion: own }) => {
-      if (!own.known) return msg`Weave is not installed on ${hostRef(id)}: ${own.because}.`;
-      const installed = readableHosts(context, hosts).flatMap((one) => {
-        const version = lookUpHost(context, one).lastFacts?.scriptVersion;
-        return version?.known ? version.value : [];
-      });
-      const wanted = running.length > 0 ? running : installed.slice(0, 1);
-      if (wanted.includes(own.value)) return null;
-      return msg`${hostRef(id)} has weave ${own.value}, others ${[...new Set(wanted)].join(' and ')}. Install the same version first.`;
+      if (own.known && fitting.includes(own.value)) return null;
+      const versions = [...new Set(running)].join(' or ');
+      return msg`${hostRef(id)} needs the script of weave ${versions}, and no peer has one to copy. Install it there first.`;
     });
   });
+
+/** Checks that all hosts of a new cluster will have the same version of weave. */
+const haveSameVersion = (hosts: readonly HostAddress[]): Check =>
+  checkEachHost(hosts, ...VERSION_CHECK, (context, id) =>
+    checkHostFacts(context, id, ({ scriptVersion: own }) => {
+      const [first] = readableHosts(context, hosts).flatMap((host) => {
+        const version = lookUpHost(context, host).lastFacts?.scriptVersion;
+        return version?.known ? { host, version: version.value } : [];
+      });
+      const advice = first
+        ? msg`To give all hosts the same, run create with --from ${first.host}.`
+        : `To install it, run create with --download ${NEWEST_VERSION} or --from FILE.`;
+      if (!own.known) {
+        const bare = hostsWhere(context, hosts, ({ scriptVersion }) => !scriptVersion.known);
+        return msg`Weave is not installed on ${listHosts(bare)}. ${advice}`;
+      }
+      if (own.value === first?.version) return null;
+      return msg`${hostRef(id)} has weave ${own.value}, others ${first?.version}. ${advice}`;
+    }),
+  );
 
 /** Returns advice about old weave data on a host. It never advises to reset a weave that runs. */
 const resetAdvice = (context: CheckContext, id: HostAddress): string =>
@@ -176,7 +197,10 @@ export const readyForWeave = (
   members.length > 0 ? mandatory(hostsReachable(hosts)) : hostsReachable(hosts),
   onlyInPlan(hasRootAndTools(hosts)),
   dockerRuns(...hosts),
-  sameVersionInstalled(hosts, members),
+  {
+    ...onlyInPlan(members.length > 0 ? hasVersionOfPeers(hosts, members) : haveSameVersion(hosts)),
+    precedesLookAhead: true,
+  },
   noLeftovers(hosts),
   hasUniqueIdentity(hosts, members),
   ...willStartWithCopy(hosts, template),

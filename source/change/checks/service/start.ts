@@ -215,7 +215,7 @@ export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): 
     return mergeIssues(obstaclesToIssues(found));
   });
 
-/** Checks that weave will start on new hosts with the copied files. Images are not checked: a first start pulls them. */
+/** Checks that weave will start on new hosts with the copied files. Script and images have steps of their own. */
 export const willStartWithCopy = (
   ids: readonly HostAddress[],
   template: CopySourceLookup,

@@ -1,9 +1,9 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
-import type { HostAddress } from '../../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { knownFact } from '../../../host/probe-fields.ts';
-import { FORK_SINCE, isOlderVersion, type Release, shortImageName } from '../../../host/release.ts';
+import { FORK_SINCE, imageNames, isOlderVersion, type Release } from '../../../host/release.ts';
 import {
   dockerObstacle,
   fatalObstacle,
@@ -63,32 +63,51 @@ export const targetReleaseOnHost = (
   return (place && own?.scripts[place]) ?? target;
 };
 
-/** Returns the names of the Docker images that a host needs to run a release. */
-export const requiredImages = (own: UpgradeFacts | undefined, release: Release): readonly string[] =>
-  [`weave:${release.version}`, `weaveexec:${release.version}`, 'weavedb:latest'].map((image) =>
-    shortImageName(`${own?.owner ?? release.owner}/${image}`),
-  );
+/** The Docker images of one version of weave. Their `names` may depend on the settings of a host. */
+export type ImageSet = {
+  readonly version: string;
+  readonly names: (own: UpgradeFacts | undefined) => readonly string[];
+};
+
+/** Returns the images that a host needs to run the target release, as its own copy of that script names them. */
+export const imagesOfTarget = (target: TargetRelease): ImageSet => ({
+  version: target.version,
+  names: (own) => {
+    const place = findTargetScriptPlace(own, target);
+    const { owner, version } = (place && own?.scripts[place]) ?? target;
+    return imageNames(own?.owner ?? owner, version);
+  },
+});
 
 /**
- * Returns the images that the host `user` needs and the host `holder` lacks for the architecture of `user`. Nothing
+ * Returns those of the images that the host `holder` lacks for the architecture of the host `user`. Nothing
  * runs in weavedb, so its architecture doesn't matter.
  */
 export const findMissingImages = (
   holder: UpgradeFacts | undefined,
   user: UpgradeFacts,
-  release: Release,
+  images: readonly string[],
 ): readonly string[] =>
-  requiredImages(user, release).filter((image) =>
+  images.filter((image) =>
     image.endsWith('/weavedb:latest')
       ? !holder?.images?.has(image)
       : holder?.images?.get(image) !== user.architecture,
   );
 
+/** Returns the first of `hosts` that has all these images for the architecture of the host `user`. */
+export const findImageHolder = (
+  context: CheckContext,
+  hosts: readonly HostConfig[],
+  user: UpgradeFacts,
+  images: readonly string[],
+): HostConfig | undefined =>
+  hosts.find(({ address }) => findMissingImages(upgradeFactsOf(context, address), user, images).length === 0);
+
 /** Whether Docker reported its images and its architecture. */
 const hasImageFacts = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
 
 /** Creates a check that looks for an obstacle to the upgrade on each host. `running` is the version that it has now. */
-const upgradeObstacleCheck = (
+export const upgradeObstacleCheck = (
   id: string,
   title: Message,
   ids: readonly HostAddress[],
@@ -144,10 +163,10 @@ export const weaveContainerRemoved = (id: HostAddress): Check =>
   });
 
 /** Checks that every host has the Docker images of the target release, for its own architecture. */
-export const targetImagesPresent = (ids: readonly HostAddress[], target: TargetRelease): Check =>
+export const targetImagesPresent = (ids: readonly HostAddress[], images: ImageSet): Check =>
   mandatory(
-    upgradeObstacleCheck('next-images', `The images of ${target.version} are there`, ids, (own) => {
-      const missing = findMissingImages(own, own, target);
+    upgradeObstacleCheck('next-images', `The images of ${images.version} are there`, ids, (own) => {
+      const missing = findMissingImages(own, own, images.names(own));
       if (missing.length === 0) return null;
       return fatalObstacle(
         (on) => msg`Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`,
@@ -166,9 +185,11 @@ export const runsVersion = (id: HostAddress, { version }: Release): Check =>
 const ROOM_MIB = 512;
 
 /** Checks that every host that lacks images of the target release has the disk space to load them. */
-export const hasRoomForImages = (ids: readonly HostAddress[], target: TargetRelease): Check =>
+export const hasRoomForImages = (ids: readonly HostAddress[], images: ImageSet): Check =>
   upgradeObstacleCheck('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
-    disk === null || disk.freeKib >= ROOM_MIB * 1024 || findMissingImages(own, own, target).length === 0
+    disk === null ||
+    disk.freeKib >= ROOM_MIB * 1024 ||
+    findMissingImages(own, own, images.names(own)).length === 0
       ? null
       : fatalObstacle(
           (on) => msg`The disk of ${disk.folder} on ${on} is too full for the images.`,

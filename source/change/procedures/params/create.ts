@@ -1,10 +1,19 @@
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
+import { allHosts, type ClusterView } from '../../../cluster/cluster-view.ts';
 import { ipv4Range, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
+import { NEWEST_VERSION } from '../../../host/release.ts';
 import { BY_SCRIPT } from '../../../host/startup/container-launch.ts';
-import type { Arguments, ParamsSpec, Prompt } from '../../params.ts';
+import type { Arguments, Lookups, ParamsSpec, Prompt, StoredParams } from '../../params.ts';
 import { defineState, textField } from '../../saved-state.ts';
 import { networkOption, parseNetwork, restoreAddressChoice, storeAddressChoice } from './cluster-address.ts';
 import { type NewPassword, passwordParams } from './password.ts';
+import {
+  namedSource,
+  sourceArguments,
+  storeUpgradeTarget,
+  type UpgradeTarget,
+  upgradeParams,
+} from './upgrade.ts';
 
 /** What a person sets for a new cluster. What is missing comes from the files on the hosts, or is weave's default. */
 export type NetworkChoice = {
@@ -13,6 +22,9 @@ export type NetworkChoice = {
   /** The network of the hosts over which the peers connect. */
   readonly hostNetwork?: string;
 };
+
+/** The parameters of `create`. `weave` is the release to install, if a person has named one. */
+export type CreateChoice = NetworkChoice & { readonly weave?: UpgradeTarget };
 
 const createState = defineState({ range: textField('range') });
 
@@ -49,6 +61,7 @@ const ENCRYPTION_ANSWERS: Readonly<Record<string, Arguments>> = {
 
 /** Returns the questions that the plan's choice opens: for the range, for encryption, and perhaps for the password. */
 const networkQuestion = (args: Arguments): Prompt | undefined => {
+  const kept = { network: args.network, from: args.from, download: args.download };
   if (args.ask === 'range')
     return {
       about: () => [
@@ -56,7 +69,7 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
         `Leave it empty to use the range in the hosts' files, or else ${BY_SCRIPT['ipalloc-range']}.`,
       ],
       label: 'IP range',
-      toArguments: (range) => ({ ask: 'encryption', range: range || undefined, network: args.network }),
+      toArguments: (range) => ({ ...kept, ask: 'encryption', range: range || undefined }),
     };
   if (args.ask !== 'encryption') return passwordParams.openQuestion(args);
   return {
@@ -69,13 +82,32 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
       const [, chosen] =
         Object.entries(ENCRYPTION_ANSWERS).find(([word]) => answer !== '' && word.startsWith(answer)) ?? [];
       if (!chosen) throw new UsageProblem('Type yes, own or no.');
-      return { range: args.range, network: args.network, ...chosen };
+      return { ...kept, range: args.range, ...chosen };
     },
   };
 };
 
+/** Adds the release that `--from` or `--download` names to the parameters. */
+const withRelease = async (
+  params: StoredParams,
+  args: Arguments,
+  lookups: Lookups,
+): Promise<StoredParams> => {
+  const source = await namedSource(args, lookups, allHosts(lookups.view));
+  const release = source && storeUpgradeTarget({ ...source, down: [] });
+  return { ...params, saved: { ...params.saved, ...release?.saved }, script: release?.secret };
+};
+
+/** Whether weave runs nowhere, and a host has no script or another version than the rest. */
+const lacksCommonVersion = (view: ClusterView): boolean => {
+  const hosts = allHosts(view);
+  const scripts = hosts.flatMap(({ lastReading }) => lastReading?.facts.scriptVersion ?? []);
+  const versions = new Set(scripts.map((version) => (version.known ? version.value : null)));
+  return hosts.every(({ lastReport }) => !lastReport) && (versions.has(null) || versions.size > 1);
+};
+
 /** The parameters of `create`. Earlier releases saved none. */
-export const createParams: ParamsSpec<NetworkChoice> = {
+export const createParams: ParamsSpec<CreateChoice> = {
   args: {
     range: {
       syntax: '--range <CIDR>',
@@ -87,23 +119,30 @@ export const createParams: ParamsSpec<NetworkChoice> = {
     },
     ...passwordParams.args,
     network: networkOption,
+    from: {
+      syntax: '--from <FILE|HOST>',
+      description: 'install the weave script in this file, or that of this host',
+      conflicts: ['download'],
+    },
+    download: { syntax: '--download <VERSION>', description: 'download and install this release of weave' },
   },
   example: {},
   validate: (args, scripts, passwords) => {
     rangeOf(args);
     parseNetwork(args);
     passwordParams.validate(args, scripts, passwords);
+    upgradeParams.validate?.(args, scripts);
   },
+  checkHostNames: upgradeParams.checkHostNames,
   resolve: (args, lookups) => {
     const password = wantsPassword(args) ? passwordParams.resolve(args, lookups) : undefined;
-    return {
-      ...password,
-      saved: {
-        ...password?.saved,
-        ...createState.write({ range: rangeOf(args) }),
-        ...storeAddressChoice(args),
-      },
+    const saved = {
+      ...password?.saved,
+      ...createState.write({ range: rangeOf(args) }),
+      ...storeAddressChoice(args),
     };
+    if (args.from === undefined && args.download === undefined) return { ...password, saved };
+    return withRelease({ ...password, saved }, args, lookups);
   },
   restore: (stored) => {
     const { range } = createState.read(stored.saved);
@@ -114,6 +153,7 @@ export const createParams: ParamsSpec<NetworkChoice> = {
       range: range ?? undefined,
       password: passwordParams.restore(stored),
       hostNetwork: choice.network,
+      weave: upgradeParams.restore({ saved: stored.saved, secret: stored.script }),
     };
   },
   toArguments: (saved) => ({
@@ -121,7 +161,17 @@ export const createParams: ParamsSpec<NetworkChoice> = {
     network: restoreAddressChoice(saved)?.network,
     encrypt: passwordParams.restore({ saved }) !== undefined,
     ...passwordParams.toArguments(saved),
+    ...upgradeParams.toArguments(saved),
   }),
+  prompt: {
+    isNeeded: lacksCommonVersion,
+    about: () => [
+      'Install which weave? It is missing on some hosts, or their versions differ.',
+      `Enter alone downloads ${NEWEST_VERSION}. Or type a version, a file on this machine, or a host that has the script.`,
+    ],
+    label: 'Version, file or host',
+    toArguments: (word) => sourceArguments(word || NEWEST_VERSION),
+  },
   openQuestion: networkQuestion,
   substituteFrom: { encrypt: true },
 };

@@ -1,15 +1,17 @@
-import { majorityOf, mostCommon } from '../../../base/majority.ts';
+import { majorityOf } from '../../../base/majority.ts';
 import { errorMessage } from '../../../base/text/formatting.ts';
 import { consoleCommand, msg } from '../../../base/text/message.ts';
-import type { Secret } from '../../../base/text/secret.ts';
+import { Secret } from '../../../base/text/secret.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
+import type { HostState } from '../../../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import {
   compareNumerically,
   downloadUrl,
   isOlderVersion,
   isVersion,
+  mostCommonRelease,
   NEWEST_VERSION,
   parseRelease,
   type Release,
@@ -87,12 +89,6 @@ export const formerRelease = (hosts: readonly Scripts[]): Release | undefined =>
   mostCommonRelease(hosts.flatMap((one) => (one.new && one.installed) ?? [])) ??
   mostCommonRelease(hosts.flatMap((one) => one.old ?? []));
 
-/** Returns the release whose digest occurs most often. */
-const mostCommonRelease = (releases: readonly Release[]): Release | undefined => {
-  const digest = mostCommon(releases.map((one) => one.digest));
-  return releases.find((one) => one.digest === digest);
-};
-
 /** An upgrade's target before the peers that are down are added. */
 type ReleaseSource = Omit<UpgradeTarget, 'down'>;
 
@@ -110,6 +106,9 @@ const parseVersion = (word: string): string => {
 const neitherFileNorHost = (word: string, error: unknown) =>
   new UsageProblem(`There is no file "${word}", and ${errorMessage(error)}`);
 
+/** How many hosts are asked for a download. Some may have no way out, or no program for it. */
+const DOWNLOAD_ATTEMPTS = 3;
+
 /**
  * Resolves `--download`. Releases have no checksum, so one peer downloads the script first, and all must get the same
  * bytes.
@@ -117,19 +116,25 @@ const neitherFileNorHost = (word: string, error: unknown) =>
 const fromDownload = async (
   version: string,
   { view, fetchScript, scripts }: Lookups,
+  hosts: readonly HostState[] = view.peers.map(({ host }) => host),
 ): Promise<ReleaseSource> => {
   const address = downloadUrl(version);
-  const peer = view.peers.find(({ host }) => host.reading?.kind === 'facts') ?? view.peers[0];
-  if (peer === undefined) throw new UsageProblem(`${view.cluster} has no peers.`);
-  const answer = await fetchScript(peer.id, previewDownload(address));
-  if ('problem' in answer)
-    throw new UsageProblem(
-      `${peer.id} can't download ${address}: ${answer.problem} Check the version, or use a file.`,
-    );
-  const release = scripts.identify(answer.text, address);
-  if (release.version !== version)
-    throw new UsageProblem(`${address} has weave ${release.version}. Nothing was changed.`);
-  return { release, source: 'download', from: '' };
+  const readable = hosts.filter(({ reading }) => reading?.kind === 'facts');
+  const problems: string[] = [];
+  for (const { peer } of (readable.length > 0 ? readable : hosts).slice(0, DOWNLOAD_ATTEMPTS)) {
+    const answer = await fetchScript(peer.address, previewDownload(address));
+    if ('problem' in answer) {
+      problems.push(
+        `${peer.address} can't download ${address}: ${answer.problem} Check the version, or use a file.`,
+      );
+      continue;
+    }
+    const release = scripts.identify(answer.text, address);
+    if (release.version !== version)
+      throw new UsageProblem(`${address} has weave ${release.version}. Nothing was changed.`);
+    return { release, source: 'download', from: '', text: new Secret(answer.text) };
+  }
+  throw new UsageProblem(problems[0] ?? `${view.cluster} has no peers.`);
 };
 
 /** Returns the release that `choose` picks from the scripts on these hosts, and one host that has it. */
@@ -168,6 +173,20 @@ const fromFileOrHost = async (word: string, lookups: Lookups): Promise<ReleaseSo
   if (!source) throw new UsageProblem(`${word} has no script of a weave release at ${host.weave}.`);
   return source;
 };
+
+/** Resolves `--download` or `--from`, if one is given. One of `hosts` downloads, by default a peer. */
+export const namedSource = (
+  { from, download }: Arguments,
+  lookups: Lookups,
+  hosts?: readonly HostState[],
+) => {
+  if (typeof download === 'string') return fromDownload(parseVersion(download), lookups, hosts);
+  return typeof from === 'string' ? fromFileOrHost(from, lookups) : undefined;
+};
+
+/** Returns the arguments for a typed version, file or host. */
+export const sourceArguments = (word: string): Arguments =>
+  isVersion(word.replace(/^v/, '')) && !/^\d+(?:\.\d+){3}$/.test(word) ? { download: word } : { from: word };
 
 /** Returns the version that all peers run, if a newer one is known. */
 const outdatedVersion = ({ peers }: ClusterView): string | null => {
@@ -236,13 +255,8 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
       await findHost(from).catch((error: unknown) => Promise.reject(neitherFileNorHost(from, error)));
   },
   resolve: async (args, lookups) => {
-    const [from, download] = [textArgument(args.from), textArgument(args.download)];
-    const findSource = () => {
-      if (download !== undefined) return fromDownload(parseVersion(download), lookups);
-      if (from !== undefined) return fromFileOrHost(from, lookups);
-      return fromPausedUpgrade(lookups, args.orNewest === true);
-    };
-    return storeSource(await findSource(), lookups.view);
+    const source = await (namedSource(args, lookups) ?? fromPausedUpgrade(lookups, args.orNewest === true));
+    return storeSource(source, lookups.view);
   },
   restore: restoreTarget,
   toArguments: (saved) => {
@@ -262,12 +276,7 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
       ];
     },
     label: 'Version, file or host',
-    toArguments: (word) =>
-      isVersion(word.replace(/^v/, '')) && !/^\d+(?:\.\d+){3}$/.test(word)
-        ? { download: word }
-        : word === ''
-          ? { orNewest: true }
-          : { from: word },
+    toArguments: (word) => (word === '' ? { orNewest: true } : sourceArguments(word)),
   },
 };
 

@@ -1,21 +1,24 @@
-# Writes a new weave script beside the installed one: whole and with the right checksum, or not at all.
+# Writes a weave script: whole and with the right checksum, or not at all.
 #
-# Arguments: path of the new script, its sha256, the URL to download it from (or empty).
+# Arguments: path of the new script, its sha256, the URL to download it from (or empty), and optionally the path
+#            under which to keep a file that it replaces.
 # Input:     the script, if there is no URL.
 # Exit code: 78 if it wasn't written.
 
-file=$1 sha256=$2 address=$3
+file=$1 sha256=$2 address=$3 kept=$4
 
 . ./lib/upgrade.sh
 . ./lib/time-limit.sh
+. ./lib/download.sh
 
+why=$(umask 022; mkdir -p -- "$(dirname -- "$file")" 2>&1) || refuse 78 script-unwritten "${why##*: }"
 draft=$file.draft
 trap 'rm -f -- "$draft"' EXIT
 rm -f -- "$draft"
 set -C
 
 if [ -n "$address" ]; then
-  why=$({ curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000 "$address" >"$draft"; } 2>&1) ||
+  why=$({ download "$address" >"$draft"; } 2>&1) ||
     refuse 78 download-failed "${why%%[![:print:]]*}"
 else
   why=$({ $timeout cat >"$draft"; } 2>&1) || refuse 78 script-unwritten "${why##*: }"
@@ -23,5 +26,8 @@ fi
 
 has_sha256 "$draft" "$sha256" || refuse 78 script-differs
 sh -n "$draft" 2>/dev/null || refuse 78 script-invalid
+if [ -n "$kept" ] && [ -e "$file" ] && [ ! -e "$kept" ]; then
+  why=$(ln -- "$file" "$kept" 2>&1) || refuse 78 script-unwritten "${why##*: }"
+fi
 chmod 755 "$draft" && mv -f -- "$draft" "$file" || exit 78
 sync "$file" 2>/dev/null || :

@@ -1,0 +1,64 @@
+import { memoize } from '../../../base/memoize.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
+import { pathOnHost } from '../../../cluster/host-layout.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import type { Release } from '../../../host/release.ts';
+import { nextVersion, possibleObstacle } from '../../../host/startup/start-obstacles.ts';
+import { type Check, type CheckContext, checkOn, readsOn } from '../check.ts';
+import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+import { findImageHolder, findMissingImages, type ImageSet, upgradeObstacleCheck } from './upgrade.ts';
+
+// Checks for the installation of weave's script and images on a new host.
+
+/** Returns a function that lists the scripts of those peers whose script would start the version that they run. */
+export const scriptsInUse = (members: readonly HostAddress[]) =>
+  memoize((context: CheckContext): readonly Release[] =>
+    members.flatMap((id) => {
+      const { facts, report } = lookUpHost(context, id);
+      if (!facts || nextVersion(facts) !== report?.version) return [];
+      return facts.upgrade?.scripts.installed ?? [];
+    }),
+  );
+
+/** Returns where the script belongs on a new host: where its own unit has it, or else where the unit that it gets will look. */
+export const scriptDestination = (host: HostConfig, { setup }: HostFacts): string => {
+  if (!setup || !host.detect?.includes('weave')) return host.weave;
+  if (host.layout?.hasUnit && setup.script) return setup.script;
+  return setup.root + pathOnHost(host.weave, setup.root);
+};
+
+/** Returns the release of the script that a host can run at its `scriptDestination`, if there is one. */
+export const usableScript = (host: HostConfig, facts: HostFacts): Release | undefined => {
+  const destination = scriptDestination(host, facts);
+  const isInPlace = (facts.setup?.script ?? destination) === destination;
+  return isInPlace && !facts.upgrade?.isNotExecutable ? facts.upgrade?.scripts.installed : undefined;
+};
+
+/** Checks that the host can run the script with the checksum of this release. */
+export const scriptInstalled = (host: HostConfig, { version, digest }: Release): Check => {
+  const id = host.address;
+  const title = msg`${hostRef(id)} has the script of ${version}`;
+  return checkOn(readsOn([id], 'upgrade'), 'script-installed', title, (context) =>
+    checkHostFacts(context, id, (facts) => {
+      if (usableScript(host, facts)?.digest === digest) return null;
+      return msg`${hostRef(id)} has no executable weave script with the checksum of the plan.`;
+    }),
+  );
+};
+
+/** Warns if only a registry can supply the images that a new host lacks, as when its CPU differs from that of the peers. */
+export const warnOfPullOnly = (
+  context: CheckContext,
+  id: HostAddress,
+  images: ImageSet,
+  peers: readonly HostConfig[],
+): Check =>
+  upgradeObstacleCheck('image-source', 'A peer has the images', [id], (own) => {
+    const missing = findMissingImages(own, own, images.names(own));
+    if (findImageHolder(context, peers, own, missing)) return null;
+    return possibleObstacle(
+      (on) => msg`No peer has ${missing.join(', ')} for ${own.architecture}, so ${on} must pull them.`,
+      'If it reaches no registry, bring them there with docker load.',
+    );
+  });

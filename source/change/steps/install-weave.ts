@@ -1,0 +1,253 @@
+import { memoize } from '../../base/memoize.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { withWeaveScript } from '../../host/predicted-facts.ts';
+import {
+  imageNames,
+  isImageName,
+  mostCommonRelease,
+  parseRelease,
+  type Release,
+} from '../../host/release.ts';
+import { launchVariable } from '../../host/startup/startup.ts';
+import { EXIT_HOST_UNCHANGED, installScript, type ScriptSource } from '../../remote/upgrade.ts';
+import {
+  type Check,
+  type CheckContext,
+  combineChecks,
+  mandatoryCheck,
+  readsOn,
+  withReads,
+} from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
+import {
+  scriptDestination,
+  scriptInstalled,
+  usableScript,
+  warnOfPullOnly,
+} from '../checks/service/installation.ts';
+import type { CopySourceLookup } from '../checks/service/start.ts';
+import { findMissingImages, hasRoomForImages, type ImageSet } from '../checks/service/upgrade.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
+import { commandAction } from './action.ts';
+import { withPredictedFacts } from './look-ahead.ts';
+import { hostAddresses, type Step, step } from './step.ts';
+import { nothingToUndo } from './undo.ts';
+import { copyImagesStep, donorReads, pullImagesStep, scriptFromDonor } from './upgrade-supply.ts';
+
+/** Which hosts need weave, and where it comes from. `run` is the id of the run. */
+type Installing = {
+  readonly run: string;
+  readonly hosts: readonly HostConfig[];
+  /** The running peers that can supply the script and the images. A new cluster has none. */
+  readonly peers: readonly HostConfig[];
+  /** Returns the scripts that are right for a new host. A host that has none of them gets the most common one. */
+  readonly rightScripts: (context: CheckContext) => readonly Release[];
+  /** Returns the host whose settings are copied, which may choose other images than the script does. */
+  readonly template: CopySourceLookup;
+  /** Where the script comes from, if a person has named a file or a download. */
+  readonly given?: ScriptSource;
+};
+
+/** What the new hosts lack, as the pre-check finds it. */
+type Needs = {
+  readonly release: Release;
+  readonly needScript: readonly HostAddress[];
+  readonly needImages: readonly HostAddress[];
+  /** DOCKERHUB_USER and WEAVE_VERSION of the copied settings. Each is empty if it is not set. */
+  readonly imageSettings: readonly string[];
+};
+
+const needsState = defineState({
+  release: listField('install-release'),
+  needScript: listField('install-script'),
+  needImages: listField('install-images'),
+  imageSettings: listField('install-settings'),
+});
+
+/** Reads the needs from the saved state; null if no host lacks anything. */
+const savedNeeds = (saved: SavedState): Needs | null => {
+  const {
+    release: words = [],
+    needScript = [],
+    needImages = [],
+    imageSettings = [],
+  } = needsState.read(saved);
+  const release = parseRelease(words);
+  return release && { release, needScript, needImages, imageSettings };
+};
+
+/** Returns the images that a host will start weave from, once it has its script and the copied settings. */
+const imagesFor = (id: HostAddress, needs: Omit<Needs, 'needImages'>): ImageSet => {
+  const [owner, version] = needs.imageSettings;
+  return {
+    version: version || needs.release.version,
+    names: (own) => {
+      const kept = needs.needScript.includes(id) ? undefined : own?.scripts.installed;
+      const script = kept ?? needs.release;
+      return imageNames(owner || script.owner, version || script.version);
+    },
+  };
+};
+
+/** Compares what the new hosts have with what they need. Returns null if they lack nothing, or no script is known to be right. */
+const findNeeds = (context: CheckContext, { hosts, rightScripts, template }: Installing): Needs | null => {
+  const scripts = rightScripts(context);
+  const release = mostCommonRelease(scripts);
+  if (!release) return null;
+  const read = hosts.flatMap((host) => {
+    const { facts } = lookUpHost(context, host.address);
+    return facts?.upgrade ? { id: host.address, own: facts.upgrade, script: usableScript(host, facts) } : [];
+  });
+  const source = lookUpHost(context, template(context) ?? '').facts;
+  const imageSettings = [source?.upgrade?.owner, source && launchVariable(source, 'WEAVE_VERSION')].map(
+    (value) => (value && isImageName(value) ? value : ''),
+  );
+  const needScript = read
+    .filter(({ script }) => !scripts.some(({ digest }) => digest === script?.digest))
+    .map(({ id }) => id);
+  const partial = { release, needScript, imageSettings };
+  const needImages = read
+    .filter(({ id, own }) => findMissingImages(own, own, imagesFor(id, partial).names(own)).length > 0)
+    .map(({ id }) => id);
+  return needScript.length + needImages.length > 0 ? { ...partial, needImages } : null;
+};
+
+/** Returns the facts of a host as they will be with the script of this release. */
+const withScript = (host: HostConfig, facts: HostFacts, { version }: Release): HostFacts =>
+  withWeaveScript(facts, scriptDestination(host, facts), version);
+
+/** Returns the step that installs the script on a new host, and keeps one that is there under another name. */
+const installScriptStep = (host: HostConfig, release: Release, installing: Installing): Step => {
+  const { run, given, peers, hosts } = installing;
+  const id = host.address;
+  const donors = [...peers, ...hosts];
+  const source = (context: CheckContext) =>
+    given?.input ? given : (scriptFromDonor(context, donors, { ...release, place: 'new' }) ?? given);
+  const command = (context: CheckContext) => {
+    const { facts } = lookUpHost(context, id);
+    const from = source(context);
+    return facts && from ? installScript(scriptDestination(host, facts), release.digest, run, from) : null;
+  };
+  return step({
+    id: `script:${id}`,
+    title: msg`Install the weave script on ${hostRef(id)}`,
+    label: 'install script',
+    why: `It is installed only if it has sha256 ${release.digest}.`,
+    on: id,
+    abandon: { safe: 'always' },
+    preconditions: [
+      ...canRunAsRoot(id),
+      withReads(
+        donorReads(donors, { mayBeOld: true }),
+        mandatoryCheck('script-source', 'The script is at hand', (context) =>
+          source(context)
+            ? null
+            : `No host that answers has the script of weave ${release.version}. Pause, then start this change again.`,
+        ),
+      ),
+    ],
+    action: commandAction(command, {
+      unchanged: [EXIT_HOST_UNCHANGED],
+      predict: (facts) => withScript(host, facts, release),
+    }),
+    postconditions: [scriptInstalled(host, release)],
+    undo: nothingToUndo('weave does not run there yet'),
+  });
+};
+
+/** Returns the steps that supply what the hosts lack. One confirmation covers them all. */
+const installSteps = (needs: Needs, installing: Installing): readonly Step[] => {
+  const { release, needScript, needImages } = needs;
+  const { hosts, peers } = installing;
+  const among = (ids: readonly HostAddress[]) => hosts.filter(({ address }) => ids.includes(address));
+  const supply = ({ address }: HostConfig) => {
+    const images = imagesFor(address, needs);
+    const missing: ImageSet['names'] = (own) => (own ? findMissingImages(own, own, images.names(own)) : []);
+    return { images: { ...images, names: missing }, donors: [...peers, ...hosts] };
+  };
+  const names = listHosts(hostAddresses(among([...needScript, ...needImages])));
+  const group = {
+    id: 'install',
+    title: () => msg`Install weave ${release.version} on ${names}`,
+    label: () => 'install weave',
+  };
+  const why = "Nothing starts yet. Images that can't be pulled are copied through this console instead.";
+  return [
+    ...among(needScript).map((host) => installScriptStep(host, release, installing)),
+    ...among(needImages).map((host) => pullImagesStep(host, supply(host))),
+    ...among(needImages).map((host) => copyImagesStep(host, supply(host), { mayBeOld: true })),
+  ].map((one) => ({
+    ...one,
+    group,
+    why: needImages.length > 0 ? why : one.why,
+    undo: nothingToUndo('weave does not run there yet'),
+  }));
+};
+
+/** Returns the lines of the plan that say what is installed, and which scripts make way for it. */
+const describeNeeds = (context: CheckContext, { release, needScript }: Needs): readonly Message[] => {
+  if (needScript.length === 0) return [];
+  const replaced = needScript.filter((id) => lookUpHost(context, id).facts?.scriptVersion.known);
+  const lines = [
+    msg`Script for ${listHosts(needScript)}: weave ${release.version}`,
+    `sha256: ${release.digest}`,
+  ];
+  if (replaced.length === 0) return lines;
+  return [...lines, msg`The other script on ${listHosts(replaced)} is kept, as weave.weave-console-ID.`];
+};
+
+/**
+ * Returns the parts of a change that give new hosts weave's script and images. The steps must come before the copy of the
+ * files: a resume then starts at the pre-check, so that no lock record decides what a peer's script is.
+ */
+export const installWeave = (installing: Installing) => {
+  const { hosts, peers } = installing;
+  const needsNow = memoize((context: CheckContext) => findNeeds(context, installing));
+  const afterInstall = memoize((context: CheckContext): CheckContext => {
+    const needs = needsNow(context);
+    const changed = new Map<HostAddress, HostFacts>();
+    for (const host of hosts) {
+      const { facts } = lookUpHost(context, host.address);
+      if (facts && needs?.needScript.includes(host.address))
+        changed.set(host.address, withScript(host, facts, needs.release));
+    }
+    return withPredictedFacts(context, changed);
+  });
+  const canGetImages = combineChecks('can-install', 'Missing images can be installed', (context) => {
+    const needs = needsNow(context);
+    if (needs === null) return [];
+    // A Docker that doesn't answer has a check of its own.
+    const withDocker = needs.needImages.filter((id) => lookUpHost(context, id).container !== null);
+    return withDocker.flatMap((id) => {
+      const images = imagesFor(id, needs);
+      const room = hasRoomForImages([id], images);
+      return peers.length === 0 ? room : [room, warnOfPullOnly(context, id, images, peers)];
+    });
+  });
+  return {
+    /** Returns the checks of the pre-check as they apply once the script is installed, and those of the installation. */
+    preconditions: (checks: readonly Check[]): readonly Check[] => [
+      ...checks.map((one): Check => ({ ...one, run: (context) => one.run(afterInstall(context)) })),
+      withReads(readsOn(hostAddresses([...peers, ...hosts]), 'upgrade'), canGetImages),
+    ],
+    /** Returns what the pre-check saves. After a resume, it replaces what was saved before. */
+    saveState: (context: CheckContext): SavedState => {
+      const needs = needsNow(context);
+      if (needs === null) return savedNeeds(context.saved) ? needsState.write({ release: [] }) : {};
+      const { version, digest, owner } = needs.release;
+      return needsState.write({ ...needs, release: [version, digest, owner] });
+    },
+    steps: (saved: SavedState): readonly Step[] => {
+      const needs = savedNeeds(saved);
+      return needs ? installSteps(needs, installing) : [];
+    },
+    describe: (context: CheckContext): readonly Message[] => {
+      const needs = needsNow(context);
+      return needs ? describeNeeds(context, needs) : [];
+    },
+  };
+};

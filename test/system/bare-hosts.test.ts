@@ -1,0 +1,79 @@
+import { expect, it } from 'vitest';
+import { hostPaths } from '../../source/demo/machine/files.ts';
+import { releaseImages } from '../../source/demo/releases.ts';
+import { standInScript } from '../../source/demo/sandbox/scripts.ts';
+import type { Site } from '../support/change-site.ts';
+import { addresses, changeTest, run } from '../support/change-test.ts';
+import { fullOnly } from '../support/depth.ts';
+import { killConsoles, pointsOf } from '../support/kill-consoles.ts';
+
+const { openSite, openConsole } = changeTest();
+const [, h2 = '', h3 = ''] = addresses(3);
+const add = { kind: 'add-peer', target: h3, reason: '' } as const;
+
+const makeBare = ({ demo }: Site, name: string, { reachesRegistry = false } = {}) => {
+  const machine = demo.stage.machine(name);
+  machine.makeBare();
+  machine.reachesRegistry = reachesRegistry;
+};
+
+const expectInstalled = ({ demo }: Site, name: string) => {
+  const { files, images, host } = demo.stage.machine(name);
+  expect(files.read('bin/weave')).toBe(standInScript('weave', '2.8.1'));
+  expect(images).toEqual(new Set(releaseImages('2.8.1')));
+  expect(host.weaver).toMatchObject({ running: true, version: '2.8.1' });
+};
+
+it('adds a host without weave or a registry, although the console is killed in each transfer', async () => {
+  const site = await openSite({ peers: 2 });
+  makeBare(site, 'h3');
+  const steps = [`script:${h3}`, `copy:${h3}`];
+  const { killed, end } = await killConsoles(site, add, pointsOf(steps, ['running']), {});
+  expect([killed, end.how]).toEqual([steps.map((step) => `${step} running`), 'finished']);
+  expectInstalled(site, 'h3');
+});
+
+it('replaces a peer with a host that has only Docker', fullOnly, async () => {
+  const site = await openSite({ peers: 2 });
+  makeBare(site, 'h3');
+  const replace = { kind: 'replace-peer', target: h2, newHosts: [h3], reason: '' } as const;
+  expect(await run(openConsole(), replace, { expects: ['*'] })).toMatchObject({ how: 'finished' });
+  expectInstalled(site, 'h3');
+});
+
+it('creates a cluster from a download, if only one host reaches a registry', fullOnly, async () => {
+  const site = await openSite({ scenario: 'fresh-hosts', peers: 2 });
+  makeBare(site, 'h1');
+  makeBare(site, 'h2', { reachesRegistry: true });
+  const create = { kind: 'bootstrap', target: null, reason: '', args: { download: '2.8.1' } } as const;
+  expect(await run(openConsole(), create)).toMatchObject({ how: 'finished' });
+  for (const name of ['h1', 'h2']) expectInstalled(site, name);
+});
+
+it.each([
+  {
+    what: 'an MTU only in the files',
+    line: 'WEAVE_MTU=1300',
+    mtu: 1376,
+    says: 'set the MTU 1300, but the peers run with 1376',
+  },
+  {
+    what: 'an MTU only on the bridges',
+    line: '',
+    mtu: 8916,
+    says: 'set no MTU, but the peers run with 8916',
+  },
+  {
+    what: 'another setting',
+    line: 'WEAVE_DEBUG=1',
+    mtu: 1376,
+    says: 'WEAVE_DEBUG (unset now, set in the files)',
+  },
+])('tells that a new host would differ from the peers: $what', async ({ line, mtu, says }) => {
+  const site = await openSite({ peers: 2 });
+  for (const { files, host } of site.demo.stage.peers) {
+    files.write(hostPaths.environmentFile, `${files.read(hostPaths.environmentFile)}${line}\n`);
+    host.path = { ...host.path, mtu };
+  }
+  await expect(run(openConsole(), add, { givesUpAt: 'copy-runs-alike' })).rejects.toThrow(says);
+});
