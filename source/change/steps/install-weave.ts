@@ -189,15 +189,17 @@ const installSteps = (needs: Needs, installing: Installing): readonly Step[] => 
 };
 
 /** Returns the lines of the plan that say what is installed, and which scripts make way for it. */
-const describeNeeds = (context: CheckContext, { release, needScript }: Needs): readonly Message[] => {
-  if (needScript.length === 0) return [];
+const describeNeeds = (context: CheckContext, needs: Needs): readonly Message[] => {
+  const { release, needScript, needImages } = needs;
   const replaced = needScript.filter((id) => lookUpHost(context, id).facts?.scriptVersion.known);
-  const lines = [
-    msg`Script for ${listHosts(needScript)}: weave ${release.version}`,
-    `sha256: ${release.digest}`,
-  ];
-  if (replaced.length === 0) return lines;
-  return [...lines, msg`The other script on ${listHosts(replaced)} is kept, as weave.weave-console-ID.`];
+  const lines: Message[] = [];
+  if (needScript.length > 0)
+    lines.push(msg`Script for ${listHosts(needScript)}: weave ${release.version}`, `sha256: ${release.digest}`);
+  if (replaced.length > 0)
+    lines.push(msg`The other script on ${listHosts(replaced)} is kept, as weave.weave-console-ID.`);
+  if (needImages.length > 0)
+    lines.push(msg`Images for ${listHosts(needImages)}: pulled, or else copied from a host that has them.`);
+  return lines;
 };
 
 /**

@@ -7,7 +7,7 @@ import { knownFact } from '../../../source/host/probe-fields.ts';
 import type { UpgradeFacts } from '../../../source/host/upgrade-facts.ts';
 import { changeOf, five, issues, worldAt } from '../../support/steps.ts';
 import { startFacts } from '../../support/watches.ts';
-import { factsOf, host, notInspected, spareOf } from '../../support/world.ts';
+import { host, notInspected, spareOf } from '../../support/world.ts';
 
 const release = (version: string, digit: string) => ({
   version,
@@ -46,7 +46,7 @@ const contextOf = ({ h6, start, h1 }: Site) => {
       ...Object.fromEntries(five.map((name) => [name, { upgrade: complete }])),
       h1: h1 === 'down' ? notInspected('h1') : { upgrade: { ...complete, ...h1 } },
       h6: spareOf('h6', {
-        facts: factsOf('h6', { scriptVersion }),
+        scriptVersion,
         upgrade,
         start: startFacts({ missingScript, ...start }),
       }),
