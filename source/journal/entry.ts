@@ -125,6 +125,8 @@ const decision = entrySchema(['acknowledged', 'override', 'skipped'], {
   problem: text.optional(),
   /** Set if nobody skipped the step: its host was accepted as absent. */
   leftOut: z.boolean().optional(),
+  /** Set if nobody skipped the step: it failed, and a later step does its work in another way. */
+  fellBack: z.boolean().optional(),
   /** What the host of a skipped step still needs, if it was away. */
   remaining: text.optional(),
 });

@@ -175,7 +175,7 @@ export const skipStep = (
   reason: Message,
   hasFailed = false,
 ): RunUpdate => {
-  const entry = skipEntry(step, context, reason);
+  const entry = { ...skipEntry(step, context, reason), ...(hasFailed && { fellBack: true }) };
   return completeStep(run, step, context, { phase: 'skipped', ...(hasFailed && { failure: reason }) }, entry);
 };
 

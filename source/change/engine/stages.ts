@@ -97,6 +97,17 @@ const stepsWithWork = ({ procedure, phases, saved, context }: Run): readonly Ste
   });
 };
 
+/** Returns the phase by which a step counts in its stage. Nothing is skipped if its fallback in the same stage does the work. */
+const shownPhase = (
+  step: Step | undefined,
+  phase: StepPhase | undefined,
+  stage: readonly Step[],
+): StepPhase | undefined => {
+  const isReplaced =
+    phase?.phase === 'skipped' && stage.some(({ id }) => id === commandOf(step)?.fallback?.step);
+  return isReplaced ? { phase: 'done', already: false } : phase;
+};
+
 /**
  * Groups the steps of a run into the stages that the operator sees, without the pre-check and steps that have nothing to
  * do.
@@ -112,7 +123,7 @@ export const buildStages = (run: Run): readonly Stage[] => {
   }
   return groups.map((steps) => {
     const indexes = steps.map((step) => all.indexOf(step));
-    const phases = indexes.flatMap((index) => run.phases[index] ?? []);
+    const phases = indexes.flatMap((index) => shownPhase(all[index], run.phases[index], steps) ?? []);
     return {
       title: stepsTitle(run, steps),
       steps,

@@ -39,6 +39,7 @@ const entryResult = (entry: JournalEntry): { readonly text: string; readonly fin
     case 'verified':
       return { text: entry.already ? unchanged : 'done', fine: true };
     case 'skipped':
+      if (entry.fellBack) return { text: `took another way after: ${entry.reason}`, fine: true };
       return { text: `${entry.leftOut ? 'left out' : 'skipped'}: ${entry.reason}`, fine: true };
     case 'not-verified':
       return { text: `failed: ${entry.why}`, fine: false };
@@ -105,7 +106,7 @@ const buildRecordedStep = (
       render(read([...new Set(texts)].join('; ')), { host }) || (isFinal ? 'not passed' : 'not started'),
     fine,
     wasDone: !isOpen && latest.some(isDone),
-    wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut),
+    wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
     hosts: hosts.map(host),
     confirmed: entries.flatMap((entry) => {
