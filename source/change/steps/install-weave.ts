@@ -194,7 +194,10 @@ const describeNeeds = (context: CheckContext, needs: Needs): readonly Message[] 
   const replaced = needScript.filter((id) => lookUpHost(context, id).facts?.scriptVersion.known);
   const lines: Message[] = [];
   if (needScript.length > 0)
-    lines.push(msg`Script for ${listHosts(needScript)}: weave ${release.version}`, `sha256: ${release.digest}`);
+    lines.push(
+      msg`Script for ${listHosts(needScript)}: weave ${release.version}`,
+      `sha256: ${release.digest}`,
+    );
   if (replaced.length > 0)
     lines.push(msg`The other script on ${listHosts(replaced)} is kept, as weave.weave-console-ID.`);
   if (needImages.length > 0)
