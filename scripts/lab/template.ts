@@ -1,0 +1,62 @@
+import { createReadStream, existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import type { Host } from './host.ts';
+import { Lab } from './lab.ts';
+import { isolatedScript, run } from './processes.ts';
+import { filesOf, imagesOf, releases, templateOf, type Version } from './releases.ts';
+
+const emptyFolder = (path: string): string => {
+  rmSync(path, { recursive: true, force: true });
+  mkdirSync(path, { recursive: true });
+  return path;
+};
+
+const installDebian = async (version: Version, root: string): Promise<void> => {
+  const { suite, iptables, packages } = releases[version];
+  console.error(`Installing Debian ${suite} for weave ${version}. This takes some minutes, once.`);
+  const unfinished = emptyFolder(`${root}.part`);
+  await run(isolatedScript('make-root.sh', unfinished, suite, iptables, ...packages), { seconds: 3600 });
+  renameSync(unfinished, root);
+};
+
+/** The image of test containers: this machine's busybox as a web server, which answers `/hostname` with its own. */
+export const webImage = 'web';
+
+const importWebImage = async (host: Host): Promise<void> => {
+  const archive = `${host.disk}/web.tar`;
+  const pack = 'program=$(command -v busybox); tar -chf "$0" "$program" $(ldd "$program" | grep -o "/[^ ]*")';
+  await run(['sh', '-c', pack, archive]);
+  const command = JSON.stringify(['busybox', 'httpd', '-f', '-h', '/etc']);
+  await host.run(`docker import --change 'CMD ${command}' - ${webImage}`, {
+    input: createReadStream(archive),
+  });
+};
+
+/** Loads the images on one host, and keeps the parts of Docker's folder that hold them. */
+const unpackImages = async (version: Version, docker: string): Promise<void> => {
+  rmSync(docker, { recursive: true, force: true });
+  const unfinished = emptyFolder(`${docker}.part`);
+  const lab = new Lab(`template-${releases[version].suite}`);
+  try {
+    for (const host of await lab.create([{ number: 1, name: 'template', version, networks: ['login'] }])) {
+      await host.boot();
+      await host.loadImages(version);
+      await host.run(`docker image inspect ${Object.values(imagesOf(version)).join(' ')} >/dev/null`);
+      await importWebImage(host);
+      await host.shutDown();
+      for (const part of ['image', 'overlay2'])
+        renameSync(`${host.disk}/docker/${part}`, `${unfinished}/${part}`);
+    }
+    renameSync(unfinished, docker);
+  } finally {
+    await lab.destroy();
+  }
+};
+
+/** Makes those parts of a release's template that are missing, or older than its images. */
+export const prepareTemplate = async (version: Version): Promise<void> => {
+  const { root, docker } = templateOf(version);
+  if (!existsSync(root)) await installDebian(version, root);
+  const isCurrent =
+    existsSync(docker) && statSync(docker).ctimeMs > statSync(filesOf(version).images).ctimeMs;
+  if (!isCurrent) await unpackImages(version, docker);
+};
