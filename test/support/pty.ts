@@ -33,16 +33,17 @@ export const openScreen = (
   args: readonly string[],
   size: { readonly columns: number; readonly rows: number },
   env: Record<string, string> = {},
-): Screen => spawned([process.execPath, built('cli'), ...args], size, env);
+): Screen => openTerminal([process.execPath, built('cli'), ...args], size, env);
 
 /** The same program as a line for a shell. */
 export const programLine = (): string => `'${process.execPath}' '${built('cli')}'`;
 
 /** An interactive shell with job control, where Ctrl-Z stops what was started from it. */
 export const openShell = (size: { readonly columns: number; readonly rows: number }): Screen =>
-  spawned(['bash', '--noprofile', '--norc', '-i'], size, { PS1: '$ ', HISTFILE: '' });
+  openTerminal(['bash', '--noprofile', '--norc', '-i'], size, { PS1: '$ ', HISTFILE: '' });
 
-const spawned = (
+/** Starts any command in a terminal of the given size. */
+export const openTerminal = (
   [file = '', ...args]: readonly string[],
   size: { readonly columns: number; readonly rows: number },
   env: Record<string, string>,

@@ -1,0 +1,56 @@
+import type { Host } from '../../scripts/lab/host.ts';
+import { onAll } from '../../scripts/lab/processes.ts';
+import { waitForCluster } from '../../scripts/lab/weave.ts';
+import { runChange } from './confirm-steps.ts';
+import type { Site } from './site.ts';
+
+/** A check in schema/plan.schema.json. */
+type Check = {
+  readonly id: string;
+  readonly level: string;
+  readonly text: string;
+  readonly details: string[];
+};
+
+/** The harmless change that a text advises, as the words of its command. */
+const advisedChange = (text: string): string[] | undefined =>
+  /weave-console (adopt|sync(?: \w[\w.-]*\w)?)/.exec(text)?.[1]?.split(' ');
+
+/** The hosts that a text names, by name or by any address. */
+const hostsIn = (site: Site, text: string): Host[] => {
+  const words: readonly string[] = text.match(/\w[\w.-]*\w/g) ?? [];
+  return site.hosts.filter((host) =>
+    [host.name, host.address, site.peerAddress(host)].some((one) => words.includes(one)),
+  );
+};
+
+/** The commands for ufw in a text, each for the hosts that the line above them names. */
+const firewallCommands = (site: Site, text: string) =>
+  [...text.matchAll(/\bon ([^:\n]+):((?:\n.*\bufw .*\ballow\b.*)+)/gi)].flatMap(
+    ([, where = '', script = '']) => hostsIn(site, where).map((host) => ({ host, script })),
+  );
+
+/** Boots the peers that are down, and makes the change that a finding then offers for them. */
+export const bringPeersBack = async (site: Site): Promise<void> => {
+  site.operator.note('the peer that was down boots');
+  await onAll(site.peersDown, (host) => host.boot());
+  await waitForCluster(site.peers);
+  const { findings } = await site.operator.findings('status');
+  const change = advisedChange(findings.map(({ remedy }) => remedy).join('\n'));
+  if (change) await runChange(site.operator, change);
+};
+
+/** Does what a blocked plan tells a person to do. Throws if that is nothing that this site should need. */
+export const followAdvice = async (site: Site, args: readonly string[]): Promise<void> => {
+  const { checks } = await site.operator.json<{ checks: Check[] }>('plan', ...args);
+  const blocking = checks.filter(({ level }) => level === 'block' || level === 'unknown');
+  const advice = blocking.flatMap(({ text, details }) => [text, ...details]).join('\n');
+  const change = advisedChange(advice);
+  if (change) return runChange(site.operator, change);
+  const commands = firewallCommands(site, advice);
+  for (const { host, script } of commands) await host.run(script);
+  if (commands.length > 0) return;
+  throw new Error(
+    `The plan is blocked by ${blocking.map(({ id }) => id).join(', ')}, for no reason that the site gives:\n${advice}`,
+  );
+};

@@ -1,0 +1,33 @@
+import { it } from 'vitest';
+import { connectionLimit } from './incidents/connection-limit.ts';
+import { dockerPrune } from './incidents/docker-prune.ts';
+import { duplicateAddress } from './incidents/duplicate-address.ts';
+import { fullSubnet } from './incidents/full-subnet.ts';
+import { liveRestore } from './incidents/live-restore.ts';
+import { lostExpose } from './incidents/lost-expose.ts';
+import { lostNames } from './incidents/lost-names.ts';
+import { partialMesh } from './incidents/partial-mesh.ts';
+import { twoSubnets } from './incidents/two-subnets.ts';
+import { usualLayout } from './layout.ts';
+import { onSite, repeatCommand, Site } from './site.ts';
+
+const incidents = {
+  'partial-mesh': partialMesh,
+  'two-subnets': twoSubnets,
+  'duplicate-address': duplicateAddress,
+  'lost-names': lostNames,
+  'live-restore': liveRestore,
+  'lost-expose': lostExpose,
+  'connection-limit': connectionLimit,
+  'full-subnet': fullSubnet,
+  'docker-prune': dockerPrune,
+};
+
+for (const [name, { peers, play }] of Object.entries(incidents))
+  it.concurrent(name, async () => {
+    const site = new Site(name, { ...usualLayout, peers });
+    await onSite(site, [repeatCommand(['incidents', '-t', name])], async () => {
+      await site.build();
+      await play(site);
+    });
+  });

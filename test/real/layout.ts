@@ -1,0 +1,68 @@
+import type { Host } from '../../scripts/lab/host.ts';
+import type { Network } from '../../scripts/lab/network.ts';
+import type { Version } from '../../scripts/lab/releases.ts';
+import { environmentFile, scriptFile, unitWith } from '../../scripts/lab/weave.ts';
+
+/** A host, and the entries in PEERS: its own, and those of all peers. */
+export type Listing = { readonly host: Host; readonly self: string; readonly all: readonly string[] };
+
+/** A way to start weave. */
+export type Startup = {
+  readonly script: string;
+  /** The text of the unit, or null if there is none. */
+  readonly unit: (listing: Listing) => string | null;
+  readonly environmentFile: string | null;
+  readonly variables: (listing: Listing) => readonly string[];
+  readonly command: (listing: Listing) => string;
+};
+
+export const usualStartup: Startup = {
+  script: scriptFile,
+  unit: () => unitWith(),
+  environmentFile,
+  variables: ({ all }) => [`PEERS="${all.join(' ')}"`],
+  command: () => 'systemctl enable --now weave',
+};
+
+/** What is decided about a site before its hosts boot. */
+export type Layout = {
+  readonly version: Version;
+  readonly peers: number;
+  readonly hasPeerDown: boolean;
+  readonly hasNewHost: boolean;
+  readonly hostName: (number: number) => string;
+  readonly listsNames: boolean;
+  readonly peerNetwork: Network;
+  readonly hasJumpHost: boolean;
+  readonly user: 'root' | 'ops';
+  /** Whether the cluster is in the console's config. Otherwise each command names one host. */
+  readonly hasConfig: boolean;
+  readonly startup: Startup;
+  /** The password in the environment file. */
+  readonly password: string | null;
+  /** Whether the way to start weave decides on the password, so that the environment file can't. */
+  readonly hasFixedPassword: boolean;
+  readonly hasDns: boolean;
+  readonly resetsAtStart: boolean;
+  /** The ids of notes that are true of this site. Any other finding is false. */
+  readonly trueFindings: readonly string[];
+};
+
+export const usualLayout: Layout = {
+  version: '2.9.0',
+  peers: 3,
+  hasPeerDown: false,
+  hasNewHost: false,
+  hostName: (number) => `h${number}`,
+  listsNames: false,
+  peerNetwork: 'login',
+  hasJumpHost: false,
+  user: 'root',
+  hasConfig: false,
+  startup: usualStartup,
+  password: null,
+  hasFixedPassword: false,
+  hasDns: true,
+  resetsAtStart: false,
+  trueFindings: [],
+};

@@ -1,0 +1,77 @@
+import { ok } from 'node:assert';
+import { expect } from 'vitest';
+import type { Host } from '../../scripts/lab/host.ts';
+import { onAll } from '../../scripts/lab/processes.ts';
+import { waitForCluster } from '../../scripts/lab/weave.ts';
+import { followAdvice } from './advice.ts';
+import { runChange } from './confirm-steps.ts';
+import type { Site } from './site.ts';
+import { expectCompletePeers, expectContainersTalk, fingerprint, weaveStartedAt } from './statements.ts';
+
+/** What a change is meant to do to the hosts. */
+type Effects = {
+  readonly adds?: Host;
+  readonly removes?: Host;
+  readonly restarts?: readonly Host[];
+  readonly reboots?: Host;
+};
+
+/** Plans a change, and follows the advice of blocked plans. Returns the text of the plan that passes. */
+const planUntilItPasses = async (site: Site, args: readonly string[]): Promise<string> => {
+  const followed = new Set<string>();
+  for (;;) {
+    const before = await fingerprint(site);
+    const { code, stdout } = await site.operator.ask('plan', ...args);
+    expect(await fingerprint(site), 'the hosts after a plan').toEqual(before);
+    if (code === 0) return stdout;
+    ok(code === 3, `The plan ended with ${code}.`);
+    ok(!followed.has(stdout) && followed.size < 4, "Following the plan's advice did not unblock it.");
+    followed.add(stdout);
+    await followAdvice(site, args);
+  }
+};
+
+/** The endpoints that weave itself loses in this change. Only these may be missing afterwards, and the plan must name them. */
+const unavoidableLosses = ({ workload, layout }: Site, { removes, restarts = [], reboots }: Effects) => {
+  const reset = layout.resetsAtStart ? [removes, reboots, ...restarts] : [removes];
+  return reset.flatMap((host) => (host ? workload.on(host) : []));
+};
+
+/** Reboots a host, and brings back by hand the containers that weave doesn't, which the plan must have named. */
+const reboot = async (site: Site, host: Host, plan: string): Promise<void> => {
+  await site.reboot([host]);
+  await waitForCluster(site.runningPeers);
+  for (const endpoint of site.workload.on(host).filter(({ by }) => by !== 'expose')) {
+    const { by, name } = endpoint;
+    ok(by === 'proxy' || plan.includes(name), `The plan doesn't say that ${name} won't come back.`);
+    if (by === 'attach') await host.run(`weave attach ${name}`);
+    if (by === 'plugin') await host.run(`docker start ${name}`);
+    await site.workload.readAddress(endpoint);
+  }
+};
+
+/** Makes one change as a person does, and holds its result against the hosts and their containers. */
+export const makeChange = async (site: Site, args: readonly string[], effects: Effects): Promise<void> => {
+  const { adds, removes, reboots, restarts = [] } = effects;
+  const plan = await planUntilItPasses(site, args);
+  const lost = unavoidableLosses(site, effects);
+  for (const { name } of lost) ok(plan.includes(name), `The plan doesn't name the loss of ${name}.`);
+
+  const staying = site.runningPeers.filter((host) => host !== removes);
+  const startedBefore = await onAll(staying, weaveStartedAt);
+  await runChange(site.operator, args, reboots && (() => reboot(site, reboots, plan)));
+  for (const [at, host] of staying.entries()) {
+    const wasRestarted = (await weaveStartedAt(host)) !== startedBefore[at];
+    expect(wasRestarted, `whether weave on ${host.name} was restarted`).toBe(
+      host === reboots || restarts.includes(host),
+    );
+  }
+
+  site.peers = site.hosts.filter((host) => host === adds || (site.peers.includes(host) && host !== removes));
+  await site.workload.discard(lost);
+  await expectCompletePeers(site);
+  await waitForCluster(site.runningPeers);
+  const empty = site.runningPeers.filter((host) => site.workload.on(host).length === 0);
+  await onAll(empty, (host) => site.workload.start(host, `app${host.number}`));
+  await expectContainersTalk(site);
+};

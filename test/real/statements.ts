@@ -1,0 +1,89 @@
+import { ok } from 'node:assert';
+import { expect } from 'vitest';
+import type { Host } from '../../scripts/lab/host.ts';
+import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
+import { connectionsOf, environmentFile, waitForCluster } from '../../scripts/lab/weave.ts';
+import { describeFinding, type Finding } from './operator.ts';
+import type { Site } from './site.ts';
+
+/** Every container reaches all that it should, by address and by name. */
+export const expectContainersTalk = async ({ workload }: Site): Promise<void> => {
+  let failures: string[] = [];
+  const allAnswer = async () => {
+    failures = await workload.failures();
+    return failures.length === 0;
+  };
+  await waitUntil('all containers reach each other', allAnswer, 60).catch((error: Error) => {
+    throw new Error([error.message, ...failures].join('\n  '));
+  });
+};
+
+/** `status` and `traffic` report nothing but what is true of the site. */
+export const expectNoFalseFinding = async (site: Site): Promise<void> => {
+  const { operator, layout, peersDown } = site;
+  const down = peersDown.flatMap((host) => [host.name, host.address, site.peerAddress(host)]);
+  const isAboutPeerDown = ({ peers, title }: Finding) =>
+    down.some((word) => peers.includes(word) || title.includes(word));
+  // The hosts share one machine, which may well be slow.
+  const trueIds = ['host-slow', ...layout.trueFindings];
+  for (const command of ['status', 'traffic']) {
+    const { code, findings } = await operator.findings(command);
+    const untrue = findings.filter((one) => !trueIds.includes(one.id) && !isAboutPeerDown(one));
+    ok(untrue.length === 0, `${command} has false findings:\n${untrue.map(describeFinding).join('\n')}`);
+    if (down.length > 0 && command === 'status')
+      ok(findings.some(isAboutPeerDown), 'status misses the peer that is down.');
+    if (down.length > 0 || code === 0) continue;
+    await operator.ask(command);
+    throw new Error(`${command} ended with ${code}, although containers lose nothing.`);
+  }
+};
+
+/** The addresses that a host would dial at its next start, by its own file and its own resolver. */
+const listedAddresses = async (host: Host, file: string): Promise<string[]> => {
+  const addresses = await host.run(`
+    . ${file}
+    for entry in $PEERS $WEAVE_PEERS; do
+      { getent ahostsv4 "\${entry%:6783}" || echo "$entry"; } | awk 'NR == 1 { print $1 }'
+    done`);
+  return addresses.split('\n').filter(Boolean);
+};
+
+/** PEERS on each running peer names every other peer once, on the peers' network, and nothing else. */
+export const expectCompletePeers = async (site: Site): Promise<void> => {
+  for (const host of site.runningPeers) {
+    const others = (addresses: string[]) =>
+      addresses.filter((one) => one !== site.peerAddress(host)).toSorted();
+    const listed = await listedAddresses(host, site.layout.startup.environmentFile ?? environmentFile);
+    const wanted = site.peers.map((peer) => site.peerAddress(peer));
+    expect(others(listed), `PEERS on ${host.name} is ${listed.join(' ')}`).toEqual(others(wanted));
+  }
+};
+
+/** When weave's container was last started; empty if there is none. */
+export const weaveStartedAt = async (host: Host): Promise<string> =>
+  (await host.attempt("docker container inspect -f '{{.State.StartedAt}}' weave")).stdout.trim();
+
+/** What a change could touch on the running hosts: weave's files, images and container. */
+export const fingerprint = ({ hosts }: Site): Promise<string[][]> =>
+  onAll(
+    hosts.filter(({ isUp }) => isUp),
+    async (host) => [
+      await host.run(`
+      find /etc /opt /usr/local /var/lib/weave-console -path '*weave*' -xtype f -exec sha256sum {} + | sort
+      docker images -q | sort`),
+      await weaveStartedAt(host),
+    ],
+  );
+
+/** After a reboot of all hosts, the peers link, new containers reach each other, and a removed host stays out. */
+export const expectClusterSurvivesReboot = async (site: Site): Promise<void> => {
+  const { workload, peers } = site;
+  const running = site.hosts.filter(({ isUp }) => isUp);
+  await workload.discard(running.flatMap((host) => workload.on(host)));
+  await site.reboot(running);
+  await waitForCluster(peers);
+  await onAll(peers, (host) => workload.start(host, `fresh${host.number}`));
+  await expectContainersTalk(site);
+  for (const host of running.filter((one) => !peers.includes(one)))
+    expect(await connectionsOf(host), `weave on the removed ${host.name}`).toBeNull();
+};

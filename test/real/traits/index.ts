@@ -1,0 +1,37 @@
+import type { Trait } from '../trait.ts';
+import { account } from './account.ts';
+import { change } from './change.ts';
+import { config } from './config.ts';
+import { containers } from './containers.ts';
+import { extras } from './extras.ts';
+import { firewall } from './firewall.ts';
+import { list } from './list.ts';
+import { names } from './names.ts';
+import { networks } from './networks.ts';
+import { newHost } from './new-host.ts';
+import { password } from './password.ts';
+import { peers } from './peers.ts';
+import { route } from './route.ts';
+import { startup } from './startup.ts';
+import { subnets } from './subnets.ts';
+import { weave } from './weave.ts';
+
+/** All traits, in the order in which they are drawn and applied. */
+export const traits: Readonly<Record<string, Trait>> = {
+  weave,
+  peers,
+  names,
+  list,
+  networks,
+  route,
+  account,
+  config,
+  startup,
+  password,
+  firewall,
+  'new-host': newHost,
+  containers,
+  subnets,
+  extras,
+  change,
+};

@@ -1,0 +1,20 @@
+import { imagesOf } from '../../../scripts/lab/releases.ts';
+import type { Site } from '../site.ts';
+import type { Trait } from '../trait.ts';
+
+const removeWeave = ({ newHost, layout }: Site) =>
+  newHost.run(`rm ${layout.startup.script}; docker rmi ${Object.values(imagesOf(layout.version)).join(' ')}`);
+
+/** What the new host has of weave: the peers' script and images, nothing, or those of another release. */
+export const newHost: Trait = {
+  prepared: {},
+  bare: { populate: removeWeave },
+  'other-version': {
+    populate: async (site) => {
+      const other = site.layout.version === '2.8.1' ? '2.9.0' : '2.8.1';
+      await removeWeave(site);
+      await site.newHost.installScript(other, site.layout.startup.script);
+      await site.newHost.loadImages(other);
+    },
+  },
+};

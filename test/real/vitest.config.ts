@@ -1,0 +1,15 @@
+import { defineConfig } from 'vitest/config';
+
+/** The tests on real clusters. Their files don't end in `.test.ts`, so no other command starts a lab. */
+export default defineConfig({
+  test: {
+    include: ['test/real/*.real.ts'],
+    globalSetup: ['test/real/prepare-labs.ts', 'test/support/build-programs.ts'],
+    reporters: ['verbose'],
+    disableConsoleIntercept: true,
+    fileParallelism: false,
+    maxConcurrency: Number(process.env.LABS ?? 1),
+    testTimeout: 3_600_000,
+    expect: { poll: { timeout: 90_000, interval: 2000 } },
+  },
+});
