@@ -41,6 +41,8 @@ export type StoredParams = {
   readonly substitute?: Secret;
   /** The text of a weave script, for a change whose `secret` is a password. It is not stored either. */
   readonly script?: Secret;
+  /** A host outside the cluster that the change only reads. */
+  readonly sourceHost?: HostConfig;
 };
 
 /** Where a new password comes from. `readFile` throws UsageProblem if the file can't be read. */
@@ -73,6 +75,8 @@ export type Lookups = {
   readonly passwords: PasswordSource;
   /** Finds a host by its address or name. Throws UsageProblem if there is none. */
   readonly findHost: (word: string) => HostConfig;
+  /** Makes `[USER@]HOST` readable without adding it to the cluster. It is missing where no other host can be reached. */
+  readonly reachHost?: (destination: string) => Promise<HostConfig>;
   readonly readHost: (host: HostConfig, options: ProbeOptions) => Promise<HostReading>;
   /** Runs a command that prints a script, and returns that text or why it failed. */
   readonly fetchScript: (
@@ -113,6 +117,8 @@ export type ParamsSpec<Params> = {
   readonly openQuestion?: (args: Arguments) => Prompt | undefined;
   /** The arguments whose `secret` a resumed change gets as its `substitute`. */
   readonly substituteFrom?: Arguments;
+  /** Returns the arguments by which a resumed change finds its `sourceHost` again, if it may have one. */
+  readonly sourceHostFrom?: (saved: SavedState) => Arguments | undefined;
   /** Set if a surplus word may be a secret, so that the error must not repeat it. */
   readonly hidesWords?: true;
 };

@@ -86,10 +86,11 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
   const ids = hostAddresses(members);
   const network = networkParts(ids, params);
   const template = (context: CheckContext) => hostWithMostSettings(context, ids);
+  const sources = params.sourceHost && !ids.includes(params.sourceHost.address) ? [params.sourceHost] : [];
   const install = installWeave({
     run,
     hosts: members,
-    peers: [],
+    peers: sources,
     rightScripts: (context) => (params.weave ? [params.weave.release] : agreedScripts(context, ids)),
     template,
     given: chosenScript(params),
@@ -102,6 +103,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
       ...entries.describe(context),
       ...install.describe(context),
     ],
+    hosts: [...members, ...sources],
     afterwards: network.afterwards,
     choice: {
       does: 'choose the IP range and encryption',

@@ -42,7 +42,7 @@ import { copyImagesStep, donorReads, pullImagesStep, scriptFromDonor } from './u
 type Installing = {
   readonly run: string;
   readonly hosts: readonly HostConfig[];
-  /** The running peers that can supply the script and the images. A new cluster has none. */
+  /** The other hosts that can supply the script and the images. A new cluster may have none. */
   readonly peers: readonly HostConfig[];
   /** Returns the scripts that are right for a new host. A host that has none of them gets the most common one. */
   readonly rightScripts: (context: CheckContext) => readonly Release[];

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { decodeLossless } from '../../base/text/bytes.ts';
 import { render } from '../../base/text/render.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
-import type { Arguments, ScriptReader, StoredParams } from '../../change/params.ts';
+import type { Arguments, Lookups, ScriptReader, StoredParams } from '../../change/params.ts';
 import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { systemClock } from '../../disk/clock.ts';
@@ -26,6 +26,7 @@ type ReadableCluster = {
   readonly inventory: Inventory;
   readonly view: ClusterView;
   readonly read: (host: HostAddress) => RemoteShell;
+  readonly reachHost?: Lookups['reachHost'];
 };
 
 /**
@@ -41,7 +42,7 @@ export const resolveParams: typeof resolveArguments = (kind, args, cluster) =>
 const resolveArguments = async (
   kind: ChangeKind,
   args: Arguments | undefined,
-  { inventory, view, read }: ReadableCluster,
+  { inventory, view, read, reachHost }: ReadableCluster,
 ): Promise<StoredParams | undefined> =>
   procedures[kind].params?.resolve(args ?? {}, {
     inventory,
@@ -49,6 +50,7 @@ const resolveArguments = async (
     scripts: scriptReader,
     passwords: passwordSource,
     findHost: (word) => resolveHost(word, inventory, view),
+    reachHost: inventory.copy ? undefined : reachHost,
     readHost: (host, options) =>
       readHostAsRoot(read(host.address), host, readHostCommand(host, '', options), systemClock),
     fetchScript: async (host, command) => {

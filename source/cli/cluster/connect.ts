@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { systemClock } from '../../disk/clock.ts';
-import type { HostAddress, Inventory } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import { createHostPoller } from '../../session/polling/host-poller.ts';
 import { pollOnce, verifyPeer } from '../../session/polling/poll-once.ts';
@@ -57,6 +57,15 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     change: fleet.changing,
   };
 };
+
+/** Returns a function that makes a host outside the inventory known to the connections, so that it can be read. It is not polled. */
+export const outsideHostReacher =
+  ({ parts }: Connections, hostAt: (destination: string) => Promise<HostConfig>) =>
+  async (destination: string): Promise<HostConfig> => {
+    const host = await hostAt(destination);
+    parts.pollerOf(host);
+    return host;
+  };
 
 /**
  * Polls every host once, runs `work` on the result, and closes the connections. `wanted`: hosts to wait for, even if

@@ -14,7 +14,7 @@ import { openSession } from '../../session/session.ts';
 import { localIdentity, newUniqueId } from '../../ssh/local-identity.ts';
 import { resolveParams } from '../change/resolve-params.ts';
 import type { Cluster } from './cluster.ts';
-import { type Connections, connect } from './connect.ts';
+import { type Connections, connect, outsideHostReacher } from './connect.ts';
 
 /** Connects to the cluster and polls it while `work` runs, then closes the connections. */
 export const withSession = async <T>(
@@ -55,7 +55,7 @@ export const openLog = (inventory: Inventory, run: string): Journal => {
  * tell a person who wants to resume a change. `onTrafficTested`: what becomes of the traffic tests of a change.
  */
 export const createChangeService = (
-  { read, change }: Connections,
+  connections: Connections,
   session: Session,
   { hostAt, addHost, movedHost, moveHost }: Pick<Cluster, 'hostAt' | 'addHost' | 'movedHost' | 'moveHost'>,
   resume?: string,
@@ -65,9 +65,14 @@ export const createChangeService = (
     session,
     clock: systemClock,
     lockClient: (ports) => createLockClient(ports, systemClock, newUniqueId),
-    read,
-    change,
-    resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read }),
+    read: connections.read,
+    change: connections.change,
+    resolveParams: (kind, args) =>
+      resolveParams(kind, args, {
+        ...session.snapshot(),
+        read: connections.read,
+        reachHost: outsideHostReacher(connections, hostAt),
+      }),
     hostAt,
     openJournal: (run) => openLog(session.snapshot().inventory, run),
     ...localIdentity(),

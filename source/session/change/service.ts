@@ -1,6 +1,7 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import type { Clock } from '../../base/time.ts';
 import { openRun, resumeRun } from '../../change/engine/open-run.ts';
+import type { StoredParams } from '../../change/params.ts';
 import { buildProcedureForCluster, impossibleReason, planChange } from '../../change/planning.ts';
 import { type NamedHosts, takesNewHosts } from '../../change/procedure.ts';
 import {
@@ -9,7 +10,7 @@ import {
   isChangeKind,
   procedures,
 } from '../../change/procedures/index.ts';
-import { changeState } from '../../change/saved-state.ts';
+import { changeState, type SavedState } from '../../change/saved-state.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
@@ -57,6 +58,20 @@ const targetHosts = (named: NamedHosts): readonly HostAddress[] =>
   changedHosts(named).filter((id) => !isPeerName(id));
 
 const shownLockRecord = (view: LockView) => ('record' in view ? view.record : null);
+
+/** Returns the parameters of an unfinished change, with what its lock record can't hold. */
+const resumedParams = async (
+  { resolveParams }: ChangeServiceParts,
+  kind: ChangeKind,
+  saved: SavedState,
+): Promise<StoredParams> => {
+  const { substituteFrom, sourceHostFrom } = procedures[kind].params ?? {};
+  const substitute = substituteFrom && (await resolveParams(kind, substituteFrom))?.secret;
+  const args = sourceHostFrom?.(saved);
+  // The change may no longer need that host. If it does, its step says what is missing.
+  const source = args && (await resolveParams(kind, args).catch(() => undefined));
+  return { saved, substitute, sourceHost: source?.sourceHost };
+};
 
 type TargetAndReason = Pick<ChangeRequest, 'target' | 'newHosts' | 'reason'>;
 
@@ -200,11 +215,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
         return cannotResume(
           `${record.who} began this with another version, and this one can't resume it. Nothing was changed now.`,
         );
-      const substituteFrom = procedures[kind].params?.substituteFrom;
-      const params = {
-        saved: record.step?.notes ?? {},
-        substitute: substituteFrom && (await parts.resolveParams(kind, substituteFrom))?.secret,
-      };
+      const params = await resumedParams(parts, kind, record.step?.notes ?? {});
       if (procedures[kind].params && procedures[kind].params.restore(params) === undefined)
         return cannotResume(
           `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed.`,

@@ -54,11 +54,11 @@ export const warnOfPullOnly = (
   images: ImageSet,
   peers: readonly HostConfig[],
 ): Check =>
-  upgradeObstacleCheck('image-source', 'A peer has the images', [id], (own) => {
+  upgradeObstacleCheck('image-source', 'Another host has the images', [id], (own) => {
     const missing = findMissingImages(own, own, images.names(own));
     if (findImageHolder(context, peers, own, missing)) return null;
     return possibleObstacle(
-      (on) => msg`No peer has ${missing.join(', ')} for ${own.architecture}, so ${on} must pull them.`,
+      (on) => msg`No other host has ${missing.join(', ')} for ${own.architecture}, so ${on} must pull them.`,
       'If it reaches no registry, bring them there with docker load.',
     );
   });

@@ -1,6 +1,8 @@
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../../../cluster/cluster-view.ts';
-import { ipv4Range, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
+import { withDetectedSetup } from '../../../cluster/host-layout.ts';
+import { ipv4Range, isIpv4Range, parseDestination, rangesOverlap } from '../../../host/address.ts';
+import type { HostConfig } from '../../../host/inventory.ts';
 import { NEWEST_VERSION } from '../../../host/release.ts';
 import { BY_SCRIPT } from '../../../host/startup/container-launch.ts';
 import type { Arguments, Lookups, ParamsSpec, Prompt, StoredParams } from '../../params.ts';
@@ -24,7 +26,8 @@ export type NetworkChoice = {
 };
 
 /** The parameters of `create`. `weave` is the release to install, if a person has named one. */
-export type CreateChoice = NetworkChoice & { readonly weave?: UpgradeTarget };
+export type CreateChoice = NetworkChoice &
+  Pick<StoredParams, 'sourceHost'> & { readonly weave?: UpgradeTarget };
 
 const createState = defineState({ range: textField('range') });
 
@@ -87,15 +90,33 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
   };
 };
 
+/** Returns the host that `--from` names, if it is none of the new cluster. It may be a peer of another one. */
+const findOutsideHost = async ({ from }: Arguments, lookups: Lookups): Promise<HostConfig | undefined> => {
+  const { scripts, reachHost, readHost, view } = lookups;
+  if (typeof from !== 'string' || scripts.readFile(from) || !reachHost) return undefined;
+  const { host: name } = parseDestination(from);
+  const isOwn = allHosts(view).some(({ peer, lastReading }) =>
+    [peer.address, peer.host, lastReading?.facts.hostname].includes(name),
+  );
+  if (isOwn) return undefined;
+  const host = await reachHost(from);
+  const reading = await readHost(host, {});
+  if (reading.kind === 'none')
+    throw new UsageProblem(`There is no file "${from}", and no such host can be read: ${reading.why.text}`);
+  return withDetectedSetup(host, reading.facts);
+};
+
 /** Adds the release that `--from` or `--download` names to the parameters. */
 const withRelease = async (
   params: StoredParams,
   args: Arguments,
   lookups: Lookups,
 ): Promise<StoredParams> => {
-  const source = await namedSource(args, lookups, allHosts(lookups.view));
+  const sourceHost = await findOutsideHost(args, lookups);
+  const findHost = sourceHost ? () => sourceHost : lookups.findHost;
+  const source = await namedSource(args, { ...lookups, findHost }, allHosts(lookups.view));
   const release = source && storeUpgradeTarget({ ...source, down: [] });
-  return { ...params, saved: { ...params.saved, ...release?.saved }, script: release?.secret };
+  return { ...params, saved: { ...params.saved, ...release?.saved }, script: release?.secret, sourceHost };
 };
 
 /** Whether weave runs nowhere, and a host has no script or another version than the rest. */
@@ -133,7 +154,6 @@ export const createParams: ParamsSpec<CreateChoice> = {
     passwordParams.validate(args, scripts, passwords);
     upgradeParams.validate?.(args, scripts);
   },
-  checkHostNames: upgradeParams.checkHostNames,
   resolve: (args, lookups) => {
     const password = wantsPassword(args) ? passwordParams.resolve(args, lookups) : undefined;
     const saved = {
@@ -154,6 +174,7 @@ export const createParams: ParamsSpec<CreateChoice> = {
       password: passwordParams.restore(stored),
       hostNetwork: choice.network,
       weave: upgradeParams.restore({ saved: stored.saved, secret: stored.script }),
+      sourceHost: stored.sourceHost,
     };
   },
   toArguments: (saved) => ({
@@ -173,5 +194,9 @@ export const createParams: ParamsSpec<CreateChoice> = {
     toArguments: (word) => sourceArguments(word || NEWEST_VERSION),
   },
   openQuestion: networkQuestion,
+  sourceHostFrom: (saved) => {
+    const weave = upgradeParams.restore({ saved });
+    return weave?.source === 'host' ? { from: weave.from } : undefined;
+  },
   substituteFrom: { encrypt: true },
 };
