@@ -24,9 +24,9 @@ const hostsIn = (site: Site, text: string): Host[] => {
   );
 };
 
-/** The commands for ufw in a text, each for the hosts that the line above them names. */
+/** The commands for ufw in a text, each for the hosts that are named before them. */
 const firewallCommands = (site: Site, text: string) =>
-  [...text.matchAll(/\bon ([^:\n]+):((?:\n.*\bufw .*\ballow\b.*)+)/gi)].flatMap(
+  [...text.matchAll(/\bon ([^:\n]+): ((?:for|ufw) .* proto \w+(?:; done)?)/gi)].flatMap(
     ([, where = '', script = '']) => hostsIn(site, where).map((host) => ({ host, script })),
   );
 

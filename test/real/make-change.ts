@@ -56,6 +56,8 @@ export const makeChange = async (site: Site, args: readonly string[], effects: E
   const plan = await planUntilItPasses(site, args);
   const lost = unavoidableLosses(site, effects);
   for (const { name } of lost) ok(plan.includes(name), `The plan doesn't name the loss of ${name}.`);
+  // They are moved away first, as the plan advises. Those of a removed peer stay, to be in the way of its reset.
+  await site.workload.discard(lost.filter(({ host }) => host !== removes));
 
   const staying = site.runningPeers.filter((host) => host !== removes);
   const startedBefore = await onAll(staying, weaveStartedAt);
@@ -68,7 +70,7 @@ export const makeChange = async (site: Site, args: readonly string[], effects: E
   }
 
   site.peers = site.hosts.filter((host) => host === adds || (site.peers.includes(host) && host !== removes));
-  await site.workload.discard(lost);
+  if (removes) await site.workload.discard(site.workload.on(removes));
   await expectCompletePeers(site);
   await waitForCluster(site.runningPeers);
   const empty = site.runningPeers.filter((host) => site.workload.on(host).length === 0);
