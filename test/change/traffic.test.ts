@@ -6,6 +6,7 @@ import { endState, type SavedState } from '../../source/change/saved-state.ts';
 import { trafficOf } from '../../source/change/steps/step.ts';
 import type { TrafficTest } from '../../source/cluster/traffic/traffic-test.ts';
 import type { Container, HostContainers } from '../../source/host/containers.ts';
+import { recordedWorld } from '../setups/recordings.ts';
 import { container, containersOf, failing, trafficTestOf } from '../support/containers.ts';
 import { plainLines } from '../support/messages.ts';
 import { changeOf, five, maintenanceOf, worldAt } from '../support/steps.ts';
@@ -166,6 +167,14 @@ describe('containers', () => {
     const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });
     const change = kind.startsWith('restart') ? maintenanceOf(five, target) : changeOf(kind, five, target);
     expect(said('preflight', 'containers', context, change)).toBe(`warn: ${expected}`);
+  });
+
+  it('are not promised back by a unit that resets weave', () => {
+    const [resetting] = recordedWorld('reset-at-each-start').readings.values();
+    const context = healthy({ hosts: { h2: { ...resetting?.facts, ...on([c]) } } });
+    expect(said('preflight', 'containers', context)).toBe(
+      "warn: 1 container on h2 will lose the weave network: c. Move those on h2 first, because they won't get it back.",
+    );
   });
 
   it('are counted first, however many there are', () => {

@@ -4,6 +4,7 @@ import { Secret } from '../../../base/text/secret.ts';
 import type { Container } from '../../../host/containers.ts';
 import { countContainers } from '../../../host/containers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { analyzeStartup } from '../../../host/startup/startup.ts';
 import {
   type Check,
   type CheckContext,
@@ -53,6 +54,9 @@ const whyLostByReboot = ({ method, restartPolicy }: Container): string | null =>
   return `restart policy ${restartPolicy}`;
 };
 
+const unitResetsWeave = (context: CheckContext, id: HostAddress): boolean =>
+  factsOfHosts(context, [id]).some((facts) => analyzeStartup(facts).resets);
+
 /** Creates the one warning about the containers of several hosts. `describe` gets at least one container. */
 const containerWarning = (
   ids: readonly HostAddress[],
@@ -60,6 +64,7 @@ const containerWarning = (
   describe: (
     containers: readonly Container[],
     words: { loss: Message; names: string; hosts: number },
+    context: CheckContext,
   ) => Message,
 ): Check =>
   withReads(
@@ -76,7 +81,9 @@ const containerWarning = (
       );
       const loss = msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network`;
       const issue = mergeIssues([
-        containers.length > 0 ? warn(describe(containers, { loss, names, hosts: occupied.length })) : null,
+        containers.length > 0
+          ? warn(describe(containers, { loss, names, hosts: occupied.length }, context))
+          : null,
         ...unknownHosts,
       ]);
       // Containers come and go, and a person must not have to accept the warning again for each.
@@ -105,7 +112,11 @@ export const warnOfContainerOutage = (
   containerWarning(
     ids,
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
-    (containers, { loss, names, hosts }) => {
+    (containers, { loss, names, hosts }, context) => {
+      const { occupied } = describeContainers(context, ids);
+      const reset = occupied.filter((id) => unitResetsWeave(context, id) && !isSpared?.(context, id));
+      if (reset.length > 0)
+        return msg`${loss}: ${names}. Move those on ${listHosts(reset)} first, because they won't get it back.`;
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
       const outage = msg`${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} ${RESTART_SECONDS.alone} s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
       if (!mayReboot) return outage;
