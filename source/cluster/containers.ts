@@ -1,14 +1,14 @@
 import { groupsBy } from '../base/majority.ts';
 import { memoize } from '../base/memoize.ts';
 import { endSentence, formatCount, listNames } from '../base/text/formatting.ts';
-import { isIpv4 } from '../host/address.ts';
+import { isIpv4, withoutPrefix } from '../host/address.ts';
 import {
   type AttachMethod,
   type Container,
   countContainers,
   type HostContainers,
 } from '../host/containers.ts';
-import { currentReading, type HostState } from '../host/host-state.ts';
+import { currentReading, currentReport, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { type Known, unknownFact } from '../host/probe-fields.ts';
 import { compareNumerically } from '../host/release.ts';
@@ -33,10 +33,60 @@ export const currentContainerCount = (host: HostState): number | null => {
 /** Formats a count for a table, with `?` if it is not known. */
 export const formatKnownCount = (count: number | null): string => (count === null ? '?' : formatCount(count));
 
-/** A container in a list for people. `method` is null if it has lost its link, while weave still has its address. */
-export type ListedContainer = Pick<Container, 'id' | 'name' | 'addresses' | 'dnsNames'> & {
+/** A request for an address that weave has not answered. `container` is missing if it is not known who has asked. */
+export type Wait = { readonly container?: Pick<Container, 'id' | 'name'>; readonly subnet: string | null };
+
+/** Returns who waits for an address on a host. Every start waits a moment, so a container that has only just started is left out. */
+export const currentWaits = (host: HostState): readonly Wait[] => {
+  const waits = currentReport(host)?.ipam?.waits ?? [];
+  if (waits.length === 0) return [];
+  const listed = currentContainers(host);
+  if (!listed.known) return waits.map(({ subnet }) => ({ subnet }));
+  const { attached, unattached = [] } = listed.value;
+  // Weave's plugin doesn't say for whom it asks. Docker keeps such a container in the state `created`.
+  const created = unattached.filter(({ state, failure }) => state === 'created' && failure === undefined);
+  const isOnlyCandidate = created.length === 1 && waits.filter(({ id }) => id === null).length === 1;
+  return waits.flatMap(({ id, subnet }): Wait | [] => {
+    if (id === null) return { container: isOnlyCandidate ? created[0] : undefined, subnet };
+    const container = unattached.find((one) => one.id === id);
+    const linked = attached.find((one) => one.id === id);
+    const isPassing = linked?.isNew || (container !== undefined && container.state !== 'running');
+    return isPassing ? [] : { container: container ?? linked, subnet };
+  });
+};
+
+/** Why a container that is meant for the weave network has not got there. */
+export type Unstarted =
+  | { readonly state: 'waiting'; readonly subnet: string | null }
+  | { readonly state: 'failed'; readonly error: string | null };
+
+/** Says in a sentence why a container has not got onto the network. */
+export const describeUnstarted = (name: string, unstarted: Unstarted): string => {
+  if (unstarted.state === 'waiting')
+    return `${name} waits for an address in ${unstarted.subnet ?? 'its subnet'}.`;
+  return unstarted.error === null
+    ? `Docker could not start ${name}.`
+    : `Docker could not start ${name}: “${unstarted.error}”.`;
+};
+
+/** A container in a list for people. `method` is null if it has no link: it has lost it, or is `unstarted`. */
+export type ListedContainer = Pick<Container, 'id' | 'name' | 'addresses' | 'dnsNames' | 'nameServers'> & {
   readonly method: AttachMethod | null;
   readonly isCutOff: boolean;
+  readonly unstarted?: Unstarted;
+};
+
+/** Returns the containers of a host that wait for their first address, or have failed to start. */
+export const listUnstarted = (host: HostState): readonly ListedContainer[] => {
+  const listed = currentContainers(host);
+  if (!listed.known) return [];
+  const waits = currentWaits(host);
+  return (listed.value.unattached ?? []).flatMap(({ id, name, failure }): ListedContainer | [] => {
+    const row = { id, name, addresses: [], dnsNames: [], method: null, isCutOff: true };
+    const wait = waits.find(({ container }) => container?.id === id);
+    if (wait) return { ...row, unstarted: { state: 'waiting', subnet: wait.subnet } };
+    return failure ? { ...row, unstarted: { state: 'failed', error: failure.error } } : [];
+  });
 };
 
 /** Returns the containers of a host that are on the weave network or have dropped off it, ordered by name. */
@@ -47,15 +97,18 @@ export const listContainers = memoize(({ attached, detached }: HostContainers): 
   ].sort((a, b) => compareNumerically(a.name, b.name)),
 );
 
-/** Returns the texts of a container's row in a table. */
-export const describeContainerRow = ({ name, addresses, dnsNames, method, isCutOff }: ListedContainer) => ({
-  name,
-  addresses: addresses.join(',') || '-',
-  attached: method === null ? 'detached' : isCutOff ? `${method}, cut off` : method,
-  dnsNames: dnsNames === null ? '?' : dnsNames.join(',') || '-',
-});
+const describeAttachment = ({ method, isCutOff, unstarted }: ListedContainer): string => {
+  if (method === null) return unstarted?.state ?? 'detached';
+  return isCutOff ? `${method}, cut off` : method;
+};
 
-const withoutPrefix = (address: string): string => address.replace(/\/\d{1,2}$/, '');
+/** Returns the texts of a container's row in a table. */
+export const describeContainerRow = (container: ListedContainer) => ({
+  name: container.name,
+  addresses: container.addresses.join(',') || '-',
+  attached: describeAttachment(container),
+  dnsNames: container.dnsNames === null ? '?' : container.dnsNames.join(',') || '-',
+});
 
 /** Normalises a query: Docker prints a name as `/db`, and DNS ends one with a dot. */
 const normalizeQuery = (query: string): string => {
@@ -63,13 +116,13 @@ const normalizeQuery = (query: string): string => {
   return isIpv4(withoutPrefix(word)) ? withoutPrefix(word) : word.replace(/^\/(?=.)|(?<=[a-z])\.$/g, '');
 };
 
-/** Returns the containers of a host that match a normalised query exactly, those that match it in part, and why there may be more. */
-const matchOnHost = memoize((containers: HostContainers, word: string) => {
+/** Returns the containers that match a normalised query exactly, and those that match it in part. */
+const matchAmong = (containers: readonly ListedContainer[], word: string) => {
   const [exact, partial]: [ListedContainer[], ListedContainer[]] = [[], []];
   // 10.32.0.7 is no part of 10.32.0.70.
   const isAddress = isIpv4(word);
   const [withMask, withDomain, isId] = [`${word}/`, `${word}.`, /^[0-9a-f]{12,64}$/.test(word)];
-  for (const container of listContainers(containers)) {
+  for (const container of containers) {
     const { id, addresses } = container;
     const name = container.name.toLowerCase();
     const dnsNames = container.dnsNames?.map((dns) => dns.toLowerCase()) ?? [];
@@ -86,7 +139,13 @@ const matchOnHost = memoize((containers: HostContainers, word: string) => {
     )
       partial.push(container);
   }
-  const lacksNames = !isAddress && containers.attached.some(({ dnsNames }) => dnsNames === null);
+  return { exact, partial };
+};
+
+/** Returns the running containers of a host that match a normalised query, and why there may be more. */
+const matchOnHost = memoize((containers: HostContainers, word: string) => {
+  const { exact, partial } = matchAmong(listContainers(containers), word);
+  const lacksNames = !isIpv4(word) && containers.attached.some(({ dnsNames }) => dnsNames === null);
   const gap = containers.unlisted ? 'the host has too many to list them all' : null;
   return { exact, partial, because: gap ?? (lacksNames ? 'weave does not tell their DNS names' : null) };
 });
@@ -94,7 +153,9 @@ const matchOnHost = memoize((containers: HostContainers, word: string) => {
 /** Returns the addresses that a host itself has on the weave network, by `weave expose`. */
 export const exposedAddresses = (host: HostState): readonly string[] => {
   const containers = currentContainers(host);
-  return containers.known ? (containers.value.exposed ?? []).map(withoutPrefix) : [];
+  return containers.known
+    ? (containers.value.bridgeAddresses ?? containers.value.exposed ?? []).map(withoutPrefix)
+    : [];
 };
 
 /** Returns the peer that has exposed itself at this address. */
@@ -102,6 +163,67 @@ export const findExposingHost = (
   { peers }: Pick<ClusterView, 'peers'>,
   address: string,
 ): HostAddress | undefined => peers.find(({ host }) => exposedAddresses(host).includes(address))?.id;
+
+/** An address of `weave expose`. It is lost if weave keeps it for the host, while the bridge doesn't have it. */
+export type ExposedAddress = {
+  readonly host: HostAddress;
+  readonly cidr: string;
+  readonly ip: string;
+  readonly dnsNames: readonly string[];
+  readonly isLost: boolean;
+};
+
+/** Returns the addresses of `weave expose` on all peers that could be read. */
+export const listExposed = ({ peers }: Pick<ClusterView, 'peers'>): readonly ExposedAddress[] =>
+  peers.flatMap(({ id, host }) => {
+    const listed = currentContainers(host);
+    if (!listed.known) return [];
+    const { exposed = [], bridgeAddresses = [], exposedNames: dnsNames = [] } = listed.value;
+    const byIp = new Map([...exposed, ...bridgeAddresses].map((cidr) => [withoutPrefix(cidr), cidr]));
+    return [...byIp].map(([ip, cidr]) => ({
+      host: id,
+      cidr,
+      ip,
+      dnsNames,
+      isLost: !exposedAddresses(host).includes(ip),
+    }));
+  });
+
+/** Finds the addresses of `weave expose` by an address or a DNS name. */
+export const findExposed = (view: Pick<ClusterView, 'peers'>, query: string): readonly ExposedAddress[] => {
+  const word = normalizeQuery(query);
+  return listExposed(view).filter(
+    ({ ip, dnsNames }) =>
+      ip === word || dnsNames.some((name) => `${name.toLowerCase()}.`.startsWith(`${word}.`)),
+  );
+};
+
+/** Returns a DNS name without the domain of weaveDNS, which leaves the name that its container probably has in Docker. */
+export const withoutWeaveDomain = ({ peers }: Pick<ClusterView, 'peers'>, name: string): string => {
+  const [domain = 'weave.local'] = peers.flatMap(({ host }) => {
+    const listed = currentContainers(host);
+    return (listed.known && listed.value.dns?.domain) || [];
+  });
+  const word = normalizeQuery(name);
+  return word.endsWith(`.${domain}`) ? word.slice(0, -domain.length - 1) : word;
+};
+
+/** Finds the containers with this name that are stopped, or run without weave. The running ones come first. */
+export const findOffNetwork = (view: Pick<ClusterView, 'peers'>, query: string) => {
+  const word = withoutWeaveDomain(view, query);
+  const found = view.peers.flatMap(({ id, host }) => {
+    const listed = currentContainers(host);
+    const named = listed.known
+      ? listed.value.unattached?.filter(({ name }) => name.toLowerCase() === word)
+      : [];
+    return (named ?? []).map(({ name, state }) => ({
+      host: id,
+      name,
+      isRunning: state === 'running' || state === 'starting',
+    }));
+  });
+  return found.sort((a, b) => Number(b.isRunning) - Number(a.isRunning));
+};
 
 /** A container, and the peer on which it runs. */
 export type ContainerMatch = { readonly host: HostAddress; readonly container: ListedContainer };
@@ -128,7 +250,14 @@ export const findContainers = memoize(
     const hosts = (word === '' ? [] : peers).map(({ id, host }) => {
       const containers = currentContainers(host);
       if (!containers.known) return { id, exact: [], partial: [], because: containers.because };
-      return { id, ...matchOnHost(containers.value, word) };
+      const { exact, partial, because } = matchOnHost(containers.value, word);
+      const unstarted = matchAmong(listUnstarted(host), word);
+      return {
+        id,
+        exact: [...exact, ...unstarted.exact],
+        partial: [...partial, ...unstarted.partial],
+        because,
+      };
     });
     const isExact = hosts.some(({ exact }) => exact.length > 0);
     return {

@@ -32,7 +32,13 @@ import {
 } from './membership/unresponsive-peers.ts';
 import { reportBlockedUdp } from './network/blocked-udp.ts';
 import { reportRefusedLinks, reportTcpFailures } from './network/broken-links.ts';
+import {
+  reportDuplicateAddresses,
+  reportLostExposures,
+  reportMissingNameServers,
+} from './network/container-addresses.ts';
 import { reportContainerFaults, reportDeadNames } from './network/containers.ts';
+import { reportDockerFaults } from './network/docker.ts';
 import { reportTrafficFailures } from './network/traffic.ts';
 import { reportPathFaults, reportPendingMtu } from './network/traffic-path.ts';
 import { reportTransports } from './network/transport.ts';
@@ -112,6 +118,19 @@ export const findingTable = {
   // A running container has lost the bridge, or its link. Remedy: Run the commands in the finding.
   'container-off-bridge': { isAboutTraffic: true },
   'container-detached': { isAboutTraffic: true },
+  // Several containers have the same address. Remedy: Create all but one again, with another address.
+  'container-address-duplicate': { isAboutTraffic: true },
+  // A container asks a name server that is not there. Remedy: Create the container again.
+  'name-server-missing': { isAboutTraffic: true, suppressedBy: ['change'] },
+  // Docker could not connect a container that has a restart policy to the network. Remedy: Start or remove it.
+  'container-start-failed': { suppressedBy: ['change'] },
+  // Weave has outlived a restart of Docker, so no new container can join. Remedy: Restart weave.
+  'docker-lost': { suppressedBy: ['change'] },
+  // Docker's network `weave`, or the container with weave's data, was deleted. Remedy: Run the command in the finding.
+  'docker-network-missing': { suppressedBy: ['change'] },
+  'weavedb-missing': { suppressedBy: ['change'] },
+  // Note: a host has lost its address of `weave expose`. Remedy: Run the command in the finding.
+  'expose-lost': { suppressedBy: ['change'] },
   // Note: the last DNS name of a running container was removed. Remedy: Run `weave dns-add`.
   'container-name-lost': { isAboutTraffic: true },
   // A name in weaveDNS has an address that no running container has. Remedy: Run the command in the finding.
@@ -133,6 +152,7 @@ export const findingTable = {
   'connection-no-large': {},
   'connection-rule': {},
   'connection-not-listening': {},
+  'connection-unreliable': {},
   'connection-unexplained': {},
   // The IP range is not divided yet. Remedy: [Prime](changes/prime.md), or [create the cluster](changes/create.md) on new
   // hosts.
@@ -298,6 +318,10 @@ export const trafficFinders: readonly Finder[] = [
   reportTransports,
   reportTrafficFailures,
   reportContainerFaults,
+  reportDuplicateAddresses,
+  reportMissingNameServers,
+  reportDockerFaults,
+  reportLostExposures,
   reportDeadNames,
 ];
 

@@ -80,6 +80,9 @@ export const ipv4Range = (text: string): readonly [first: number, last: number] 
   return [first, first + size - 1];
 };
 
+/** Returns `10.32.0.7` for `10.32.0.7/12`. */
+export const withoutPrefix = (address: string): string => address.replace(/\/\d{1,2}$/, '');
+
 /** Formats a number as an IPv4 address: 169869312 becomes `10.32.0.0`. */
 export const formatIpv4 = (value: number): string =>
   [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
@@ -96,3 +99,13 @@ export const isIpv4Range = (text: string): boolean => text.includes('/') && ipv4
 /** Whether two IPv4 ranges are the same network, as `10.32.0.1/12` and `10.32.0.0/12` are; false if either can't be parsed. */
 export const isSameRange = (a: string, b: string): boolean =>
   ipv4Range(a) !== null && ipv4Range(a)?.join() === ipv4Range(b)?.join();
+
+/** Decodes an address of a table such as /proc/net/tcp on a little-endian host. Of IPv6, only these two and mapped IPv4 addresses are kept. */
+export const decodeSocketAddress = (hex: string): string | undefined => {
+  if (/^0{24}0[01]0{6}$/.test(hex)) return hex.includes('1') ? '::1' : '::';
+  const bytes = /^(?:0{16}FFFF0000)?(..)(..)(..)(..)$/.exec(hex)?.slice(1);
+  return bytes
+    ?.map((byte) => Number.parseInt(byte, 16))
+    .reverse()
+    .join('.');
+};

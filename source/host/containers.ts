@@ -1,5 +1,13 @@
 import { clean } from '../base/text/clean.ts';
-import { type Known, knownFact, type ProbeFields, parseInteger } from './probe-fields.ts';
+import { decodeSocketAddress, isIpv4 } from './address.ts';
+import { readDeviceAddresses } from './own-addresses.ts';
+import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
+import {
+  isContainerId,
+  readUnattached,
+  safeContainerName,
+  type UnattachedContainer,
+} from './unattached-containers.ts';
 
 /** The ways onto the weave network: weave's Docker API proxy, `weave attach`, or weave's Docker network plugin. */
 export const attachMethods = ['proxy', 'attach', 'plugin'] as const;
@@ -22,10 +30,38 @@ export type Container = {
   readonly dnsNames: readonly string[] | null;
   /** The names that it had. weaveDNS remembers them for half an hour. */
   readonly removedDnsNames: readonly string[];
+  /** The IPv4 name servers that it was started with. Missing if it has Docker's default, or if Docker didn't tell. */
+  readonly nameServers?: readonly string[];
+  /** Set if it has started within the last minute. */
+  readonly isNew?: true;
+  /** Set if it is new, and has an address that weave has not allocated for it. */
+  readonly hasUnallocatedAddress?: true;
 };
 
 /** A name in weaveDNS for an address that is not on the host that has added it. `owner` is a container's id, or `weave:extern`. */
 export type ForeignName = { readonly owner: string; readonly address: string; readonly name: string };
+
+/** What a host offers to containers that look up names. */
+export type HostDns = {
+  /** Where weaveDNS listens, as `ADDRESS:PORT`; null if it is turned off. */
+  readonly listenAddress: string | null;
+  readonly domain: string;
+  /** Whether weave's proxy makes weaveDNS the name server of its containers. */
+  readonly isGivenByProxy: boolean;
+  /** All addresses of the host, and those at which UDP port 53 is open. 0.0.0.0 stands for all. */
+  readonly localAddresses: readonly string[];
+  readonly listeners: readonly string[];
+};
+
+/** What has broken between a running weave and Docker. */
+export type DockerFaults = {
+  /** Weave has the socket of an earlier Docker daemon. */
+  readonly isSocketStale: boolean;
+  /** Docker lacks the network of weave's plugin. */
+  readonly isNetworkMissing: boolean;
+  /** The name of weave's container, if the container that keeps its data volume is gone. */
+  readonly routerWithoutData?: string;
+};
 
 /** The containers of one host. */
 export type HostContainers = {
@@ -41,13 +77,18 @@ export type HostContainers = {
   /** The ids of the containers that exist, but don't run. They are read only for a change. */
   readonly stoppedIds: readonly string[];
   readonly foreignNames?: readonly ForeignName[];
-  /** The addresses that the host itself has on the weave network. */
+  /** The addresses that weave keeps for the host itself, after `weave expose`, and their names. */
   readonly exposed?: readonly string[];
+  readonly exposedNames?: readonly string[];
+  /** The addresses that the host really has on weave's bridge. A reboot loses them. Missing if they are not known. */
+  readonly bridgeAddresses?: readonly string[];
+  /** The other containers, up to 200 in each state. */
+  readonly unattached?: readonly UnattachedContainer[];
+  /** Both are read only while weave runs. */
+  readonly dns?: HostDns;
+  readonly dockerFaults?: DockerFaults;
 };
 
-const isId = (word: string): boolean => /^[0-9a-f]{12}$/.test(word);
-/** Returns the name if it is one that Docker allows, and else the id. Advice names containers in commands that people paste. */
-const safeName = (name: string, id: string): string => (/^\w[\w.-]{0,199}$/.test(name) ? name : id);
 const splitList = (list: string): readonly string[] => (list === '-' ? [] : list.split(',', 50));
 const readAddresses = (list: string): readonly string[] =>
   splitList(list).filter((one) => /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/.test(one));
@@ -57,11 +98,11 @@ const readContainer = (line: string): Container | readonly [] => {
   const [id = '', name = '', way, link = '', policy = '', addresses = '-', names = '?', removed = '-'] =
     line.split(' ');
   const method = attachMethods.find((one) => one === way);
-  if (!isId(id) || method === undefined) return [];
+  if (!isContainerId(id) || method === undefined) return [];
   const [, fault, linkName] = /^(down|off-bridge):(vethw\w{1,10})$/.exec(link) ?? [];
   return {
     id,
-    name: safeName(name, id),
+    name: safeContainerName(name, id),
     method,
     brokenLink: linkName ? { name: linkName, fault: fault === 'down' ? fault : 'off-bridge' } : null,
     restartPolicy: /^[a-z-]{2,20}$/.test(policy) ? policy : null,
@@ -71,17 +112,68 @@ const readContainer = (line: string): Container | readonly [] => {
   };
 };
 
+const readIds = (fields: ProbeFields, field: string): readonly string[] =>
+  (fields.first(field) ?? '').split(' ').filter(isContainerId);
+
+/** Reads the containers on the weave network, with what further lines say about them. */
+const readAttached = (fields: ProbeFields): readonly Container[] => {
+  const newIds = new Set(readIds(fields, 'new-containers'));
+  const unallocatedIds = new Set(readIds(fields, 'unallocated-containers'));
+  const serversById = new Map<string, readonly string[]>();
+  for (const line of fields.all('name-servers')) {
+    const [list = '', ...ids] = line.split(' ');
+    const servers = splitList(list).filter(isIpv4);
+    for (const id of ids) serversById.set(id, servers);
+  }
+  return fields
+    .all('attached-container')
+    .flatMap(readContainer)
+    .map((one) => ({
+      ...one,
+      nameServers: serversById.get(one.id),
+      isNew: newIds.has(one.id) || undefined,
+      hasUnallocatedAddress: unallocatedIds.has(one.id) || undefined,
+    }));
+};
+
+const readDns = (fields: ProbeFields): HostDns | undefined => {
+  const local = readDeviceAddresses(fields);
+  const sockets = fields.first('dns-listeners')?.split(' ');
+  const [address, domain = '', byProxy] = fields.first('weave-dns')?.split(' ') ?? [];
+  if (local === undefined || sockets === undefined || address === undefined) return undefined;
+  return {
+    listenAddress: address === '-' ? null : clean(address, 60),
+    domain: clean(domain, 253).replace(/\.$/, ''),
+    isGivenByProxy: byProxy === 'yes',
+    localAddresses: local.map(({ ip }) => ip),
+    // A socket for all IPv6 addresses takes IPv4, too.
+    listeners: sockets.flatMap((hex) => decodeSocketAddress(hex)?.replace(/^::$/, '0.0.0.0') ?? []),
+  };
+};
+
+const readDockerFaults = (fields: ProbeFields): DockerFaults | undefined => {
+  const faults = new Map(fields.all('docker-fault').map(splitFirstWord));
+  if (faults.size === 0) return undefined;
+  const router = faults.get('no-data');
+  return {
+    isSocketStale: faults.has('stale-socket'),
+    isNetworkMissing: faults.has('no-network'),
+    routerWithoutData: router === undefined ? undefined : safeContainerName(router, 'weave'),
+  };
+};
+
 /** Reads the containers from the probe's output; undefined for an older snapshot, which has none. */
 export const readContainers = (fields: ProbeFields): Known<HostContainers> | undefined => {
   // A list that lacks some containers must not pass for the whole one.
   if (fields.all('timed-out').includes('docker')) return fields.unknown('containers');
   if (fields.first('containers-known') !== 'yes')
     return fields.why('containers') === undefined ? undefined : fields.unknown('containers');
-  const ids = (field: string) => (fields.first(field) ?? '').split(' ').filter(isId);
   const isConfirmed = (id: string) => fields.all('unlinked-confirmed').some((whole) => whole.startsWith(id));
   const unlinked = fields.all('unlinked-container').flatMap((line) => {
     const [id = '', name = '', addresses = '-'] = line.split(' ');
-    return isId(id) ? { id, name: safeName(name, id), addresses: readAddresses(addresses) } : [];
+    return isContainerId(id)
+      ? { id, name: safeContainerName(name, id), addresses: readAddresses(addresses) }
+      : [];
   });
   const foreignNames = fields
     .all('foreign-name')
@@ -91,15 +183,24 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
       return owner && address && name ? { owner, address, name: clean(name, 253) } : [];
     });
   const exposed = fields.first('exposed');
+  const exposedNames = fields.first('exposed-names');
+  const unattached = readUnattached(fields);
   return knownFact({
-    attached: fields.all('attached-container').flatMap(readContainer),
+    attached: readAttached(fields),
     unlisted: parseInteger(fields.first('unlisted-containers')) ?? undefined,
     detached: unlinked.filter(({ id }) => isConfirmed(id)),
     stoppingIds: unlinked.flatMap(({ id }) => (isConfirmed(id) ? [] : id)),
-    otherIds: ids('other-containers'),
-    stoppedIds: ids('stopped-containers'),
+    otherIds: readIds(fields, 'other-containers'),
+    stoppedIds: readIds(fields, 'stopped-containers'),
     ...(foreignNames.length > 0 && { foreignNames }),
     ...(exposed && { exposed: readAddresses(exposed) }),
+    ...(exposedNames && { exposedNames: readNames(exposedNames) }),
+    bridgeAddresses: readDeviceAddresses(fields)?.flatMap(({ device, cidr }) =>
+      device === 'weave' ? cidr : [],
+    ),
+    ...(unattached.length > 0 && { unattached }),
+    dns: readDns(fields),
+    dockerFaults: readDockerFaults(fields),
   });
 };
 

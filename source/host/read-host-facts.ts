@@ -270,7 +270,8 @@ export const readProbeClock = (stdout: string): Known<number> =>
   readClock(new ProbeFields(stdout.match(CLOCK_LINES) ?? []));
 
 /** The lines that list containers. They change whenever one starts or stops. */
-const CONTAINER_LINES = /^= (?:attached-container|other-containers) .*\n/gm;
+const CONTAINER_LINES =
+  /^= (?:(?:attached|unattached|failed)-container|(?:other|new|unallocated)-containers|name-servers) .*\n/gm;
 
 /**
  * Returns a `readHostFacts` for one host that gives the same facts again while nothing but the time has changed there. If only

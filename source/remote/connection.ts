@@ -3,9 +3,11 @@ import {
   type Attempt,
   attemptResults,
   type Lookup,
+  type Loss,
   lookupResults,
 } from '../cluster/connection/connection-test.ts';
 import { isPlainAddress } from '../cluster/connection/request.ts';
+import { decodeSocketAddress } from '../host/address.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, reads } from './command.ts';
 import { scripts } from './scripts.ts';
@@ -54,21 +56,24 @@ export const parseAttempt = (output: string, address: string): Attempt => {
   };
 };
 
-/** Decodes an address of /proc/net/tcp or tcp6 on a little-endian host. Of IPv6, only these two and mapped IPv4 addresses are kept. */
-const decodeAddress = (hex: string): string | undefined => {
-  if (/^0{24}0[01]0{6}$/.test(hex)) return hex.includes('1') ? '::1' : '::';
-  const bytes = /^(?:0{16}FFFF0000)?(..)(..)(..)(..)$/.exec(hex)?.slice(1);
-  return bytes
-    ?.map((byte) => Number.parseInt(byte, 16))
-    .reverse()
-    .join('.');
+const parseCounts = (word = ''): Loss['pings'] | undefined => {
+  const [, lost, sent] = /^(\d{1,3})\/(\d{1,3})$/.exec(word) ?? [];
+  return lost === undefined ? undefined : { lost: Number(lost), sent: Number(sent) };
 };
+
+/** Parses the answer to `loss`. If all pings are lost, a firewall blocks them, and that tells nothing about loss. */
+export const parseLosses = (output: string): readonly Loss[] =>
+  answerLines(output, 'loss').flatMap(([address = '', ofPings, ofConnections]) => {
+    const pings = parseCounts(ofPings);
+    if (!isPlainAddress(address) || pings === undefined || pings.lost >= pings.sent) return [];
+    return { address, pings, connections: parseCounts(ofConnections) };
+  });
 
 /** Parses the answer to `listeners`; null if there is none. */
 export const parseListeners = (output: string) =>
   answerLines(output, 'listeners')[0]?.flatMap((word) => {
     const [, hex = '', port = ''] = /^([\dA-F]+):([\dA-F]{4})$/.exec(word) ?? [];
-    const address = decodeAddress(hex);
+    const address = decodeSocketAddress(hex);
     // Docker's own resolver listens on 127.0.0.11.
     return address === undefined || address === '127.0.0.11'
       ? []

@@ -13,7 +13,9 @@ export const DNS_NAMES_TEMPLATE = [
 /** The formats in which `scripts/probe/bridge.sh` asks Docker and weave about containers, by the name of their variable. */
 export const CONTAINER_QUERIES = {
   DNS_NAMES_PATH: pathWithFormat(DNS_NAMES_TEMPLATE),
-  RUNNING_FORMAT: '{{.ID}} {{.Names}} {{.Command}} {{.Status}}',
+  RUNNING_FORMAT: '{{.ID}} {{.Names}} {{.Command}} {{.Status}} on={{.Networks}}',
+  NAME_SERVERS_FORMAT: '{{.Id}} {{range .HostConfig.Dns}}{{.}},{{end}}',
+  FAILURE_FORMAT: '{{printf "%.12s" .Id}} {{or .HostConfig.RestartPolicy.Name "no"}} {{json .State.Error}}',
   ENDPOINTS_FORMAT:
     '{{range $id, $one := .Containers}}{{println $id $one.EndpointID $one.IPv4Address}}{{end}}',
   POLICY_FORMAT: '{{.Id}} {{.HostConfig.RestartPolicy.Name}}',

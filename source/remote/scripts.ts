@@ -39,6 +39,7 @@ import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
 import probeBridge from './scripts/probe/bridge.sh' with { type: 'text' };
 import probeCommon from './scripts/probe/common.sh' with { type: 'text' };
 import probeContainer from './scripts/probe/container.sh' with { type: 'text' };
+import containersAwk from './scripts/probe/containers.awk' with { type: 'text' };
 import probeEnvironmentAwk from './scripts/probe/environment.awk' with { type: 'text' };
 import probeEnvironment from './scripts/probe/environment.sh' with { type: 'text' };
 import probeFirewallAwk from './scripts/probe/firewall.awk' with { type: 'text' };
@@ -102,6 +103,7 @@ const includes = {
   'lock/lease.sh': lockLease,
   'probe.sh': probe,
   'probe/bridge.awk': probeBridgeAwk,
+  'probe/containers.awk': containersAwk,
   'probe/bridge.sh': probeBridge,
   'probe/common.sh': probeCommon,
   'probe/container.sh': probeContainer,

@@ -10,7 +10,7 @@ const USUAL_CHAIN =
   /^(?:FORWARD|INPUT|DOCKER(?:-USER|-FORWARD|-ISOLATION(?:-STAGE-[12])?)?|WEAVE(?:-EXPOSE|-NPC)?)$/;
 /** The words of the probe about how a container is attached and restarted. */
 const STATE_WORD =
-  /^(?:proxy|attach|plugin|ok|no|always|unless-stopped|on-failure|(?:down|off-bridge):vethw\w{1,10})$/;
+  /^(?:proxy|attach|plugin|ok|no|always|unless-stopped|on-failure|running|starting|created|stopped|stale-socket|no-network|no-data|(?:down|off-bridge):vethw\w{1,10})$/;
 
 /**
  * Returns a function that anonymises a line of the probe about containers or the firewall, and returns null for any other
@@ -44,6 +44,14 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
         return columns(words, [id, alias, state, state, state, addresses, dnsNames, dnsNames]);
       case 'unlinked-container':
         return columns(words, [id, alias, addresses]);
+      case 'unattached-container':
+        return columns(words, [id, alias, state]);
+      case 'failed-container':
+        return columns(words, [id, state]);
+      case 'docker-fault':
+        return columns(words, [state, () => 'weave']);
+      case 'new-containers':
+      case 'unallocated-containers':
       case 'unlinked-confirmed':
       case 'other-containers':
       case 'stopped-containers':

@@ -114,6 +114,8 @@ export type IpamReport = {
   /** The numbers of requests that wait: for a particular address, and for any free address. */
   readonly pendingClaims: number;
   readonly pendingAllocates: number;
+  /** Who waits for an address, and in which subnet. `id` is that of a container, unless weave's plugin has asked. */
+  readonly waits?: readonly { readonly id: string | null; readonly subnet: string | null }[];
 };
 
 /** The status that a peer returns for GET /report. All its texts are safe to print. */

@@ -200,4 +200,16 @@ const ipamReport = (raw: WeaveIpam): IpamReport => ({
   })),
   pendingClaims: raw.PendingClaims?.length ?? 0,
   pendingAllocates: raw.PendingAllocates?.length ?? 0,
+  waits: raw.PendingAllocates?.slice(0, MAX_WAITS).map(readWait),
 });
+
+const MAX_WAITS = 1024;
+
+/** Reads an entry of `PendingAllocates`, which is `ID SUBNET`. */
+function readWait(entry: unknown) {
+  const text = typeof entry === 'string' ? entry : '';
+  return {
+    id: /^[0-9a-f]{12}/.exec(text)?.[0] ?? null,
+    subnet: / ([\d.]{7,15}\/\d\d?)$/.exec(text)?.[1] ?? null,
+  };
+}

@@ -61,6 +61,30 @@ const defects = {
   'TCP redirected': { traffic: replacing(/^(to \S+) ok/, '$1 no-tcp') },
   'pings dropped': { traffic: replacing(/^(to \S+) ok.*/, '$1 none - ping-only') },
   'weaveDNS denies names': { traffic: replacing(/^lookup ok/, 'lookup wrong'), endsWithRouter: true },
+  'address twice': { probe: withField('attached-container 0000000000a1 twin proxy ok ? 10.2.1.5/24 - -') },
+  'name server gone': {
+    probe: withField(
+      [
+        'attached-container 0000000000a2 app proxy ok ? 10.2.1.6/24 - -',
+        'name-servers 172.17.0.1, 0000000000a2',
+        'address 3: docker0 inet 172.20.0.1/16 scope global',
+        'dns-listeners - 010014AC',
+        'weave-dns 172.20.0.1:53 weave.local yes',
+      ].join('\n= '),
+    ),
+  },
+  'failed start': {
+    probe: withField(
+      'unattached-container 0000000000a3 api stopped\n= failed-container 0000000000a3 always "network weave not found"',
+    ),
+  },
+  'old socket of Docker': { probe: withField('docker-fault stale-socket'), endsWithRouter: true },
+  'pruned network': { probe: withField('docker-fault no-network') },
+  'pruned weavedb': { probe: withField('docker-fault no-data weave') },
+  'lost exposure': {
+    probe: withField('exposed 10.2.1.1/24\n= address 3: docker0 inet 172.17.0.1/16 scope global'),
+  },
+  'loss in a connection': { connection: replacing(/ 0\/60/, ' 12/60 5/40') },
   'filter in a container': { connection: replacing(/ open -/, ' lost yes') },
 } as const satisfies Record<string, Defect>;
 

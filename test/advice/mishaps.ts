@@ -156,6 +156,33 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     tests: { from: 'db-3', to: 'web-2:80' },
     row: ['connection-no-large: see the cause', 'traffic-large-packets: let large packets pass'],
   },
+  'one fixed address on two hosts': {
+    make: (stage) => {
+      for (const id of ['h1', 'h2']) defect('address twice')(stage.machine(id));
+    },
+    row: ['container-address-duplicate: correct the fixed address'],
+  },
+  "a new address of Docker's bridge": {
+    make: onH2('name server gone'),
+    row: ['name-server-missing: create the container again'],
+  },
+  'a container that Docker failed to start': {
+    make: onH2('failed start'),
+    row: ['container-start-failed: start the container'],
+  },
+  'a restart of Docker that weave outlived': {
+    make: onH2('old socket of Docker'),
+    row: ['docker-lost: restart h2'],
+  },
+  'a pruned network': { make: onH2('pruned network'), row: ['docker-network-missing: create the network'] },
+  'a pruned weavedb': { make: onH2('pruned weavedb'), row: ['weavedb-missing: create weavedb'] },
+  'an exposed address after a reboot': { make: onH2('lost exposure'), row: ['expose-lost: expose the host'] },
+  'a connection that loses packets': {
+    on: 'containers',
+    make: on('h1', defect('loss in a connection')),
+    tests: { from: 'db-1', to: 'web-2:80' },
+    row: ['connection-unreliable: end the loss between two hosts'],
+  },
   'a connection to the wrong port': {
     on: 'containers',
     make: () => {},

@@ -380,7 +380,9 @@ describe('the containers', () => {
       `${id('a')} 0 web.weave.local. 10.32.0.1`,
       `${id('a')} 1735000000 old.weave.local. 10.32.0.1`,
     ];
-    expect(read({ links, files, names, running: [web, `${short('b')} other "sh" Up 1 hour`] }).list).toEqual({
+    expect(
+      read({ links, files, names, running: [web, `${short('b')} other "sh" Up 1 hour`] }).list,
+    ).toMatchObject({
       attached: [
         {
           id: short('a'),
@@ -522,5 +524,93 @@ describe('the containers', () => {
     });
     expect([list?.attached.length, list?.unlisted]).toEqual([1024, 48_976]);
     expect(stdout.length).toBeLessThan(100_000);
+  });
+});
+
+describe('what keeps containers off the network', () => {
+  const router = `${short('e')} weave "/home/weave/weaver" Up 2 hours on=host`;
+  const data = `${short('d')} weavedb "data-only" Created on=bridge`;
+  const launchedWith = (...args: string[]) =>
+    `*'json .State'*) ${prints('{"Status":"running","Running":true,"Pid":7} null', ...args.map((one) => `- ${one}`), 'A=1')}\n;;`;
+  const socket = (source: string) => ({
+    'proc/7/mountinfo': `9 8 0:5 ${source} /run/docker.sock rw - tmpfs tmpfs rw\n`,
+  });
+
+  it.each<[string, Given, readonly string[]]>([
+    [
+      'nothing on a healthy host',
+      { docker: `${launchedWith('--plugin')}\n'network ls'*) echo weave ;;`, files: socket('/docker.sock') },
+      [],
+    ],
+    [
+      'a socket that was deleted',
+      { docker: launchedWith(), files: socket('/docker.sock//deleted') },
+      ['stale-socket'],
+    ],
+    [
+      'a pruned network and data container',
+      { docker: launchedWith('--plugin'), running: [router] },
+      ['no-network', 'no-data weave'],
+    ],
+    ['no network is missed without the plugin', { docker: launchedWith('--plugin', '--plugin=false') }, []],
+    [
+      'no network is missed if Docker fails to list them',
+      { docker: `${launchedWith('--plugin')}\n'network ls'*) exit 1 ;;` },
+      [],
+    ],
+    [
+      'nothing while weave starts',
+      { docker: launchedWith('--plugin'), running: [router.replace('hours', 'seconds')] },
+      [],
+    ],
+  ])('%s', (_, given, faults) => {
+    expect(read({ running: [router, data], ...given }).stdout.match(/(?<== docker-fault ).*/g) ?? []).toEqual(
+      faults,
+    );
+  });
+
+  it('lists failed starts, and keeps an error that quotes a command on the host', () => {
+    const { list, stdout } = read({
+      running: [
+        router,
+        data,
+        `${short('a')} a "sh" Exited (128) 1 hour ago on=weave`,
+        `${short('b')} b "/w/w sh" Created on=bridge`,
+        `${short('c')} c "sh" Exited (0) 1 hour ago on=weave`,
+      ],
+      docker: `*State.Error*'container ${short('a')} ${short('b')}') ${prints(`${short('a')} always "network weave not found"`, `${short('b')} no "exec: weave --token hunter2"`)}\n;;`,
+    });
+    expect(list?.unattached?.map(({ name, failure }) => [name, failure])).toEqual([
+      ['a', { error: 'network weave not found', shouldRun: true }],
+      ['b', { error: null, shouldRun: false }],
+      ['c', undefined],
+    ]);
+    expect(stdout).not.toContain('hunter2');
+  });
+
+  it('reads the name servers of a container, and where the host listens for lookups', () => {
+    const { list } = read({
+      links: [
+        BRIDGE,
+        ...ROUTER,
+        link('vethwepl9@if3'),
+        '3: docker0    inet 172.17.0.1/16 scope global docker0',
+      ],
+      running: [router, data, `${short('a')} web "/w/w sh" Up 20 seconds on=bridge`],
+      files: {
+        ...processFiles(9, `0::/docker/${id('a')}`),
+        'proc/net/udp':
+          'sl local_address\n1: 010011AC:0035 00000000:0000 07\n2: 00000000:1A7F 00000000:0000 07\n',
+      },
+      docker: `*HostConfig.Dns*) echo '${id('a')} 10.0.0.2,172.17.0.1,' ;;`,
+    });
+    expect(list?.attached).toMatchObject([
+      { nameServers: ['10.0.0.2', '172.17.0.1'], isNew: true, hasUnallocatedAddress: true },
+    ]);
+    expect(list?.dns).toMatchObject({
+      listenAddress: '172.17.0.1:53',
+      localAddresses: ['172.17.0.1'],
+      listeners: ['172.17.0.1'],
+    });
   });
 });

@@ -362,7 +362,8 @@ esac`,
       log('docker')
         .map((call) => call.split(' ')[0])
         .sort(),
-    ).toEqual(['inspect', 'ps', 'version']);
+      // This host has no curl, so weave's own asks for the names and the addresses.
+    ).toEqual(['exec', 'exec', 'inspect', 'ps', 'version']);
   });
 });
 

@@ -24,6 +24,7 @@ type Site = {
   readonly lookup?: string;
   readonly reach?: string;
   readonly listeners?: string;
+  readonly loss?: string;
   readonly drops?: string | null;
   readonly dropsOn?: string;
   readonly hosts?: Record<string, Partial<HostFacts>>;
@@ -75,8 +76,94 @@ it.each<[string, string, Site, string, string]>([
     'a container without a DNS name',
     'db:80',
     { lookup: missing, reach: to('open -'), hosts: onH2([{ ...db, dnsNames: [] }]) },
+    'wrong-name',
+    'weave dns-add db -h db.weave.local',
+  ],
+  [
+    'a container by its id',
+    `${db.id}:80`,
+    { lookup: missing, reach: to('open -') },
     'works',
     'its address is tested',
+  ],
+  [
+    'a stopped container',
+    'old.weave.local:80',
+    { lookup: missing, hosts: onH2([], { unattached: [{ id: 'a', name: 'old', state: 'stopped' }] }) },
+    'wrong-name',
+    'old on h2 is stopped',
+  ],
+  [
+    'a container that failed to start',
+    'new:80',
+    {
+      lookup: missing,
+      hosts: onH2([], {
+        unattached: [
+          { id: 'a', name: 'new', state: 'created', failure: { error: 'no network', shouldRun: false } },
+        ],
+      }),
+    },
+    'no-path',
+    'could not start new',
+  ],
+  [
+    'a target that is also in another subnet',
+    'db:80',
+    {
+      lookup: 'lookup found 172.17.0.1 - 10.2.0.1 10.40.0.1',
+      reach: to('open -'),
+      hosts: onH2([{ ...db, addresses: ['10.2.0.1/24', '10.40.0.1/12'] }]),
+    },
+    'works',
+    'no subnet with 10.2.0.1',
+  ],
+  [
+    'an address that two have',
+    'db:80',
+    { reach: to('open -'), hosts: onH2([db, container('twin', { addresses: db.addresses })]) },
+    'unreliable',
+    'db on h2 and twin on h2',
+  ],
+  [
+    'one of two replicas without a path',
+    'db:80',
+    {
+      lookup: twoAddresses,
+      reach: `${to('open -')}\n${to('lost no', '10.32.9.9')}`,
+      hosts: onH2([db, container('db2', { addresses: ['10.32.9.9/12'] })]),
+    },
+    'unreliable',
+    'also leads to 10.32.9.9',
+  ],
+  [
+    'packet loss',
+    'db:80',
+    { reach: to('open -'), loss: 'loss 10.40.0.1 12/60 5/40' },
+    'unreliable',
+    'About 20%',
+  ],
+  [
+    'a limit on pings alone',
+    'db:80',
+    { reach: to('open -'), loss: 'loss 10.40.0.1 50/60 0/40' },
+    'works',
+    '50 of 60 pings',
+  ],
+  ['one lost ping', 'db', { reach: to('pinged -'), loss: 'loss 10.40.0.1 1/60' }, 'works', '1 of 60 pings'],
+  [
+    'no loss where all pings are blocked',
+    'db:80',
+    { reach: to('open -'), loss: 'loss 10.40.0.1 60/60' },
+    'works',
+    '"pings":[]',
+  ],
+  [
+    'an exposed address that a reboot has lost',
+    '10.40.0.1:22',
+    { reach: lost, hosts: onH2([], { exposed: ['10.40.0.1/12'], bridgeAddresses: [] }) },
+    'no-path',
+    'weave expose 10.40.0.1/12',
   ],
   ['blocked pings alone', 'db', { reach: refused, drops: drop('ping') }, 'works', 'Only ICMP'],
   [

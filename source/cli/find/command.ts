@@ -2,13 +2,9 @@ import { Option } from 'commander';
 import { clean } from '../../base/text/clean.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import {
-  type ContainerSearch,
-  describeContainerRow,
-  describeSearchGaps,
-  findContainers,
-} from '../../cluster/containers.ts';
+import { type ContainerSearch, describeContainerRow, findContainers } from '../../cluster/containers.ts';
 import { nameWithAddress } from '../../cluster/describe/peer-status.ts';
+import { describeSearchNotes } from '../../cluster/describe/search-notes.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { findDocument, searchResult } from '../../findings/json/find-document.ts';
 import { loadCluster } from '../cluster/choose-cluster.ts';
@@ -35,7 +31,7 @@ export const findCommand = ({ program, start }: CommandLine): void => {
 
 const findPage = (view: ClusterView, search: ContainerSearch): readonly string[] => {
   const { query, matches, isExact, unknown } = search;
-  const gaps = describeSearchGaps(view, search);
+  const gaps = describeSearchNotes(view, search);
   const peers = view.peers.flatMap(({ id, nickname }) =>
     id === query || nickname === query ? `${nameWithAddress(view, id)} is a peer.` : [],
   );

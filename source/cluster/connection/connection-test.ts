@@ -46,6 +46,11 @@ export type Suspect = Attempt & {
   readonly listeners: readonly { readonly address: string; readonly port: number }[] | null;
 };
 
+type Count = { readonly sent: number; readonly lost: number };
+
+/** How many packets to an address were lost. TCP connections are counted only after lost pings, in a test with a port. */
+export type Loss = { readonly address: string; readonly pings: Count; readonly connections?: Count };
+
 /** All that a connection test has seen. `findings/connection/` draws the conclusion. */
 export type ConnectionTest = {
   readonly request: ConnectionRequest;
@@ -53,6 +58,9 @@ export type ConnectionTest = {
   readonly notTested?: Message;
   readonly lookup?: Lookup;
   readonly attempts?: readonly Attempt[];
+  /** The addresses of the name that were not tried, because they are in other subnets, and the name has a nearer one. */
+  readonly farAddresses?: readonly string[];
+  readonly losses?: readonly Loss[];
   readonly suspect?: Suspect;
   /** The search on each host for the rule that stops the lookup, or the packets to the suspect. */
   readonly searches?: ReadonlyMap<HostAddress, DropSearch>;

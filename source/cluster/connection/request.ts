@@ -1,11 +1,19 @@
 import { clean } from '../../base/text/clean.ts';
 import { listNames } from '../../base/text/formatting.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
-import { ipv4Range, isIpv4, rangesOverlap } from '../../host/address.ts';
+import { ipv4Range, isIpv4, rangesOverlap, withoutPrefix } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { holdersOf } from '../address-holders.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { type ContainerMatch, currentContainers, describeSearchGaps, findContainers } from '../containers.ts';
+import {
+  type ContainerMatch,
+  type ContainerSearch,
+  currentContainers,
+  findContainers,
+  withoutWeaveDomain,
+} from '../containers.ts';
 import { displayName } from '../describe/peer-status.ts';
+import { describeSearchNotes } from '../describe/search-notes.ts';
 
 /** What a connection test tries to reach: a container, a DNS name or an IPv4 address. Without a port it pings. */
 export type Target = { readonly name: string; readonly port: number | null };
@@ -17,6 +25,8 @@ export type ConnectionRequest = Target & {
   readonly named: readonly ContainerMatch[];
   /** The address to test; null if the name must be looked up. */
   readonly address: string | null;
+  /** The address of the container that has this name only in Docker. It is tested if the lookup finds nothing. */
+  readonly fallbackAddress?: string;
 };
 
 /** Whether a word is an IPv4 address that all programs read alike. Some take a leading zero for octal. */
@@ -51,10 +61,17 @@ const severalMatch = (view: ClusterView, word: string, matches: readonly Contain
   );
 };
 
+/** Returns the exact matches of a search. One that has not started counts only if none runs. */
+const exactMatches = ({ isExact, matches }: ContainerSearch): readonly ContainerMatch[] => {
+  if (!isExact) return [];
+  const running = matches.filter(({ container }) => container.unstarted === undefined);
+  return running.length > 0 ? running : matches;
+};
+
 /** Finds the one container that `word` names exactly, by preference on the host `near`. Throws UsageProblem if there is none, or several. */
 export const findSource = (view: ClusterView, word: string, near?: HostAddress): ContainerMatch => {
   const search = findContainers(view, clean(word, 300));
-  const exact = search.isExact ? search.matches : [];
+  const exact = exactMatches(search);
   const [match, ...others] = exact.some(({ host }) => host === near)
     ? exact.filter(({ host }) => host === near)
     : exact;
@@ -65,7 +82,7 @@ export const findSource = (view: ClusterView, word: string, near?: HostAddress):
     [
       `No ${search.unknown.length > 0 ? 'known' : 'running'} container on the weave network is called "${search.query}".`,
       ...(similar.length > 0 ? [`Similar: ${listNames(similar)}.`] : []),
-      ...describeSearchGaps(view, search),
+      ...describeSearchNotes(view, search),
     ].join(' '),
   );
 };
@@ -84,24 +101,42 @@ export const findRemovedNames = ({ peers }: ClusterView, name: string) =>
     });
   });
 
+const isNear = ({ container }: ContainerMatch, address: string): boolean =>
+  container.addresses.some((own) => rangesOverlap(own, address));
+
 /**
- * Decides how to reach a target. A name is looked up, unless it only names a container and was never its DNS name. Throws
- * UsageProblem if it names several of those.
+ * Decides how to reach a target. A name is looked up, as an application would, and an id stands for the address of its container.
+ * Throws UsageProblem if several containers have the name, and weaveDNS doesn't.
  */
 export const planConnection = (
   view: ClusterView,
   from: ContainerMatch,
-  target: Target,
+  { name, port }: Target,
 ): ConnectionRequest => {
-  const { matches, isExact, address } = findContainers(view, target.name);
-  const named = isExact ? matches : [];
-  const request = { ...target, from, named, address };
+  const search = findContainers(view, name);
+  const named = exactMatches(search.isExact ? search : findContainers(view, withoutWeaveDomain(view, name)));
+  const request = { name, port, from, named, address: search.address };
   const isDnsName =
-    named.some(({ container }) => findDnsName(container.dnsNames, target.name)) ||
-    findRemovedNames(view, target.name).length > 0;
-  if (address !== null || isDnsName) return request;
-  if (named.length > 1) throw severalMatch(view, target.name, named);
-  const own = named[0]?.container.addresses ?? [];
-  const shared = own.find((one) => from.container.addresses.some((mine) => rangesOverlap(mine, one)));
-  return { ...request, address: (shared ?? own[0])?.replace(/\/.*/, '') ?? null };
+    named.some(({ container }) => findDnsName(container.dnsNames, name)) ||
+    findRemovedNames(view, name).length > 0;
+  if (search.address !== null || isDnsName) return request;
+  if (named.length > 1 && search.isExact) throw severalMatch(view, name, named);
+  const container = named[0]?.container;
+  const own = container?.addresses.find((one) => isNear(from, one)) ?? container?.addresses[0];
+  if (container === undefined || own === undefined) return request;
+  const address = withoutPrefix(own);
+  return name.startsWith(container.id) ? { ...request, address } : { ...request, fallbackAddress: address };
+};
+
+/**
+ * Returns the addresses of a name that a client has no use for: those of containers in other subnets, if the name also has one in a
+ * subnet of the client. Resolvers put that one first.
+ */
+export const findFarAddresses = (
+  view: ClusterView,
+  from: ContainerMatch,
+  addresses: readonly string[],
+): readonly string[] => {
+  if (!addresses.some((address) => isNear(from, address))) return [];
+  return addresses.filter((address) => !isNear(from, address) && holdersOf(view, address).length > 0);
 };

@@ -60,6 +60,13 @@ export const insideContainer: StandIn = (machine, [pid, request, first = '', ...
   if (from === undefined || runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
   if (request === 'lookup') return result(0, lines([lookUp(machine, first)]));
   if (request === 'listeners') return result(0, `listeners ${listenerOf(from)}\n`);
+  if (request === 'loss')
+    return result(
+      0,
+      lines(
+        addresses.map((to) => `loss ${to} ${reach(machine, from, to, '-').startsWith('lost') ? 60 : 0}/60`),
+      ),
+    );
   if (request !== 'reach') return result(0);
   return result(
     0,

@@ -7,7 +7,8 @@ import { runningWeaver } from '../world/host.ts';
 import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 import { endpointId } from './network.ts';
 
-const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT } = CONTAINER_QUERIES;
+const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT, NAME_SERVERS_FORMAT } =
+  CONTAINER_QUERIES;
 
 /** A container as Docker lists it. */
 type Listed = Pick<Container, 'id' | 'name' | 'restartPolicy' | 'pid'> & { readonly command: string };
@@ -37,7 +38,8 @@ const shortId = ({ id }: Listed): string => id.slice(0, 12);
 const listFormats: Readonly<Record<string, (container: Listed) => string>> = {
   '{{.Names}}': ({ name }) => name,
   '{{.ID}} {{.Names}}': (one) => `${shortId(one)} ${one.name}`,
-  [RUNNING_FORMAT]: (one) => `${shortId(one)} ${one.name} "${one.command}" Up 10 minutes`,
+  [RUNNING_FORMAT]: (one) =>
+    `${shortId(one)} ${one.name} "${one.command}" ${one.pid ? 'Up 10 minutes' : 'Exited (0) 10 minutes ago'} on=bridge`,
 };
 
 /** The simulated `docker ps`. */
@@ -53,6 +55,7 @@ export const dockerPs: StandIn = (machine, args) => {
 
 const inspectFormats: Readonly<Record<string, (container: Listed) => string>> = {
   [POLICY_FORMAT]: ({ id, restartPolicy }) => `${id} ${restartPolicy}`,
+  [NAME_SERVERS_FORMAT]: ({ id }) => `${id} 172.17.0.1,`,
   [PROCESS_FORMAT]: ({ id, pid }) => `${id} ${pid ?? 0}`,
 };
 
@@ -68,7 +71,7 @@ export const inspectContainers: StandIn = (machine, args) => {
 
 /** The simulated `docker network`, which knows the network of weave's plugin. */
 export const dockerNetwork: StandIn = ({ host }, args) => {
-  if (args[0] === 'ls') return result(0, host.volume === null ? '' : '3f6c1b0e92ad\n');
+  if (args[0] === 'ls') return result(0, host.volume === null ? '' : 'weave\n');
   if (optionValue(args, '-f') !== ENDPOINTS_FORMAT) return unknownCall('docker network', args);
   const linked = host.containers.filter(({ method, link }) => method === 'plugin' && link !== null);
   return result(0, `${lines(linked.map((one) => `${one.id} ${endpointId(one)} ${one.addresses[0]}`))}\n`);

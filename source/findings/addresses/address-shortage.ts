@@ -1,13 +1,35 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
+import { currentWaits } from '../../cluster/containers.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
-import { type FindingContext, findingAbout, membersWhere, type RawFinding } from '../finding.ts';
+import { describeWaits, FREE_SUBNET, isSubnetFull } from '../../cluster/ipam/address-waits.ts';
+import { type FindingContext, findingAbout, type Member, type RawFinding } from '../finding.ts';
 
 /** The share of the range from which it counts as nearly full. */
 const NEARLY_FULL = 0.9;
 
 const FREE_SOME =
   'Remove containers that are no longer needed. A larger --ipalloc-range needs a reset of all peers.';
+
+/** Whether a request for an address waits on a peer, other than that of a container that is just starting. */
+const isWaiting = ({ ipam, report, host }: Member): boolean =>
+  ipam.phase === 'waiting-for-space' && (report?.ipam?.waits === undefined || currentWaits(host).length > 0);
+
+/** Says who waits, and why. `fullRange` is the sentence that the whole range is used up, if it is. */
+const explainWaits = (context: FindingContext, waiting: readonly Member[], fullRange: string | null) => {
+  const waits = waiting.flatMap(({ host }) => currentWaits(host));
+  const sentences = describeWaits(context, waits);
+  if (fullRange !== null) return { because: [...sentences, fullRange].join(' '), remedy: FREE_SOME };
+  if (waits.some(({ subnet }) => isSubnetFull(context, subnet)))
+    return { because: sentences.join(' '), remedy: FREE_SUBNET };
+  return {
+    because: [...sentences, 'Weave has no free address there, and no other peer has given it one yet.'].join(
+      ' ',
+    ),
+    remedy:
+      'If this stays, their subnet is full, or the peers with free addresses are unreachable: weave status ipam.',
+  };
+};
 
 /**
  * Reports that containers wait for an address, or that the range is nearly full. The count of used addresses is a lower
@@ -17,7 +39,7 @@ export const reportAddressShortage = (
   context: FindingContext,
 ): readonly RawFinding<'address-wait' | 'range-full'>[] => {
   const { space } = context;
-  const waiting = membersWhere(context, ({ ipam }) => ipam.phase === 'waiting-for-space');
+  const waiting = context.peers.filter(isWaiting);
   const { used = 0, usable = 0 } = addressUse(context) ?? {};
   const isFull = usable > 0 && used >= usable * NEARLY_FULL;
   const count = `${used} of ${usable} addresses in ${space.range} are in use.`;
@@ -25,10 +47,7 @@ export const reportAddressShortage = (
     return findingAbout(waiting, {
       id: 'address-wait',
       title: msg`Containers on ${listHosts(waiting)} wait for an address`,
-      because: isFull ? count : 'Weave has no free address there, and no other peer has given it one yet.',
-      remedy: isFull
-        ? FREE_SOME
-        : 'If this stays, their subnet is full, or the peers with free addresses are unreachable: weave status ipam.',
+      ...explainWaits(context, waiting, isFull ? count : null),
     });
   if (!isFull) return [];
   const title = `The address range is ${used < usable ? 'nearly ' : ''}full`;

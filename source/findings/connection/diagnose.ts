@@ -1,76 +1,21 @@
 import { listNames } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import type { ConnectionTest, Lookup, Suspect } from '../../cluster/connection/connection-test.ts';
+import type { ConnectionTest, Suspect } from '../../cluster/connection/connection-test.ts';
+import { reachedTarget } from '../../cluster/connection/connection-test.ts';
 import { whyHostsAreApart, whyNoPath } from '../../cluster/connection/missing-path.ts';
-import { findDnsName, findRemovedNames } from '../../cluster/connection/request.ts';
-import { describeSearchGaps, findContainers } from '../../cluster/containers.ts';
+import { findDnsName } from '../../cluster/connection/request.ts';
+import { describeSearchGaps, findContainers, findExposed } from '../../cluster/containers.ts';
 import { deadNames } from '../../cluster/traffic/dead-names.ts';
 import { bridgeMtu, currentFacts } from '../../cluster/traffic/path-faults.ts';
 import { rangesOverlap } from '../../host/address.ts';
-import { quote } from '../../remote/quote.ts';
-import { adviceWithCommands, type RawFinding, repairOn } from '../finding.ts';
+import { adviceWithCommands, repairOn } from '../finding.ts';
+import { describeLostExposure } from '../network/container-addresses.ts';
 import { removeNameCommand } from '../network/containers.ts';
+import { type Diagnosis, noPath } from './diagnosis.ts';
+import { diagnoseDuplicate, diagnoseLoss, diagnoseUnstarted } from './ends.ts';
+import { diagnoseLookup } from './lookup.ts';
 import { blameRule, describeSearches, sawAllRules } from './rule.ts';
-
-/** Why a connection fails, and what helps. `answer` is set if only pings fail, and the connection works or may work. */
-export type Diagnosis = Pick<RawFinding, 'title' | 'because' | 'remedy' | 'repair'> & {
-  readonly cause: 'wrong-name' | 'no-path' | 'no-large' | 'rule' | 'not-listening' | 'unexplained';
-  readonly answer?: 'works' | 'unknown';
-};
-
-const noPath = ({ request: { from, name } }: ConnectionTest, because: Message): Diagnosis => ({
-  cause: 'no-path',
-  title: `There is no path from ${from.container.name} to ${name}`,
-  because,
-  remedy: msg`To test the paths between all hosts: ${consoleCommand('traffic')}`,
-});
-
-const diagnoseLookup = (view: ClusterView, test: ConnectionTest, { result, server }: Lookup): Diagnosis => {
-  const { from, name, named } = test.request;
-  if (result !== 'missing')
-    return (
-      blameRule(view, test, 'lookup') ?? {
-        cause: 'unexplained',
-        title: `${from.container.name} can't look up ${name}`,
-        because: msg`Its name server ${server} ${result === 'silent' ? "doesn't answer" : 'answers with an error'}. ${describeSearches(test)}`,
-        remedy: `Check that server and those that it forwards to, and the container's own packet filter.${named.length > 0 ? ' Only weaveDNS knows the name: weave dns-args prints its address.' : ''}`,
-      }
-    );
-  const wrongName = {
-    cause: 'wrong-name',
-    title: `${from.container.name} finds no address for ${name}`,
-  } as const;
-  const holder = named.find(({ container }) => findDnsName(container.dnsNames, name));
-  const [removed] = findRemovedNames(view, name);
-  const apart = holder && whyHostsAreApart(view, from, holder);
-  if (apart) return noPath(test, apart);
-  if (holder)
-    return {
-      ...wrongName,
-      because: msg`WeaveDNS has ${findDnsName(holder.container.dnsNames, name)} on ${hostRef(holder.host)}, but the container asks ${server}, which doesn't know ${name}.`,
-      remedy: 'Use the whole name, and start the container with the options that weave dns-args prints.',
-    };
-  if (removed)
-    return {
-      ...wrongName,
-      because: `${removed.dnsName} was removed from weaveDNS, although ${removed.container.name} still runs.`,
-      ...repairOn([removed.host], {
-        advice: msg`Unless that is meant, run on ${hostRef(removed.host)}:`,
-        commands: [`weave dns-add ${removed.container.name} -h ${quote(removed.dnsName)}`],
-      }),
-    };
-  const search = findContainers(view, name);
-  const similar = search.matches.flatMap(({ container }) => container.dnsNames ?? []);
-  return {
-    ...wrongName,
-    because: joinMessages([
-      `Its name server ${server} has no such name.`,
-      ...describeSearchGaps(view, search),
-    ]),
-    remedy: `Check the spelling, and that the container runs.${similar.length > 0 ? ` Similar names: ${listNames(similar)}` : ''}`,
-  };
-};
 
 /** Diagnoses an address of weave's range that no known container has, and for which nothing answers. */
 const diagnoseVacancy = (view: ClusterView, test: ConnectionTest, address: string): Diagnosis => {
@@ -133,6 +78,8 @@ const diagnoseListeners = (
 const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspect): Diagnosis => {
   const { from, port } = test.request;
   const { address, result, answersArp, owner, listeners } = suspect;
+  const lost = owner || answersArp ? undefined : findExposed(view, address).find(({ isLost }) => isLost);
+  if (lost) return { cause: 'no-path', ...describeLostExposure(view, lost) };
   const isOnWeave = owner !== undefined || rangesOverlap(address, view.space.range ?? '');
   const obstacle =
     isOnWeave && !answersArp && result !== 'open' ? whyNoPath(view, from, address, owner) : null;
@@ -167,6 +114,8 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   // Without ARP nothing passes. The trace counts it among the pings.
   const rule = answersArp === false ? blameRule(view, test, 'ping', 'tcp', 'link') : (pingRule ?? tcpRule);
   if (rule) return rule;
+  const loss = diagnoseLoss(test);
+  if (loss) return loss;
   if (answersArp === false)
     return noPath(
       test,
@@ -192,14 +141,37 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   };
 };
 
+/** Corrects the diagnosis that there is no path, if another address of the name answers. Some clients get through then. */
+const givenOtherAddresses = (
+  { request, attempts = [] }: ConnectionTest,
+  { address }: Suspect,
+  diagnosis: Diagnosis,
+): Diagnosis => {
+  if (diagnosis.cause !== 'no-path' || !attempts.some(({ result }) => reachedTarget(result, request.port)))
+    return diagnosis;
+  return {
+    ...diagnosis,
+    cause: 'unreliable',
+    title: `${request.name} also leads to ${address}, which ${request.from.container.name} can't reach`,
+  };
+};
+
 /** The MTU of a bridge for sleeve, which carries nothing while weave is stopped. Fast datapath may go on. */
 const SLEEVE_MTU = 65_535;
 
 /** Returns why a connection fails; null if it works, or if nothing is known. */
 export const diagnoseConnection = (view: ClusterView, test: ConnectionTest): Diagnosis | null => {
   const { request, lookup, suspect } = test;
-  if (suspect) return diagnoseSuspect(view, test, suspect);
+  const ofEnds = diagnoseUnstarted(view, test) ?? diagnoseDuplicate(view, test);
+  if (ofEnds) return ofEnds;
+  if (suspect) {
+    const diagnosis = givenOtherAddresses(test, suspect, diagnoseSuspect(view, test, suspect));
+    // That only pings fail doesn't help a client that can't look the name up.
+    if (diagnosis.answer === undefined || lookup === undefined || lookup.result === 'found') return diagnosis;
+  }
   if (lookup && lookup.result !== 'found') return diagnoseLookup(view, test, lookup);
+  const loss = diagnoseLoss(test);
+  if (loss) return loss;
   const narrow = test.attempts?.find(({ result }) => result === 'no-large');
   if (narrow)
     return {

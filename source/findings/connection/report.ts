@@ -1,5 +1,6 @@
 import { endSentence, listNames } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { describeHolders, holdersOf } from '../../cluster/address-holders.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { type ConnectionTest, reachedTarget } from '../../cluster/connection/connection-test.ts';
 import { formatTarget } from '../../cluster/connection/request.ts';
@@ -8,6 +9,7 @@ import { renderForView } from '../../cluster/describe/names.ts';
 import { collectFindings, type Finding } from '../index.ts';
 import { traitsOf } from '../table.ts';
 import { diagnoseConnection } from './diagnose.ts';
+import { describeLoss } from './ends.ts';
 
 const HEADLINES = {
   works: 'it works',
@@ -16,6 +18,7 @@ const HEADLINES = {
   'no-large': 'only small packets pass',
   rule: 'a rule is in the way',
   'not-listening': 'nothing listens',
+  unreliable: 'it is unreliable',
   unexplained: 'it fails, and the cause was not found',
   unknown: 'not known',
 } as const;
@@ -44,29 +47,39 @@ const RESULTS = {
 
 const describeSteps = (
   view: ClusterView,
-  { request, lookup, attempts = [], notTested }: ConnectionTest,
+  { request, lookup, attempts = [], farAddresses = [], losses = [], notTested }: ConnectionTest,
 ): readonly Message[] => {
-  const { name, port, address, named, from } = request;
+  const { name, port, address, from } = request;
   const steps: Message[] = [];
   if (address !== null && address !== name)
-    steps.push(
-      `${name} is ${named[0]?.container.dnsNames ? 'no' : 'not known as a'} DNS name, so its address is tested.`,
-    );
+    steps.push(`${name} is the id of a container, so its address is tested.`);
+  if (lookup && lookup.result !== 'found' && attempts.length > 0)
+    steps.push(`${from.container.name} can't look up ${name}, so the address of that container is tested.`);
   if (lookup?.result === 'found')
     steps.push(
       `${name} is ${listNames(lookup.addresses)}, says ${lookup.server === null ? '/etc/hosts' : `the name server ${lookup.server}`}.`,
     );
   for (const { address, result } of attempts) {
+    const holders = holdersOf(view, address);
     const [owner] = findContainers(view, address).matches;
+    const whose =
+      holders.length > 0
+        ? describeHolders(holders)
+        : owner && msg`${owner.container.name} on ${hostRef(owner.host)}`;
     const pings =
       port === null && !reachedTarget(result, port) && result !== 'unknown'
         ? "doesn't answer pings, and "
         : '';
     steps.push(
-      msg`${formatTarget({ name: address, port })}${owner && msg` (${owner.container.name} on ${hostRef(owner.host)})`} ${pings}${RESULTS[result]}.`,
+      msg`${formatTarget({ name: address, port })}${whose && msg` (${whose})`} ${pings}${RESULTS[result]}.`,
     );
   }
-  if (attempts.length > 0 && (lookup?.addresses.length ?? 0) > attempts.length)
+  if (farAddresses.length > 0)
+    steps.push(
+      `${from.container.name} is in no subnet with ${listNames(farAddresses)}. Most resolvers prefer the near address; a client that doesn't must wait for its timeout.`,
+    );
+  steps.push(...losses.filter(({ pings }) => pings.lost > 0).map(describeLoss));
+  if (attempts.length > 0 && (lookup?.addresses.length ?? 0) > attempts.length + farAddresses.length)
     steps.push(`Only the first ${attempts.length} addresses were tested.`);
   const isStopped = view.peers.some(({ id, state }) => id === from.host && state === 'stopped');
   if (notTested)
@@ -77,6 +90,9 @@ const describeSteps = (
     );
   return steps;
 };
+
+/** Findings that say nothing about the path. If one is about an end of the connection, the diagnosis has it. */
+const OF_SINGLE_CONTAINERS: readonly Finding['id'][] = ['container-address-duplicate', 'name-server-missing'];
 
 /** Draws the conclusion from a test. A fault of the path comes with the findings about its hosts, which have the repair. */
 export const reportConnection = (view: ClusterView, test: ConnectionTest): ConnectionReport => {
@@ -98,12 +114,15 @@ export const reportConnection = (view: ClusterView, test: ConnectionTest): Conne
     }),
   );
   const related = (
-    answer === 'no-path' || answer === 'no-large' ? collectFindings({ ...view, traffic: undefined }) : []
+    answer === 'no-path' || answer === 'no-large' || answer === 'unreliable'
+      ? collectFindings({ ...view, traffic: undefined })
+      : []
   ).filter((finding) => {
     const { isAboutTraffic, isLinkFault, isStop, isUnreachable } = traitsOf(finding);
     return (
       (isAboutTraffic || isLinkFault || isStop || isUnreachable) &&
       finding.severity !== 'info' &&
+      !OF_SINGLE_CONTAINERS.includes(finding.id) &&
       finding.peers.some((id) => peers.includes(id))
     );
   });

@@ -32,6 +32,9 @@ export const connectionSchema = z
       .nullable()
       .describe('null if no name was looked up'),
     attempts: z.array(z.object({ address: z.string(), result: z.enum(attemptResults) })),
+    pings: z
+      .array(z.object({ address: z.string(), sent: z.int(), lost: z.int() }))
+      .describe('The packet loss to the addresses at which it could be measured'),
     steps: z.array(z.string()).describe('What was tried, in sentences'),
     findings: z.array(findingSchema),
   })
@@ -43,7 +46,7 @@ export const connectionSchema = z
 /** Makes the output of `traffic FROM TO --json`. `at` is the time of the test in ISO 8601. */
 export const connectionDocument = (
   view: ClusterView,
-  { request: { from, name, port }, lookup, attempts = [] }: ConnectionTest,
+  { request: { from, name, port }, lookup, attempts = [], losses = [] }: ConnectionTest,
   { verdict, answer, steps, findings }: ConnectionReport,
   at: string,
 ): z.infer<typeof connectionSchema> => ({
@@ -57,6 +60,7 @@ export const connectionDocument = (
   answer,
   lookup: lookup ? { result: lookup.result, server: lookup.server } : null,
   attempts: attempts.map(({ address, result }) => ({ address, result })),
+  pings: losses.map(({ address, pings }) => ({ address, ...pings })),
   steps: [...steps],
   findings: findings.map((one) => findingDocument(view, one)),
 });

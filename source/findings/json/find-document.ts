@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { ContainerSearch } from '../../cluster/containers.ts';
+import { findExposed } from '../../cluster/containers.ts';
 import { findAddressOwner } from '../../cluster/ipam/address-use.ts';
 import { attachMethods } from '../../host/containers.ts';
 
@@ -25,8 +26,24 @@ export const findSchema = z
         dnsNames: z.array(z.string()).nullable().describe('null where they are not known'),
         attachedBy: z.enum(attachMethods).nullable().describe('null if it has lost its link'),
         cutOff: z.boolean().describe('Whether its link is gone, down, or not on the bridge'),
+        state: z
+          .enum(['running', 'waiting', 'failed'])
+          .describe('waiting: for an address. failed: Docker could not start it'),
+        nameServers: z
+          .array(z.string())
+          .nullable()
+          .describe("null for Docker's default, and where they are not known"),
       }),
     ),
+    exposed: z
+      .array(
+        z.object({
+          host: z.string(),
+          address: z.string(),
+          lost: z.boolean().describe('Whether the host no longer has it'),
+        }),
+      )
+      .describe('The addresses of weave expose that match'),
     owner: z
       .object({
         host: z.string().nullable().describe('null if it is not among the peers'),
@@ -68,6 +85,13 @@ export const findDocument = (view: ClusterView, search: ContainerSearch, at: str
       dnsNames: container.dnsNames && [...container.dnsNames],
       attachedBy: container.method,
       cutOff: container.isCutOff,
+      state: container.unstarted?.state ?? 'running',
+      nameServers: container.nameServers ? [...container.nameServers] : null,
+    })),
+    exposed: findExposed(view, search.query).map(({ host, cidr, isLost }) => ({
+      host,
+      address: cidr,
+      lost: isLost,
     })),
     owner: owner && { host: owner.id, name: owner.name, nickname: owner.nickname },
     notKnown: search.unknown.map(({ id, because }) => ({ address: id, because })),

@@ -2,7 +2,12 @@ import { errorMessage } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { type ConnectionTest, reachedTarget } from '../../cluster/connection/connection-test.ts';
-import { type ConnectionRequest, findSource, planConnection } from '../../cluster/connection/request.ts';
+import {
+  type ConnectionRequest,
+  findFarAddresses,
+  findSource,
+  planConnection,
+} from '../../cluster/connection/request.ts';
 import { type ContainerMatch, findContainers, findExposingHost } from '../../cluster/containers.ts';
 import { withDetectedSetups } from '../../cluster/host-layout.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
@@ -16,6 +21,7 @@ import {
   parseAttempt,
   parseListeners,
   parseLookup,
+  parseLosses,
 } from '../../remote/connection.ts';
 import { explainShellError } from '../../remote/shell-errors.ts';
 import { describeFailedProgram } from '../../remote/traffic.ts';
@@ -26,6 +32,8 @@ import { findDrops, type Trial } from './find-drops.ts';
 
 /** The most addresses of one name that are tried. */
 const MAX_ADDRESSES = 32;
+/** The most addresses whose packet loss is measured. */
+const MAX_MEASURED = 4;
 /** The port that `inside.sh` tries when pings are lost. Hardly anything listens there. */
 const DISCARD_PORT = 9;
 
@@ -51,6 +59,7 @@ export const testConnection = async (
   ports: TrafficPorts,
 ): Promise<ConnectionTest> => {
   const { from, name, port } = request;
+  if (from.container.unstarted) return { request };
   const peers = withDetectedSetups(
     view,
     view.peers.map(({ host }) => host.peer),
@@ -78,10 +87,13 @@ export const testConnection = async (
       const trial = burst('lookup', 'query', server, name.replace(/\.$/, ''));
       return { request, lookup, searches: await findDrops(view, [from.host], watched, [trial], ports) };
     }
-    if (result !== 'found') return { request, lookup };
+    if (result !== 'found' && request.fallbackAddress === undefined) return { request, lookup };
   }
 
-  const addresses = lookup?.addresses.slice(0, MAX_ADDRESSES) ?? [request.address ?? ''];
+  const found =
+    lookup?.result === 'found' ? lookup.addresses : [request.address ?? request.fallbackAddress ?? ''];
+  const farAddresses = findFarAddresses(view, from, found);
+  const addresses = found.filter((one) => !farAddresses.includes(one)).slice(0, MAX_ADDRESSES);
   const outcome = await ask(from, 'reach', String(port ?? '-'), ...addresses);
   const attempts = addresses.map((address) => parseAttempt(outputOf(outcome), address));
   const doubtful = attempts.filter(({ result }) => result !== 'unknown' && !reachedTarget(result, port));
@@ -89,7 +101,16 @@ export const testConnection = async (
   const notTested = attempts.some(({ result }) => result === 'unknown')
     ? whyNoAnswer(outcome, from)
     : undefined;
-  if (attempt === undefined) return { request, lookup, attempts, notTested };
+  const measured = attempts
+    .filter(({ result }) => result !== 'unknown' && result !== 'refused')
+    .slice(0, MAX_MEASURED)
+    .map((one) => one.address);
+  const losses =
+    measured.length === 0
+      ? []
+      : parseLosses(outputOf(await ask(from, 'loss', String(port ?? '-'), ...measured)));
+  const tried = { request, lookup, attempts, farAddresses, losses, notTested };
+  if (attempt === undefined) return tried;
 
   const { address, source } = attempt;
   const [owner] = findContainers(view, address).matches;
@@ -111,10 +132,7 @@ export const testConnection = async (
     owner && port !== null ? ask(owner, 'listeners').then(outputOf).then(parseListeners) : null,
   ]);
   return {
-    request,
-    lookup,
-    attempts,
-    notTested,
+    ...tried,
     searches,
     suspect: { ...attempt, owner, exposedBy, listeners },
   };

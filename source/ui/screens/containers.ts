@@ -5,11 +5,13 @@ import {
   type ContainerSearch,
   currentContainers,
   describeContainerRow,
-  describeSearchGaps,
+  describeUnstarted,
   type ListedContainer,
   listContainers,
+  listUnstarted,
 } from '../../cluster/containers.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
+import { describeSearchNotes } from '../../cluster/describe/search-notes.ts';
 import { countContainers, type HostContainers } from '../../host/containers.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { type PaneContent, textWidth, thinPane } from '../pane-content.ts';
@@ -61,6 +63,9 @@ export function containerSection(host: HostState, columns: number): readonly Lin
     return [
       line(` CONTAINERS: ${formatCount(countContainers(now.value))}`, 'strong'),
       ...containerTable(now.value, columns),
+      ...listUnstarted(host).flatMap(({ name, unstarted }) =>
+        unstarted ? wrapWithLabel('   ', describeUnstarted(name, unstarted), columns) : [],
+      ),
       ...(now.value.unlisted ? [line(`   ${formatCount(now.value.unlisted)} more are not listed.`)] : []),
     ];
   const last = host.lastReading?.facts.containers;
@@ -88,7 +93,7 @@ export function searchPane(
   room: number,
 ): PaneContent {
   const { matches, isExact } = search;
-  const gaps = describeSearchGaps(view, search).flatMap((text) => paragraph(text, textWidth(width)));
+  const gaps = describeSearchNotes(view, search).flatMap((text) => paragraph(text, textWidth(width)));
   if (matches.length === 0) return thinPane('no container matches', width, gaps.slice(0, room));
   const shown = matches.slice(0, Math.max(1, room - 1 - Math.min(2, gaps.length)));
   const rows = shown.map(({ host, container }) => ({ ...toRow(container), host: displayName(view, host) }));

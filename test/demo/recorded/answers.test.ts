@@ -47,7 +47,13 @@ const simulated = async (release: Release): Promise<Hosts> => {
 };
 
 /** Fields of the probe that real hosts were not asked for yet, such as `kernel`. The comparison leaves them out. */
-const notRecordedYet: readonly string[] = ['timed-out', 'address'];
+const notRecordedYet: readonly string[] = [
+  'timed-out',
+  'address',
+  'weave-dns',
+  'name-servers',
+  'unattached-container',
+];
 
 const forms = (answers: Answers) =>
   Object.fromEntries(

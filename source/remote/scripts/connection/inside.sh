@@ -4,6 +4,7 @@
 # Output:    `lookup NAME`            `lookup RESULT SERVER SOURCE ADDRESS...`; RESULT is found, missing, failed or silent.
 #            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, no-large, refused or
 #                                     lost, and ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries TCP.
+#            `loss PORT ADDRESS...`   `loss ADDRESS LOST/SENT [LOST/SENT]` for each neighbour: of pings, then of TCP connections.
 #            `listeners`              `listeners ADDRESS:PORT...`, in the notation of /proc/net/tcp.
 #            `burst FUNCTION ARG...`  nothing. It calls ping_once, connect or query ten times at once, for a trace.
 #            Or `missing TOOL`, or `failed PROGRAM TEXT`.
@@ -76,6 +77,29 @@ reach() {
   echo "to $1 $result $arp $(source_for "$1")"
 }
 
+# count_lost LANES ROUNDS COMMAND...: prints `LOST/SENT`. A lost packet takes a second to notice, so several lanes run at once.
+count_lost() {
+  lanes=$1 rounds=$2
+  shift 2
+  while [ $((lanes -= 1)) -ge 0 ]; do
+    while [ $((rounds -= 1)) -ge 0 ]; do if "$@"; then echo ok; else echo lost; fi; done &
+  done | awk '$0 == "lost" { lost++ } $0 == "lost" || $0 == "ok" { sent++ } END { printf "%d/%d\n", lost, sent }'
+}
+
+# connects_at_once ADDRESS PORT: TCP repeats a lost first packet after one second.
+connects_at_once() {
+  took=$(curl -q -gs --noproxy '*' -m 1 -t HANG=UP -w '%{time_connect}' "telnet://$1:$2" 2>/dev/null </dev/null)
+  case "$? $took" in '48 0'* | *' 0'*[1-9]*) ;; *) return 1 ;; esac
+}
+
+# measure_loss ADDRESS PORT: a firewall may limit pings alone, so TCP must confirm their loss.
+measure_loss() {
+  link_to "$1" >/dev/null || return
+  pings=$(count_lost 20 3 ping_once "$1") connections=
+  case "$2 $pings" in '- '* | *' '[01]/* | *' 60/60') ;; *) connections=$(count_lost 4 10 connects_at_once "$1" "$2") ;; esac
+  echo "loss $1 $pings $connections"
+}
+
 # The container controls its files, so they may be endless, or pipes.
 read_file() { [ ! -f "$etc/$1" ] || head -c 1000000 "$etc/$1"; }
 
@@ -128,6 +152,10 @@ reach)
   port=$1
   shift
   for address; do reach "$address" "$port" & done ;;
+loss)
+  port=$1
+  shift
+  for address; do measure_loss "$address" "$port" & done ;;
 listeners)
   must cat cat /proc/net/tcp
   echo "listeners$({ echo "$said"; cat /proc/net/tcp6 2>/dev/null; } | awk '$4 == "0A" { printf " %s", $2 }')" ;;

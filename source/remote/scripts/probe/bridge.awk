@@ -11,7 +11,10 @@
 #              unlisted-containers COUNT                 the attached ones beyond the first 1024
 #              foreign-name OWNER ADDRESS NAME           a name that this peer has added for an address that is not on this host
 #              exposed ADDRESS,...                       the host's own addresses, by `weave expose`
-#            The last line, `suspects ID...`, is no fact. It lists the unlinked containers for bridge.sh.
+#              exposed-names NAME,...
+#              new-containers ID...                      the attached ones that have started within a minute
+#              unallocated-containers ID...              those of them with an address that weave has not allocated for them
+#            containers.awk adds more. The lines `ask-SUBJECT ID...` are no facts. They tell bridge.sh what to ask Docker.
 #
 # Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells the container
 # and its addresses, even while weave is stopped, and no program has to start for each container.
@@ -23,7 +26,7 @@ function first_line(file,  line) {
   return line
 }
 
-function add(list, item) { return list == "" ? item : length(list) > 200 || index("," list ",", "," item ",") ? list : list "," item }
+function add(list, item) { return list == "" ? item : length(list) > 500 || index("," list ",", "," item ",") ? list : list "," item }
 
 function or_else(text, instead) { return text == "" ? instead : text }
 
@@ -117,7 +120,19 @@ function read_allocations(  word, count, at, id) {
 # Notes that these addresses are in use here, or are kept for a container that has just stopped.
 function hold(list,  item, count) { for (count = split(list, item, ","); count > 0; count--) { sub(/\/.*/, "", item[count]); is_held[item[count]] = 1 } }
 
+function has_unallocated(id,  item, count) {
+  if (id in by_plugin || !known["allocated"]) return 0
+  for (count = split(addresses[id], item, ","); count > 0; count--) {
+    sub(/\/.*/, "/", item[count])
+    if (!(id in allocated) || !index("," allocated[id], "," item[count])) return 1
+  }
+  return 0
+}
+
 function print_container(id,  method) {
+  listed = listed " " id
+  if (id in is_new) new_ids = new_ids " " id
+  if (id in is_new && has_unallocated(id)) unallocated = unallocated " " id
   method = id in by_plugin ? "plugin" : id in by_proxy ? "proxy" : "attach"
   print "= attached-container", id, name_of[id], method, or_else(link[id], "?"), or_else(policy[id], "?"),
     or_else(addresses[id], "-"), known["names"] ? or_else(names[id], "-") : "?", or_else(removed_names[id], "-")
@@ -137,14 +152,19 @@ section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
 section ~ /transports$/ && match($0, /->\[[^(]+/) { sleeve_since[substr($0, RSTART + 3, RLENGTH - 3)] = $NF == "sleeve" ? $1 (section == "transports" ? "" : " recent") : "" }
 section == "macs" && NF >= 3 { macs[substr($1, 1, 12)] = add(macs[substr($1, 1, 12)], $3) }
 section == "allocated" { read_allocations() }
+section == "networks" { plugin_networks[$1] = 1 }
 section == "endpoints" && NF == 3 { read_endpoint() }
 section == "weave-ps" && $1 ~ /^[0-9a-f]+$/ { for (at = 3; at <= NF; at++) addresses[$1] = add(addresses[$1], $at) }
 section == "policies" { policy[substr($1, 1, 12)] = or_else($2, "no") }
 section == "running" && $1 ~ /^[0-9a-f]+$/ {
-  running[++total] = $1
+  listed_name = $1
   # A container with legacy links has further names, with a slash.
-  for (count = split($2, word, ","); count > 0; count--) if (word[count] !~ /\//) name_of[$1] = word[count]
-  name_of[$1] = or_else(name_of[$1], $1)
+  for (count = split($2, word, ","); count > 0; count--) if (word[count] !~ /\//) listed_name = word[count]
+  if ($0 ~ /" (Created|Exited|Dead|Removal)[^"]*$/) { read_stopped(listed_name); next }
+  running[++total] = $1
+  name_of[$1] = listed_name
+  if (listed_name == router) router_id = $1
+  if ($0 ~ /" Up [^"]*second[^"]*$/) is_new[$1] = 1
   if ($3 ~ /^"\/w\/w/) by_proxy[$1] = 1
   if ($0 ~ /" Up (Less than a second|[1-4] seconds?)/) is_young[$1] = 1
 }
@@ -172,6 +192,7 @@ END {
       continue
     }
     if (at <= 10 * MOST) others = others " " id
+    print_unattached(id, name_of[id], (id in is_young) ? "starting" : "running")
     # The proxy attaches a container a moment after its start.
     if (!(id in allocated) || (id in by_proxy && id in is_young)) continue
     print "= unlinked-container", id, name_of[id], allocated[id]
@@ -185,5 +206,13 @@ END {
   if (attached > MOST) print "= unlisted-containers", attached - MOST
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped
-  if (suspects != "") print "suspects" suspects
+  if ("weave:expose" in names) print "= exposed-names", names["weave:expose"]
+  if (new_ids != "") print "= new-containers" new_ids
+  if (unallocated != "") print "= unallocated-containers" unallocated
+  for (at = 1; at <= stopped_total; at++) print_unattached(stopped_id[at], stopped_name[stopped_id[at]], stopped_state[stopped_id[at]])
+  # Weave opens its ports and creates its network a moment after its start.
+  if (router_id != "" && !(router_id in is_young)) { print_docker_faults(); print_dns_listeners() }
+  if (suspects != "") print "ask-unlinked" suspects
+  if (listed != "") print "ask-name-servers" listed
+  if (maybe_failed != "") print "ask-failures" maybe_failed
 }

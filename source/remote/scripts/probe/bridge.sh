@@ -1,6 +1,7 @@
 # Part of probe.sh: the path that the traffic of containers takes on this host, and the containers on it.
 
 bridge_awk=$(cat ./probe/bridge.awk)
+containers_awk=$(cat ./probe/containers.awk)
 rules_awk=$(cat ./lib/rules.awk)
 firewall_awk=$(cat ./probe/firewall.awk)
 list_rules=$(cat ./probe/rules.sh)
@@ -8,7 +9,11 @@ list_rules=$(cat ./probe/rules.sh)
 # running_option NAME: sets $value to the value of an option that the weave script has given to the router. The last one counts.
 running_option() {
   value=
-  case $config in *"$nl- --$1$nl- "*) value=${config##*"$nl- --$1$nl- "}; value=${value%%"$nl"*} ;; esac
+  case $config in
+  *"$nl- --$1="*) value=${config##*"$nl- --$1="} ;;
+  *"$nl- --$1$nl- "*) value=${config##*"$nl- --$1$nl- "} ;;
+  esac
+  value=${value%%"$nl"*}
 }
 
 # Prints what the host's firewall does with packets between containers, and with their lookups.
@@ -29,27 +34,39 @@ emit_firewall() {
   if [ -n "$text" ]; then printf '%s\n' "$text"; else emit_unknown firewall failed awk; fi
 }
 
+# ask_router PATH: asks the control port at $value. A host without curl uses the one in weave's image.
+ask_router() {
+  set -- curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$value$1"
+  if has curl; then "$@"; else $docker exec "$container" "$@"; fi
+}
+
+# Prints the networks of weave's plugin, and their containers if the host has links of the plugin.
+list_plugin_networks() {
+  case $has_plugin$links in 1* | *' vethwl'*) ;; *) return ;; esac
+  networks=$($docker network ls --format '{{.Name}}' --filter driver=weavemesh --filter driver=weave)
+  code=$?
+  [ $code != 0 ] || printf '@ networks\n%s\n@ networks-known\n' "$networks"
+  case $links in *' vethwl'*) echo '@ endpoints' ;; *) return ;; esac
+  [ $code = 0 ] && { [ -z "$networks" ] || $docker network inspect -f "$ENDPOINTS_FORMAT" $networks; } && printf '\n@ endpoints-known\n'
+}
+
 # Prints the input of bridge.awk. The links come before the containers, so that one that stops in between is in neither list.
 list_links_and_containers() {
   echo '@ links'
   links=$(ip -o link show) && printf '%s\n@ links-known\n' "$links"
-  if is_running && has curl; then
+  if is_running; then
     running_option http-addr
     case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac
     echo '@ names'
-    names=$(curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$value$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
-      curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$value/ip" && printf '\n@ allocated-known'
+    names=$(ask_router "$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
+      ask_router /ip && printf '\n@ allocated-known'
     echo
     case $names in *uses-sleeve*) list_fallback_details ;; esac
   fi
-  case $links in *' vethwl'*)
-    echo '@ endpoints'
-    networks=$($docker network ls -q --filter driver=weavemesh --filter driver=weave) &&
-      { [ -z "$networks" ] || $docker network inspect -f "$ENDPOINTS_FORMAT" $networks; } && printf '\n@ endpoints-known\n' ;;
-  esac
+  list_plugin_networks
   case $extras in *attached*) list_container_details ;; esac
   echo '@ running'
-  [ -n "$state$listed" ] && $docker ps --format "$RUNNING_FORMAT" && echo '@ running-known'
+  [ -n "$state$listed" ] && $docker ps --format "$RUNNING_FORMAT" -a && echo '@ running-known'
 }
 
 # Prints the further input of bridge.awk while a link has fallen back: since when, and the MAC addresses by which flows name containers.
@@ -69,18 +86,69 @@ list_container_details() {
   ids=$($docker ps -aq) && [ -n "$ids" ] && $docker inspect -f "$POLICY_FORMAT" --type container $ids
 }
 
+# confirm_unlinked ID...: a container that is just stopping has no link either. Docker answers about it only when it has stopped.
+confirm_unlinked() {
+  $docker inspect -f "$PROCESS_FORMAT" --type container "$@" | while read -r id pid; do
+    devices=$($as_root cat "$root/proc/$pid/net/dev") || continue
+    case $devices in *ethwe*) ;; *) emit unlinked-confirmed "$id" ;; esac
+  done
+}
+
+# inspect_briefly FORMAT ID...: Docker doesn't answer about a container that waits for an address, and is not slow for that.
+inspect_briefly() {
+  format=$1
+  shift
+  $sudo ${timeout:+timeout $((2 * slowness))} $plain_docker inspect -f "$format" --type container "$@"
+}
+
+# emit_name_servers ID...: prints `name-servers SERVER,... ID...` for each list of servers.
+emit_name_servers() {
+  inspect_briefly "$NAME_SERVERS_FORMAT" "$@" |
+    awk 'NF == 2 { ids[$2] = ids[$2] " " substr($1, 1, 12) } END { for (servers in ids) print "= name-servers", servers ids[servers] }'
+}
+
+# emit_failures ID...: prints those that Docker could not start. An error of the runtime may quote a command, so it stays here.
+emit_failures() {
+  inspect_briefly "$FAILURE_FORMAT" "$@" | while read -r id policy error; do
+    case $error in
+    '' | '""') ;;
+    *'OCI runtime'* | *'oci runtime'* | *exec:*) emit failed-container "$id $policy" ;;
+    *[Nn]etwork* | *plugin* | *[Aa]ddress* | *weave*) emit failed-container "$id $policy $error" ;;
+    *) emit failed-container "$id $policy" ;;
+    esac
+  done
+}
+
+# Prints where weaveDNS listens, its domain, and whether the proxy gives it to containers.
+emit_weave_dns() {
+  running_option dns-listen-address
+  dns=${value:--} by_proxy=yes
+  case $config in *"$nl- --no-dns$nl"*) dns=- ;; esac
+  case $dns$config in -* | *"$nl- --without-dns"*) by_proxy=no ;; esac
+  running_option dns-domain
+  emit weave-dns "$dns ${value:-weave.local} $by_proxy"
+}
+
 # Prints the bridge, the connection tracking table and the containers on the weave network.
 emit_bridge() {
   as_root=
   [ ! -d "$root/proc/self" ] || [ -r "$root/proc/1/cgroup" ] || as_root=$sudo
   case $config in *"$nl- --no-bridged-fastdp$nl"*) no_bridge=1 ;; *) no_bridge=0 ;; esac
-  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge "$bridge_awk") || text=
+  case $config in *"$nl- --plugin=false"* | *"$nl- --plugin-"*) has_plugin=0 ;; *"$nl- --plugin$nl"*) has_plugin=1 ;; *) has_plugin=0 ;; esac
+  if is_running; then emit_weave_dns; else has_plugin=0; fi
+  pid=${state#*'"Pid":'}
+  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge -v has_plugin=$has_plugin \
+    -v router="$container" -v router_pid="${pid%%[!0-9]*}" "$containers_awk$nl$bridge_awk") || text=
   [ -n "$text" ] || { emit_unknown bridge failed awk; emit_unknown containers failed awk; return; }
-  printf '%s\n' "${text%"$nl"suspects *}"
-  case $text in *"$nl"suspects*) ;; *) return ;; esac
-  # A container that is just stopping has no link either. Docker answers about it only when it has stopped.
-  $docker inspect -f "$PROCESS_FORMAT" --type container ${text##*"$nl"suspects} | while read -r id pid; do
-    devices=$($as_root cat "$root/proc/$pid/net/dev") || continue
-    case $devices in *ethwe*) ;; *) emit unlinked-confirmed "$id" ;; esac
+  IFS=$nl
+  set -- $text
+  unset IFS
+  for line; do
+    case $line in
+    'ask-unlinked '*) confirm_unlinked ${line#* } ;;
+    'ask-name-servers '*) emit_name_servers ${line#* } ;;
+    'ask-failures '*) emit_failures ${line#* } ;;
+    *) printf '%s\n' "$line" ;;
+    esac
   done
 }

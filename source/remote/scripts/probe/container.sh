@@ -1,7 +1,7 @@
 # Part of probe.sh: reads the container of weave.
 
 # Sets $settings (words for `env`), $container (its name) and $docker (the command), so that Docker and weave are called as the
-# unit calls them.
+# unit calls them. $plain_docker is that command without sudo and a time limit.
 use_unit_settings() {
   settings= container=weave
   # Most hosts set none of them, which saves the programs of the filter.
@@ -15,7 +15,8 @@ use_unit_settings() {
   done
   # An ordinary user may have chosen another Docker than the unit's.
   case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
-  docker="timed docker $sudo $timeout ${docker:+env}$docker docker"
+  plain_docker="${docker:+env}$docker docker"
+  docker="timed docker $sudo $timeout $plain_docker"
 }
 
 # Prints the state of the container, or why there is none. Sets $state (JSON) and $config (a line for each argument and variable).

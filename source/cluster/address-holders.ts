@@ -1,0 +1,98 @@
+import { memoize } from '../base/memoize.ts';
+import { hostRef, joinMessages, type Message, msg } from '../base/text/message.ts';
+import type { Millis } from '../base/time.ts';
+import { rangesOverlap, withoutPrefix } from '../host/address.ts';
+import type { Container, HostContainers } from '../host/containers.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { ClusterView } from './cluster-view.ts';
+import { currentContainers } from './containers.ts';
+
+type Peers = Pick<ClusterView, 'peers'>;
+
+/** A container that has an address on the weave network, or a host that has it by `weave expose`. */
+export type AddressHolder = {
+  readonly host: HostAddress;
+  /** Null for the host itself. */
+  readonly container: Container | null;
+  /** The address with its prefix length. */
+  readonly cidr: string;
+  readonly ip: string;
+};
+
+const holdersOnHost = memoize(
+  ({ attached, bridgeAddresses = [] }: HostContainers, host: HostAddress): readonly AddressHolder[] => {
+    const heldBy = (container: Container | null) => (cidr: string) => ({
+      host,
+      container,
+      cidr,
+      ip: withoutPrefix(cidr),
+    });
+    return [
+      ...attached.flatMap((one) => one.addresses.map(heldBy(one))),
+      ...bridgeAddresses.map(heldBy(null)),
+    ];
+  },
+);
+
+/** Returns who has each address on the weave network now, as far as the hosts could be read. */
+export const addressHolders = memoize(({ peers }: Peers): ReadonlyMap<string, readonly AddressHolder[]> => {
+  const all = peers.flatMap(({ id, host }) => {
+    const containers = currentContainers(host);
+    return containers.known ? holdersOnHost(containers.value, id) : [];
+  });
+  return Map.groupBy(all, ({ ip }) => ip);
+});
+
+/** Returns who has this address now. */
+export const holdersOf = (view: Peers, ip: string): readonly AddressHolder[] =>
+  addressHolders(view).get(ip) ?? [];
+
+/** Whether all peers have listed all their containers, so that an address without a holder is really free. */
+export const areAllHoldersKnown = ({ peers }: Peers): boolean =>
+  peers.every(({ host }) => {
+    const containers = currentContainers(host);
+    return containers.known && !containers.value.unlisted;
+  });
+
+/** Readings that are further apart than this may show one address before and after it has moved to another host. */
+const SAME_ROUND: Millis = 5_000;
+
+/** Whether an address may only have passed from a container that has stopped to a new one, between the readings of their hosts. */
+const mayBeHandover = (
+  { peers, space }: ClusterView,
+  ip: string,
+  holders: readonly AddressHolder[],
+): boolean => {
+  if (!holders.some(({ container }) => container?.isNew)) return false;
+  const isAllocated =
+    rangesOverlap(ip, space.range ?? '') &&
+    !holders.some(({ container }) => container?.hasUnallocatedAddress);
+  const times = peers.flatMap(({ id, host }) =>
+    holders.some((one) => one.host === id) ? (host.reading?.at ?? 0) : [],
+  );
+  return isAllocated || Math.max(...times) - Math.min(...times) > SAME_ROUND;
+};
+
+/** Returns the addresses that several containers or hosts have at the same time, with these. */
+export const duplicateAddresses = memoize(
+  (view: ClusterView): ReadonlyMap<string, readonly AddressHolder[]> => {
+    const duplicates = new Map<string, readonly AddressHolder[]>();
+    for (const [ip, all] of addressHolders(view)) {
+      if (all.length < 2) continue;
+      const linked = all.filter(({ container }) => !container?.brokenLink);
+      // A container in two nested subnets lists an address for each.
+      const holders = [...new Map(linked.map((one) => [one.container ?? one.host, one])).values()];
+      if (holders.length > 1 && !mayBeHandover(view, ip, holders)) duplicates.set(ip, holders);
+    }
+    return duplicates;
+  },
+);
+
+/** Names holders, as in `shop on h2 and wiki on h3`. */
+export const describeHolders = (holders: readonly AddressHolder[]): Message =>
+  joinMessages(
+    holders.map(({ host, container }) =>
+      container ? msg`${container.name} on ${hostRef(host)}` : msg`the host ${hostRef(host)} by weave expose`,
+    ),
+    ' and ',
+  );

@@ -1,0 +1,61 @@
+import { memoize } from '../base/memoize.ts';
+import { hostPart, rangesOverlap } from '../host/address.ts';
+import type { Container, HostContainers } from '../host/containers.ts';
+import { currentHost } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { areAllHoldersKnown, holdersOf } from './address-holders.ts';
+import type { ClusterView, PeerView } from './cluster-view.ts';
+import { currentContainers } from './containers.ts';
+
+/** A name server that containers of one host were started with, and that is not there. */
+export type MissingNameServer = {
+  readonly host: HostAddress;
+  readonly server: string;
+  readonly containers: readonly Container[];
+  /** `closed`: the host has the address, but nothing listens. `vacant`: no container has it. `moved`: Docker's bridge no longer has it. */
+  readonly cause: 'closed' | 'vacant' | 'moved';
+  /** The address at which weaveDNS listens on that host now; null if it is turned off. */
+  readonly weaveDns: string | null;
+};
+
+/** The address of Docker's bridge, and so of weaveDNS, unless a site chooses another. */
+const DEFAULT_BRIDGE = '172.17.0.1';
+
+const containersByServer = memoize(({ attached }: HostContainers) => {
+  const servers = new Set(attached.flatMap(({ nameServers = [] }) => nameServers));
+  return [...servers].map((server) => ({
+    server,
+    containers: attached.filter(({ nameServers }) => nameServers?.includes(server)),
+  }));
+});
+
+/** Whether weave's proxy has given a container this server for weaveDNS. It adds that one last, and a bridge has the first address of its subnet. */
+const isFromProxy = (server: string, { method, nameServers }: Container): boolean =>
+  method === 'proxy' && nameServers?.at(-1) === server && /^(?:10|172|192)\..*\.1$/.test(server);
+
+const missingOnHost = (view: ClusterView, { id, host }: PeerView): readonly MissingNameServer[] => {
+  const listed = currentContainers(host);
+  // While weave is stopped, that is the finding.
+  if (!listed.known || listed.value.dns === undefined || !currentHost(host).report?.ready) return [];
+  const { localAddresses, listeners, listenAddress, isGivenByProxy } = listed.value.dns;
+  const causeOf = (server: string, containers: readonly Container[]): MissingNameServer['cause'] | null => {
+    if (server.startsWith('127.')) return null;
+    if (localAddresses.includes(server))
+      return listeners.some((one) => one === server || one === '0.0.0.0') ? null : 'closed';
+    if (containers.some(({ addresses }) => addresses.some((own) => rangesOverlap(own, server))))
+      return holdersOf(view, server).length === 0 && areAllHoldersKnown(view) ? 'vacant' : null;
+    const wasWeaveDns =
+      server === DEFAULT_BRIDGE || (isGivenByProxy && containers.some((one) => isFromProxy(server, one)));
+    return wasWeaveDns ? 'moved' : null;
+  };
+  return containersByServer(listed.value).flatMap(({ server, containers }) => {
+    const cause = causeOf(server, containers);
+    return cause
+      ? { host: id, server, containers, cause, weaveDns: listenAddress && hostPart(listenAddress) }
+      : [];
+  });
+};
+
+/** Finds the name servers of containers that are not there. One outside the hosts and the weave network is not judged. */
+export const missingNameServers = (view: ClusterView): readonly MissingNameServer[] =>
+  view.peers.flatMap((peer) => missingOnHost(view, peer));

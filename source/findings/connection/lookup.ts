@@ -1,0 +1,149 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { consoleCommand, hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { ConnectionTest, Lookup } from '../../cluster/connection/connection-test.ts';
+import { whyHostsAreApart } from '../../cluster/connection/missing-path.ts';
+import { findDnsName, findRemovedNames } from '../../cluster/connection/request.ts';
+import {
+  type ContainerMatch,
+  currentContainers,
+  describeSearchGaps,
+  findContainers,
+  findOffNetwork,
+} from '../../cluster/containers.ts';
+import { missingNameServers } from '../../cluster/name-servers.ts';
+import { shortName } from '../../host/address.ts';
+import { quote } from '../../remote/quote.ts';
+import { repairOn } from '../finding.ts';
+import { describeMissingNameServer } from '../network/container-addresses.ts';
+import { type Diagnosis, noPath } from './diagnosis.ts';
+import { blameRule, describeSearches } from './rule.ts';
+
+type Explanation = Pick<Diagnosis, 'because' | 'remedy' | 'repair'>;
+
+/** Diagnoses a name server that is silent, or answers with an error. */
+const diagnoseServer = (view: ClusterView, test: ConnectionTest, { result, server }: Lookup): Diagnosis => {
+  const { from, name, named } = test.request;
+  const missing = missingNameServers(view).find(
+    ({ host, containers }) => host === from.host && containers.some(({ id }) => id === from.container.id),
+  );
+  if (missing) return { cause: 'wrong-name', ...describeMissingNameServer(missing) };
+  return (
+    blameRule(view, test, 'lookup') ?? {
+      cause: 'unexplained',
+      title: `${from.container.name} can't look up ${name}`,
+      because: msg`Its name server ${server} ${result === 'silent' ? "doesn't answer" : 'answers with an error'}. ${describeSearches(test)}`,
+      remedy: `Check that server and those that it forwards to, and the container's own packet filter.${named.length > 0 ? ' Only weaveDNS knows the name: weave dns-args prints its address.' : ''}`,
+    }
+  );
+};
+
+/** Finds the entry of weaveDNS for a name: that of a container, of an exposed host, or of an outside service. */
+const findEntry = ({ peers }: ClusterView, name: string) =>
+  peers.flatMap(({ id, host }) => {
+    const listed = currentContainers(host);
+    if (!listed.known) return [];
+    const { attached, foreignNames = [], exposedNames = [] } = listed.value;
+    const names = [
+      ...attached.flatMap(({ dnsNames }) => dnsNames ?? []),
+      ...foreignNames.map((one) => one.name),
+      ...exposedNames,
+    ];
+    const dnsName = findDnsName(names, name);
+    return dnsName === undefined ? [] : { host: id, dnsName };
+  })[0];
+
+/** Explains a name that a running container has in Docker, but not in weaveDNS. */
+const explainUnregistered = (
+  view: ClusterView,
+  { host, container }: ContainerMatch,
+  name: string,
+): Explanation => {
+  const own = container.dnsNames?.length
+    ? `has it as ${listNames(container.dnsNames)}`
+    : 'has no name for it';
+  const because = msg`${container.name} runs on ${hostRef(host)}, but weaveDNS ${container.dnsNames ? own : 'did not list its names'}.`;
+  const state = view.peers.find(({ id }) => id === host)?.host;
+  const listed = state && currentContainers(state);
+  const { dockerFaults, dns } = listed?.known ? listed.value : {};
+  if (dockerFaults?.isSocketStale)
+    return {
+      because: msg`${because} Weave there has lost Docker, so it doesn't notice new containers.`,
+      remedy: msg`Restart weave there: ${consoleCommand('restart', hostRef(host))}`,
+    };
+  if (dns?.listenAddress === null)
+    return { because: msg`${because} It is turned off there.`, remedy: "Use the container's address." };
+  const domain = dns?.domain ?? 'weave.local';
+  const advice = container.dnsNames?.length ? 'Use that name. Or, to add this one' : 'To add the name';
+  return {
+    because,
+    ...repairOn([host], {
+      advice: msg`${advice}, run on ${hostRef(host)}:`,
+      commands: [`weave dns-add ${container.name} -h ${quote(`${shortName(name)}.${domain}`)}`],
+    }),
+  };
+};
+
+/** Explains why the name server of a container says that there is no such name. */
+const explainMissingName = (
+  view: ClusterView,
+  { request: { name, named } }: ConnectionTest,
+  server: string | null,
+): Explanation => {
+  const entry = findEntry(view, name);
+  if (entry)
+    return {
+      because: msg`WeaveDNS has ${entry.dnsName} on ${hostRef(entry.host)}, but the container asks ${server}, which doesn't know ${name}.`,
+      remedy: 'Use the whole name, and start the container with the options that weave dns-args prints.',
+    };
+  const [removed] = findRemovedNames(view, name);
+  if (removed)
+    return {
+      because: `${removed.dnsName} was removed from weaveDNS, although ${removed.container.name} still runs.`,
+      ...repairOn([removed.host], {
+        advice: msg`Unless that is meant, run on ${hostRef(removed.host)}:`,
+        commands: [`weave dns-add ${removed.container.name} -h ${quote(removed.dnsName)}`],
+      }),
+    };
+  if (named[0]) return explainUnregistered(view, named[0], name);
+  const [off] = findOffNetwork(view, name);
+  if (off?.isRunning)
+    return {
+      because: msg`${off.name} runs on ${hostRef(off.host)}, but is not on the weave network.`,
+      ...repairOn([off.host], {
+        advice: 'If it belongs there, run on that host:',
+        commands: [`weave attach ${off.name}`],
+      }),
+    };
+  if (off)
+    return {
+      because: msg`${off.name} on ${hostRef(off.host)} is stopped.`,
+      remedy: `Start it in the way that it was started before. To see why it has stopped, run there: docker logs --tail 20 ${off.name}`,
+    };
+  const search = findContainers(view, name);
+  const similar = search.matches.flatMap(({ container }) => container.dnsNames ?? []);
+  const advice =
+    search.unknown.length > 0
+      ? 'The container may be on a peer that could not be searched, so check that peer first.'
+      : 'Check the spelling, and that the container runs.';
+  return {
+    because: joinMessages([
+      `Its name server ${server} has no such name.`,
+      ...describeSearchGaps(view, search),
+    ]),
+    remedy: similar.length > 0 ? `${advice} Similar names: ${listNames(similar)}` : advice,
+  };
+};
+
+/** Diagnoses a lookup that has found no address. */
+export const diagnoseLookup = (view: ClusterView, test: ConnectionTest, lookup: Lookup): Diagnosis => {
+  if (lookup.result !== 'missing') return diagnoseServer(view, test, lookup);
+  const { from, name, named } = test.request;
+  const apart = named[0] && whyHostsAreApart(view, from, named[0]);
+  if (apart) return noPath(test, apart);
+  return {
+    cause: 'wrong-name',
+    title: `${from.container.name} finds no address for ${name}`,
+    ...explainMissingName(view, test, lookup.server),
+  };
+};

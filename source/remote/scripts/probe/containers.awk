@@ -1,0 +1,62 @@
+# Part of bridge.awk, whose input and variables it shares: what keeps containers off the network, or from their name server.
+#
+# Variables: router and router_pid, the name and the process of weave's container; has_plugin, whether weave runs its Docker plugin.
+# Output:    unattached-container ID NAME STATE    STATE is running, starting, created or stopped
+#            docker-fault stale-socket | no-network | no-data ROUTER
+#            dns-listeners ADDRESS...              where the host has UDP port 53 open, in the notation of /proc/net/udp
+
+function is_weaves_own(name) { return name == router || name == router "db" || index(name, router "volumes-") == 1 }
+
+function print_unattached(id, name, state) {
+  # Stopped containers may be thousands. Docker lists the newest first.
+  if (!is_weaves_own(name) && ++unattached[state] <= 200) print "= unattached-container", id, name, state
+}
+
+# Whether the current line of `docker ps` has a network of weave's plugin. The network `weave` counts even while it is missing.
+function is_on_plugin_network(  count, network) {
+  for (count = split(substr($NF, 4), network, ","); count > 0; count--)
+    if (network[count] == "weave" || network[count] in plugin_networks) return 1
+  return 0
+}
+
+# Reads a line of `docker ps` about a container that doesn't run. After a failed start, the exit code is 126 to 128, or still 255.
+function read_stopped(name,  is_created, uses_plugin) {
+  if (name == router "db") has_data = 1
+  is_created = $0 ~ /" Created[^"]*$/
+  uses_plugin = is_on_plugin_network()
+  stopped_id[++stopped_total] = $1
+  stopped_name[$1] = name
+  stopped_state[$1] = is_created && uses_plugin ? "created" : "stopped"
+  if (!uses_plugin && $3 !~ /^"\/w\/w/) return
+  if ((is_created || $0 ~ /" Exited \((12[678]|255)\)/) && ++doubtful <= 50) maybe_failed = maybe_failed " " $1
+}
+
+# Whether weave's container has a socket of Docker that was deleted since. The kernel marks the source of such a mount.
+function has_stale_socket(  file, line, field, is_stale) {
+  file = proc "/" router_pid "/mountinfo"
+  while ((getline line < file) > 0) {
+    split(line, field)
+    if (field[4] ~ /\.sock\/\/deleted$/) is_stale = 1
+  }
+  close(file)
+  return is_stale
+}
+
+function print_docker_faults() {
+  if (has_stale_socket()) print "= docker-fault stale-socket"
+  if (has_plugin && known["networks"] && !("weave" in plugin_networks)) print "= docker-fault no-network"
+  if (!has_data) print "= docker-fault no-data", router
+}
+
+function dns_listeners(file,  line, field, list) {
+  while ((getline line < file) > 0) {
+    split(line, field)
+    if (sub(/:0035$/, "", field[2]) && length(list) < 2000) list = list " " field[2]
+  }
+  close(file)
+  return list
+}
+
+function print_dns_listeners() {
+  if (first_line(proc "/net/udp") != "") print "= dns-listeners -" dns_listeners(proc "/net/udp") dns_listeners(proc "/net/udp6")
+}
