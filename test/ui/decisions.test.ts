@@ -120,15 +120,20 @@ describe('q', () => {
     expect(keys.left()).toBe(1);
   });
 
-  it('leaves at once when the change has ended', () => {
-    const keys = withKeys(changes.done());
+  it('leaves without a question when the change has ended', async () => {
+    const change = changes.done();
+    const keys = withKeys(change);
     keys.press('q');
+    await change.ended;
     expect(keys.left()).toBe(1);
   });
 
-  it('waits for the lock of a change that has just ended, unless it is pressed again', () => {
+  it.each([
+    ['is shown as held', { kind: 'held', record: null } as LockView],
+    ['was not read since the start', null],
+  ])('waits for the release of a lock that %s, unless it is pressed again', (_, view) => {
     const change = Object.assign(changes.done(), { ended: new Promise<void>(() => {}) });
-    const keys = withKeys(change, 0, { ...unknownLock, view: { kind: 'held', record: null } as LockView });
+    const keys = withKeys(change, 0, { ...unknownLock, view });
     keys.press('q');
     expect([keys.message(), keys.left()]).toEqual(['Releasing the lock; q again leaves at once.', 0]);
     keys.press('q');

@@ -3,7 +3,7 @@ import { hostName } from '../../change/describe/titles.ts';
 import { needsNoResume } from '../../change/engine/run-steps.ts';
 import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { validateAnswer } from '../dialogs.ts';
-import { currentDialog, isReleasingOwnLock } from '../screen-context.ts';
+import { currentDialog } from '../screen-context.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
 import {
   editField,
@@ -55,14 +55,16 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
 const awaited = new WeakSet<object>();
 
 /** Quits without a question, once this console has released the cluster's lock. An unfinished change keeps its lock. */
-const quitNow = ({ maintenance, context, say, quit }: Ui) => {
+const quitNow = ({ maintenance, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
   if (change === null || planned !== null || awaited.has(change)) return quit();
   const { run } = change.snapshot();
-  if (run.ended === null ? !needsNoResume(run) : !isReleasingOwnLock(context())) return quit();
+  if (run.ended === null && !needsNoResume(run)) return quit();
   if (run.ended === null) change.send({ kind: 'pause' });
   awaited.add(change);
-  say('Releasing the lock; q again leaves at once.');
+  // The shown lock can't tell whether the release is over, because it isn't read during the console's own change.
+  const isReleased = run.ended?.how === 'finished' || needsNoResume(run);
+  say(`${isReleased ? 'Releasing the lock' : 'Ending the change'}; q again leaves at once.`);
   void change.ended.then(quit);
 };
 
