@@ -34,7 +34,7 @@ const slow = [
   'test/simulation/schedule.test.ts',
   'test/ssh/{jump,rekey,ssh-query}.test.ts',
   'test/ui/{app,change-keys,dashboard,last-change,offered-keys,opening}.test.ts',
-  'test/ui/{traffic,true-screens,whole-question}.test.ts',
+  'test/ui/{host-names,traffic,true-screens,whole-question}.test.ts',
   'test/ui/components.test.tsx',
   'test/ui/overview',
 ];

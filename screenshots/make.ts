@@ -58,10 +58,13 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
       'y',
     );
   };
-  const dashboard = await seen(screen, /quorum ok: 5 of 5.*lock free[\s\S]*h6[\s\S]*h7[\s\S]*OPS-431/);
+  const dashboard = await seen(
+    screen,
+    /quorum ok: 5 of 5.*lock free[\s\S]*worker-06[\s\S]*worker-07[\s\S]*OPS-431/,
+  );
   frame(dashboard, 3, 'Five healthy peers. Add a sixth.', 'a');
   screen.type('a');
-  frame(await seen(screen, /ADD WHICH HOST[\s\S]*▸ h6/), 2, 'Choose the host.', 'Enter');
+  frame(await seen(screen, /ADD WHICH HOST[\s\S]*▸ worker-06/), 2, 'Choose the host.', 'Enter');
   screen.type('\r');
   frame(await seen(screen, /checks passed/, 'add-2-plan'), 4, 'The plan. Nothing has changed yet.', 'y');
   await question(/^Configure/, 'You see each file before it is written.');
@@ -113,7 +116,7 @@ const dashboards = (name: string, text: RegExp, ...demo: readonly string[]): Ses
 
 const sessions: readonly Session[] = [
   dashboards('healthy', /quorum ok: 5 of 5.*lock free/, 'healthy', '--containers', '12'),
-  dashboards('broken', /h5 is down.*lock free/, 'dead-peer', '--containers', '12'),
+  dashboards('broken', /worker-05 is down.*lock free/, 'dead-peer', '--names', 'site', '--containers', '12'),
   dashboards(
     '100-peers',
     /quorum ok: 99 of 100.*lock free/,
@@ -123,7 +126,7 @@ const sessions: readonly Session[] = [
     '--containers',
     '12',
   ),
-  { size: [100, 25], demo: ['healthy', '--speed', '10'], go: wholeAdd },
+  { size: [100, 30], demo: ['healthy', '--names', 'site', '--speed', '10'], go: wholeAdd },
   {
     size: [100, 25],
     demo: ['waiting-for-quorum'],
@@ -167,6 +170,7 @@ const mask = (line: string): string =>
     .replace(/(?<=When {10})\d.* UTC */, (when) => '2026-11-23, 03:02:07 to 03:02:23 UTC'.padEnd(when.length))
     .replace(/(?<=traffic proved )(?:just now|\d+s ago) */, (age) => '1s ago'.padEnd(age.length))
     .replace(/ +\d+s ┃/, (age) => '2s ┃'.padStart(age.length))
+    .replace(/ +\d+s │/, (took) => '2s │'.padStart(took.length))
     .replace(/weave-demo-\w{6}/g, 'weave-demo-000000')
     .replace(/[0-9a-f]{6}-\d{8}-\d{6}-[0-9a-f]{4}/g, 'fae146-20261123-030207-b0c2');
 

@@ -1,12 +1,13 @@
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { findSource, parseTarget, planConnection } from '../cluster/connection/request.ts';
+import { withLabels } from '../cluster/describe/labels.ts';
 import { reportConnection } from '../findings/connection/report.ts';
 import { connectionDocument } from '../findings/json/connection-document.ts';
 import { findingGivenLock } from '../session/change/lock-view.ts';
 import { testConnection } from '../session/traffic/test-connection.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { connect, withPoll } from './cluster/connect.ts';
-import { print } from './console/terminal.ts';
+import { print, wrapForTerminal } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import type { CommonOptions } from './options.ts';
@@ -34,7 +35,8 @@ export const runConnectionTest = async (options: Options): Promise<number> => {
     );
   const connections = await connect(inventory);
   const ports = { ...connections, clock: connections.parts.clock };
-  return withPoll(connections, async (view, read) => {
+  return withPoll(connections, async (polled, read) => {
+    const view = options.json ? polled : withLabels(polled);
     const at = new Date(ports.clock.wall()).toISOString();
     const test = await testConnection(
       view,
@@ -46,8 +48,10 @@ export const runConnectionTest = async (options: Options): Promise<number> => {
     const advised = { ...report, findings: report.findings.map(findingGivenLock(lock)) };
     if (options.json) print(JSON.stringify(connectionDocument(view, test, advised, at), null, 2));
     else {
-      const findings = report.findings.flatMap((finding) => findingLines(finding, view, lock));
-      print(report.headline, ...report.steps.map((step) => `  ${step}`), ...findings);
+      const findings = report.findings.flatMap((finding) =>
+        findingLines(finding, view, lock, process.stdout.columns),
+      );
+      print(...wrapForTerminal([report.headline, ...report.steps.map((step) => `  ${step}`)]), ...findings);
     }
     return EXIT_CODES[report.verdict];
   });

@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { isSea } from 'node:sea';
 import { Option } from 'commander';
 import { UsageProblem } from '../base/text/usage-problem.ts';
+import { type HostNaming, hostNamings } from '../demo/host-names.ts';
 import { type Release, releases } from '../demo/releases.ts';
 import { faultsOfCluster, remoteFaults, serveFaults } from '../demo/remote-faults.ts';
 import { type ScenarioName, scenarioNames, USUAL_CONTAINERS } from '../demo/scenario-names.ts';
@@ -30,6 +31,7 @@ type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
   readonly weave: Release;
   readonly peers?: number;
   readonly containers?: number;
+  readonly names?: HostNaming;
   readonly speed: number;
   readonly seed?: number;
   readonly clusters?: boolean;
@@ -50,6 +52,11 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     )
     .option('--peers <N>', 'how many peers', numberParser('N', 1, 500, true))
     .option('--containers <N>', 'how many containers on each peer', numberParser('N', 0, 500, true))
+    .addOption(
+      new Option('--names <STYLE>', 'how the hosts are named; by default h1, h2 and so on').choices(
+        Object.keys(hostNamings),
+      ),
+    )
     .addOption(speedOption())
     .option(
       '--seed <N>',
@@ -115,8 +122,8 @@ const withHostsThatGoOff = (cluster: Cluster): Cluster => {
 
 /** Starts the demo's cluster or clusters. `fields` are those of the line that `--headless` prints. */
 const startClusters = async (options: Options) => {
-  const { scenario = 'healthy', weave: release, speed, peers, containers, seed, interval } = options;
-  const common = { release, user: localUserName(), speed, containers, seed, interval };
+  const { scenario = 'healthy', weave: release, speed, peers, containers, seed, interval, names } = options;
+  const common = { release, user: localUserName(), speed, containers, seed, interval, names };
   if (options.clusters) {
     const { startSeveralDemos } = await import('../demo/several-clusters.ts');
     const demos = await startSeveralDemos(common);

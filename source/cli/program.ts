@@ -10,6 +10,7 @@ import { openCluster, openNamed } from './console/default-command.ts';
 import { demoCommand } from './demo.ts';
 import { exitCode, exitCodeHelp } from './exit-code.ts';
 import { findCommand } from './find/command.ts';
+import { formatHelp } from './help.ts';
 import { historyCommand } from './history.ts';
 import { lockCommands } from './lock.ts';
 import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
@@ -48,6 +49,7 @@ export const createProgram = (
     .exitOverride()
     .configureOutput({ writeOut: write, writeErr: write })
     .configureHelp({
+      formatHelp,
       subcommandTerm: (command) =>
         [
           command.name(),

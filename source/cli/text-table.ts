@@ -7,3 +7,17 @@ export const formatTable = (rows: readonly (readonly string[])[]): readonly stri
     cell + ' '.repeat(Math.max(0, (widths[column] ?? 0) - width(cell)));
   return rows.map((row) => row.map(pad).join('  ').trimEnd());
 };
+
+/** Formats a table for a terminal. The columns that don't fit follow in another table, which repeats the first column. */
+export const formatWideTable = (
+  rows: readonly (readonly string[])[],
+  columns: number | undefined,
+): readonly string[] => {
+  const firstColumns = (count: number) => formatTable(rows.map((row) => row.slice(0, count)));
+  const all = rows[0]?.length ?? 0;
+  let count = all;
+  while (columns && count > 2 && firstColumns(count).some((line) => width(line) > columns)) count -= 1;
+  if (count === all) return formatTable(rows);
+  const rest = rows.map((row) => row.toSpliced(1, count - 1));
+  return [...firstColumns(count), '', ...formatWideTable(rest, columns)];
+};

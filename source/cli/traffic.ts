@@ -1,5 +1,8 @@
+import type { Message } from '../base/text/message.ts';
+import { wrapMessage } from '../base/text/wrap-message.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { renderForView, viewNames } from '../cluster/describe/names.ts';
+import { withLabels } from '../cluster/describe/labels.ts';
+import { viewNames } from '../cluster/describe/names.ts';
 import {
   describeStandIns,
   describeTraffic,
@@ -55,18 +58,17 @@ export const trafficCommand = ({ program, start }: CommandLine): void => {
 };
 
 const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): readonly string[] => {
-  const { rows, legend } = trafficTable(test, viewNames(view).host, process.stdout.columns || 120);
+  const { columns } = process.stdout;
+  const say = (text: Message) => wrapMessage(text, viewNames(view), columns);
+  const { rows, legend } = trafficTable(test, viewNames(view).host, columns || 120);
   return [
-    `${view.cluster}: ${describeTraffic(test).text}`,
-    summarizeTraffic(test),
+    ...say(`${view.cluster}: ${describeTraffic(test).text}`),
+    ...say(summarizeTraffic(test)),
     '',
     ...formatTable(rows.map((row) => row.map(({ text }) => text))),
-    legend,
-    ...[...describeUntested(test), ...describeStandIns(test)].flatMap((text) => [
-      '',
-      renderForView(view, text),
-    ]),
-    ...trafficFindings(view, test).flatMap((finding) => findingLines(finding, view, lock)),
+    ...say(legend),
+    ...[...describeUntested(test), ...describeStandIns(test)].flatMap((text) => ['', ...say(text)]),
+    ...trafficFindings(view, test).flatMap((finding) => findingLines(finding, view, lock, columns)),
   ];
 };
 
@@ -81,6 +83,6 @@ const runTraffic = async (given: Options): Promise<number> => {
   const { view, lock } = await readStatus(await connect(inventory), { allPairs: options.allPairs });
   const test = view.traffic as TrafficTest;
   if (options.json) print(JSON.stringify(trafficDocument(view, test, findingGivenLock(lock)), null, 2));
-  else print(...trafficPage(view, test, lock));
+  else print(...trafficPage(withLabels(view), test, lock));
   return EXIT_CODES[trafficVerdict(test)];
 };

@@ -15,6 +15,7 @@ import {
   type PeerView,
   type RunningChange,
 } from './cluster-view.ts';
+import { hostLabels } from './describe/labels.ts';
 import { currentReports, type HostReport } from './ipam/owners.ts';
 import { ipamConsensus, meshMajority } from './ipam/quorum.ts';
 import { type RingVersion, readAddressSpace, separateClusters } from './ipam/ring.ts';
@@ -47,6 +48,8 @@ type Options = {
   readonly change?: RunningChange | null;
   readonly naming?: string;
   readonly traffic?: TrafficTest;
+  /** Gives the hosts labels. `frozen` keeps those of the previous view. */
+  readonly labels?: 'current' | 'frozen';
 };
 
 /** How long events wait for reports that agree. */
@@ -62,7 +65,7 @@ const BY_ITSELF: readonly Rule[] = [startAtBootRule, passwordInUseRule];
 export function buildView(
   name: string,
   hosts: readonly HostState[],
-  { now, previous, change = null, naming = previous?.naming, traffic }: Options,
+  { now, previous, change = null, naming = previous?.naming, traffic, labels }: Options,
 ): ClusterView {
   const memory = previous?.memory;
   const target = change?.target ?? null;
@@ -122,6 +125,7 @@ export function buildView(
   return {
     cluster: name,
     naming,
+    labels: labels && hostLabels({ peers, outside }, previous?.labels, labels === 'frozen'),
     at: now,
     reports,
     peers,

@@ -110,11 +110,19 @@ type Memory = {
   readonly beforeChange?: ClusterView;
 };
 
+/** The short label of each host, with the name that it stands for. `isKept`: it was held fixed while the hosts changed. */
+export type HostLabels = ReadonlyMap<
+  HostAddress,
+  { readonly name: string; readonly label: string; readonly isKept?: true }
+>;
+
 /** All that is known of a cluster at one moment. Findings, checks and screens read only this. */
 export type ClusterView = {
   readonly cluster: string;
   /** The command-line options that select the cluster, such as `--cluster prod`. */
   readonly naming?: string;
+  /** Set in a view for people. Without it, as for JSON and metrics, texts have the full names of hosts. */
+  readonly labels?: HostLabels;
   readonly at: Millis;
   /** The members of the cluster. */
   readonly peers: readonly PeerView[];

@@ -6,6 +6,7 @@ import type { Faults } from '../ports.ts';
 import type { Blueprint } from '../snapshot/blueprint.ts';
 import { addCopies, restoreCopiedState } from './copy.ts';
 import { createFaultMenu } from './faults.ts';
+import type { HostNaming } from './host-names.ts';
 import { createStatusPort } from './http.ts';
 import { hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
@@ -33,6 +34,8 @@ export type DemoOptions = {
   readonly peers?: number;
   /** Number of containers on each peer. Default: a few in `containers` and `cut-off`, else none. */
   readonly containers?: number;
+  /** How the hosts are named. Default: h1, h2 and so on. */
+  readonly names?: HostNaming;
   /** How many times faster than real time the simulation runs. Default: 1. */
   readonly speed?: number;
   /** The same seed gives the same names and the same random events. */
@@ -114,7 +117,8 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     const copies = addCopies(stage, isCopy ? scenario : [], path);
     // All fresh hosts become peers of the new cluster, so there are no spares.
     const spares = scenario === 'fresh-hosts' ? 0 : 2;
-    if (!isCopy) stage.populate(options.peers ?? (scenario === 'big' ? 100 : 5), spares, release);
+    if (!isCopy)
+      stage.populate(options.peers ?? (scenario === 'big' ? 100 : 5), spares, release, options.names);
     const machines = [...stage.peers, ...stage.spares];
 
     let tick = () => {};

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Millis } from '../base/time.ts';
+import { type HostNaming, hostNamings } from './host-names.ts';
 import { documentedUnit, hostPaths } from './machine/files.ts';
 import { Machine } from './machine/machine.ts';
 import type { Release } from './releases.ts';
@@ -34,8 +35,13 @@ export class Stage {
   }
 
   /** Creates the hosts, peers first. */
-  populate(peers: number, spares: number, release: Release): void {
-    for (let at = 0; at < peers + spares; at++) this.add(at < peers ? this.peers : this.spares, release);
+  populate(peers: number, spares: number, release: Release, naming: HostNaming = 'short'): void {
+    for (let at = 0; at < peers + spares; at++) {
+      const address = loopbackAddress(`h${at + 1}`);
+      this.add(at < peers ? this.peers : this.spares, release, address, [
+        hostNamings[naming](at + 1, address),
+      ]);
+    }
   }
 
   /** Creates the next host with its files, and adds it to `peers` or `spares`. */

@@ -1,5 +1,7 @@
 import { memoize } from '../base/memoize.ts';
-import { plural } from '../base/text/formatting.ts';
+import { plural, upperFirst } from '../base/text/formatting.ts';
+import type { Message } from '../base/text/message.ts';
+import { render } from '../base/text/render.ts';
 import type { Millis } from '../base/time.ts';
 import { preCheckBlockReason } from '../change/planning.ts';
 import { createCluster } from '../change/procedures/create.ts';
@@ -42,6 +44,10 @@ export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'titl
   readonly fix?: Fix;
   /** Why the checks don't allow that change now. */
   readonly blocked?: string;
+  /** The same with its commands as parts. */
+  readonly blockReason?: Message;
+  /** The title with its hosts counted instead of named, for where it doesn't fit. */
+  readonly namelessTitle?: string;
 };
 
 /** Whether the change that runs now fixes this finding. */
@@ -98,9 +104,9 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
     ...runFinders(context, latentFinders),
   ];
 
-  const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked'> => {
+  const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked' | 'blockReason'> => {
     const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target, suggestedChange.args);
-    return why === null ? { fix: suggestedChange } : { blocked: renderForView(view, why) };
+    return why === null ? { fix: suggestedChange } : { blocked: renderForView(view, why), blockReason: why };
   };
   return findings
     .sort((a, b) => SEVERITY_RANK[a.severity] - SEVERITY_RANK[b.severity])
@@ -108,6 +114,9 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
       ...one,
       key: [one.id, ...(subject ?? one.peers).toSorted()].join(' '),
       title: renderForView(view, one.title),
+      namelessTitle: upperFirst(
+        render(one.title, { host: () => 'a peer', hosts: ({ length }) => `${length} peers` }),
+      ),
       because: renderForView(view, one.because),
       ...(one.suggestedChange && offer(one.suggestedChange)),
     }));
@@ -144,7 +153,17 @@ export const trackFindingTimes = (
 /** The longest title that the header shows. A longer one is replaced by the number of findings. */
 const MAX_HEADLINE = 40;
 
-/** Returns the headline for the health of the cluster: its worst problem, or `healthy`. `isCount`: it only counts the findings. */
+/** The longest title in a narrow header. */
+const MAX_SHORT_HEADLINE = 18;
+
+/** Returns the title of a finding if it has at most this length, or if that is so without its long names. */
+const fittingTitle = ({ title, namelessTitle = title }: Finding, length: number): string | undefined => {
+  if (title.length <= length) return title;
+  // "a peer" is a little longer than the shortest names.
+  return namelessTitle.length < Math.min(title.length, length + 5) ? namelessTitle : undefined;
+};
+
+/** Returns the headline for the health of the cluster: its worst problem, or `healthy`. `isCount`: it only counts the findings, or their hosts. */
 export const describeHealth = (view: ClusterView): StatusText & { readonly isCount?: boolean } => {
   if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
@@ -175,11 +194,15 @@ export const describeHealth = (view: ClusterView): StatusText & { readonly isCou
       ? { tone: 'good', text: 'healthy, firewall not checked', short: 'healthy so far' }
       : { tone: 'good', text: 'healthy' };
   }
+  const title = fittingTitle(mostSevere, MAX_HEADLINE);
   const count = plural(open.length, 'finding');
   return {
     tone: mostSevere.severity,
-    text: mostSevere.title.length <= MAX_HEADLINE ? mostSevere.title : count,
-    short: mostSevere.title.length <= 18 ? mostSevere.title : count,
-    ...(mostSevere.title.length > MAX_HEADLINE && { isCount: true }),
+    text: title ?? count,
+    ...(mostSevere.namelessTitle &&
+      title &&
+      mostSevere.namelessTitle.length < title.length && { nameless: mostSevere.namelessTitle }),
+    short: fittingTitle(mostSevere, MAX_SHORT_HEADLINE) ?? count,
+    ...(title !== mostSevere.title && { isCount: true }),
   };
 };

@@ -27,6 +27,8 @@ export type SessionParts = {
   readonly close: () => Promise<void>;
   /** How often the facts of each host are read. By default see `defaultReadInterval`. */
   readonly readInterval?: Millis;
+  /** Set for the console, whose texts name hosts by their labels. */
+  readonly hasLabels?: true;
   /** The last traffic test from before this session. */
   readonly lastTraffic?: TrafficTest | null;
   /** Reads what the hosts tell of their past, for the timeline. No host is asked until `isWanted`. */
@@ -149,6 +151,7 @@ export const openSession = (parts: SessionParts): Session => {
       previous: before,
       change: currentChange(),
       traffic,
+      labels: parts.hasLabels && (polling.isForChange() ? 'frozen' : 'current'),
     });
     const stamp = { at: started, wall: clock.wall() };
     const events: ClusterEvent[] = isOpening

@@ -20,21 +20,6 @@ export type DashboardBody = {
   readonly side: readonly PaneContent[];
 };
 
-/** The stages of a change, each with the sign of its phase. */
-export type ChecklistContent = {
-  readonly title: string;
-  /** The ticket or reason. */
-  readonly reason: string;
-  readonly width: number;
-  readonly stages: readonly {
-    readonly sign: Line;
-    readonly title: string;
-    /** How long the stage took, or how far it is. */
-    readonly note: string;
-    readonly isCurrent: boolean;
-  }[];
-};
-
 /** A screen about one thing: a question, a change, the lock, or what prime waits for. */
 export type FocusBody = {
   readonly kind: 'focus';
@@ -43,8 +28,9 @@ export type FocusBody = {
   readonly pane: PaneContent | null;
   readonly below: readonly Line[];
   /** What stands beside the pane in a wide terminal. */
-  readonly checklist?: ChecklistContent;
-  readonly aside?: PaneContent;
+  readonly aside?: readonly PaneContent[];
+  /** The panes that stand side by side at the end. */
+  readonly bottom?: readonly PaneContent[];
 };
 
 /** A page of text in one pane, of which `lines` has the part that is scrolled to. */
@@ -57,4 +43,10 @@ export type MenuBody = { readonly kind: 'menu'; readonly pane: PaneContent; read
 export type Body = DashboardBody | FocusBody | PageBody | MenuBody;
 
 /** A key on the key bar, and what it does. An essential one stays when others are dropped for lack of room. */
-export type KeyHint = { readonly key: string; readonly label: string; readonly isEssential: boolean };
+export type KeyHint = {
+  readonly key: string;
+  readonly label: string;
+  readonly isEssential: boolean;
+  /** The label without the name of its host. */
+  readonly nameless?: string;
+};

@@ -104,7 +104,11 @@ export function header(context: ScreenContext): Line {
   const sign = severityGlyph[tone];
   const healthPart: Part = {
     tone,
-    texts: [`${sign} ${health.text}`, `${sign} ${health.short ?? health.text}`],
+    texts: [
+      `${sign} ${health.text}`,
+      ...(health.nameless ? [`${sign} ${health.nameless}`] : []),
+      `${sign} ${health.short ?? health.text}`,
+    ],
   };
   const short = quorum.short ?? quorum.text;
   const isOptional = quorum.tone === 'good' || isSnapshot;

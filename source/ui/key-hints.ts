@@ -21,8 +21,14 @@ export function keyHints(context: ScreenContext, target: HostAddress | null = nu
   for (const binding of keyBindings) {
     const label = binding.on.includes(on) ? bindingLabel(binding, { context, on, target }) : null;
     const key = binding.keys.map(keyLabel).join(' ');
-    if (typeof label === 'string' && label !== '' && !hints.has(key))
-      hints.set(key, { key, label, isEssential: binding.keys.some(isEssential) });
+    if (typeof label !== 'string' || label === '' || hints.has(key)) continue;
+    const nameless = bindingLabel(binding, { context, on, target, isNameless: true });
+    hints.set(key, {
+      key,
+      label,
+      isEssential: binding.keys.some(isEssential),
+      ...(typeof nameless === 'string' && nameless !== label && { nameless }),
+    });
   }
   return [...hints.values()];
 }
@@ -30,10 +36,26 @@ export function keyHints(context: ScreenContext, target: HostAddress | null = nu
 /** The columns between two keys of the bar. */
 export const hintGap = 2;
 
+/** The columns that a name may take from other keys, with its space. A longer name gives way instead. */
+const roomForName = 3;
+
+const barWidth = (hints: readonly KeyHint[], labelWidth = ({ label }: KeyHint) => width(label)): number =>
+  hints.reduce((sum, hint) => sum + width(hint.key) + 1 + labelWidth(hint) + hintGap, -hintGap);
+
+/** Takes the names out of the labels, from the last one on, until the hints fit. */
+function withFewerNames(hints: readonly KeyHint[], columns: number): readonly KeyHint[] {
+  const at = hints.findLastIndex(({ label, nameless = label }) => nameless !== label);
+  const hint = hints[at];
+  if (hint?.nameless === undefined || barWidth(hints) <= columns) return hints;
+  return withFewerNames(hints.with(at, { ...hint, label: hint.nameless }), columns);
+}
+
 /** Returns the hints that fit into `columns`. They are dropped from the end: the essential ones later, and help and quit last. */
 export function fittingHints(hints: readonly KeyHint[], columns: number): readonly KeyHint[] {
-  const needed = hints.reduce((sum, { key, label }) => sum + width(`${key} ${label}`) + hintGap, -hintGap);
-  if (needed <= columns || hints.length <= 1) return hints;
+  const needed = barWidth(hints, ({ label, nameless = label }) =>
+    Math.min(width(label), width(nameless) + roomForName),
+  );
+  if (needed <= columns || hints.length <= 1) return withFewerNames(hints, columns);
   const dropped = [
     hints.findLastIndex(({ isEssential }) => !isEssential),
     hints.findLastIndex(({ key }, at) => at > 0 && key !== '?' && key !== 'q'),

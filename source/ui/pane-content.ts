@@ -1,5 +1,5 @@
 import type { FrameTone } from './text/palette.ts';
-import { blank, type Line, line } from './text/spans.ts';
+import { blank, type Line, line, lineWidth } from './text/spans.ts';
 
 /**
  * What a pane shows. Its lines are wrapped already: scrolling and confirming need their number before Ink lays out the
@@ -79,3 +79,7 @@ export const firstLines = (lines: readonly Line[], count: number, key: string): 
 /** Joins groups of lines with a blank line between them. Empty groups are left out. */
 export const separated = (...groups: readonly (readonly Line[])[]): readonly Line[] =>
   groups.filter((lines) => lines.length > 0).flatMap((lines, at) => (at === 0 ? lines : [blank, ...lines]));
+
+/** Whether a title fits into the frame of a pane of this width. */
+export const fitsTitle = (title: string, paneWidth: number): boolean =>
+  lineWidth(line(` ${title} `)) <= textWidth(paneWidth);

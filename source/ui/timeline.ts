@@ -17,7 +17,7 @@ function timelineInputs({
 }: ScreenContext): readonly unknown[] {
   const record = lock.view && 'record' in lock.view ? lock.view.record : null;
   return [
-    ...[events, earlier, change?.log.length, view.change?.kind, lock.view?.kind],
+    ...[view.labels, events, earlier, change?.log.length, view.change?.kind, lock.view?.kind],
     ...[record?.id, record?.epoch, record?.step?.id],
     ...found.keys(),
     ...view.peers.flatMap(({ name, nickname, host }) => [name, nickname, host.history]),

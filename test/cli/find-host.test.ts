@@ -1,11 +1,13 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { needsLogin, resolveHost } from '../../source/cli/find/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { type HostState, newHostState } from '../../source/host/host-state.ts';
 import { createProblem } from '../../source/ssh/ssh-problems.ts';
 import { inventoryOf } from '../support/fleet.ts';
-import { file } from '../support/host-mesh.ts';
+import { file, hosts as meshHosts } from '../support/host-mesh.ts';
+import { withNames } from '../support/host-names.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
+import { modelOf } from '../support/models.ts';
 import { facts, traceAddress, traceWatches } from '../support/watches.ts';
 
 const peerName = '82:93:65:46:db:ca';
@@ -30,7 +32,12 @@ it.each(['h5', peerName, h5])('finds a dead host by what the other peers know: %
 
 it.each([
   ['h5', ['h1', 'h2', 'h5', 'h6'], false, 'It may be any of 10.77.0.15, 10.77.0.16. Use the address.'],
-  ['h5', ['h1', 'h2', 'h5'], true, '"h5" is more than one host: 10.77.0.12, 10.77.0.15. Use the address.'],
+  [
+    'h5',
+    ['h1', 'h2', 'h5'],
+    true,
+    '"h5" is more than one host: h5 (10.77.0.12), h5 (10.77.0.15). Use the address.',
+  ],
   ['h9', ['h1', 'h2', 'h5'], false, 'test has no host "h9"'],
 ])('does not guess: %s among %s', (word, names, twin, message) => {
   expect(() => find(word, names, twin)).toThrow(message);
@@ -44,4 +51,24 @@ it('does not deny a name while a host wants a login', () => {
   expect(() => resolveHost('h2', inventoryOf(peer), view)).toThrow(
     'No host that could be read has the name "h2"',
   );
+});
+
+describe('among long names', () => {
+  const names = [
+    'fra-production-docker-worker-01',
+    'fra-production-docker-worker-02',
+    'ams-production-docker-worker-02',
+  ];
+  const { inventory, view } = withNames({ model: modelOf(meshHosts(3)) }, names).model;
+
+  it('finds a host by its label', () => {
+    expect(resolveHost('ams-worker-02', inventory, view).address).toBe('10.0.0.3');
+  });
+
+  it.each([
+    ['worker-02', `fits more than one host: ${names[1]} (10.0.0.2), ${names[2]} (10.0.0.3).`],
+    ['worker-01', `Did you mean ${names[0]} (10.0.0.1)?`],
+  ])('refuses a mere part of a name, and names the hosts that have it: %s', (word, message) => {
+    expect(() => resolveHost(word, inventory, view)).toThrow(message);
+  });
 });

@@ -3,7 +3,6 @@ import { Box, Text, useInput } from 'ink';
 import { cleanup, render } from 'ink-testing-library';
 import { Profiler, useEffect, useState } from 'react';
 import { afterEach, describe, expect, it } from 'vitest';
-import { Checklist } from '../../source/ui/components/checklist.tsx';
 import { Dashboard } from '../../source/ui/components/dashboard.tsx';
 import { KeyBar } from '../../source/ui/components/key-bar.tsx';
 import { Menu } from '../../source/ui/components/menu.tsx';
@@ -12,7 +11,7 @@ import { PeerTable } from '../../source/ui/components/peer-table.tsx';
 import { ThemeProvider } from '../../source/ui/components/theme.tsx';
 import { SingleKey } from '../../source/ui/keys/key-names.ts';
 import { thinPane } from '../../source/ui/pane-content.ts';
-import { line, span, withRight } from '../../source/ui/text/spans.ts';
+import { line, withRight } from '../../source/ui/text/spans.ts';
 import { plain } from '../support/scenes.ts';
 
 afterEach(cleanup);
@@ -132,19 +131,6 @@ it('the dashboard fills its height with the bottom row and the last pane at the 
     '│ 4                    ││          │',
     '│                      ││          │',
     '╰──────────────────────╯╰──────────╯',
-  ]);
-});
-
-it('the checklist keeps the note of a stage whose title is too long', () => {
-  const stages = [
-    { sign: [span('✔ ')], title: '1 Configure h6', note: '2s', isCurrent: false },
-    { sign: [span('▸ ')], title: '2 Update PEERS on 5 peers', note: '0/5', isCurrent: true },
-  ];
-  expect(linesOf(<Checklist title="Add h6" reason="CHG-77" width={28} stages={stages} />)).toEqual([
-    '╭─ Add h6 ─────────────────╮',
-    '│ ✔ 1 Configure h6      2s │',
-    '│ ▸ 2 Update PEERS on… 0/5 │',
-    '╰─ CHG-77 ─────────────────╯',
   ]);
 });
 

@@ -25,7 +25,7 @@ describe('the header', () => {
       'a test without a result',
       withContainers(lastTest(failing('unknown'))),
       140,
-      'traffic not proved 3 min ago',
+      'traffic test incomplete, 3 min ago',
     ],
     ['a test that runs', running, 80, 'testing'],
   ])('tells of %s', (_, model, columns, words) => {

@@ -3,6 +3,8 @@ import { type Message, type Part, partsOf } from './message.ts';
 /** How the parts of a message are written for a reader. What is missing stays as it is in the part. */
 export type Names = {
   readonly host?: (address: string) => string;
+  /** Writes a list of several hosts. By default each is named. */
+  readonly hosts?: (addresses: readonly string[]) => string;
   /** Returns the word by which a command finds this host and no other. */
   readonly argument?: (address: string) => string;
   readonly path?: (on: string, path: string) => string;
@@ -31,10 +33,33 @@ const renderPart = (part: Part, { host, argument, path, clusterOptions }: Names)
   }
 };
 
+const addressOf = (part: Part | undefined) =>
+  typeof part === 'object' && part.kind === 'host' ? part.address : undefined;
+
+/** Returns the parts with each list of hosts as text. A list is hosts with only a space between them. */
+const withListsWritten = (parts: readonly Part[], { hosts }: Names): readonly Part[] => {
+  if (hosts === undefined) return parts;
+  const goesOn = (at: number) => parts[at + 1] === ' ' && addressOf(parts[at + 2]) !== undefined;
+  const written: Part[] = [];
+  let list: string[] = [];
+  for (const [at, part] of parts.entries()) {
+    const address = addressOf(part);
+    if (address === undefined) {
+      if (list.length === 0) written.push(part);
+      continue;
+    }
+    list.push(address);
+    if (goesOn(at)) continue;
+    written.push(list.length > 1 ? hosts(list) : part);
+    list = [];
+  }
+  return written;
+};
+
 /** Renders a message as its sentences and the commands that have a line of their own. */
 export const renderLines = (message: Message, names: Names = {}): readonly TextLine[] => {
   const lines: TextLine[] = [];
-  for (const part of partsOf(message)) {
+  for (const part of withListsWritten(partsOf(message), names)) {
     const text = renderPart(part, names);
     const isCommand = typeof part !== 'string' && (part.kind === 'shell' || 'hasOwnLine' in part);
     const last = lines.at(-1);

@@ -3,6 +3,7 @@ import { endSentence } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
+import { labelOfName } from '../../cluster/describe/labels.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import type { RuleContext } from '../../cluster/rules/rule.ts';
 import { withoutDefaultPort } from '../../host/address.ts';
@@ -166,7 +167,7 @@ export const addressAndHostname = (context: CheckContext, id: HostAddress): read
 };
 
 /**
- * Returns the name that a person types to confirm an action on a host: `own` or its host name. If that name is shared
+ * Returns the name that a person types to confirm an action on a host: the label for `own` or its host name. If that name is shared
  * with another peer or has unusual characters, returns the address.
  */
 export const confirmationName = (context: CheckContext, id: HostAddress, own?: string): string => {
@@ -179,7 +180,7 @@ export const confirmationName = (context: CheckContext, id: HostAddress, own?: s
         name,
       ),
   );
-  return /^[\w.-]+$/.test(name) && !isShared ? name : id;
+  return /^[\w.-]+$/.test(name) && !isShared ? labelOfName(context.view, name) : id;
 };
 
 /** Returns the peer name of a host from the saved state of the change, or else the last one that is known. */

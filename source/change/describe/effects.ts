@@ -1,6 +1,6 @@
 import { type Group, groupsBy } from '../../base/majority.ts';
 import { endSentence } from '../../base/text/formatting.ts';
-import { type Message, pathRef } from '../../base/text/message.ts';
+import { allHostRefs, type Message, pathRef } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
@@ -8,7 +8,7 @@ import { hostCount } from '../engine/stages.ts';
 import { commandOf, receivingHosts, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
 import { diffLine, diffLines } from './diff-lines.ts';
 import { type DraftLine, indentedLine, line, renderPanelLines, verbatimLine } from './panel.ts';
-import { hostName, renderForRun } from './titles.ts';
+import { renderForRun } from './titles.ts';
 
 /** Builds the panel lines for the details of a check's result. */
 export const detailLines = (details: readonly Message[] = []): readonly DraftLine[] =>
@@ -20,9 +20,9 @@ export const shownPath = (run: Run, step: Step): string | undefined => {
   return file && renderForRun(run, pathRef(step.on ?? '', file.path));
 };
 
-/** Returns the names of the hosts that `steps` run on, separated by spaces. */
+/** Returns the names of the hosts that `steps` run on, as a list. */
 export const formatStepHosts = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
-  [...new Set(steps.flatMap(stepHosts))].map((on) => hostName(run, on)).join(' ');
+  renderForRun(run, allHostRefs(new Set(steps.flatMap(stepHosts))));
 
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
 const stepDiffLines = (run: Run, step: Step): readonly string[] =>
@@ -74,7 +74,7 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLin
     const [first] = same;
     const effect = stepEffectLines(run, first);
     const receivers = [...new Set(same.flatMap((one) => receivingHosts(one, run.context)))];
-    const hosts = receivers.map((on) => hostName(run, on)).join(' ');
+    const hosts = renderForRun(run, allHostRefs(receivers));
     const together = first.on === null && receivers.length > 1 ? ', at the same time' : '';
     const each = same.length > 1 ? ', the same change on each' : '';
     const head = commandOf(first)?.file?.diff

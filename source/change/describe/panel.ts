@@ -85,6 +85,8 @@ export type PanelAction<Text = Message> = {
   readonly does: Text;
   /** The label in the key bar, in at most three words. */
   readonly label: Text;
+  /** The rendered label without the names of hosts, for a bar that has no room for them. */
+  readonly nameless?: string;
 };
 
 /** The box on the change screen that shows what matters now: a question, a result, or what the change waits for. */
@@ -127,10 +129,15 @@ export const renderPanel = (run: Run, draft: DraftPanel): Panel => {
     ...draft,
     title: withNames(draft.title),
     lines: renderPanelLines(run, draft.lines),
-    actions: draft.actions.map(({ action, does, label }) => ({
+    actions: draft.actions.map(({ action, does, label, nameless }) => ({
       action,
       does: withNames(does),
       label: withNames(label),
+      nameless:
+        nameless ??
+        render(label, { host: () => '' })
+          .replace(/ +/g, ' ')
+          .trim(),
     })),
     below: renderPanelLines(run, draft.below),
   };

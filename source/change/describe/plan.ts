@@ -2,6 +2,7 @@ import { plural } from '../../base/text/formatting.ts';
 import { allHostRefs, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import { width } from '../../base/text/width.ts';
+import { wrapMessage } from '../../base/text/wrap-message.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, isBlocking } from '../checks/check.ts';
 import { runPreconditions, stepCommand } from '../engine/evaluate-step.ts';
@@ -12,19 +13,11 @@ import type { Procedure } from '../procedure.ts';
 import { isLeftOut, remainingWork } from '../steps/absent-peers.ts';
 import { commandOf, optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
-import { detailLines, effectLines, hasKnownEffect, shownPath } from './effects.ts';
-import {
-  cancelAction,
-  choiceAction,
-  type DraftPanel,
-  line,
-  panel,
-  panelAction,
-  renderPanelLines,
-} from './panel.ts';
+import { effectLines, hasKnownEffect, shownPath } from './effects.ts';
+import { cancelAction, choiceAction, type DraftPanel, line, panel, panelAction } from './panel.ts';
 import { distinctReasons } from './reasons.ts';
 import { describeOutage, isIrreversible } from './risks.ts';
-import { fullTitle, renderForRun } from './titles.ts';
+import { fullTitle, renderForRun, runNames } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
 const IRREVERSIBLE = "can't be undone";
@@ -77,7 +70,7 @@ export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
   const phase = run.phases[0];
   const checks = phase?.phase === 'ready' ? phase.checks : [];
   const passed = checks.filter(({ level }) => level === 'pass').length;
-  const accepted = groupWarnings(run, checks).length;
+  const accepted = groupWarnings(checks).length;
   const overridden = checks.filter(isBlocking).length;
   const facts = [
     `${passed} checks passed`,
@@ -137,18 +130,21 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
   return [...new Set(texts)].flatMap((text) => text.split('\n'));
 };
 
+/** A function that returns the lines to print for a message. */
+type Printer = (text: Message, indent?: string) => readonly string[];
+
 /** Lists the checks that block, are unknown or warn, and counts those that passed. */
 const checkSummaryLines = (
   run: Run,
   checks: readonly CheckRecord[],
   likelyCause: LikelyCause,
+  say: Printer,
 ): readonly string[] => {
   const failed = checks.filter(isBlocking);
   const shown = distinctReasons(failed, run.context);
-  const below = (texts?: readonly Message[]) =>
-    renderPanelLines(run, detailLines(texts)).map(({ text }) => `  ${text}`);
+  const below = (texts: readonly Message[] = []) => texts.flatMap((text) => say(text, '  '));
   const resultLines = (sign: string, { because, details }: CheckRecord) => [
-    `${sign} ${renderForRun(run, because)}`,
+    ...say(msg`${sign} ${because}`),
     ...below(details),
   ];
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
@@ -158,9 +154,9 @@ const checkSummaryLines = (
     ...sentences('block', '✖ blocked:'),
     ...sentences('unknown', '? not known:'),
     ...(failed.length === 0 || hasOwnAdvice(shown) ? [] : below(likelyCause(shown))),
-    ...groupWarnings(run, checks).flatMap(({ shown: warning, alsoOf }) => [
+    ...groupWarnings(checks).flatMap(({ shown: warning, alsoOf }) => [
       ...resultLines('▲ warning:', warning),
-      ...(alsoOf.length === 0 ? [] : [`  The same is true of ${alsoOf.join(' ')}.`]),
+      ...(alsoOf.length === 0 ? [] : below([msg`The same is true of ${allHostRefs(alsoOf)}.`])),
     ]),
     `✔ ${passed === checks.length ? '' : `${passed} of `}${checks.length} checks passed`,
   ];
@@ -187,13 +183,15 @@ const riskLines = (run: Run, { steps }: Stage): readonly Message[] => {
   return [describeOutage(run, steps) ?? '', weight.filter(Boolean).join(' ')].filter((text) => text !== '');
 };
 
-/** Returns the lines that `plan` prints: what blocks the change now, and what each step does. */
+/** Returns the lines that `plan` prints: what blocks the change now, and what each step does. With `columns`, sentences are wrapped. */
 export const planPage = (
   procedure: Procedure,
   context: CheckContext,
   likelyCause: LikelyCause = () => [],
+  columns?: number,
 ): readonly string[] => {
   const run = plannedRun(procedure, context);
+  const say: Printer = (text, indent) => wrapMessage(text, runNames(run), columns, indent);
   const steps = procedure.steps(run.saved);
   const stages = buildStages(run);
   const shown = stages.flatMap((stage) => stage.steps);
@@ -204,22 +202,24 @@ export const planPage = (
     (step) => step.on !== null && !shown.includes(step) && !leftOut.includes(step),
   ).length;
   return [
-    `${fullTitle(run)}?`,
-    ...aboutLines(run).map((line) => `  ${renderForRun(run, line)}`),
+    ...say(`${fullTitle(run)}?`),
+    ...aboutLines(run).flatMap((text) => say(text, '  ')),
     '',
-    ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause),
+    ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause, say),
     '',
     ...stages.flatMap((stage) => [
-      `${stageNumber(stages, stage) ?? ' '}  ${renderForRun(run, stage.title)}${stage.note && ` (${stage.note})`}`,
+      ...say(msg`${stageNumber(stages, stage) ?? ' '}  ${stage.title}${stage.note && ` (${stage.note})`}`),
       ...effectLines(
         run,
         stage.steps.filter((step) => hasKnownEffect(run, step)),
       )
         .filter(({ text }) => text !== '')
-        .map(({ text, keep }) => `     ${keep ? '  ' : ''}${renderForRun(run, text)}`.trimEnd()),
-      ...riskLines(run, stage).map((text) => `     ${renderForRun(run, text)}`),
+        .flatMap(({ text, keep }) =>
+          keep ? `       ${renderForRun(run, text)}`.trimEnd() : say(text, '     '),
+        ),
+      ...riskLines(run, stage).flatMap((text) => say(text, '     ')),
     ]),
-    ...remaining.flatMap((text) => ['', `Left out: ${renderForRun(run, text)}`]),
+    ...remaining.flatMap((text) => ['', ...say(msg`Left out: ${text}`)]),
     ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),
   ];
 };

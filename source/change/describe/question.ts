@@ -1,6 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts, lowerFirst } from '../../base/text/formatting.ts';
-import { type Message, messageKey, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, messageKey, msg } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
@@ -20,7 +20,7 @@ import {
   skipAction,
 } from './panel.ts';
 import { describeOutage, isIrreversible } from './risks.ts';
-import { hostName, renderForRun } from './titles.ts';
+import { renderForRun, withFullNames } from './titles.ts';
 
 type Ready = PhaseOf<'ready'>;
 
@@ -43,11 +43,12 @@ const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message =>
  * steps that the answer covers, or is null if it covers only the first.
  */
 export const buildConfirmation = (
-  run: Run,
+  given: Run,
   step: Step,
   phase: Ready,
   covered: Ready['shown'] | null,
 ): Confirmation => {
+  const run = withFullNames(given);
   const asked = askedSteps(run, phase);
   const confirmed = covered ? allSteps(run).filter(({ id }) => covered.has(id)) : [step];
   const later = confirmed.filter((one) => !asked.includes(one));
@@ -80,18 +81,19 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
   const group = askedSteps(run, phase);
   const many = isHostByHost(group) && group.every(({ on }) => on !== null);
   const later = formatStepHosts(run, laterTurns(run, step, phase.shown));
-  const host = hostName(run, step.on ?? '');
+  const host = hostRef(step.on);
   const title = questionTitle(run, step, group);
   const undos = group.map((one) => ({ on: one.on ?? '', ...stepUndo(one, run.context) }));
   const outage = describeOutage(run, group);
   const cause = run.sent.has(step.id) ? undefined : run.rollbackCause;
+  const isGrave = isTyped || isIrreversible(run, group);
   const weight = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
-    isTyped || isIrreversible(run, group) ? ['your decision', weight] : 'your decision',
+    isGrave ? ['your decision', weight] : 'your decision',
     [
       ...(cause ? [line(cause, { tone: 'critical', label: '✖ ' }), ''] : []),
-      msg`${title}?`,
+      renderForRun(isGrave ? withFullNames(run) : run, msg`${title}?`),
       '',
       ...failureLines(run, group),
       ...effectLines(run, group),
@@ -106,7 +108,14 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
             msg`${lowerFirst(title)}${many ? ', one after the other' : ''}`,
             answerLabel(run, step, group),
           ),
-      ...(many ? [panelAction('first', `only ${host}, then ask again`, `only ${host}`)] : []),
+      ...(many
+        ? [
+            {
+              ...panelAction('first', msg`only ${host}, then ask again`, msg`only ${host}`),
+              nameless: 'first',
+            },
+          ]
+        : []),
       ...(later
         ? [
             panelAction(

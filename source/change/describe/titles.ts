@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import type { Message } from '../../base/text/message.ts';
 import { type Names, render } from '../../base/text/render.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
-import { viewNames } from '../../cluster/describe/names.ts';
+import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { pathOnHost } from '../../cluster/host-layout.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -10,34 +10,53 @@ import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-steps.ts';
 import { buildStages, currentStage } from '../engine/stages.ts';
-import { changeState } from '../saved-state.ts';
+import { changeState, removalState } from '../saved-state.ts';
 
 /**
- * Returns the name to show for a host of a change, or its address if no name is known. A host that is not a peer yet
+ * Returns the full name of a host of a change, or its address if no name is known. A host that is not a peer yet
  * goes by the host name that was read from it.
  */
-export const hostName = ({ context, procedure, saved }: Run, id: HostAddress): string => {
+const fullHostName = ({ context, procedure, saved }: Run, id: HostAddress): string => {
   if (context === null) return id;
-  const known = displayName(context.view, id);
+  const known = displayName({ peers: context.view.peers }, id);
   if (known !== id) return known;
   const reading = context.readings.get(id);
   if (reading?.kind === 'facts' && reading.facts.hostname !== '') return reading.facts.hostname;
   // Once a dead peer is removed, only the saved state has its name.
-  return (id === procedure.target && changeState.read(saved).confirmWord) || id;
+  const word = id === procedure.target && changeState.read(saved).confirmWord;
+  return word && word !== id ? removalState.read(saved).nickname || word : id;
 };
 
-/** Returns `[address, name]` for each host of a change that has a name. */
+/** A run, and whether its texts have the full names of hosts although its view has labels. */
+type NamedRun = Run & { readonly hasFullNames?: true };
+
+/** Returns the run for texts that are stored, or that a person must not mistake. They have the full names of hosts. */
+export const withFullNames = memoize(
+  (run: Run): NamedRun => (run.context?.view.labels ? { ...run, hasFullNames: true } : run),
+);
+
+/** Returns the name to show for a host of a change: its label, or else its full name. */
+export const hostName = (run: NamedRun, id: HostAddress): string => {
+  const known = run.hasFullNames ? undefined : run.context?.view.labels?.get(id);
+  const hasLabel = known !== undefined && (known.name !== id || known.label !== id);
+  return hasLabel ? known.label : fullHostName(run, id);
+};
+
+/** Returns `[address, full name]` for each host of a change that has a name. */
 export const hostNamePairs = (run: Run): readonly (readonly [HostAddress, string])[] =>
   run.procedure.hosts
-    .map(({ address }) => [address, hostName(run, address)] as const)
+    .map(({ address }) => [address, fullHostName(run, address)] as const)
     .filter(([address, name]) => name !== address);
 
 /** Returns how the messages of a change are written: its own hosts by name, and any other by address. */
-export const runNames = memoize((run: Run): Names => {
+export const runNames = memoize((run: NamedRun): Names => {
   const names = new Map(hostNamePairs(run));
   const cluster = run.context && viewNames(run.context.view);
+  const host = (id: HostAddress) => (names.has(id) ? hostName(run, id) : id);
+  const view = run.hasFullNames ? undefined : run.context?.view;
   return {
-    host: (id) => names.get(id) ?? id,
+    host,
+    hosts: view && ((ids) => formatHosts(view, ids, host)),
     argument: (id) => (names.has(id) && cluster?.argument(id)) || id,
     path: (on, path) =>
       pathOnHost(path, run.procedure.hosts.find(({ address }) => address === on)?.layout?.root),
@@ -61,12 +80,12 @@ export const titleOfChange = (run: Run): Message => {
 export const fullTitle = (run: Run): string => {
   const hosts = changedHosts(run.procedure);
   const host = (id: HostAddress) => {
-    const name = hosts.includes(id) ? hostName(run, id) : id;
+    const name = hosts.includes(id) ? fullHostName(run, id) : id;
     return name.includes(id) ? name : `${name} (${id})`;
   };
   return render(titleOfChange(run), { host });
 };
 
-/** Returns the title of the current stage, or of the current step if it is in none, with host names. */
+/** Returns the title of the current stage, or of the current step if it is in none, with full host names. */
 export const currentStageTitle = (run: Run): string =>
-  renderForRun(run, (currentStage(run) ?? currentStep(run))?.title ?? '');
+  renderForRun(withFullNames(run), (currentStage(run) ?? currentStep(run))?.title ?? '');

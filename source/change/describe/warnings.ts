@@ -1,6 +1,6 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { plural } from '../../base/text/formatting.ts';
-import { hostsIn, msg } from '../../base/text/message.ts';
+import { allHostRefs, hostsIn, msg } from '../../base/text/message.ts';
 import { type CheckRecord, resultKey, resultTexts } from '../checks/check.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
@@ -16,7 +16,7 @@ import {
   panelAction,
   renderPanel,
 } from './panel.ts';
-import { hostName, titleOfChange } from './titles.ts';
+import { titleOfChange } from './titles.ts';
 
 /** One warning as a person sees it: a sentence, the other hosts of which it is true, and all results that it stands for. */
 type Warning = {
@@ -26,7 +26,7 @@ type Warning = {
 };
 
 /** Returns the warnings among `checks`. Results that say the same, or differ only in one host, are one warning. */
-export const groupWarnings = (run: Run, checks: readonly CheckRecord[]): readonly Warning[] => {
+export const groupWarnings = (checks: readonly CheckRecord[]): readonly Warning[] => {
   const distinct = groupsBy(
     checks.filter(({ level }) => level === 'warn'),
     (one) => resultKey(one),
@@ -46,7 +46,7 @@ export const groupWarnings = (run: Run, checks: readonly CheckRecord[]): readonl
     for (const one of alike) left.delete(one.results);
     return {
       shown: results[0],
-      alsoOf: alike.map(({ host }) => hostName(run, host)),
+      alsoOf: alike.map(({ host }) => host),
       results: [...results, ...alike.flatMap((one) => one.results)],
     };
   });
@@ -61,7 +61,7 @@ export const openWarningsKey = (run: Run): string =>
 const warningLines = ({ shown, alsoOf }: Warning) => [
   line(shown.because, { tone: 'warning', label: '▲ ' }),
   ...detailLines(shown.details),
-  ...(alsoOf.length === 0 ? [] : [indentedLine(`The same is true of ${alsoOf.join(' ')}.`)]),
+  ...(alsoOf.length === 0 ? [] : [indentedLine(msg`The same is true of ${allHostRefs(alsoOf)}.`)]),
 ];
 
 /**
@@ -69,7 +69,7 @@ const warningLines = ({ shown, alsoOf }: Warning) => [
  * so that one key never accepts what isn't on the screen; the others come next.
  */
 export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => true): DraftPanel => {
-  const open = groupWarnings(run, currentUnresolvedChecks(run));
+  const open = groupWarnings(currentUnresolvedChecks(run));
   const withFirst = (count: number): DraftPanel => {
     const shown = open.slice(0, count);
     const accepts = shown.flatMap(({ results }) => results);

@@ -3,7 +3,7 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { type Handover, shortenForHandover } from '../../journal/handover.ts';
 import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record.ts';
 import { formatStepHosts } from '../describe/effects.ts';
-import { renderForRun } from '../describe/titles.ts';
+import { renderForRun, withFullNames } from '../describe/titles.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
@@ -40,7 +40,7 @@ export const summarizeProgress = (run: Run): Progress => {
             ? msg`${stepsTitle(run, part)} (${formatStepHosts(run, part)})`
             : part.map((step) => step.title);
         })
-        .map((title) => renderForRun(run, title)),
+        .map((title) => renderForRun(withFullNames(run), title)),
     );
   return {
     done: titles('done'),

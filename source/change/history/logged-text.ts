@@ -69,5 +69,6 @@ export const nameInTitle = (title = ''): readonly (readonly [HostAddress, string
   return name === undefined || address === undefined ? [] : [[address, name]];
 };
 
-/** Returns the title of a change without the addresses behind the names. */
-export const titleWithoutAddresses = (title: string): string => title.replace(/ \([\w-]*[.:][\w.:-]+\)/g, '');
+/** Returns the title of a change without the addresses behind the names. `rename` may shorten these. */
+export const titleWithoutAddresses = (title: string, rename = (name: string) => name): string =>
+  title.replace(/(?<!\S)(\S+) \([\w-]*[.:][\w.:-]+\)/g, (_, name: string) => rename(name));

@@ -1,6 +1,6 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { allHostRefs, hostRef, msg } from '../../base/text/message.ts';
-import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
+import { fullName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { describeElection, describePrimeStopped } from '../../cluster/describe/prime-progress.ts';
 import { mayStillBePriming, readElection } from '../../cluster/ipam/election.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
@@ -36,7 +36,7 @@ const primeStartGrace = 20_000;
 const primeEndedReason = (context: CheckContext, id: HostAddress, since: number): string | null => {
   const poll = lookUpHost(context, id).state?.poll;
   if (!poll || poll.at < since + primeStartGrace) return null;
-  const name = displayName(context.view, id);
+  const name = fullName(context.view, id);
   if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
     return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;
   return context.view.peers.find((peer) => peer.id === id)?.state === 'stopped'
@@ -71,7 +71,7 @@ const primeProgress = (context: CheckContext, id: HostAddress): Progress => {
   return {
     waitsFor: election === null ? [] : describeElection(view, election).map(({ text }) => text),
     help: neededPrimeHelp(context, id),
-    stillRuns: mayStillBePriming(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,
+    stillRuns: mayStillBePriming(view, id) ? `weave prime keeps waiting on ${fullName(view, id)}.` : null,
   };
 };
 

@@ -12,6 +12,7 @@ import { restartAllPeers } from '../../change/procedures/restart-all.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { planContent } from '../../change/review/plan-content.ts';
 import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
+import { withLabels } from '../../cluster/describe/labels.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { formatPlan, savePlan, withChecksum } from '../../disk/plan-file.ts';
@@ -156,10 +157,16 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
           lockLine(lock, viewNames(view)),
         ]
       : [advice, [formatCommandLine(run, {}), known.inventory.naming ?? []].flat().join(' ')];
+    const labelled = { ...context, view: withLabels(context.view) };
     if (commands) print(...planScripts(procedure, context));
     else
       print(
-        ...planPage(procedure, context, (blocks) => describeLikelyCause(view, procedure, blocks)),
+        ...planPage(
+          procedure,
+          labelled,
+          (blocks) => describeLikelyCause(labelled.view, procedure, blocks),
+          process.stdout.columns,
+        ),
         '',
         ...saved,
         `Nothing was changed. ${next}`,

@@ -109,7 +109,7 @@ export const watchCluster = async (
   const adopt = (found: Inventory) =>
     session.setInventory({ ...found, hosts: hostsToAdd.reduce(withHostConfig, found.hosts) });
   const pollerOf = discover ? withDiscovery(named, parts.pollerOf, discover, adopt) : parts.pollerOf;
-  const session: Session = openSession({ ...parts, pollerOf });
+  const session: Session = openSession({ ...parts, pollerOf, hasLabels: true });
   for (const coming of cluster.late)
     void coming.then((peer) => {
       const now = session.snapshot().inventory;

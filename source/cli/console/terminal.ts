@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { formatLine, type TextLine } from '../../base/text/render.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { wrapLine } from '../../base/text/wrap-message.ts';
 import { exitCode } from '../exit-code.ts';
 import type { CommonOptions } from '../options.ts';
 
@@ -57,14 +58,9 @@ export const print = (...lines: readonly OutputLine[]): void => {
 
 /** Wraps lines between words to fit `columns`, if that is known. A command is never wrapped, so that it can be copied. */
 export const wrapForTerminal = (lines: readonly OutputLine[], columns = process.stdout.columns) =>
-  lines.flatMap((given) => {
-    const line = outputText(given);
-    if (!columns || line.length <= columns || (typeof given !== 'string' && given.isCommand)) return line;
-    const indent = line.search(/\S|$/);
-    const parts =
-      line.match(new RegExp(`\\S.{0,${Math.max(0, columns - indent - 3)}}(?= |$)|\\S+`, 'g')) ?? [];
-    return parts.map((part, at) => ' '.repeat(at === 0 ? indent : indent + 2) + part);
-  });
+  lines.flatMap((line) =>
+    wrapLine(outputText(line), typeof line !== 'string' && line.isCommand ? undefined : columns),
+  );
 
 /** The signals that end the program. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

@@ -2,9 +2,9 @@ import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { impossibleReason } from '../../change/planning.ts';
 import type { NamedHosts } from '../../change/procedure.ts';
 import { type ChangeKind, chooseKind, targetsOldName } from '../../change/procedures/index.ts';
-import { hostAddresses } from '../../change/steps/step.ts';
 import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { hostsNamed, ownersNamed } from '../../cluster/describe/names.ts';
+import { fullName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
 import { findOldNames } from '../../cluster/members/old-names.ts';
 import { isIp } from '../../host/address.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
@@ -18,13 +18,14 @@ import { type Connections, withPoll } from '../cluster/connect.ts';
 export const needsLogin = (view: ClusterView): boolean =>
   allHosts(view).some(({ poll }) => poll?.kind === 'silent' && ['auth', 'host-key'].includes(poll.why.kind));
 
-/** Finds a host by its address, nickname or peer name. Throws UsageProblem if there is none, or several. */
+/** Finds a host by its address, nickname, peer name or label. Throws UsageProblem if there is none, or several. */
 export const resolveHost = (word: string, inventory: Inventory, view: ClusterView): HostConfig => {
   const { hosts } = inventory;
   const quoted = JSON.stringify(word);
   const found = hostsNamed(word, hosts, view);
   const [only, other] = found;
-  const list = (some: readonly HostConfig[]) => hostAddresses(some).join(', ');
+  const list = (some: readonly HostConfig[]) =>
+    some.map(({ address }) => nameWithAddress(view, address)).join(', ');
   if (other) throw new UsageProblem(`${quoted} is more than one host: ${list(found)}. Use the address.`);
   if (only) return only;
   const nameless = view.peers.filter(({ nickname }) => nickname === null).map(({ id }) => id);
@@ -36,7 +37,16 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
     throw new UsageProblem(
       `No host that could be read has the name ${quoted}. Use its address: ${list(hosts)}.`,
     );
-  throw new UsageProblem(`${inventory.cluster} has no host ${quoted}. It has: ${list(hosts)}.`);
+  // A part of a name is only suggested: a change must not begin on a guess.
+  const similar = hosts.filter(
+    ({ address }) => word !== '' && fullName(view, address).toLowerCase().includes(word.toLowerCase()),
+  );
+  if (similar.length > 1)
+    throw new UsageProblem(
+      `${quoted} fits more than one host: ${list(similar)}. Use the full name or the address.`,
+    );
+  const hint = similar.length === 1 ? `Did you mean ${list(similar)}?` : `It has: ${list(hosts)}.`;
+  throw new UsageProblem(`${inventory.cluster} has no host ${quoted}. ${hint}`);
 };
 
 /**

@@ -141,7 +141,11 @@ const printStatus = async (
     return printPluginResult(checkResult([{ summary: summarizeCluster(status), view, isUnproved }]));
   if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
   else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
-  else print(...(copy?.kind === 'snapshot' ? [`Snapshot of ${copy.takenAt}`] : []), ...statusPage(status));
+  else
+    print(
+      ...(copy?.kind === 'snapshot' ? [`Snapshot of ${copy.takenAt}`] : []),
+      ...statusPage(status, process.stdout.columns),
+    );
   return (
     statusExitCode(view, lockDocument(lock).state) || (isUnproved ? exitCode.resultUnknown : exitCode.done)
   );
@@ -186,7 +190,7 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
       clock: systemClock,
     };
     if (asJson) print(JSON.stringify(toDocument(status)));
-    else if (printedAt === null) print(...statusPage(status));
+    else if (printedAt === null) print(...statusPage(status, process.stdout.columns));
     else print(...events.flatMap((event) => (event.at > lastEvent ? eventText(event) : [])).reverse());
     printedAt = now;
     lastEvent = events[0]?.at ?? lastEvent;

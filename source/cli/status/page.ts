@@ -1,12 +1,15 @@
 import { upperFirst } from '../../base/text/formatting.ts';
-import { formatLine, render, renderLines } from '../../base/text/render.ts';
+import { type Message, msg } from '../../base/text/message.ts';
+import type { Names } from '../../base/text/render.ts';
+import { wrapLine, wrapMessage } from '../../base/text/wrap-message.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
-import { renderForView, viewNames } from '../../cluster/describe/names.ts';
-import { describeQuorum, describeRow, displayName } from '../../cluster/describe/peer-status.ts';
+import { withLabels } from '../../cluster/describe/labels.ts';
+import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
+import { describeQuorum, describeRow } from '../../cluster/describe/peer-status.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest, describeStaleness, describeUnchecked } from '../../cluster/traffic/describe.ts';
 import { type Fix, fixCommand } from '../../findings/finding.ts';
@@ -21,7 +24,7 @@ import {
   lockCommands,
   lockLine,
 } from '../../session/change/lock-view.ts';
-import { formatTable } from '../text-table.ts';
+import { formatWideTable } from '../text-table.ts';
 import type { Status } from './read-status.ts';
 
 /** The labels of the commands that can't be undone. Such a command must not look like an ordinary `fix`. */
@@ -31,30 +34,36 @@ const fixLabels: Partial<Record<Fix['kind'], string>> = {
   [healSplit.kind]: "fix, which can't be undone",
 };
 
-/** Returns the lines of a finding as `status` prints it, after an empty one. */
-export const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
-  const { severity, title, because, fix, blocked } = finding;
-  const remedy = adviceGivenLock(lock, finding, lockCommands);
+/** Returns the lines of a finding as `status` prints it, after an empty one. `columns` is the width of the terminal, if there is one. */
+export const findingLines = (
+  finding: Finding,
+  view: ClusterView,
+  lock: LockView,
+  columns?: number,
+): readonly string[] => {
+  const { severity, title, because, fix, blockReason } = finding;
+  const detail = (text: Message, names: Names = viewNames(view)) => wrapMessage(text, names, columns, '  ');
   return [
     '',
-    `${severity === 'info' ? 'note' : severity}: ${title}`,
-    `  ${because}`,
-    ...renderLines(remedy, viewNames(view)).map((one) => `  ${formatLine(one)}`),
+    ...wrapLine(`${severity === 'info' ? 'note' : severity}: ${title}`, columns),
+    ...detail(because),
+    ...detail(adviceGivenLock(lock, finding, lockCommands)),
     ...(fix && !isLocked(lock)
-      ? [`  ${fixLabels[fix.kind] ?? 'fix'}: ${render(fixCommand(fix), { clusterOptions: view.naming })}`]
+      ? detail(msg`${fixLabels[fix.kind] ?? 'fix'}: ${fixCommand(fix)}`, { clusterOptions: view.naming })
       : []),
-    ...(blocked && !isLocked(lock) ? [`  blocked now: ${blocked}`] : []),
+    ...(blockReason && !isLocked(lock) ? detail(msg`blocked now: ${blockReason}`) : []),
   ];
 };
 
 /** Returns what `status` can say from weave's reports alone. Why a peer gave none takes a reading of its host. */
 export const earlyStatusLines = (view: ClusterView): readonly string[] => {
+  const labelled = withLabels(view);
   const states = view.peers.map((peer) => {
     const state = currentReport(peer.host) ? describeRow(view, peer).state.text : 'no report';
-    return [displayName(view, peer.id), state] as const;
+    return [peer.id, state] as const;
   });
   return [
-    `${view.cluster} so far: ${groupMessagesByText(states).join('; ')}`,
+    `${view.cluster} so far: ${groupMessagesByText(states, (ids) => formatHosts(labelled, ids)).join('; ')}`,
     describeQuorum(view).text,
     'Still reading config, containers, firewall and lock.',
   ];
@@ -67,26 +76,40 @@ const headline = (view: ClusterView, lock: LockView): string => {
   return `change in progress, ${describeLockedChange(lock.record, viewNames(view).host)}; ${health}`;
 };
 
-/** Returns the lines that `status` prints for one cluster. */
-export const statusPage = ({ view, lock, clock }: Status): readonly string[] => [
-  `${view.cluster}: ${headline(view, lock)}${'timedOut' in lock ? '; reading the lock ran out of time' : ''}`,
-  describeQuorum(view).text,
-  lockLine(lock, viewNames(view)),
-  ...(lock.kind === 'left-behind' ? [`Resume it first: ${renderForView(view, lockCommands.resume)}`] : []),
-  '',
-  ...formatTable([
-    ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION', 'CONTAINERS', 'USED', 'FREE'],
-    ...view.peers.map((peer) => {
-      const { name, address, state, links, share, files } = describeRow(view, peer);
-      const { used, free } = peerAddressUse(view, peer);
-      const counts = [currentContainerCount(peer.host), used, free].map(formatKnownCount);
-      return [name, address, state.text, links, share, files.text, peer.version ?? '-', ...counts];
-    }),
-  ]),
-  '',
-  ...describeAddressUse(view),
-  `${upperFirst(describeLastTest(view, clock.wall()).text)}.`,
-  ...describeStaleness(view).map((text) => renderForView(view, text)),
-  ...describeUnchecked(view).flatMap((text) => ['', renderForView(view, text)]),
-  ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock)),
+const peerRows = (view: ClusterView): readonly (readonly string[])[] => [
+  ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'IP SHARE', 'CONFIG', 'VERSION', 'CONTAINERS', 'USED', 'FREE'],
+  ...view.peers.map((peer) => {
+    const { name, address, state, links, share, files } = describeRow(view, peer);
+    const { used, free } = peerAddressUse(view, peer);
+    const counts = [currentContainerCount(peer.host), used, free].map(formatKnownCount);
+    return [name, address, state.text, links, share, files.text, peer.version ?? '-', ...counts];
+  }),
 ];
+
+/** Returns the lines that `status` prints for one cluster. Without `columns`, as for a pipe, nothing is wrapped, and the table has full names. */
+export const statusPage = (
+  { view: unlabelled, lock, clock }: Status,
+  columns?: number,
+): readonly string[] => {
+  const view = withLabels(unlabelled);
+  const say = (...texts: readonly Message[]) =>
+    texts.flatMap((text) => wrapMessage(text, viewNames(view), columns));
+  return [
+    ...say(
+      `${view.cluster}: ${headline(view, lock)}${'timedOut' in lock ? '; reading the lock ran out of time' : ''}`,
+      describeQuorum(view).text,
+      lockLine(lock, viewNames(view)),
+    ),
+    ...(lock.kind === 'left-behind' ? say(msg`Resume it first: ${lockCommands.resume}`) : []),
+    '',
+    ...formatWideTable(peerRows(columns ? view : unlabelled), columns),
+    '',
+    ...say(
+      ...describeAddressUse(view),
+      `${upperFirst(describeLastTest(view, clock.wall()).text)}.`,
+      ...describeStaleness(view),
+    ),
+    ...describeUnchecked(view).flatMap((text) => say('', text)),
+    ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock, columns)),
+  ];
+};

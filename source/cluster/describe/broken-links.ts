@@ -1,7 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
-import { listNames } from '../../base/text/formatting.ts';
+import { listHosts } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { renderForView } from './names.ts';
 import { displayName } from './peer-status.ts';
 
 /** Returns for each peer the peers to which one end reports no established link. Two peers without a report have no entry. */
@@ -28,8 +29,8 @@ export const describeBrokenLinks = memoize((view: ClusterView): readonly string[
   return worstFirst.flatMap(([id, others]) => {
     if (others.size === 0) return [];
     for (const other of others) pairs.get(other)?.delete(id);
-    const names = view.peers.flatMap((peer) => (others.has(peer.id) ? displayName(view, peer.id) : []));
-    const isAlone = names.length > 1 && names.length === view.peers.length - 1;
-    return `${displayName(view, id)} has no link to ${isAlone ? 'any peer' : listNames(names)}.`;
+    const lacking = view.peers.filter((peer) => others.has(peer.id));
+    const isAlone = lacking.length > 1 && lacking.length === view.peers.length - 1;
+    return `${displayName(view, id)} has no link to ${isAlone ? 'any peer' : renderForView(view, listHosts(lacking))}.`;
   });
 });

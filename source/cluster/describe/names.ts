@@ -1,11 +1,15 @@
 import { memoize } from '../../base/memoize.ts';
+import { formatNameRange } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import { type Names, render } from '../../base/text/render.ts';
-import type { HostConfig } from '../../host/inventory.ts';
+import { foldNames } from '../../base/text/short-names.ts';
+import { isIp } from '../../host/address.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
 import { pathOnHost } from '../host-layout.ts';
 import { createEntryResolver } from '../members/entry-resolver.ts';
-import { hostDisplayName } from './peer-status.ts';
+import { hostLabels, MAX_UNFOLDED_NAME } from './labels.ts';
+import { fullName, hostDisplayName } from './peer-status.ts';
 
 /** Returns the owners in the ring with this peer name or nickname. The ring still names a host that is down. */
 export const ownersNamed = (word: string, view: ClusterView) =>
@@ -13,7 +17,7 @@ export const ownersNamed = (word: string, view: ClusterView) =>
     shares.filter(({ name, nickname }) => name === word || nickname === word),
   );
 
-/** Returns all hosts that `word` can mean: by address, SSH host, nickname, peer name or host name. */
+/** Returns all hosts that `word` can mean: by address, SSH host, nickname, peer name or host name, or else by label. */
 export const hostsNamed = (
   word: string,
   hosts: readonly HostConfig[],
@@ -33,7 +37,28 @@ export const hostsNamed = (
   const ids = [...peers.map(({ id }) => id), ...spares.map(({ peer }) => peer.address)];
   const listed = createEntryResolver(allHosts(view))(word);
   if (listed !== null) ids.push(listed);
-  return hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
+  const named = hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
+  if (named.length > 0) return named;
+  const labels = view.labels ?? hostLabels(view);
+  return hosts.filter(({ address }) => labels.get(address)?.label === word);
+};
+
+/** The longest list that names all peers instead of counting them. */
+const MAX_LIST_OF_ALL = 30;
+
+/** Lists hosts by their names. In a view with labels, long ones are folded: `worker-[01-04,06]`, or `all 5 peers`. */
+export const formatHosts = (
+  view: Pick<ClusterView, 'peers' | 'outside' | 'labels'>,
+  ids: readonly HostAddress[],
+  nameOf = (id: HostAddress) => hostDisplayName(view, id),
+): string => {
+  const names = ids.map(nameOf);
+  if (!view.labels || names.every((name) => name.length <= MAX_UNFOLDED_NAME)) return names.join(' ');
+  // People search for an address, and paste it.
+  const folded = (names.some(isIp) ? names : foldNames(names)).join(' ');
+  const isAll =
+    ids.length > 2 && ids.length === view.peers.length && view.peers.every(({ id }) => ids.includes(id));
+  return isAll && folded.length > MAX_LIST_OF_ALL ? `all ${ids.length} peers` : folded;
 };
 
 /** Returns how messages are written for a cluster. A command gets a host's name only if it can be pasted and means no other host. */
@@ -42,8 +67,9 @@ export const viewNames = memoize((view: ClusterView): Required<Names> => {
   const configs = hosts.map(({ peer }) => peer);
   return {
     host: (id) => hostDisplayName(view, id),
+    hosts: (ids) => formatHosts(view, ids),
     argument: (id) => {
-      const name = hostDisplayName(view, id);
+      const name = fullName(view, id);
       const [only, other] = /^\w[\w.-]*$/.test(name) ? hostsNamed(name, configs, view) : [];
       return only?.address === id && other === undefined ? name : id;
     },
@@ -56,3 +82,9 @@ export const viewNames = memoize((view: ClusterView): Required<Names> => {
 /** Renders a message about a cluster as one line, with the names of its hosts. */
 export const renderForView = (view: ClusterView, message: Message): string =>
   render(message, viewNames(view));
+
+/** Lists hosts in a table or the timeline, where even the shortest names are a range: `h1-h5`. */
+export const formatHostRange = (view: ClusterView, ids: readonly HostAddress[]): string => {
+  const range = formatNameRange(ids.map((id) => hostDisplayName(view, id)));
+  return range.includes(' ') ? formatHosts(view, ids) : range;
+};

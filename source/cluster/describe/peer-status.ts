@@ -20,8 +20,8 @@ export type Severity = 'info' | 'warning' | 'critical';
 /** A text for the user, with the tone that decides how screens and `status` show it. */
 export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly text: string };
 
-/** A styled text, with a `short` form for narrow screens. */
-export type StatusText = StyledText & { readonly short?: string };
+/** A styled text, with a `short` form for narrow screens. `nameless` says the same without its long host names. */
+export type StatusText = StyledText & { readonly short?: string; readonly nameless?: string };
 
 /** Returns the nickname of a peer, or else its host name, which weave uses as the default nickname. */
 const ownName = ({ nickname, host }: PeerView): string | null =>
@@ -38,12 +38,17 @@ const displayNames = memoize((peers: readonly PeerView[]) => {
   );
 });
 
-/** Returns the nickname of a peer. Its address is added if the nickname isn't unique, and stands alone if there is none. */
-export const displayName = ({ peers }: Pick<ClusterView, 'peers'>, id: HostAddress): string =>
-  displayNames(peers).get(id) ?? id;
+/**
+ * Returns the label of a peer. In a view without labels that is its nickname. Its address is added if the nickname isn't unique, and
+ * stands alone if there is none.
+ */
+export const displayName = (
+  { peers, labels }: Pick<ClusterView, 'peers' | 'labels'>,
+  id: HostAddress,
+): string => labels?.get(id)?.label ?? displayNames(peers).get(id) ?? id;
 
-/** Returns the name to show for any host: `displayName` for a peer, otherwise its host name unless a peer has the same one. */
-export const hostDisplayName = (
+/** Returns the full name of any host: the nickname of a peer, otherwise its host name unless a peer has the same one. */
+export const fullName = (
   { peers, outside }: Pick<ClusterView, 'peers' | 'outside'>,
   id: HostAddress,
 ): string => {
@@ -51,11 +56,18 @@ export const hostDisplayName = (
   return spare && !peers.some((peer) => ownName(peer) === spare) ? spare : displayName({ peers }, id);
 };
 
-/** Returns the display name of a host with its address, as in `h5 (10.0.0.15)`. */
-export const nameWithAddress = (view: Pick<ClusterView, 'peers' | 'outside'>, id: HostAddress): string => {
-  const name = hostDisplayName(view, id);
-  return name === id || name.includes(id) ? name : `${name} (${id})`;
-};
+/** Returns the name to show for any host: its label, or its full name in a view without labels. */
+export const hostDisplayName = (
+  view: Pick<ClusterView, 'peers' | 'outside' | 'labels'>,
+  id: HostAddress,
+): string => view.labels?.get(id)?.label ?? fullName(view, id);
+
+/** Returns a name of a host with its address, as in `h5 (10.0.0.15)`. By default it is the full name. */
+export const nameWithAddress = (
+  view: Pick<ClusterView, 'peers' | 'outside'>,
+  id: HostAddress,
+  name = fullName(view, id),
+): string => (name.includes(id) ? name : `${name} (${id})`);
 
 /** Whether a peer seems to be down: SSH fails as on a dead host, and none of the peers that answer sees it. */
 export const appearsDown = ({ state, host, seenBy }: PeerView, { reports }: ClusterView): boolean =>
@@ -138,12 +150,12 @@ export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
   view.peers.filter((peer) => peerStatus(peer, view) === 'stopped').map(({ id }) => id);
 
 /** Returns the name of the peer that a running change has stopped; null if there is none, or other peers are missing, too. */
-const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null => {
+const stoppedByChange = ({ change, peers, labels, quorum }: ClusterView): string | null => {
   const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
   return missing !== undefined &&
     more.length === 0 &&
     (change?.target === missing.id || change?.effect === 'restarts-all')
-    ? displayName({ peers }, missing.id)
+    ? displayName({ peers, labels }, missing.id)
     : null;
 };
 
@@ -203,7 +215,7 @@ const describeLinks = ({ links: { established, expected }, host: { poll }, seenB
 /** A row of the table of peers, on the screen and in `status`. */
 export type PeerRow = {
   readonly state: StyledText;
-  /** The nickname; `-` if the peer has only an address. */
+  /** The label; `-` if the peer has only an address. */
   readonly name: string;
   readonly address: string;
   readonly links: string;
@@ -216,10 +228,10 @@ export type PeerRow = {
 /** Returns the texts of a peer's row in the table of peers. */
 export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
   const { id, ipam } = peer;
-  const name = ownName(peer) ?? id;
+  const name = view.labels?.get(id)?.label ?? ownName(peer) ?? id;
   return {
     state: describePeer(peer, view),
-    name: name === id ? '-' : name,
+    name: name === id && (ownName(peer) ?? id) === id ? '-' : name,
     address: id,
     links: describeLinks(peer),
     share: ipam.share === null ? (ipam.phase === 'unknown' ? '?' : '-') : formatPercent(ipam.share),

@@ -6,7 +6,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { configuredConsensus, type Election, findWrongQuorum, isPrimeWaiting } from '../ipam/election.ts';
 import { detectPartition, type LinkFault } from '../link-states.ts';
 import { findWeavePort, udpPorts } from '../weave-port.ts';
-import { renderForView } from './names.ts';
+import { formatHosts, renderForView } from './names.ts';
 import { displayName, type StatusText, type StyledText } from './peer-status.ts';
 
 const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
@@ -64,7 +64,7 @@ const phaseLine = (name: string, { phase, quorum, up }: Election): StyledText =>
 const describeAllocation = (view: ClusterView, election: Election): StyledText => {
   const { peer, allocated, answers, stopped, done } = election;
   const { agree, differ, without } = allocated;
-  const names = (ids: readonly HostAddress[]) => ids.map((id) => displayName(view, id)).join(' ');
+  const names = (ids: readonly HostAddress[]) => formatHosts(view, ids);
   if (!done) {
     const open = [
       ...(without.length > 0 ? [`not yet on ${names(without)}`] : []),
@@ -97,14 +97,12 @@ const quorumProblems = (view: ClusterView, election: Election): readonly StyledT
   ];
 };
 
-const describePartition = (
-  { peers, reports, quorum }: ClusterView,
-  peer: HostAddress,
-): readonly StyledText[] => {
+const describePartition = (view: ClusterView, peer: HostAddress): readonly StyledText[] => {
+  const { reports, quorum } = view;
   if (detectPartition(reports).state !== 'split') return [];
   const groups = quorum.mesh.cliques.filter((group) => group.length > 1);
   if (groups.length < 2 || !groups.some((group) => group.includes(peer))) return [];
-  const names = groups.map((group) => group.map((id) => displayName({ peers }, id)).join(' '));
+  const names = groups.map((group) => formatHosts(view, group));
   return [
     styled('warning', `The cluster is partitioned: ${names.join(' | ')}. Fix the network between them.`),
   ];

@@ -55,9 +55,9 @@ export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, w
   const isStale = verdict === 'ok' && changedSinceTest(view).length > 0;
   const ago = test && formatTimeAgo(testAge(test, wall));
   const words = {
-    ok: isStale ? `test is stale, from ${ago}` : `proved ${ago}`,
+    ok: isStale ? `tested ${ago}, hosts changed since` : `proved ${ago}`,
     failed: `failed ${ago}`,
-    unknown: `not proved ${ago}`,
+    unknown: `test incomplete, ${ago}`,
   };
   const result = verdict ? words[verdict] : 'not tested';
   const tone = !verdict || (verdict === 'ok' && !isStale) ? 'plain' : 'warning';
@@ -164,7 +164,8 @@ const columnLabels = (names: readonly string[]): readonly string[] => {
 };
 
 /**
- * Lays a test out for `columns` characters: with a column and the round trip time for each target if that fits, else with one
+ * Lays a test out for `columns` characters: with a column and the round trip time for each target if that fits, under its name or
+ * its number, else with one
  * character for each, else with the number of targets that work.
  */
 export const trafficTable = (
@@ -180,10 +181,11 @@ export const trafficTable = (
   const table = (
     headings: readonly string[],
     cells: (own: readonly TestedPair[], id: HostAddress) => readonly StyledText[],
+    rowNames = names,
   ) => [
     ['FROM', ...headings, 'DNS'].map(plain),
-    ...hosts.map(({ id, dns }) => [
-      plain(nameOf(id)),
+    ...hosts.map(({ id, dns }, at) => [
+      plain(rowNames[at] ?? id),
       ...cells(bySource.get(id) ?? [], id),
       {
         tone: isDnsFailure(dns) ? 'critical' : dns === 'unknown' ? 'warning' : 'plain',
@@ -199,7 +201,11 @@ export const trafficTable = (
         (own.length > 0 ? 'ok' : 'unknown'),
     );
 
-  if (names.reduce((sum, name) => sum + Math.max(6, width(name)) + 2, 0) <= room) {
+  const widthOfColumns = (headings: readonly string[]) =>
+    headings.reduce((sum, heading) => sum + Math.max(6, width(heading)) + 2, 0);
+  const numbers = hosts.map((_, at) => `#${at + 1}`);
+  const isNumbered = widthOfColumns(names) > room;
+  if (!isNumbered || widthOfColumns(numbers) + width('#10 ') <= room) {
     const cell = (pair: TestedPair | undefined, from: HostAddress, to: HostAddress): StyledText => {
       if (pair === undefined)
         return from !== to && (isUntested(from) || isUntested(to))
@@ -212,7 +218,11 @@ export const trafficTable = (
     };
     const words = usedResults.filter(isFailure).map((result) => ` ${CELLS[result][0]}: ${CELLS[result][2]}.`);
     return {
-      rows: table(names, (own, id) => inOrder(own).map((pair, at) => cell(pair, id, hosts[at]?.id ?? id))),
+      rows: table(
+        isNumbered ? numbers : names,
+        (own, id) => inOrder(own).map((pair, at) => cell(pair, id, hosts[at]?.id ?? id)),
+        isNumbered ? names.map((name, at) => `${numbers[at]} ${name}`) : names,
+      ),
       legend: `A number is the round trip time in ms.${words.join('')}${hosts.some(({ id }) => isUntested(id)) ? ' ?: not known.' : ''}`,
     };
   }
@@ -228,7 +238,7 @@ export const trafficTable = (
         ...table(labels.slice(-1), (own) => [{ tone: rowTone(own), text: signs(own) }]),
       ],
       headings: labels.length,
-      legend: `Each column is a target, named downwards. ${usedResults.map((result) => `${CELLS[result][1]} ${CELLS[result][2]}`).join(', ')}`,
+      legend: `Each character is a target, in the order of the rows; - is the host itself. ${usedResults.map((result) => `${CELLS[result][1]} ${CELLS[result][2]}`).join(', ')}`,
     };
   }
   const counts = (own: readonly TestedPair[]): readonly StyledText[] => {

@@ -7,6 +7,7 @@ import type { ObservedLock } from '../../change/history/reconcile.ts';
 import { type ChangeRecord, outcomeTexts } from '../../change/history/record.ts';
 import { describeChangeKind, isChangeKind } from '../../change/procedures/index.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { labelOfName } from '../../cluster/describe/labels.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import type { HostHistory } from '../../host/history.ts';
 import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseLockNote } from '../../lock/note.ts';
@@ -67,8 +68,8 @@ function lockClockSkew({ peers }: ClusterView): number {
 function titleOf(view: ClusterView, notes: Group<LockNote>): string {
   const [{ procedure, target, newHosts }] = notes;
   const recorded = notes.findLast(({ title }) => title)?.title;
-  if (recorded) return titleWithoutAddresses(recorded);
   const nameOf = (id: string) => hostDisplayName(view, id);
+  if (recorded) return titleWithoutAddresses(recorded, (name) => labelOfName(view, name));
   const host = target === null ? null : nameOf(target);
   if (isChangeKind(procedure)) return upperFirst(describeChangeKind(procedure, host, newHosts?.map(nameOf)));
   return procedure === FORCE_UNLOCK ? 'An earlier change' : upperFirst(`${procedure} ${host ?? ''}`.trim());

@@ -1,7 +1,8 @@
 import type { Group } from '../../base/majority.ts';
-import { formatNameRange, listNames } from '../../base/text/formatting.ts';
+import { listNames } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { formatHostRange } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { EventLine, HostAddress } from '../../host/inventory.ts';
 import type { ViewChange } from './view-change.ts';
@@ -9,13 +10,18 @@ import type { ViewChange } from './view-change.ts';
 /** An event for the timeline. With `peer` and `what`, it can share a line with the same event of other peers. */
 export type Entry = EventLine & Pick<Partial<ViewChange>, 'peer' | 'what'> & { readonly isRestart?: true };
 
+/** The longest list of peers that leaves room for what has happened to them. */
+const MAX_NAMES = 30;
+
 /** Names peers in the order of the cluster, in few words even if they are many: `h1-h5`, or `h1 h3 and 9 more`. */
 export function namePeers(view: ClusterView, ids: readonly HostAddress[]): string {
   const wanted = new Set(ids);
-  const known = view.peers.flatMap(({ id }) => (wanted.delete(id) ? displayName(view, id) : []));
-  const names = [...known, ...wanted];
-  const range = formatNameRange(names);
-  return range.includes(' ') ? listNames(names) : range;
+  const known = view.peers.flatMap(({ id }) => (wanted.delete(id) ? id : []));
+  const ordered = [...known, ...wanted];
+  const names = ordered.map((id) => displayName(view, id));
+  const folded = formatHostRange(view, ordered);
+  if (folded.length <= MAX_NAMES) return folded;
+  return view.labels && names.length > 1 ? `${names[0]} and ${names.length - 1} more` : listNames(names);
 }
 
 /** Splits items into runs, in their order. `continues` says whether an item belongs to the run before it. */

@@ -55,9 +55,12 @@ export const unreadLock = (error: unknown): LockView => ({
 });
 
 /** Formats messages about hosts as lines such as `h1 h2: MESSAGE`. Hosts with the same message share a line. */
-export const groupMessagesByText = (messages: readonly (readonly [host: string, text: string])[]) =>
+export const groupMessagesByText = (
+  messages: readonly (readonly [host: string, text: string])[],
+  list = (hosts: readonly string[]) => hosts.join(' '),
+) =>
   [...Map.groupBy(messages, ([, what]) => what)].map(
-    ([what, same]) => `${same.map(([host]) => host).join(' ')}: ${what}`,
+    ([what, same]) => `${list(same.map(([host]) => host))}: ${what}`,
   );
 
 /** Turns the lock's status into what is shown. `me`: this console's `user@host`, and its lock session if it has one. */

@@ -221,6 +221,8 @@ export const startPolling = (
       pollNow(ids);
       return () => void changes.delete(ids);
     },
+    /** Whether a plan or a change is open. */
+    isForChange: () => changes.size > 0,
     stop: () => {
       cancelWait();
       for (const host of watched.values()) host.stop();

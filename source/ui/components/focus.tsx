@@ -1,7 +1,6 @@
 import { Box } from 'ink';
 import type { FocusBody } from '../body.ts';
 import { mainPaneWidth } from '../pane-content.ts';
-import { Checklist } from './checklist.tsx';
 import { Lines, TextLine } from './lines.tsx';
 import { Pane, PaneRow } from './pane.tsx';
 
@@ -10,8 +9,8 @@ export function Focus({
   above,
   pane,
   below,
-  checklist,
-  aside,
+  aside = [],
+  bottom = [],
   columns,
 }: FocusBody & { readonly columns: number }) {
   const width = mainPaneWidth(columns);
@@ -21,10 +20,16 @@ export function Focus({
         {above !== null && <TextLine line={above} width={width} />}
         {pane !== null && <Pane {...pane} />}
         <Lines lines={below} width={width} />
+        <PaneRow>
+          {bottom.map((one) => (
+            <Pane key={one.title} {...one} />
+          ))}
+        </PaneRow>
       </Box>
       <Box flexDirection="column">
-        {checklist && <Checklist {...checklist} />}
-        {aside && <Pane {...aside} />}
+        {aside.map((one) => (
+          <Pane key={one.title} {...one} />
+        ))}
       </Box>
     </PaneRow>
   );

@@ -7,7 +7,7 @@ import { keyHints } from '../key-hints.ts';
 import { frameHeight, type PaneContent, paneHeight, usableWidth, wideColumns } from '../pane-content.ts';
 import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import { searchPane } from '../screens/containers.ts';
-import { type Line, span, withRight } from '../text/spans.ts';
+import { type Line, lineWidth, span, withRight } from '../text/spans.ts';
 import { clusterPane } from './cluster-pane.ts';
 import { containersPane, factsPane, peerPane, timelinePane } from './detail-panes.ts';
 import { linksOrTraffic, linksPane, trafficPane } from './network-panes.ts';
@@ -43,8 +43,16 @@ const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...pane
 function lockBanner(context: ScreenContext): Line | null {
   const { lock, change, model } = context;
   if (change?.run.ended === null || isReleasingOwnLock(context) || !hasKnownOwner(lock.view)) return null;
-  const text = [span('▲ ', 'warning'), span(lockLine(lock.view, viewNames(model.view)), 'strong')];
-  return withRight(text, lock.view.kind === 'left-behind' && context.can.change ? 'u resume' : '', 'key');
+  const { view: held } = lock;
+  const key = held.kind === 'left-behind' && context.can.change ? 'u resume' : '';
+  const names = viewNames(model.view);
+  const banner = (host: typeof names.host) =>
+    withRight([span('▲ ', 'warning'), span(lockLine(held, { ...names, host }), 'strong')], key, 'key');
+  const [named, nameless] = [banner(names.host), banner(() => 'a host')];
+  // A long name gives way to the step.
+  return lineWidth(named) < usableWidth(context.columns) || lineWidth(named) <= lineWidth(nameless)
+    ? named
+    : nameless;
 }
 
 /** Returns how many panes of links and traffic stand beside the first pane. */

@@ -4,12 +4,18 @@ import { currentContainers } from '../../cluster/containers.ts';
 import { displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
 import { hostUptime } from '../../cluster/describe/uptime.ts';
 import { countContainers } from '../../host/containers.ts';
-import { firstLines, type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
+import { firstLines, fitsTitle, type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { containerRows } from '../screens/containers.ts';
 import { type Field, fieldLines, hostFields, weaveFields } from '../screens/peer.ts';
 import { type Line, line, paragraph } from '../text/spans.ts';
 import { eventLine, timeline } from '../timeline.ts';
+
+/** Returns the title of a pane about a peer: its address, after its full name if that fits, or else after its label. */
+function peerTitle({ model: { view } }: ScreenContext, { id }: PeerView, width: number): string {
+  const full = nameWithAddress(view, id);
+  return fitsTitle(full, width) ? full : nameWithAddress(view, id, displayName(view, id));
+}
 
 function containerLines({ host }: PeerView, columns: number): readonly Line[] {
   const containers = currentContainers(host);
@@ -43,7 +49,7 @@ export function containersPane(
 /** Returns the pane with the facts of the selected peer, in at most `room` lines of text. */
 export const factsPane = (context: ScreenContext, peer: PeerView, width: number, room: number): PaneContent =>
   thinPane(
-    nameWithAddress(context.model.view, peer.id),
+    peerTitle(context, peer, width),
     width,
     firstLines(factLines(context, peer, textWidth(width)), room, 'Enter'),
   );
@@ -56,7 +62,7 @@ export function peerPane(context: ScreenContext, peer: PeerView, width: number, 
     ? firstLines(containerLines(peer, columns), Math.max(room >> 1, room - facts.length - 1, 3), 'Enter')
     : [];
   const lines = firstLines(separated(containers, facts), room, 'Enter');
-  return thinPane(nameWithAddress(context.model.view, peer.id), width, lines);
+  return thinPane(peerTitle(context, peer, width), width, lines);
 }
 
 /** Returns the pane with the newest events, in at most `room` lines of text. */

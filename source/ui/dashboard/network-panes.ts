@@ -5,7 +5,7 @@ import { describeLastTest, describeTraffic, summarizeTraffic } from '../../clust
 import { isFailure, type TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
-import { firstLines, type PaneContent, textWidth, thinPane } from '../pane-content.ts';
+import { firstLines, fitsTitle, type PaneContent, textWidth, thinPane } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import {
   brokenLinkLines,
@@ -75,12 +75,16 @@ export function trafficPane({ model, wall, can }: ScreenContext, width: number, 
   // A matrix in which all works must not stand below a test that has failed, or that is stale.
   const isMisleading = tone !== 'plain' && last.pairs.every(({ result }) => result === 'ok');
   const says = isStale
-    ? 'Hosts have changed since. t tests again.'
+    ? 'The test no longer counts: firewall rules have changed, or a new fault has appeared. t tests again.'
     : isMisleading
       ? `${upperFirst(describeTraffic(last).text)}.`
       : summaryOf(last);
   if (isMisleading || !hasRoomForMatrix(model, width, room))
-    return thinPane(text, width, paragraph(says, columns).slice(0, room));
+    return thinPane(
+      fitsTitle(text, width) ? text : 'traffic',
+      width,
+      paragraph(says, columns).slice(0, room),
+    );
   return matrixPane(text, width, peerMatrix(model, columns, trafficSigns(last)), trafficLegend);
 }
 

@@ -1,6 +1,7 @@
 import { plural } from '../../base/text/formatting.ts';
 import { width } from '../../base/text/width.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { formatHosts } from '../../cluster/describe/names.ts';
 import { describePeer, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
 import { spareHosts } from '../../cluster/members/spare-hosts.ts';
@@ -27,7 +28,7 @@ function describeSpares(view: ClusterView, room: number): string {
   if (ids.length === 0) return '';
   const forms = [
     ids.map((id) => [...new Set([hostDisplayName(view, id), id])].join(' ')).join(', '),
-    ids.map((id) => hostDisplayName(view, id)).join(' '),
+    formatHosts(view, ids),
   ].map((names) => `spare hosts: ${names}`);
   return forms.find((text) => width(text) <= room) ?? plural(ids.length, 'spare host');
 }

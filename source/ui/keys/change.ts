@@ -1,7 +1,7 @@
 import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { messageKey } from '../../base/text/message.ts';
 import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
-import { renderForRun } from '../../change/describe/titles.ts';
+import { renderForRun, withFullNames } from '../../change/describe/titles.ts';
 import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
 import { hasChangedNothing, skipReason, stepsSkippedTogether } from '../../change/engine/run-steps.ts';
@@ -113,7 +113,7 @@ const skip = (now: StepKeyContext) => {
   const { run } = now.model;
   const skipped = stepsSkippedTogether(run, now.step);
   const reason = skipReason(run, now.step) ?? '';
-  const why = renderForRun(run, reason);
+  const why = renderForRun(withFullNames(run), reason);
   now.ui.ask({
     about: [
       `Skip this step: ${renderForRun(run, stepsTitle(run, skipped))}?`,
@@ -140,8 +140,10 @@ const cancelPlan = ({ state, maintenance, update }: Ui) => {
 };
 
 /** Returns the label that the change's panel gives to an action; null if it doesn't offer that action. */
-const panelLabel = (action: ChangeAction, { context }: KeyContext): Label =>
-  context.panel?.actions.find((one) => one.action === action)?.label ?? null;
+const panelLabel = (action: ChangeAction, { context, isNameless }: KeyContext): Label => {
+  const offered = context.panel?.actions.find((one) => one.action === action);
+  return (isNameless ? offered?.nameless : offered?.label) ?? null;
+};
 
 /** Builds a key binding that works while the change's panel offers `action`. */
 const panelActionKey = (

@@ -51,6 +51,8 @@ export type KeyContext = {
   readonly context: ScreenContext;
   readonly on: ScreenName;
   readonly target: HostAddress | null;
+  /** Asks for the label without the name of its host, for a bar that has no room for that. */
+  readonly isNameless?: true;
 };
 
 /**

@@ -158,8 +158,10 @@ export const dashboardKeys: readonly KeyBinding[] = [
     keys: ['enter'],
     on: ['dashboard'],
     help: 'details of the peer',
-    label: ({ context, target }) =>
-      target === null ? null : `${displayName(context.model.view, target)} details`,
+    label: ({ context, target, isNameless }) => {
+      if (target === null) return null;
+      return isNameless ? 'details' : `${displayName(context.model.view, target)} details`;
+    },
     run: withPeer(({ update }, id) => {
       update((state, viewport) => showScreen({ screen: 'peer', id })({ ...state, cursor: id }, viewport));
     }),

@@ -75,14 +75,15 @@ export const selectedPeer = ({ context, target }: KeyContext) =>
 /** Builds the label function of a key that changes the selected peer: it gives `remove h1`, or why that is refused. */
 export const peerChangeLabel =
   (verb: string, refuse: Refusals | typeof aliveRefusal) =>
-  ({ context, target }: KeyContext): Label => {
+  ({ context, target, isNameless }: KeyContext): Label => {
     const { view } = context.model;
     const peer = view.peers.find(({ id }) => id === target);
     if (peer === undefined) return null;
     const status = peerStatus(peer, view);
     const no =
       whyChangeCannotStart(context) ?? (typeof refuse === 'function' ? refuse(peer, status) : refuse[status]);
-    return no === undefined ? `${verb} ${displayName(view, peer.id)}` : { no };
+    if (no !== undefined) return { no };
+    return isNameless ? verb : `${verb} ${displayName(view, peer.id)}`;
   };
 
 /** Builds the label function of a key that starts a change: it gives `label`, or why no change can start now. */

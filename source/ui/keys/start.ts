@@ -74,7 +74,7 @@ const specialKeys: readonly KeyBinding[] = [
       const stale = staleHost(view, where.target);
       return stale === null || (where.on === 'peer' && stale !== where.target)
         ? null
-        : clusterChangeLabel(`reset ${hostDisplayName(view, stale)}`)(where);
+        : clusterChangeLabel(where.isNameless ? 'reset' : `reset ${hostDisplayName(view, stale)}`)(where);
     },
     ...planKeyFields(resetPeer.kind, staleHost),
   },

@@ -1,7 +1,8 @@
 import { formatCount, formatPercent } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { formatKnownCount } from '../../cluster/containers.ts';
-import { displayName } from '../../cluster/describe/peer-status.ts';
+import { labelOfName } from '../../cluster/describe/labels.ts';
+import { formatHosts } from '../../cluster/describe/names.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import type { OwnerShare, RingVersion } from '../../cluster/ipam/ring.ts';
 import { compareNumerically } from '../../host/release.ts';
@@ -17,6 +18,7 @@ const ownerName = ({ nickname, name }: OwnerShare): string => nickname || name;
 /** Draws one line for each owner of addresses: its name, a bar, its share, and how many it owns, uses and has free. */
 const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: number): readonly Line[] => {
   const uses = new Map(view.peers.map((peer) => [peer.name, peerAddressUse(view, peer)]));
+  const labels = new Map(view.peers.map(({ id, name }) => [name, view.labels?.get(id)?.label]));
   const count = (kind: 'used' | 'free'): Column<OwnerShare> => ({
     cell: ({ name }) => `${formatKnownCount(uses.get(name)?.[kind] ?? null)} ${kind}`,
     align: 'right',
@@ -24,7 +26,12 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
   });
   const counts = [count('used'), count('free')];
   const countsWidth = counts.reduce((sum, column) => sum + columnWidth(column, shares) + 2, 0);
-  const name: Column<OwnerShare> = { cell: ownerName, minWidth: 4, maxWidth: 24, padding: [3, 2] };
+  const name: Column<OwnerShare> = {
+    cell: (owner) => labels.get(owner.name) ?? labelOfName(view, ownerName(owner)),
+    minWidth: 4,
+    maxWidth: 24,
+    padding: [3, 2],
+  };
   const barWidth = Math.max(4, Math.min(40, columns - columnWidth(name, shares) - countsWidth - 35));
   return drawRows<OwnerShare>(
     [
@@ -50,8 +57,7 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
 export function addressesScreen(context: ScreenContext): Drawing {
   const { model, columns } = context;
   const { range, rangeSize, rings } = model.view.space;
-  const holders = (ring: RingVersion): string =>
-    ring.observers.map((id) => displayName(model.view, id)).join(' ');
+  const holders = (ring: RingVersion): string => formatHosts(model.view, ring.observers);
   const heading = (ring: RingVersion): readonly Line[] =>
     rings.length === 1
       ? [line(` All ${ring.observers.length} peers that answer agree.`, 'good')]

@@ -1,90 +1,28 @@
 import { plural } from '../../base/text/formatting.ts';
 import type { Panel } from '../../change/describe/panel.ts';
-import { fullTitle, renderForRun, titleOfChange } from '../../change/describe/titles.ts';
-import { withPlannedState } from '../../change/engine/open-run.ts';
+import { fullTitle, renderForRun } from '../../change/describe/titles.ts';
 import type { Run } from '../../change/engine/run.ts';
-import {
-  buildStages,
-  type Stage,
-  stageNumber,
-  stagePosition,
-  stagesToConfirm,
-} from '../../change/engine/stages.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { dangerDuringChange } from '../../findings/index.ts';
-import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
-import type { ChecklistContent, FocusBody, KeyHint } from '../body.ts';
+import type { FocusBody, KeyHint } from '../body.ts';
 import { bodyHeight, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
 import { keyLabelForAction } from '../keys/change.ts';
 import {
-  frameHeight,
   mainPaneWidth,
   minFramedHeight,
   type PaneContent,
   paneHeight,
-  sidePaneWidth,
-  usableWidth,
   wideColumns,
 } from '../pane-content.ts';
 import { currentDialog, type ScreenContext } from '../screen-context.ts';
 import type { Tone } from '../text/palette.ts';
-import { blank, type Line, line, lineWidth, span, wrapCommand, wrapWithLabel } from '../text/spans.ts';
-import { type ScreenOf, windowTop } from '../ui-state.ts';
+import { blank, type Line, line, span, wrapCommand, wrapWithLabel } from '../text/spans.ts';
+import type { ScreenOf } from '../ui-state.ts';
+import { progressBelow, progressBeside, stageLine, titleBeside } from './checklist.ts';
 import { placeholderBody, scrollPane, showQuestion } from './focus.ts';
 import { panelPane } from './panel-pane.ts';
-
-const phaseSigns: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
-  waiting: ['·', 'dim'],
-  checking: ['▸', 'key'],
-  blocked: ['▲', 'warning'],
-  ready: ['▸', 'key'],
-  running: ['▸', 'key'],
-  verifying: ['▸', 'key'],
-  uncertain: ['?', 'unknown'],
-  failed: ['✖', 'critical'],
-  done: ['✔', 'good'],
-  skipped: ['–', 'dim'],
-};
-
-/** Returns the checklist of a change. If it has more stages than fit into `room` lines, those around the current one. */
-function checklist({ run: given, reason }: ChangeState, width: number, room: number): ChecklistContent {
-  const run = withPlannedState(given);
-  const stages = buildStages(run);
-  const current = stages.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
-  const page = Math.max(1, room - frameHeight);
-  const top = windowTop(current - 2, current < 0 ? stages.length - 1 : current, page, stages.length);
-  return {
-    title: fullTitle(run),
-    reason,
-    width,
-    stages: stages.slice(top, top + page).map((stage, at) => {
-      const [sign, tone] = phaseSigns[stage.phase];
-      return {
-        sign: line(`${sign} `, tone),
-        title: `${stageNumber(stages, stage) ?? ' '} ${renderForRun(run, stage.title)}`,
-        note: stage.note,
-        isCurrent: top + at === current,
-      };
-    }),
-  };
-}
-
-/** Draws the progress of a change in one line, for a terminal without room for the checklist. */
-function stageLine(model: ChangeState, columns: number): Line {
-  const run = withPlannedState(model.run);
-  const stages = buildStages(run);
-  const where = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
-  const withTitle = (title: string): Line => [
-    span(title, 'strong'),
-    span(`${where && '   '}${where}   `),
-    ...stagesToConfirm(stages).map(({ phase }) => span(`${phaseSigns[phase][0]} `, phaseSigns[phase][1])),
-  ];
-  const full = withTitle(fullTitle(run));
-  // If the line is too long, the addresses are left out, so that the current step stays visible.
-  return lineWidth(full) <= usableWidth(columns) ? full : withTitle(renderForRun(run, titleOfChange(run)));
-}
 
 /** Draws all checks of the current step. Those that don't pass come first. */
 function checkLines(model: ChangeState, columns: number): readonly Line[] {
@@ -173,7 +111,7 @@ function changePane(context: ScreenContext, panel: Panel, field: readonly Line[]
 }
 
 /**
- * Draws the screen of a change or plan: a pane with what to decide or wait for, the checklist beside it, and the checks
+ * Draws the screen of a change or plan: a pane with what to decide or wait for, the checklist beside or below it, and the checks
  * below it if they were opened. `field`: the lines of an open dialog, which are drawn inside the pane.
  */
 export function changeScreen(
@@ -187,13 +125,15 @@ export function changeScreen(
   const height = bodyHeight(context);
   const isPlan = model.run.lock.kind === 'none';
   const isWide = columns >= wideColumns && height >= minFramedHeight;
-  const above = isPlan || isWide || height <= minFramedHeight ? null : stageLine(model, columns);
+  const hasTitleBeside = isWide && titleBeside(model, columns) !== null;
+  const above = isPlan || hasTitleBeside || height <= minFramedHeight ? null : stageLine(model, columns);
   const room = height - (above === null ? 0 : 1);
-  const withProgress = (body: FocusBody): FocusBody => ({
-    ...body,
-    above,
-    ...(isWide && !isPlan && { checklist: checklist(model, sidePaneWidth(columns), room) }),
-  });
+  const withProgress = (body: FocusBody): FocusBody => {
+    if (isPlan) return body;
+    if (isWide) return { ...body, above, aside: progressBeside(context, model, room) };
+    const free = room - (body.pane ? paneHeight(body.pane) : 0) - body.below.length;
+    return { ...body, above, bottom: progressBelow(context, model, free) };
+  };
   const pane = changePane(context, panel, field);
   const below = isPlan ? [] : linesBelowPane(context, model.run, panel);
   const subject = {

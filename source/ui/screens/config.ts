@@ -1,8 +1,8 @@
 import { groupsBy } from '../../base/majority.ts';
-import { formatNameRange, plural } from '../../base/text/formatting.ts';
+import { plural } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { type ConfigRow, configRows } from '../../cluster/describe/config-rows.ts';
-import { displayName } from '../../cluster/describe/peer-status.ts';
+import { formatHostRange } from '../../cluster/describe/names.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Drawing } from '../drawing.ts';
 import { separated } from '../pane-content.ts';
@@ -13,9 +13,6 @@ import { drawPage } from './page.ts';
 /** The width of the names of the settings, with the gap behind them. */
 const labelWidth = 17;
 
-const namesOf = (view: ClusterView, ids: readonly HostAddress[]): string =>
-  formatNameRange(ids.map((id) => displayName(view, id)));
-
 const isFaulty = ({ differences, mayDiffer }: ConfigRow): boolean => differences.length > 0 && !mayDiffer;
 
 /** Draws a setting: its usual value, and below it each other value with the peers that have it. */
@@ -23,7 +20,7 @@ function rowLines(view: ClusterView, row: ConfigRow, columns: number): readonly 
   const { label, value, differences } = row;
   const isUnknown = value === null && differences.length === 0;
   const sign = isFaulty(row) ? span(' ▲ ', 'warning') : isUnknown ? span(' ? ', 'info') : span(' ✔ ', 'good');
-  const others = differences.map(({ peers, text }) => `${namesOf(view, peers)}: ${text}`);
+  const others = differences.map(({ peers, text }) => `${formatHostRange(view, peers)}: ${text}`);
   const texts = isUnknown ? ['not known'] : [value ?? [], others].flat();
   return texts
     .flatMap((text, at) =>
@@ -49,8 +46,8 @@ function unknownLines(view: ClusterView, rows: readonly ConfigRow[], columns: nu
   return groupsBy(ids, labels).flatMap((same) => {
     const text =
       missingOn(same[0]).length === known.length
-        ? `Nothing is known of ${namesOf(view, same)}.`
-        : `Not known of ${namesOf(view, same)}: ${labels(same[0])}.`;
+        ? `Nothing is known of ${formatHostRange(view, same)}.`
+        : `Not known of ${formatHostRange(view, same)}: ${labels(same[0])}.`;
     return wrapWithLabel(span(' ? ', 'info'), text, columns - 1);
   });
 }

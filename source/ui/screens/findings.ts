@@ -20,6 +20,7 @@ import {
   type Line,
   line,
   paragraph,
+  plainText,
   span,
   withRight,
   wrap,
@@ -31,6 +32,12 @@ import { drawPage } from './page.ts';
 
 /** The columns that are kept free for the age of a finding, such as `seen for 59 min`. */
 const ageWidth = 16;
+
+/** Draws a key and what it does. That is wrapped and never cut, since it may end in a condition. */
+const offerLines = (key: Line, does: string, columns: number): readonly Line[] =>
+  wrapWithLabel(plainText(key), does, columns).map((parts, at) =>
+    at === 0 ? [...key, ...parts.slice(1)] : parts,
+  );
 
 /**
  * Draws a finding: what is wrong, why, what to do, and the key that fixes it. `target`: the peer that keys act on now.
@@ -69,7 +76,9 @@ export function findingLines(
       ? paragraph(`Blocked now: ${finding.blocked}`, columns)
       : []),
     ...[fix, findReplaceKey(context, finding)].flatMap((offer) =>
-      offer === null ? [] : [[span(elsewhere), span(offer.key, 'key'), span(`  ${offer.does}`)]],
+      offer === null
+        ? []
+        : offerLines([span(elsewhere), span(offer.key, 'key'), span('  ')], offer.does, columns),
     ),
   ];
 }

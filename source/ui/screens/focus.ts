@@ -106,7 +106,7 @@ export function detailsOf(
   const width = sidePaneWidth(columns);
   const beside = columns >= wideColumns ? thinPane(title, width, draw(textWidth(width))) : null;
   if (beside !== null && beside.lines.length > 0 && paneHeight(beside) <= room)
-    return { below: [], aside: beside };
+    return { below: [], aside: [beside] };
   const lines = draw(mainPaneWidth(columns) - 1);
   return { below: lines.length === 0 ? [] : [blank, ...[line(title, 'strong'), ...lines].map(indented)] };
 }

@@ -1,6 +1,8 @@
+import { helpGroupOf, helpGroupTitles, placeInHelpGroup } from '../../base/text/help-groups.ts';
 import { width } from '../../base/text/width.ts';
+import { procedures } from '../../change/procedures/index.ts';
 import type { Drawing } from '../drawing.ts';
-import { keyBindings } from '../keys/index.ts';
+import { bindingLabel, keyBindings } from '../keys/index.ts';
 import type { KeyBinding } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
 import { separated } from '../pane-content.ts';
@@ -28,15 +30,45 @@ const titles: Partial<Readonly<Record<ScreenName, string>>> = {
 };
 
 /** The groups of the help, in their order. */
-const groups = ['LOOK', 'CHANGE', 'MOVE'] as const;
+const groups = ['Deciding', ...helpGroupTitles, 'Moving around', 'Not needed now'] as const;
+
+/** The keys of the dashboard that people use most, in the order of the help. */
+const everydayKeys: readonly KeyName[] = ['enter', 'f', 't', '/', 'e', 'm'];
+
+/** The keys that start no change, but do what a command does, and so belong to its group. */
+const commandOfKey: Partial<Readonly<Record<KeyName, string>>> = {
+  w: 'history',
+  l: 'lock',
+  u: 'resume',
+  A: 'sync',
+  P: 'prime',
+  S: 'config',
+};
+
+const EXAMPLES =
+  'To add a host, press a. To remove a peer, select it and press d. You see the plan before anything changes.';
+
+const commandOf = ({ starts, keys: [key] }: KeyBinding): string | undefined =>
+  starts ? procedures[starts].command : key && commandOfKey[key];
+
+/** Returns the place of a key in its group. */
+const placeOf = (binding: KeyBinding): number => {
+  const command = commandOf(binding);
+  if (command !== undefined) return placeInHelpGroup(command);
+  const place = everydayKeys.findIndex((key) => binding.keys.includes(key));
+  return place < 0 || binding.decides ? everydayKeys.length : place;
+};
 
 /** The keys that only lead from screen to screen. */
 const navigationKeys: readonly KeyName[] = ['esc', 'q', '?', 'C', 'ctrl-c', 'ctrl-z', 'ctrl-l'];
 
 /** Returns the group of a key in the help. */
-const groupOf = ({ keys, moves, decides, starts }: KeyBinding): (typeof groups)[number] => {
-  if (moves || keys.some((key) => navigationKeys.includes(key))) return 'MOVE';
-  return decides || starts ? 'CHANGE' : 'LOOK';
+const groupOf = (binding: KeyBinding): (typeof groups)[number] => {
+  const { keys, moves, decides, starts } = binding;
+  if (moves || keys.some((key) => navigationKeys.includes(key))) return 'Moving around';
+  if (decides && !starts) return 'Deciding';
+  const command = commandOf(binding);
+  return command === undefined ? 'Looking' : helpGroupOf(command);
 };
 
 /** Draws rows of a word and what it means, with the words in one column. */
@@ -59,18 +91,28 @@ export function helpScreen(context: ScreenContext): Drawing {
     (binding) =>
       binding.on.includes(from) &&
       binding.keys.length > 0 &&
-      (can.change || groupOf(binding) !== 'CHANGE') &&
+      (can.change || !(binding.decides || binding.starts)) &&
       (binding.requires === undefined || can[binding.requires]),
   );
+  const target = state.cursor ?? context.model.view.peers[0]?.id ?? null;
+  const currentGroupOf = (binding: KeyBinding) => {
+    const group = groupOf(binding);
+    const isIdle = group !== 'Moving around' && bindingLabel(binding, { context, on: from, target }) === null;
+    return isIdle ? 'Not needed now' : group;
+  };
   const section = (group: (typeof groups)[number]): readonly Line[] => {
     const rows = usable
-      .filter((binding) => groupOf(binding) === group)
+      .filter((binding) => currentGroupOf(binding) === group)
+      .sort((a, b) => placeOf(a) - placeOf(b))
       .map(({ keys, help }) => [keys.map(keyLabel).join(' '), help] as const);
-    return rows.length === 0 ? [] : [line(` ${group}`, 'strong'), ...definitionLines(rows, columns, 'key')];
+    return rows.length === 0
+      ? []
+      : [line(` ${group.toUpperCase()}`, 'strong'), ...definitionLines(rows, columns, 'key')];
   };
   return drawPage(context, {
     title: `HELP: ${titles[from] ?? `the ${from} screen`}`,
     lines: separated(
+      from === 'dashboard' && can.change ? wrapWithLabel(' ', EXAMPLES, columns) : [],
       ...groups.map(section),
       [line(' STATES OF A PEER', 'strong'), ...definitionLines(peerStateLegend, columns, 'strong')],
       wrapWithLabel(' ', 'On any other screen, ? shows the keys of that screen.', columns, 'dim'),

@@ -1,7 +1,7 @@
 import { width } from '../../base/text/width.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { describeBrokenLinks } from '../../cluster/describe/broken-links.ts';
-import { renderForView } from '../../cluster/describe/names.ts';
+import { formatHosts, renderForView } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { describeTransports } from '../../cluster/describe/transport.ts';
 import { type LinkState, linkState } from '../../cluster/link-states.ts';
@@ -113,7 +113,7 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
       : [line(' All peers are linked.', 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
   }
   const named = (label: string, ids: readonly string[]): readonly Line[] =>
-    wrapWithLabel(' ', `${label}: ${ids.map((id) => displayName(view, id)).join(' ')}`, columns);
+    wrapWithLabel(' ', `${label}: ${formatHosts(view, ids)}`, columns);
   return [
     ...cliques.flatMap((ids, index) => named(`group ${index + 1}`, ids)),
     ...(alone.length === 0 ? [] : named('no link to anybody', alone)),

@@ -7,8 +7,8 @@ import {
 } from '../../change/describe/record.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
-import { viewNames } from '../../cluster/describe/names.ts';
-import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
+import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import {
@@ -135,9 +135,11 @@ function evidenceLines(
       ...(running === null ? [] : [`runs ${running}`]),
       ...(problem === null ? [] : [problem]),
     ].join(', ');
-    return [displayName(model.view, peer), words] as const;
+    return [peer, words] as const;
   });
-  return groupMessagesByText(shown).flatMap((words) => paragraph(words, columns));
+  return groupMessagesByText(shown, (ids) => formatHosts(model.view, ids)).flatMap((words) =>
+    paragraph(words, columns),
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { formatHosts } from '../../cluster/describe/names.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { syncSources } from '../../cluster/describe/sync-sources.ts';
 import { currentReading } from '../../host/host-state.ts';
@@ -50,7 +51,7 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
     run: (ui) => openPlanToAdd(ui, [id]),
   });
   const all: MenuItem = {
-    label: `all of these: ${spares.map((id) => hostDisplayName(view, id)).join(' ')}`,
+    label: `all of these: ${formatHosts(view, spares)}`,
     run: (ui) => openPlanToAdd(ui, spares),
   };
   return [

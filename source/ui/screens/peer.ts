@@ -1,9 +1,16 @@
 import { formatCount, formatPercent, formatTimeAgo } from '../../base/text/formatting.ts';
-import type { PeerView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { labelOfName } from '../../cluster/describe/labels.ts';
+import { formatHosts } from '../../cluster/describe/names.ts';
+import {
+  appearsDown,
+  describePeer,
+  displayName,
+  nameWithAddress,
+} from '../../cluster/describe/peer-status.ts';
 import { describeLogin } from '../../cluster/describe/routes.ts';
 import { collectFindings } from '../../findings/index.ts';
-import { textWithCountdown } from '../../host/connection-problem.ts';
+import { type ConnectionProblem, textWithCountdown } from '../../host/connection-problem.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from '../../host/host-facts.ts';
 import { currentReading } from '../../host/host-state.ts';
 import type { Known } from '../../host/probe-fields.ts';
@@ -27,23 +34,35 @@ export type Field = readonly [label: string, text: string, tone?: Tone];
 
 /** Draws facts as a column of dim labels, each with its text beside it. */
 export const fieldLines = (fields: readonly Field[], columns: number): readonly Line[] =>
-  fields.flatMap(([label, text, tone]) =>
-    wrapWithLabel(span(fitText(label, 12), 'dim'), text, Math.max(20, columns), tone),
-  );
+  fields.flatMap(([label, text, tone]) => {
+    const beside = wrapWithLabel(span(fitText(label, 12), 'dim'), text, Math.max(20, columns), tone);
+    // A single word, such as a host name, gets a line of its own instead of being broken.
+    const isBroken = beside.length > 1 && !text.includes(' ');
+    return isBroken ? [line(label, 'dim'), ...wrapWithLabel('  ', text, columns, tone)] : beside;
+  });
 
 const formatFact = <T>(fact: Known<T>, say: (value: T) => string): string =>
   fact.known ? say(fact.value) : `not known: ${fact.because}`;
+
+/** Says why a peer doesn't answer. If no other peer reaches it either, the routes of this machine are not the cause. */
+const describeSilence = (view: ClusterView, peer: PeerView, why: ConnectionProblem): string => {
+  const isOff = why.kind === 'unreachable' && appearsDown(peer, view);
+  return textWithCountdown(
+    isOff ? { ...why, text: 'SSH finds no route to it, and no other peer reaches it either.' } : why,
+  );
+};
 
 /** Returns what weave reports of a peer, and why it doesn't. */
 export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
   const { host, ipam, links, version, name, seenBy } = peer;
   const { poll, lastReport } = host;
-  const observers = seenBy.map((id) => displayName(model.view, id));
   const isSeenByAll = seenBy.length > 4 && seenBy.length === model.view.peers.length - 1;
   const share = ipam.share === null ? '' : ` (${formatPercent(ipam.share)})`;
   const owned = ipam.owned === null ? 'not known' : `${formatCount(ipam.owned)}${share}`;
   return [
-    ...(poll?.kind === 'silent' ? [['error', textWithCountdown(poll.why), 'critical'] as const] : []),
+    ...(poll?.kind === 'silent'
+      ? [['error', describeSilence(model.view, peer, poll.why), 'critical'] as const]
+      : []),
     ...(poll?.kind === 'garbled' ? [['bad reply', poll.why, 'critical'] as const] : []),
     ...(poll?.kind !== 'report' && lastReport !== null
       ? [['', `last report ${formatTimeAgo(model.now - lastReport.at)}`, 'warning'] as const]
@@ -52,7 +71,10 @@ export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
     ['peer name', name ?? 'not known'],
     ['links', `${links.established} of ${links.expected} established`],
     ['addresses', ipam.owned === 0 && share ? 'none yet: it gets some when a container needs one' : owned],
-    ['seen by', isSeenByAll ? `all ${seenBy.length} other peers` : observers.join(' ') || 'no other peer'],
+    [
+      'seen by',
+      isSeenByAll ? `all ${seenBy.length} other peers` : formatHosts(model.view, seenBy) || 'no other peer',
+    ],
   ];
 }
 
@@ -87,10 +109,10 @@ function factFields(facts: HostFacts): readonly Field[] {
 }
 
 /** Draws one row of `weave status connections`. A peer's connection to itself always fails, and is left out. */
-function connectionLines(connection: Connection, columns: number): readonly Line[] {
+function connectionLines(view: ClusterView, connection: Connection, columns: number): readonly Line[] {
   const { state, address, peer, info, fault, outbound } = connection;
   if (fault === 'ourself') return [];
-  const other = `${outbound ? 'to' : 'from'} ${address}${peer === null ? '' : `  ${peer.nickname}`}`;
+  const other = `${outbound ? 'to' : 'from'} ${address}${peer === null ? '' : `  ${labelOfName(view, peer.nickname)}`}`;
   const { tone } = linkSign[state === 'waiting' ? 'connecting' : state];
   return [
     [span(`   ${fitText(state, 12)}`, tone), span(other)],
@@ -120,7 +142,7 @@ export function peerScreen(context: ScreenContext, { id }: ScreenOf<'peer'>): Dr
       ...section('HOST', table(hostFields(peer.host))),
       ...section(
         peer.host.poll?.kind === 'report' ? 'CONNECTIONS' : 'CONNECTIONS in the last report, not now',
-        connections.flatMap((one) => connectionLines(one, columns)),
+        connections.flatMap((one) => connectionLines(view, one, columns)),
       ),
       blank,
       ...containerSection(peer.host, columns),

@@ -1,5 +1,6 @@
-import { formatDuration } from '../../base/text/formatting.ts';
+import { formatDuration, listHosts } from '../../base/text/formatting.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
+import { renderForView } from '../../cluster/describe/names.ts';
 import { describePeer, displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { describeElection } from '../../cluster/describe/prime-progress.ts';
 import { isPrimeWaiting, primeScreenPeer, readElection } from '../../cluster/ipam/election.ts';
@@ -10,18 +11,20 @@ import { mainPane, mainTextWidth } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { severityGlyph } from '../text/glyphs.ts';
 import { blank, type Line, line, paragraph, span, withRight, wrap, wrapWithLabel } from '../text/spans.ts';
-import { drawRows } from '../text/table.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { detailsOf, placeholderBody, scrollPane } from './focus.ts';
 
 /** Draws the peers grouped by their state: `up h1 h2`, `stopped h3 h4`. */
-function stateLines({ model: { view } }: ScreenContext): readonly Line[] {
+function stateLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const stateText = (peer: PeerView) => (peer.reported ? 'up' : describePeer(peer, view).text);
   const states = Map.groupBy(view.peers, stateText);
-  const names = (peers: readonly PeerView[]) => peers.map(({ id }) => displayName(view, id)).join('  ');
-  return drawRows(
-    [{ cell: ([state]) => state, padding: [2, 3] }, { cell: ([, peers]) => names(peers) }],
-    [...states],
+  const stateWidth = Math.max(...[...states.keys()].map(({ length }) => length));
+  return [...states].flatMap(([state, peers]) =>
+    wrapWithLabel(
+      `  ${state.padEnd(stateWidth)}   `,
+      renderForView(view, listHosts(peers)),
+      mainTextWidth(columns),
+    ),
   );
 }
 

@@ -57,7 +57,9 @@ export function trafficScreen(context: ScreenContext): Drawing {
   const findings = trafficFindings(view, last);
   const stale = describeStaleness(view);
   const verdict: StyledText =
-    stale.length > 0 ? { tone: 'warning', text: 'the last test is stale' } : describeTraffic(last);
+    stale.length > 0
+      ? { tone: 'warning', text: 'hosts have changed since the last test' }
+      : describeTraffic(last);
   const target = firstFixTarget(context, findings);
   const names = last.hosts.map(({ id }) => hostDisplayName(view, id)).join('\n');
   const matrix = [blank, ...matrixLines(last, names, columns)];

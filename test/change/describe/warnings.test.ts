@@ -97,12 +97,12 @@ describe('results are one warning', () => {
     [
       'if they differ in one host',
       [msg`${h2} is away.`, msg`${h3} is away.`, msg`${h4} is away.`],
-      [['h3', 'h4']],
+      [['10.77.0.13', '10.77.0.14']],
     ],
     [
       'and a host that all name is not among the others',
       [msg`${h2} gets it from ${h1}.`, msg`${h3} gets it from ${h1}.`],
-      [['h3']],
+      [['10.77.0.13']],
     ],
     ['not if they differ in two hosts', [msg`${h1} can't see ${h2}.`, msg`${h3} can't see ${h4}.`], [[], []]],
     [
@@ -112,7 +112,7 @@ describe('results are one warning', () => {
     ],
     ['not if they differ in anything else', [msg`${h1} runs 2.8.0.`, msg`${h2} runs 2.8.1.`], [[], []]],
   ])('%s', (_, sentences, others) => {
-    const groups = groupWarnings(planWithPassword().snapshot().run, sentences.map(warning));
+    const groups = groupWarnings(sentences.map(warning));
     expect(groups.map(({ alsoOf }) => alsoOf)).toEqual(others);
     expect(groups.flatMap(({ results }) => results)).toHaveLength(sentences.length);
   });

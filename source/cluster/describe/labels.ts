@@ -1,0 +1,86 @@
+import { shortNames } from '../../base/text/short-names.ts';
+import { isIp, shortName } from '../../host/address.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { allHosts, type ClusterView, type HostLabels } from '../cluster-view.ts';
+
+/** The longest names that are easier to read one by one than folded. */
+export const MAX_UNFOLDED_NAME = 4;
+
+type Hosts = Pick<ClusterView, 'peers' | 'outside'>;
+
+/** Returns what each host calls itself, or else its address. A spare gives way to a peer of the same name. */
+const ownNames = ({ peers, outside }: Hosts): ReadonlyMap<HostAddress, string> => {
+  const names = new Map(
+    peers.map(({ id, nickname, host }) => [id, nickname || host.lastReading?.facts.hostname || id]),
+  );
+  const ofPeers = new Set(names.values());
+  for (const { peer, lastReading } of outside) {
+    const name = lastReading?.facts.hostname;
+    names.set(peer.address, name && !ofPeers.has(name) ? name : peer.address);
+  }
+  return names;
+};
+
+/** Returns a label for each host. One that has no name of its own goes by its address. */
+const chooseLabels = (hosts: Hosts, names: ReadonlyMap<HostAddress, string>): HostLabels => {
+  const holders = Map.groupBy(names.values(), (name) => name);
+  const unique = (id: HostAddress, name: string) => (holders.get(name)?.length === 1 ? name : id);
+  const short = shortNames([...names].map(([id, name]) => unique(id, name)).filter((name) => !isIp(name)));
+  // A label is an argument, too, so it must not be a word that already means another host.
+  const meanings = Map.groupBy(
+    allHosts(hosts).flatMap(({ peer: { address, host } }) =>
+      [address, host, names.get(address) ?? address]
+        .flatMap((word) => [word, shortName(word)])
+        .map((word) => ({ word, address })),
+    ),
+    ({ word }) => word,
+  );
+  const labelOf = (id: HostAddress, name: string): string => {
+    const label = short.get(unique(id, name)) ?? id;
+    const isTaken =
+      label === name ? names.has(label) : meanings.get(label)?.some(({ address }) => address !== id);
+    return isTaken ? id : label;
+  };
+  return new Map([...names].map(([id, name]) => [id, { name, label: labelOf(id, name) }]));
+};
+
+/**
+ * Returns the labels of all hosts. With `isFrozen`, as while a plan or a change is open, every host that had a name keeps its
+ * label from `before`, so that no question changes while a person reads it.
+ */
+export const hostLabels = (hosts: Hosts, before?: HostLabels, isFrozen = false): HostLabels => {
+  const names = ownNames(hosts);
+  const isSame =
+    before?.size === names.size && [...names].every(([id, name]) => before.get(id)?.name === name);
+  if (isSame && (isFrozen || [...before.values()].every(({ isKept }) => !isKept))) return before;
+  const fresh = chooseLabels(hosts, names);
+  if (before === undefined || !isFrozen) return fresh;
+  const kept = new Map([...before].filter(([id, { label }]) => label !== id));
+  const used = new Set([...kept.values()].map(({ label }) => label));
+  return new Map(
+    [...fresh].map(([id, { name, label }]) => [
+      id,
+      { name, label: kept.get(id)?.label ?? (used.has(label) ? id : label), isKept: true },
+    ]),
+  );
+};
+
+/** Returns the view for people, in whose texts hosts go by their labels. */
+export const withLabels = (view: ClusterView): ClusterView => {
+  const labels = hostLabels(view);
+  // What is cached for the view, such as its findings, is still good if no text would differ.
+  const isSame = [...labels.values()].every(
+    ({ name, label }) => label === name && name.length <= MAX_UNFOLDED_NAME,
+  );
+  return isSame ? view : { ...view, labels };
+};
+
+/** Returns the label of the one host with this name, as reports and logs have it. A former host is shortened like the others. */
+export const labelOfName = ({ labels }: Pick<ClusterView, 'labels'>, name: string): string => {
+  if (labels === undefined || isIp(name)) return name;
+  const all = [...labels.values()];
+  const [only, other] = all.filter((one) => one.name === name);
+  if (only) return other ? name : only.label;
+  const short = shortNames([...all.map((one) => one.name), name]).get(name) ?? name;
+  return all.some(({ label }) => label === short) ? name : short;
+};

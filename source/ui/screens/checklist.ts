@@ -1,0 +1,167 @@
+import { groupsBy } from '../../base/majority.ts';
+import { plural } from '../../base/text/formatting.ts';
+import { fullTitle, renderForRun, titleOfChange, withFullNames } from '../../change/describe/titles.ts';
+import { withPlannedState } from '../../change/engine/open-run.ts';
+import type { Run } from '../../change/engine/run.ts';
+import {
+  buildStages,
+  type Stage,
+  stageNumber,
+  stagePosition,
+  stagesToConfirm,
+} from '../../change/engine/stages.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { describePeer, displayName } from '../../cluster/describe/peer-status.ts';
+import { formatStepPosition } from '../../lock/record.ts';
+import type { ChangeState } from '../../session/change/model.ts';
+import { troubleFirst } from '../dashboard/peer-list.ts';
+import {
+  firstLines,
+  fitsTitle,
+  frameHeight,
+  mainPaneWidth,
+  type PaneContent,
+  paneHeight,
+  sidePaneWidth,
+  textWidth,
+  thinPane,
+  usableWidth,
+} from '../pane-content.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { severityGlyph } from '../text/glyphs.ts';
+import type { Tone } from '../text/palette.ts';
+import { type Line, line, lineWidth, span, withRight, wrapWithLabel } from '../text/spans.ts';
+import { drawRows } from '../text/table.ts';
+import { windowTop } from '../ui-state.ts';
+
+const phaseSigns: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
+  waiting: ['·', 'dim'],
+  checking: ['▸', 'key'],
+  blocked: ['▲', 'warning'],
+  ready: ['▸', 'key'],
+  running: ['▸', 'key'],
+  verifying: ['▸', 'key'],
+  uncertain: ['?', 'unknown'],
+  failed: ['✖', 'critical'],
+  done: ['✔', 'good'],
+  skipped: ['–', 'dim'],
+};
+
+/** Draws a stage with its sign, its number and its note. A long title is wrapped. */
+function stageLines(
+  run: Run,
+  stages: readonly Stage[],
+  stage: Stage,
+  isCurrent: boolean,
+  columns: number,
+): readonly Line[] {
+  const [sign, tone] = phaseSigns[stage.phase];
+  const room = columns - 2 - (stage.note === '' ? 0 : stage.note.length + 1);
+  const title = renderForRun(run, stage.title);
+  return wrapWithLabel(
+    `${stageNumber(stages, stage) ?? ' '} `,
+    title,
+    room,
+    isCurrent ? 'strong' : 'plain',
+  ).map((parts, at) =>
+    at === 0 ? withRight([span(`${sign} `, tone), ...parts], stage.note) : [span('  '), ...parts],
+  );
+}
+
+/** Returns the checklist of a change in at most `height` lines. If it is longer, it shows the part around the current stage. */
+function checklistPane(
+  { run: given, reason }: ChangeState,
+  title: string,
+  width: number,
+  height: number,
+): PaneContent {
+  const run = withPlannedState(given);
+  const stages = buildStages(run);
+  const open = stages.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
+  const drawn = stages.map((stage, at) => stageLines(run, stages, stage, at === open, textWidth(width)));
+  const page = Math.max(1, height - frameHeight);
+  const lines = drawn.flat();
+  const current = open < 0 ? lines.length - 1 : drawn.slice(0, open).flat().length;
+  const top = windowTop(current - Math.min(2, page >> 2), current, page, lines.length);
+  return {
+    ...thinPane(title, width, lines.slice(top, top + page)),
+    footer: reason === '' ? [] : line(` ${reason} `, 'dim'),
+  };
+}
+
+/** Returns the live states of the peers in at most `height` lines. If there are too many for a line each, those in one state share it. */
+function peersPane(view: ClusterView, width: number, height: number): PaneContent {
+  const room = height - frameHeight;
+  const isOneByOne = view.peers.length <= room;
+  const groups = isOneByOne
+    ? groupsBy(view.peers, ({ id }) => id)
+    : groupsBy(troubleFirst(view), (peer) => describePeer(peer, view).text);
+  const rows = groups.map((peers) => {
+    const { tone, text } = describePeer(peers[0], view);
+    const who = peers.length === 1 ? displayName(view, peers[0].id) : plural(peers.length, 'peer');
+    return { who, state: span(`${severityGlyph[tone]} ${text}`, tone) };
+  });
+  const lines = drawRows([{ cell: ({ who }) => who, padding: [0, 2] }, { cell: ({ state }) => state }], rows);
+  return thinPane('peers', width, firstLines(lines, room, 'Esc'));
+}
+
+/** The fewest lines in which one of these panes is of use. */
+const minHeight = frameHeight + 2;
+
+/** The narrowest checklist that can be read. */
+const minChecklistWidth = 34;
+
+/** The narrowest pane of peers, which is enough for the usual states. It then doesn't move while these change. */
+const minPeersWidth = 26;
+
+/** Returns the title of a change if it fits the checklist beside the question. Otherwise it needs the line above. */
+export function titleBeside({ run }: ChangeState, columns: number): string | null {
+  const title = fullTitle(withPlannedState(run));
+  return fitsTitle(title, sidePaneWidth(columns)) ? title : null;
+}
+
+/** Returns the checklist and, below it, the peers, for the column beside the question. */
+export function progressBeside(
+  { model, columns }: ScreenContext,
+  change: ChangeState,
+  height: number,
+): readonly PaneContent[] {
+  const width = sidePaneWidth(columns);
+  const reserved = height >= 3 * minHeight ? minHeight : 0;
+  const checklist = checklistPane(change, titleBeside(change, columns) ?? 'steps', width, height - reserved);
+  const left = height - paneHeight(checklist);
+  return left < minHeight ? [checklist] : [checklist, peersPane(model.view, width, left)];
+}
+
+/** Returns the checklist and, beside it, the peers, for the `height` lines that are free below the question. */
+export function progressBelow(
+  { model, columns }: ScreenContext,
+  change: ChangeState,
+  height: number,
+): readonly PaneContent[] {
+  const width = usableWidth(columns);
+  if (height < minHeight || width < minChecklistWidth) return [];
+  const peers = peersPane(model.view, minPeersWidth, height);
+  const frameWidth = minPeersWidth - textWidth(minPeersWidth);
+  const peersWidth = Math.max(minPeersWidth, ...peers.lines.map((row) => lineWidth(row) + frameWidth));
+  if (width - peersWidth < minChecklistWidth) return [checklistPane(change, 'steps', width, height)];
+  return [checklistPane(change, 'steps', width - peersWidth, height), { ...peers, width: peersWidth }];
+}
+
+/** Draws the progress of a change in one line, for a terminal without room for the checklist. */
+export function stageLine(model: ChangeState, columns: number): Line {
+  const run = withPlannedState(model.run);
+  const stages = buildStages(run);
+  const where = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
+  const withTitle = (title: string): Line => [
+    span(title, 'strong'),
+    span(`${where && '   '}${where}   `),
+    ...stagesToConfirm(stages).map(({ phase }) => span(`${phaseSigns[phase][0]} `, phaseSigns[phase][1])),
+  ];
+  // If the line is too long, first the addresses and then the full names give way, so that the current step stays visible.
+  const title = titleOfChange(run);
+  const longer = [fullTitle(run), renderForRun(withFullNames(run), title)].map(withTitle);
+  return (
+    longer.find((one) => lineWidth(one) <= mainPaneWidth(columns)) ?? withTitle(renderForRun(run, title))
+  );
+}
