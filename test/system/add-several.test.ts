@@ -25,7 +25,7 @@ it('ends in a complete cluster, as the docs say, if the second new host dies for
   expect(await ben.service.breakLock(await ben.service.lock(), id.slice(0, 6), 'h5 is broken')).toEqual({
     ok: true,
   });
-  const human = { expects: ['*'], skips: new RegExp(`:${h5}$`) };
+  const human = { expects: ['*'] };
   expect(await run(ben, { kind: 'align', target: h4, reason: '' }, human)).toMatchObject({ how: 'finished' });
   expect(await run(ben, { kind: 'reclaim-peer', target: h5, reason: '' }, human)).toMatchObject({
     how: 'finished',

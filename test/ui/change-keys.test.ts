@@ -247,7 +247,7 @@ describe('a confirmation', () => {
       for (let line = 0; line < 8; line += 1) await at.screen.press('j');
       await at.sees('y  update PEERS on 5 peers');
       await at.screen.press('y');
-      await at.asks('Connect 5 peers');
+      await at.asks('Connect 5 peers to h6?');
       expect(updated(at)).toBe(5);
     }));
 
@@ -272,7 +272,7 @@ describe('a confirmation', () => {
       await at.screen.press('z');
       await at.sees('z does nothing here');
       await at.screen.press('y');
-      await at.asks('Connect 5 peers');
+      await at.asks('Connect 5 peers to h6?');
       expect(at.screen.text()).not.toContain('z does nothing here');
     }));
 
