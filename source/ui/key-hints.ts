@@ -16,6 +16,7 @@ export function keyHints(context: ScreenContext, target: HostAddress | null = nu
   const lacksLinks = context.model.view.missingLinks.length > 0;
   const isEssential = (key: KeyName) =>
     essentialKeys.includes(key) ||
+    (key === 'w' && context.change?.run.ended === null) ||
     (on === 'dashboard' && (essentialOnDashboard.includes(key) || (key === 'm' && lacksLinks)));
   const hints = new Map<string, KeyHint>();
   for (const binding of keyBindings) {

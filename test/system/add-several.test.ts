@@ -30,11 +30,7 @@ it('ends in a complete cluster, as the docs say, if the second new host dies for
   expect(await run(ben, { kind: 'reclaim-peer', target: h5, reason: '' }, human)).toMatchObject({
     how: 'finished',
   });
-  // The old peers dial h4 only from their next start on, which is worth a note and no more.
-  expect(await statusAfter(site.demo)).toMatchObject({
-    ...healthy([h1, h2, h3, h4]),
-    findings: ['list-drift'],
-  });
+  expect(await statusAfter(site.demo)).toMatchObject(healthy([h1, h2, h3, h4]));
   for (const host of [h1, h2, h3, h4])
     expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf([h1, h2, h3, h4]));
 });

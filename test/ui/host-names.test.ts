@@ -6,7 +6,7 @@ import { draw, screenContent } from '../../source/ui/draw.ts';
 import { down, hosts, withLook } from '../support/host-mesh.ts';
 import { hostNames, withNames } from '../support/host-names.ts';
 import { modelOf } from '../support/models.ts';
-import { screens } from '../support/samples.ts';
+import { changes, models, screens } from '../support/samples.ts';
 import { plain, render, type Shown, screenContextFor } from '../support/scenes.ts';
 
 const SIZES = [
@@ -72,4 +72,9 @@ it('each of 1 to 100 peers has a label of its own, which finds it, and the scree
       expectNothingLost({ ...short, at: { screen } }, { ...long, at: { screen } });
   });
   fc.assert(property, { numRuns: 3 * numRuns, endOnFailure: true });
+});
+
+it('the bar of the dashboard keeps the way back to a running change', () => {
+  const shown = { model: models.healthy(), change: changes.group() };
+  expect(look(shown, 80, 24).keys).toContain('w');
 });

@@ -84,3 +84,7 @@ export const labelOfName = ({ labels }: Pick<ClusterView, 'labels'>, name: strin
   const short = shortNames([...all.map((one) => one.name), name]).get(name) ?? name;
   return all.some(({ label }) => label === short) ? name : short;
 };
+
+/** Returns the host that has this label, also in a view that shows none. */
+export const hostWithLabel = (view: ClusterView, word: string): HostAddress | undefined =>
+  [...(view.labels ?? hostLabels(view))].find(([, { label }]) => label === word)?.[0];

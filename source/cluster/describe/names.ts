@@ -8,7 +8,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
 import { pathOnHost } from '../host-layout.ts';
 import { createEntryResolver } from '../members/entry-resolver.ts';
-import { hostLabels, MAX_UNFOLDED_NAME } from './labels.ts';
+import { hostWithLabel, MAX_UNFOLDED_NAME } from './labels.ts';
 import { fullName, hostDisplayName } from './peer-status.ts';
 
 /** Returns the owners in the ring with this peer name or nickname. The ring still names a host that is down. */
@@ -39,8 +39,8 @@ export const hostsNamed = (
   if (listed !== null) ids.push(listed);
   const named = hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
   if (named.length > 0) return named;
-  const labels = view.labels ?? hostLabels(view);
-  return hosts.filter(({ address }) => labels.get(address)?.label === word);
+  const labelled = hostWithLabel(view, word);
+  return hosts.filter(({ address }) => address === labelled);
 };
 
 /** The longest list that names all peers instead of counting them. */

@@ -1,10 +1,12 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatPercent } from '../../base/text/formatting.ts';
+import { hostPart, isIp } from '../../host/address.ts';
 import { loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled, type PeerState, polledLiveness } from '../../host/peer-state.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { shownMajority } from '../ipam/quorum.ts';
+import { listEntryFor } from '../members/list-entries.ts';
 import { isFresh } from '../members/members.ts';
 import { hasStaleData } from '../members/removed-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
@@ -217,6 +219,7 @@ export type PeerRow = {
   readonly state: StyledText;
   /** The label; `-` if the peer has only an address. */
   readonly name: string;
+  /** Its address in the cluster, which may not be the one to log in to. */
   readonly address: string;
   readonly links: string;
   /** Its share of the addresses, as a percentage. */
@@ -228,11 +231,12 @@ export type PeerRow = {
 /** Returns the texts of a peer's row in the table of peers. */
 export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
   const { id, ipam } = peer;
+  const listed = hostPart(listEntryFor(view, id));
   const name = view.labels?.get(id)?.label ?? ownName(peer) ?? id;
   return {
     state: describePeer(peer, view),
-    name: name === id && (ownName(peer) ?? id) === id ? '-' : name,
-    address: id,
+    name: isIp(id) && (ownName(peer) ?? id) === id ? '-' : name,
+    address: isIp(listed) ? listed : id,
     links: describeLinks(peer),
     share: ipam.share === null ? (ipam.phase === 'unknown' ? '?' : '-') : formatPercent(ipam.share),
     files: describeFiles(peer),

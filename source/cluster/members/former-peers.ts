@@ -24,12 +24,15 @@ export const findFormerPeers = (
   lists: readonly (readonly string[])[],
 ): readonly HostAddress[] => {
   const named = memoizeByList((list) => new Set(list.map((entry) => hostOf(entry))));
+  const rarelyListed = hosts.filter(({ peer }) => {
+    const lacking = lists.filter((list) => !named(list).has(peer.address));
+    return lacking.length < lists.length && lacking.length >= majorityOf(lists.length);
+  });
+  // If most lists lack a running peer, it is they that are outdated, as after an `add` that was given up.
+  if (rarelyListed.some(runsWeave)) return [];
   const isFormerPeer = (host: HostState): boolean => {
-    if (runsWeave(host)) return false;
-    const lacking = lists.filter((list) => !named(list).has(host.peer.address));
-    if (lacking.length === lists.length || lacking.length < majorityOf(lists.length)) return false;
     const hasData = host.reading?.kind === 'facts' ? host.reading.facts.leftovers.volume : null;
     return hasData === null ? accountForAllPeers(hosts.filter((other) => other !== host)) : !hasData;
   };
-  return hosts.filter(isFormerPeer).map(({ peer }) => peer.address);
+  return rarelyListed.filter(isFormerPeer).map(({ peer }) => peer.address);
 };

@@ -23,5 +23,7 @@ export const differencesFromReview = async (
     return run.phases[0]?.phase === 'checking' ? null : run.context;
   });
   plan.send({ kind: 'pause' });
-  return planDifferences(reviewed, planContent(procedure, context));
+  // A saved plan has the full names of hosts.
+  const view = { ...context.view, labels: undefined };
+  return planDifferences(reviewed, planContent(procedure, { ...context, view }));
 };

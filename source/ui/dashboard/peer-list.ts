@@ -1,7 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { type ContainerSearch, findContainers } from '../../cluster/containers.ts';
-import { describePeer, displayName } from '../../cluster/describe/peer-status.ts';
+import { describePeer, describeRow } from '../../cluster/describe/peer-status.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ScreenContext } from '../screen-context.ts';
@@ -33,9 +33,11 @@ export const troubleFirst = memoize((view: ClusterView): readonly PeerView[] => 
 
 /** Whether the address, name, state or drift of a peer has all words of the filter. */
 function matchesFilter(view: ClusterView, peer: PeerView, filter: string): boolean {
+  const { name, address } = describeRow(view, peer);
   const text = [
     peer.id,
-    displayName(view, peer.id),
+    name,
+    address,
     peer.nickname,
     peer.name,
     describePeer(peer, view).text,

@@ -5,6 +5,7 @@ import { addPeer } from '../../change/procedures/add.ts';
 import { type ChangeKind, chooseKind, procedures } from '../../change/procedures/index.ts';
 import { replacePeer } from '../../change/procedures/replace.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
+import { hostWithLabel } from '../../cluster/describe/labels.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { spareHosts } from '../../cluster/members/spare-hosts.ts';
@@ -39,15 +40,16 @@ export const openChangePlan = async (
   else onRefused(why);
 };
 
-/** Returns the hosts that a typed answer names. A name that a known host has stands for its address. */
+/** Returns the hosts that a typed answer names. A name or label that a known host has stands for its address. */
 const typedHosts = ({ session }: Ui, answer: string): readonly HostAddress[] => {
-  const hostOf = createEntryResolver(allHosts(session.snapshot().view));
+  const { view } = session.snapshot();
+  const hostOf = createEntryResolver(allHosts(view));
   return answer
     .split(/[\s,]+/)
     .filter(Boolean)
     .map((word) => {
       const { host } = parseDestination(word);
-      return withUserOf(word, hostOf(host) ?? host);
+      return withUserOf(word, hostOf(host) ?? hostWithLabel(view, host) ?? host);
     });
 };
 
