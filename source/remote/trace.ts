@@ -49,7 +49,9 @@ export const parseDrops = (
       const [list = '-', file = '-', ...words] = rest;
       const signs = list.split(',').filter((one) => one !== '' && one !== '-');
       const rule = words.join(' ') === 'policy' ? null : clean(words.join(' '), 400);
-      const packets = seen === '?' ? countedPackets(sent, hook, watcher) : seen;
+      // The trace counts ARP among the pings, also when a connection needs it to find the host.
+      const isArpForHost = watcher.isTarget && family === 'bridge' && seen === 'ping';
+      const packets = seen === '?' || isArpForHost ? countedPackets(sent, hook, watcher) : seen;
       const { data } = dropSchema.safeParse({
         packets,
         seenBy: seen === '?' ? 'counter' : 'trace',

@@ -2,12 +2,15 @@ import { afterAll, describe, expect, inject, it } from 'vitest';
 import { createQueue } from '../../source/base/queue.ts';
 import { render } from '../../source/base/text/render.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
-import { hostsWithFault, untestedFilters } from '../../source/cluster/traffic/path-faults.ts';
+import { predictedDrop } from '../../source/cluster/traffic/drop.ts';
+import { hostsWithFault, trafficPaths, untestedFilters } from '../../source/cluster/traffic/path-faults.ts';
+import { repairFor } from '../../source/cluster/traffic/repair.ts';
 import { trafficVerdict } from '../../source/cluster/traffic/traffic-test.ts';
 import type { Finding } from '../../source/findings/index.ts';
 import { trafficFindings } from '../../source/findings/json/traffic-document.ts';
+import { quote } from '../../source/remote/quote.ts';
 import { byDepth } from '../support/depth.ts';
-import { readView, runTrafficTest } from '../support/namespaces/console.ts';
+import { readView, runConnectionTest, runTrafficTest } from '../support/namespaces/console.ts';
 import { withHosts } from '../support/namespaces/hosts.ts';
 import {
   askPlainClients,
@@ -17,7 +20,8 @@ import {
   type Site,
   type Trial,
 } from '../support/namespaces/plain-client.ts';
-import { drawFirewalls, firewallScript } from '../support/namespaces/rulesets.ts';
+import { drawFirewalls, firewalldId, firewallScript } from '../support/namespaces/rulesets.ts';
+import { describeWay, findRefusedWays, type Way } from '../support/namespaces/sample.ts';
 import { needs } from '../support/requirements.ts';
 
 // RULESET_SEEDS=7,300-400 tries other rulesets, and so does PROPERTY_SEED.
@@ -49,12 +53,13 @@ const loses = (seen: Experience, trial: Trial): boolean => seen[trial].some(({ i
 const namedRules = ({ because }: Finding, site: Site) =>
   Promise.all(
     [...render(because).matchAll(NAMED)].map(
-      async ([, rule, chain = '', program = '', family = 'ip', table = '', packets = '', quote]) => {
+      async ([, rule, chain = '', program = '', family = 'ip', table = '', packets = '', quoted]) => {
         const tool = { nftables: 'nft', iptables: `iptables-${site.firewall.iptables}` }[program] ?? program;
         const trials = TRIALS[packets] ?? [];
         if (!rule) return { trials, id: policyId(tool, family, table, chain) };
         const text =
-          quote ?? (await site.run(`${tool} -t ${table} -S ${chain} ${rule.slice('Rule '.length)}`));
+          quoted ?? (await site.run(`${tool} -t ${table} -S ${quote(chain)} ${rule.slice('Rule '.length)}`));
+        if (text.includes(firewalldId(chain))) return { trials, id: firewalldId(chain) };
         const id = /comment "?(r\d+)/.exec(text)?.[1] ?? text;
         const filter = site.firewall.filters.find(({ rules }) => rules.some((one) => one.id === id));
         expect(filter, `the place of ${id}`).toMatchObject({ tool, family, table });
@@ -132,30 +137,103 @@ const testAndRepair = async (sites: readonly Site[], log: string[]): Promise<boo
   return !isBroken;
 };
 
-/** Tries the ruleset of a seed until it is repaired. `log` gets what is needed to understand a failure. */
+type Sites = readonly [Site, Site];
+
+/** Checks that the ways which were refused still are, except those that a repair was asked for. */
+const expectStillRefused = async (
+  sites: Sites,
+  before: readonly Way[],
+  isAskedFor: (way: Way) => boolean,
+) => {
+  const refused = (await findRefusedWays(sites)).map(describeWay);
+  const others = before.filter((way) => !isAskedFor(way)).map(describeWay);
+  expect(
+    others.filter((way) => !refused.includes(way)),
+    'what the repair has opened besides',
+  ).toEqual([]);
+  return refused;
+};
+
+/** Tests and repairs until containers can talk. That may open the way across weave's bridge, and nothing else of the sample. */
+const repairTraffic = async (sites: Sites, refused: readonly Way[], log: string[]) => {
+  const listRules = () =>
+    Promise.all(sites.map(async (site) => [...(await readCounters(site)).keys()].sort()));
+  const drawn = await listRules();
+  for (let round = 1; !(await testAndRepair(sites, log)); round += 1)
+    expect(round, 'the rounds of repairs').toBeLessThan(MOST_ROUNDS);
+  expect(await listRules()).toEqual(drawn);
+  await expectStillRefused(sites, refused, ({ kind }) => kind === 'bridged');
+};
+
+/** Tests and repairs one refused connection until it works. That may open nothing else. */
+const repairConnection = async (
+  sites: Sites,
+  view: ClusterView,
+  refused: readonly Way[],
+  tested: Way,
+  log: string[],
+) => {
+  for (let round = 1; ; round += 1) {
+    const found = await runConnectionTest(sites, view, tested.on, tested.to.address, tested.port);
+    if (found === null) break;
+    log.push(`The connection ${describeWay(tested)}: ${render(found.title)}. ${render(found.because)}`);
+    expect(found.repair, 'the repair of the connection').toBeDefined();
+    expect(round, 'the rounds of repairs').toBeLessThan(MOST_ROUNDS);
+    for (const { address, command } of found.repair ?? []) {
+      log.push(`On ${address}: ${command}`);
+      await sites.find((site) => site.address === address)?.run(command);
+    }
+  }
+  expect(await expectStillRefused(sites, refused, (way) => way === tested)).not.toContain(
+    describeWay(tested),
+  );
+};
+
+/** Repairs the chains that are read to drop weave's links. That may open weave's ports to the peer, but not for unencrypted VXLAN. */
+const repairLinks = async (sites: Sites, view: ClusterView, refused: readonly Way[], log: string[]) => {
+  for (const [at, path] of trafficPaths(view).entries())
+    for (const { verdict } of path.droppedLinks)
+      for (const command of repairFor(view, path.id, predictedDrop('link', verdict, path)).commands) {
+        log.push(`On ${path.id}: ${command}`);
+        await sites[at]?.run(command);
+      }
+  expect(trafficPaths(await readView(sites)).flatMap(({ droppedLinks }) => droppedLinks)).toEqual([]);
+  const ports = sites[0].firewall.isEncrypted ? [6783] : [6783, 6784];
+  await expectStillRefused(sites, refused, ({ kind, port }) => kind === 'peer' && ports.includes(port));
+};
+
+/** Tries each kind of repair on the ruleset of a seed. `log` gets what is needed to understand a failure. */
 const tryRuleset = (seed: number, log: string[]): Promise<void> => {
   const firewalls = drawFirewalls(seed);
   return withHosts(firewalls, async ([one, other]) => {
-    const sites = [
+    const sites: Sites = [
       { ...one, firewall: firewalls[0] },
       { ...other, firewall: firewalls[1] },
     ];
-    for (const { address, firewall, run } of sites) {
+    for (const { address, firewall } of sites)
       log.push(`${address} ${JSON.stringify({ ...firewall, filters: undefined })}`, firewallScript(firewall));
-      await run(firewallScript(firewall));
+    const loadRules = () => Promise.all(sites.map(({ run, firewall }) => run(firewallScript(firewall))));
+    await loadRules();
+    const view = await readView(sites, firewalls[0].isEncrypted);
+    const refused = await findRefusedWays(sites);
+    await repairTraffic(sites, refused, log);
+
+    const connections = refused.filter(({ kind, port }) => port === 80 && kind !== 'other');
+    const tested = connections[seed % connections.length];
+    if (tested) {
+      await loadRules();
+      await repairConnection(sites, view, refused, tested, log);
     }
-    const listRules = () =>
-      Promise.all(sites.map(async (site) => [...(await readCounters(site)).keys()].sort()));
-    const drawn = await listRules();
-    for (let round = 1; !(await testAndRepair(sites, log)); round += 1)
-      expect(round, 'the rounds of repairs').toBeLessThan(MOST_ROUNDS);
-    expect(await listRules()).toEqual(drawn);
+    if (trafficPaths(view).some(({ droppedLinks }) => droppedLinks.length > 0)) {
+      await loadRules();
+      await repairLinks(sites, view, refused, log);
+    }
   });
 };
 
 describe(
   'traffic agrees with plain containers',
-  needs('Linux', 'root', 'filtered bridges', 'firewall tools', 'busybox', 'nslookup', 'curl'),
+  needs('Linux', 'root', 'filtered bridges', 'firewall tools', 'busybox', 'nslookup', 'curl', 'python3'),
   () => {
     // Vitest would run fewer at once, so each test also starts those that follow it.
     const queue = createQueue(AT_ONCE);

@@ -69,7 +69,10 @@ export const diagnoseDrops = (
   const repairs = drops.map((drop) => repairFor(view, id, drop, routersOf(view, id), flow));
   const commands = [...new Set(repairs.flatMap((repair) => repair.commands))];
   const lasting = [...new Set(repairs.map((repair) => repair.lasting))].join(' ');
-  const because = describeDrops(drops);
+  const because = describeDrops(
+    drops,
+    flow?.kind === 'connection' ? `the packets to or from ${flow.target}` : undefined,
+  );
   if (commands.length === 0) return { because, advice: lasting, afterwards: '' };
   const opensAllPorts = !flow && drops.some(({ packets }) => packets === 'ping' || packets === 'tcp');
   return {

@@ -130,11 +130,11 @@ export const describeDrop = (drop: Drop, packets = PACKETS[drop.packets]): strin
   return `${what} ${doubt && 'probably '}drops ${packets}${quote}.${doubt} ${describeOwner(drop)}`;
 };
 
-/** Describes each rule once, even if it drops both pings and TCP. */
-export const describeDrops = (drops: readonly Drop[]): string =>
+/** Describes each rule once, even if it drops both pings and TCP. `tested` names the packets, if they are those of one connection. */
+export const describeDrops = (drops: readonly Drop[], tested?: string): string =>
   [...Map.groupBy(drops, ({ packets: _, seenBy: __, ...rule }) => JSON.stringify(rule)).values()]
     .flatMap(([first, second]) =>
-      first ? describeDrop(first, second && 'the packets between containers') : [],
+      first ? describeDrop(first, tested ?? (second && 'the packets between containers')) : [],
     )
     .join(' ');
 

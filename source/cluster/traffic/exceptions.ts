@@ -102,7 +102,9 @@ const ofConnection = (drop: Drop, flow: Flow & { kind: 'connection' }): readonly
   const { source, target, port, isOnWeave } = flow;
   const ends = { ...(isOnWeave && weaveLinks(drop)), sources: [source], targets: [target] };
   const service: Exception = port === null ? { protocol: 'icmp' } : { protocol: 'tcp', ports: [port] };
-  return [{ ...ends, ...service }, ...arpBetween(drop, ends)].flatMap((request) => bothWays(drop, request));
+  // For a target outside weave, the container asks for its gateway.
+  const arp = arpBetween(drop, isOnWeave ? ends : { sources: [source] });
+  return [{ ...ends, ...service }, ...arp].flatMap((request) => bothWays(drop, request));
 };
 
 const betweenContainers = (drop: Drop, { range, exposed }: WeaveNetwork): readonly Exception[] => {

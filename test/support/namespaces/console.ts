@@ -1,12 +1,16 @@
 import type { Clock } from '../../../source/base/time.ts';
 import { buildView } from '../../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../../source/cluster/cluster-view.ts';
+import { findSource, planConnection } from '../../../source/cluster/connection/request.ts';
 import { systemClock } from '../../../source/disk/clock.ts';
+import { diagnoseConnection } from '../../../source/findings/connection/diagnose.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
+import { testConnection } from '../../../source/session/traffic/test-connection.ts';
 import { testTraffic } from '../../../source/session/traffic/test-traffic.ts';
+import { container, containersOf } from '../containers.ts';
 import { inventoryPeer } from '../inventory-peer.ts';
-import { entry, meshReport } from '../mesh.ts';
+import { entry, live, meshReport } from '../mesh.ts';
 import { told, watch } from '../watches.ts';
 import type { Host } from './hosts.ts';
 
@@ -25,22 +29,41 @@ const patientClock: Clock = {
 };
 
 /** Returns the console's view of these hosts. Their facts are from the real probe, and their reports those of a healthy cluster. */
-export const readView = async (hosts: readonly Host[]): Promise<ClusterView> => {
-  const states = hosts.map(async ({ address, shell }, index) => {
+export const readView = async (hosts: readonly Host[], encryption = false): Promise<ClusterView> => {
+  const states = hosts.map(async ({ address, shell, exposed, container: own }, index) => {
     const outcome = await shell.read(readHostCommand(inventoryPeer({ address })));
     const read = readHostFacts('stdout' in outcome ? outcome.stdout : '');
     if (read.kind !== 'facts') throw new Error(`The probe failed on ${address}: ${read.why}`);
-    const reading = { ...read, at: 1000, skew: 0 };
-    return watch(address, told(meshReport(index, hosts.length, { ipam })), { reading, lastReading: reading });
+    const plain = container('plain', { id: 'plain', addresses: [`${own}/12`] });
+    const containers = containersOf([plain], { exposed: [`${exposed}/12`] });
+    const transport = { name: 'fastdp', isEncrypted: encryption, mtu: 1376 } as const;
+    const connections = [{ ...live(1 - index), transport }];
+    const reading = { ...read, facts: { ...read.facts, containers }, at: 1000, skew: 0 };
+    return watch(address, told(meshReport(index, hosts.length, { ipam, encryption, connections })), {
+      reading,
+      lastReading: reading,
+    });
   });
   return buildView('test', await Promise.all(states), { now: 1000 });
 };
 
-/** Runs the console's traffic test on these hosts. Nothing changes their rules meanwhile, so `view` stays true. */
-export const runTrafficTest = (hosts: readonly Host[], view: ClusterView) => {
+const portsOf = (hosts: readonly Host[]) => {
   const shellOf = (id: string) => (hosts.find(({ address }) => address === id) as Host).shell;
-  return testTraffic(
-    { view, readAgain: async () => view },
-    { read: shellOf, change: shellOf, clock: patientClock },
-  );
+  return { read: shellOf, change: shellOf, clock: patientClock };
+};
+
+/** Runs the console's traffic test on these hosts. Nothing changes their rules meanwhile, so `view` stays true. */
+export const runTrafficTest = (hosts: readonly Host[], view: ClusterView) =>
+  testTraffic({ view, readAgain: async () => view }, portsOf(hosts));
+
+/** Runs the console's test of a connection from the container of the host `from`, and returns its diagnosis. */
+export const runConnectionTest = async (
+  hosts: readonly Host[],
+  view: ClusterView,
+  from: string,
+  name: string,
+  port: number,
+) => {
+  const request = planConnection(view, findSource(view, 'plain', from), { name, port });
+  return diagnoseConnection(view, await testConnection(view, request, portsOf(hosts)));
 };

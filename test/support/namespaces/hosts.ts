@@ -18,14 +18,14 @@ export type Programs = {
 
 /** The two hosts, and the addresses of their containers on weave. */
 export const PLACES = [
-  { address: '10.0.0.1', container: '10.32.0.1' },
-  { address: '10.0.0.2', container: '10.40.0.1' },
+  { address: '10.0.0.1', container: '10.32.0.1', exposed: '10.32.0.2' },
+  { address: '10.0.0.2', container: '10.40.0.1', exposed: '10.40.0.2' },
 ] as const;
 
 const PATH = `${process.env.PATH}:/usr/sbin:/sbin`;
 
 /** Starts a host: network, process and mount namespaces without a name, which end when this process closes their input or dies. */
-const startHost = async ({ address, container }: (typeof PLACES)[number], programs: Programs) => {
+const startHost = async ({ address, container, exposed }: (typeof PLACES)[number], programs: Programs) => {
   const [script, services] = [join(import.meta.dirname, 'host.sh'), join(import.meta.dirname, 'services.ts')];
   const setup = [address, container, programs.iptables, programs.awk, programs.hasNft ? 'nft' : '-'];
   const holder = spawn(
@@ -49,10 +49,12 @@ const startHost = async ({ address, container }: (typeof PLACES)[number], progra
   if (!isUp) throw new Error(`The host ${address} did not start: ${await errors}`);
 
   // Commands enter by open files. The id of a process that has ended could lead into the machine's own namespaces.
-  const files = ['net', 'mnt', 'pid_for_children'].map((name) =>
-    openSync(`/proc/${holder.pid}/ns/${name}`, 'r'),
+  const files = ['ns/net', 'ns/mnt', 'ns/pid_for_children', 'root/run/container', 'root/run/outside'].map(
+    (name) => openSync(`/proc/${holder.pid}/${name}`, 'r'),
   );
-  const [net = '', mount, pid] = files.map((file) => `/proc/${process.pid}/fd/${file}`);
+  const [net = '', mount, pid, containerNet = '', outsideNet = ''] = files.map(
+    (file) => `/proc/${process.pid}/fd/${file}`,
+  );
   let isOpen = readlinkSync(net) !== readlinkSync('/proc/self/ns/net');
 
   const start = (line: string, namespaces = [`--mount=${mount}`, `--pid=${pid}`]) => {
@@ -90,7 +92,10 @@ const startHost = async ({ address, container }: (typeof PLACES)[number], progra
   return {
     address,
     container,
+    exposed,
     net,
+    /** The network namespaces of its container, and of the network outside. */
+    nets: { container: containerNet, outside: outsideNet },
     shell,
     /** Runs a line of shell there. */
     attempt,

@@ -1,5 +1,5 @@
 import type { Host } from './hosts.ts';
-import { entryId, type Firewall } from './rulesets.ts';
+import { entryId, type Firewall, firewalldId } from './rulesets.ts';
 
 /** What a container tries. */
 export const TRIALS = ['ping', 'tcp', 'lookup'] as const;
@@ -22,6 +22,8 @@ export const readCounters = async ({ run, firewall }: Site): Promise<ReadonlyMap
   const counters = new Map<string, number>();
   let [tool, table] = ['', ''];
   for (const line of (await run(`set -e; ${commands.join('; ')}`)).split('\n')) {
+    // Only a comment has this line.
+    if (line === '*nat') continue;
     tool = /^tool (.*)/.exec(line)?.[1] ?? tool;
     table = /^\*(.*)/.exec(line)?.[1] ?? table;
     const [, chain, dropped] = /^:(\S+) DROP \[(\d+)/.exec(line) ?? [];
@@ -46,7 +48,9 @@ export const readCounters = async ({ run, firewall }: Site): Promise<ReadonlyMap
 const dropsBetween = ({ firewall }: Site, ...[before, after]: ReadonlyMap<string, number>[]) => {
   const rules = firewall.filters.flatMap(({ rules }) => rules);
   const drops = (id: string) =>
-    id.startsWith('the policy') || rules.some((rule) => rule.id === id && rule.verdict === 'drop');
+    id.startsWith('the policy') ||
+    id.startsWith(firewalldId('')) ||
+    rules.some((rule) => rule.id === id && rule.verdict === 'drop');
   return [...(after ?? [])].flatMap(([id, count]) => (drops(id) && count > (before?.get(id) ?? 0) ? id : []));
 };
 

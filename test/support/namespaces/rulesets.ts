@@ -1,10 +1,11 @@
 import { type Random, seededRandom } from '../../../source/demo/world/random.ts';
+import { quote } from '../../../source/remote/quote.ts';
 import type { Programs } from './hosts.ts';
 
 type Hook = 'prerouting' | 'input' | 'forward' | 'output' | 'postrouting';
 type Tool = 'iptables-nft' | 'iptables-legacy' | 'nft';
 
-/** A drawn rule. `id` is its comment, and `text` is in the language of its tool. */
+/** A drawn rule. `id` begins its comment, and `text` is in the language of its tool. */
 type Rule = {
   readonly id: string;
   readonly chain: string;
@@ -28,7 +29,15 @@ export type Filter = {
 };
 
 /** The programs and the firewall of one host. */
-export type Firewall = Programs & { readonly filters: readonly Filter[] };
+export type Firewall = Programs & {
+  readonly filters: readonly Filter[];
+  /** Whether firewalld runs with its backend iptables, as on RHEL 7. */
+  readonly hasFirewalld: boolean;
+  /** The iptables to which weave writes its rules. */
+  readonly weaveIptables: Programs['iptables'];
+  /** Whether weave has its rules for encryption. */
+  readonly isEncrypted: boolean;
+};
 
 type Place = Pick<Filter, 'tool' | 'family' | 'table' | 'hook'>;
 /** The same words for iptables and for nft. */
@@ -72,6 +81,22 @@ const REJECTIONS: readonly Words[] = [
   ['REJECT --reject-with icmp-host-prohibited', 'reject with icmp type host-prohibited'],
   ['REJECT --reject-with icmp-admin-prohibited', 'reject with icmp type admin-prohibited'],
   ['REJECT --reject-with icmp-net-unreachable', 'reject with icmp type net-unreachable'],
+];
+
+/** What follows the id in a comment. nft takes no quotes in one. */
+const REMARKS: readonly Words[] = [
+  ['', ''],
+  ['', ''],
+  [' deny the rest\n', ' deny the rest\n'],
+  ['\n*nat\n-A INPUT -j ACCEPT', '\ntable ip other'],
+  [' "-i eth0" isn\'t -j ACCEPT', " isn't accept; # handle 1"],
+];
+/** How the names of chains begin. */
+const CHAIN_NAMES: readonly Words[] = [
+  ['site-', 'site-'],
+  ['site:', 'site.'],
+  ['$site;', 'site/'],
+  ["site's@", '_site'],
 ];
 
 const linkSides = (hook: Hook) => (hook === 'forward' ? ['i', 'o'] : /input|pre/.test(hook) ? ['i'] : ['o']);
@@ -122,10 +147,11 @@ const drawFilter = (random: Random, place: Place, nextId: () => string): Filter 
   const [rules, userChains]: [Rule[], string[]] = [[], []];
   const add = (to: string, conditions: readonly Words[], action: Words, verdict: Rule['verdict'] = null) => {
     const id = nextId();
+    const remark = pick(random, REMARKS);
     const text =
       tool === 'nft'
-        ? [...conditions.map(([, words]) => words), 'counter', action[1], `comment "${id}"`]
-        : [...conditions.map(([words]) => words), `-m comment --comment ${id}`, action[0]];
+        ? [...conditions.map(([, words]) => words), 'counter', action[1], `comment "${id}${remark[1]}"`]
+        : [...conditions.map(([words]) => words), `-m comment --comment ${quote(id + remark[0])}`, action[0]];
     rules.push({ id, chain: to, text: text.join(' '), verdict });
   };
   const accept: Words = ['-j ACCEPT', 'accept'];
@@ -161,9 +187,9 @@ const drawFilter = (random: Random, place: Place, nextId: () => string): Filter 
       } else if (kind === 'drop' || kind === 'reject') add(name, conditions, ['-j DROP', 'drop'], 'drop');
       else if (kind === 'count' || depth === 2) add(name, conditions, ['', '']);
       else {
-        const target = `site-${nextId()}`;
+        const target = pick(random, CHAIN_NAMES)[tool === 'nft' ? 1 : 0] + nextId();
         userChains.push(target);
-        add(name, conditions, [`-${kind[0]} ${target}`, `${kind} ${target}`]);
+        add(name, conditions, [`-${kind[0]} ${quote(target)}`, `${kind} ${target}`]);
         drawChain(target, depth + 1);
       }
     }
@@ -226,16 +252,21 @@ export const drawFirewalls = (seed: number): readonly [Firewall, Firewall] => {
   const random = seededRandom(seed);
   let ids = 0;
   const nextId = () => `r${++ids}`;
+  const isEncrypted = random.next() < 0.4;
   const draw = (count: number): Firewall => {
     const programs: Programs = {
       iptables: pick(random, ['nft', 'nft', 'legacy']),
       awk: pick(random, ['busybox', 'system']),
       hasNft: random.next() < 0.65,
+      busybox: pick(random, [undefined, process.env.WEAVE_CONSOLE_OLD_BUSYBOX]),
     };
     const places = Array.from({ length: count }, () => drawPlace(random, programs));
     const different = new Map(places.map((place) => [JSON.stringify(place), place]));
     return {
       ...programs,
+      isEncrypted,
+      hasFirewalld: count > 0 && random.next() < 0.2,
+      weaveIptables: random.next() < 0.3 ? pick(random, ['nft', 'legacy']) : programs.iptables,
       filters: [...different.values()].map((place) => drawFilter(random, place, nextId)),
     };
   };
@@ -243,52 +274,80 @@ export const drawFirewalls = (seed: number): readonly [Firewall, Firewall] => {
   return random.next() < 0.5 ? [much, little] : [little, much];
 };
 
-/** What Docker and weave put into the table filter. */
-const USUAL_RULES: Readonly<Record<string, readonly string[]>> = {
-  INPUT: [
-    '-d 172.17.0.1/32 -i docker0 -p tcp --dport 6783 -j DROP',
-    '-d 172.17.0.1/32 -i docker0 -p udp --dport 6783 -j DROP',
-    '-d 172.17.0.1/32 -i docker0 -p udp --dport 6784 -j DROP',
-    '-i docker0 -p udp --dport 53 -j ACCEPT',
-    '-i docker0 -p tcp --dport 53 -j ACCEPT',
-  ],
-  FORWARD: [
-    '-j DOCKER-USER',
-    '-i docker0 -o weave -j DROP',
-    '-i weave -o weave -j ACCEPT',
-    '-o weave -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT',
-    '-i weave ! -o weave -j ACCEPT',
-    '-i docker0 ! -o docker0 -j ACCEPT',
-  ],
-};
+const DOCKER_RULES = [
+  'FORWARD -j DOCKER-USER',
+  'FORWARD -o docker0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT',
+  'FORWARD -i docker0 ! -o docker0 -j ACCEPT',
+];
+const WEAVE_RULES = [
+  'INPUT -d 172.17.0.1/32 -i docker0 -p tcp --dport 6783 -j DROP',
+  'INPUT -d 172.17.0.1/32 -i docker0 -p udp --dport 6783 -j DROP',
+  'INPUT -d 172.17.0.1/32 -i docker0 -p udp --dport 6784 -j DROP',
+  'INPUT -i docker0 -p udp --dport 53 -j ACCEPT',
+  'INPUT -i docker0 -p tcp --dport 53 -j ACCEPT',
+  'FORWARD -i docker0 -o weave -j DROP',
+  'FORWARD -i weave -o weave -j ACCEPT',
+  'FORWARD -o weave -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT',
+  'FORWARD -i weave ! -o weave -j ACCEPT',
+];
 
-const iptablesTable = (
-  table: string,
-  filters: readonly Filter[],
-  hasUsualRules: boolean,
-): readonly string[] => {
+const MARK = '0x20000/0x20000';
+/** What weave appends for an encrypted link of fast datapath. */
+const ENCRYPTION = [
+  '-N WEAVE-IPSEC-IN',
+  '-A INPUT -j WEAVE-IPSEC-IN',
+  `-A WEAVE-IPSEC-IN -s 10.0.0.0/30 -p udp --dport 6784 -m mark ! --mark ${MARK} -j DROP`,
+  `-A OUTPUT ! -p esp -m policy --dir out --pol none -m mark --mark ${MARK} -j DROP`,
+];
+
+/** Returns the comment of the rule by which firewalld rejects the rest in a chain. */
+export const firewalldId = (chain: string): string => `firewalld-${chain}`;
+
+/** The chains of firewalld, with a zone that has only SSH. */
+const FIREWALLD = [
+  ['INPUT', 'IN_public'],
+  ['FORWARD', 'FWDI_public'],
+].flatMap(([chain, zone = '']) => [
+  `-N ${chain}_direct`,
+  `-N ${zone}`,
+  `-A ${chain} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`,
+  `-A ${chain} -i lo -j ACCEPT`,
+  `-A ${chain} -j ${chain}_direct`,
+  `-A ${chain} -j ${zone}`,
+  `-A ${zone} -p tcp --dport 22 -j ACCEPT`,
+  `-A ${zone} -m comment --comment ${firewalldId(zone)} -j REJECT --reject-with icmp-host-prohibited`,
+]);
+
+/** Returns the arguments for each call of one kind of iptables. iptables-restore would take no line break in a comment. */
+const iptablesCalls = (firewall: Firewall, kind: Programs['iptables']): readonly string[] => {
+  const filters = firewall.filters.filter(({ tool }) => tool === `iptables-${kind}`);
+  const isDockers = kind === firewall.iptables;
+  const isWeaves = kind === firewall.weaveIptables;
+  const hasFirewalld = isDockers && firewall.hasFirewalld;
+  const placeOf = (rule: string) =>
+    filters.find(({ table, chain }) => table === 'filter' && rule.startsWith(chain))?.usualRules ??
+    (hasFirewalld ? 'lost' : 'first');
   const usual = (when: Filter['usualRules']) =>
-    Object.entries(hasUsualRules ? USUAL_RULES : {}).flatMap(([chain, rules]) =>
-      (filters.find((filter) => filter.chain === chain)?.usualRules ?? 'first') === when
-        ? rules.map((rule) => `-A ${chain} ${rule}`)
-        : [],
-    );
-  const policies = new Map(filters.map(({ chain, policy }) => [chain, policy.toUpperCase()]));
-  if (hasUsualRules) policies.set('FORWARD', policies.get('FORWARD') ?? 'DROP').set('DOCKER-USER', '-');
+    [...(isDockers ? DOCKER_RULES : []), ...(isWeaves ? WEAVE_RULES : [])]
+      .filter((rule) => placeOf(rule) === when)
+      .map((rule) => `-A ${rule}`);
+  const drawn = ({ table, chain, policy, userChains, rules, usualRules }: Filter) => {
+    // Docker leaves a chain to the site, which comes before weave's rules.
+    const isForDocker = isDockers && table === 'filter' && usualRules === 'first';
+    const chainOf = (rule: Rule) => (isForDocker && rule.chain === 'FORWARD' ? 'DOCKER-USER' : rule.chain);
+    return [
+      `-P ${chain} ${policy.toUpperCase()}`,
+      ...userChains.map((name) => `-N ${quote(name)}`),
+      ...rules.map((rule) => `-A ${quote(chainOf(rule))} ${rule.text}`),
+    ].map((call) => `-t ${table} ${call}`);
+  };
   return [
-    `*${table}`,
-    ...[...policies].map(([chain, policy]) => `:${chain} ${policy} [0:0]`),
-    ...filters.flatMap(({ userChains }) => userChains.map((chain) => `:${chain} - [0:0]`)),
+    ...(isDockers ? ['-P FORWARD DROP', '-N DOCKER-USER'] : []),
     ...usual('first'),
-    ...filters.flatMap(({ rules, usualRules }) =>
-      rules.map(({ chain, text }) => {
-        // Docker leaves a chain to the site, which comes before weave's rules.
-        const isForDocker = hasUsualRules && chain === 'FORWARD' && usualRules === 'first';
-        return `-A ${isForDocker ? 'DOCKER-USER' : chain} ${text}`;
-      }),
-    ),
+    ...filters.flatMap(drawn),
+    ...(hasFirewalld ? FIREWALLD : []),
     ...usual('last'),
-    'COMMIT',
+    ...(isWeaves && firewall.isEncrypted ? ENCRYPTION : []),
   ];
 };
 
@@ -307,22 +366,17 @@ const nftChains = (filter: Filter): readonly string[] => {
   ];
 };
 
-/** Returns the shell script that puts a firewall on a host. */
-export const firewallScript = ({ iptables, filters }: Firewall): string => {
-  const of = (tool: Tool) => filters.filter((filter) => filter.tool === tool);
-  const feed = (program: string, lines: readonly string[]) =>
-    lines.length > 0 ? [`${program} <<'END'`, ...lines, 'END'] : [];
-  const restore = (kind: Programs['iptables']) =>
-    ['raw', 'mangle', 'filter'].flatMap((table) => {
-      const own = of(`iptables-${kind}`).filter((filter) => filter.table === table);
-      const hasUsualRules = kind === iptables && table === 'filter';
-      return own.length > 0 || hasUsualRules ? iptablesTable(table, own, hasUsualRules) : [];
-    });
-  return [
+/** Returns the shell script that puts a firewall on a host, in place of any rules that it has. */
+export const firewallScript = (firewall: Firewall): string =>
+  [
     'set -e',
-    ...feed('iptables-nft-restore', restore('nft')),
-    ...feed('iptables-legacy-restore', restore('legacy')),
-    ...feed('/run/real/nft -f -', of('nft').flatMap(nftChains)),
+    "/run/real/nft -f - <<'END'",
+    'flush ruleset',
+    ...firewall.filters.filter(({ tool }) => tool === 'nft').flatMap(nftChains),
+    'END',
+    'for table in $(cat /proc/net/ip_tables_names); do iptables-legacy -t $table -F; iptables-legacy -t $table -X; done',
+    ...(['nft', 'legacy'] as const).flatMap((kind) =>
+      iptablesCalls(firewall, kind).map((call) => `iptables-${kind} ${call}`),
+    ),
     '',
   ].join('\n');
-};

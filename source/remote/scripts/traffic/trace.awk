@@ -102,7 +102,7 @@ function report_trace(packets, family, table, chain, base, entry, handle, rule, 
 # Returns the kind of the packet in this line of the trace; "" if somebody else traces it.
 function packets_of(  at, of_ends, of_peers) {
   # The trace may omit the addresses of ARP. Its link tells whether it is on weave's bridge or on Docker's.
-  if (index($0, " arp operation ")) return $0 ~ /if "vethw(ctest|e|l)/ ? "ping" : "lookup"
+  if (index($0, " arp operation ")) return asker == "-" || $0 ~ /if "vethw(ctest|e|l)/ ? "ping" : "lookup"
   for (at = 8; at <= NF; at++) {
     if ($at == asker) return "lookup"
     of_ends += index("," ends ",", "," $at ",") > 0

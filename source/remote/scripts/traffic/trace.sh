@@ -33,6 +33,20 @@ mark_arriving() {
   mark "$asker" "ip saddr $asker udp dport $dns_port"
 }
 
+# The host itself may be an end. A reset may come from a rule, and is then no answer.
+mark_answers() {
+  for match in 'icmp type echo-reply' "tcp sport $tcp_port tcp flags & rst == 0"; do
+    mark "$ends" "ip saddr { $ends } ip daddr { $ends } $match"
+  done
+  mark "$asker" "ip daddr $asker udp sport $dns_port"
+}
+
+# mark_arp saddr|daddr
+mark_arp() {
+  mark "$ends" "arp $1 ip { $ends }"
+  mark "$asker" "arp $1 ip $asker"
+}
+
 # add_table FAMILY ARRIVING LEAVING
 add_table() {
   echo "add table $1 $table { flags owner; chain arriving { type filter hook prerouting priority -500; $2 }; chain leaving { type filter hook output priority -500; $3 }; }"
@@ -44,9 +58,8 @@ start_trace() {
   $host nft -a monitor trace | busybox awk '{ print; fflush() }' &
   monitor=$!
   {
-    add_table bridge "$(mark_arriving; mark "$ends" "arp saddr ip { $ends } arp daddr ip { $ends }"; mark "$asker" "arp saddr ip $asker")" \
-      "$(mark "$asker" "arp daddr ip $asker")"
-    add_table inet "$(mark_arriving; mark_link saddr)" "$(mark "$asker" "ip daddr $asker udp sport $dns_port"; mark_link daddr)"
+    add_table bridge "$(mark_arriving; mark_arp saddr)" "$(mark_arp daddr)"
+    add_table inet "$(mark_arriving; mark_link saddr)" "$(mark_answers; mark_link daddr)"
     exec sleep $((600 * slowness))
   } | $host nft -i >/dev/null &
   for _ in 1 2 3 4 5 6 7 8 9 10; do
