@@ -123,6 +123,20 @@ it.each<[string, Partial<Drop>, number | null, string[]]>([
     ],
   ],
   [
+    'a container behind firewalld',
+    FIREWALLD,
+    5432,
+    [
+      'firewall-cmd --permanent --get-policies | grep -qw weave-allowed || firewall-cmd --permanent --new-policy=weave-allowed',
+      ...[
+        '--add-ingress-zone=ANY',
+        '--add-egress-zone=ANY',
+        '--add-rich-rule="rule priority=-32000 family=ipv4 source address=10.32.0.7 destination address=10.32.0.9 port port=5432 protocol=tcp accept"',
+      ].map((option) => `firewall-cmd --permanent --policy=weave-allowed ${option}`),
+      'firewall-cmd --reload   # loses all settings that are not permanent',
+    ],
+  ],
+  [
     'a ping',
     INPUT,
     null,

@@ -82,12 +82,15 @@ const failureOf = ({ edges }: { readonly edges: readonly Edge[] }) =>
  */
 export const groupFailures = memoize((test: TrafficTest): readonly FailureGroup[] => {
   const hosts = new Map(test.hosts.map((host) => [host.id, { ...host, drops: blockingDrops(host, test) }]));
-  const open = toEdges(test.pairs).filter(
-    ({ ends, result }) =>
-      !isFailure(result) ||
-      !ends.some((id) => hosts.get(id)?.faults.some((fault) => explains(fault, result))),
+  const isDueTo = (id: HostAddress, { result }: Edge) =>
+    isFailure(result) && hosts.get(id)?.faults.some((fault) => explains(fault, result));
+  const all = toEdges(test.pairs);
+  const open = all.filter((edge) => !edge.ends.some((id) => isDueTo(id, edge)));
+  // A rule that was seen to drop packets is named even if every other end has a fault of its own.
+  const overshadowed = edgesByHost(all).filter(({ id, edges }) =>
+    edges.every((edge) => isDueTo(otherEnd(edge, id), edge) && !isDueTo(id, edge)),
   );
-  const filtering = edgesByHost(open).flatMap(({ id, edges }) => {
+  const filtering = [...edgesByHost(open), ...overshadowed].flatMap(({ id, edges }) => {
     const [drops = [], failing] = [hosts.get(id)?.drops, edges.filter(({ result }) => isFailure(result))];
     const partners = failing.length < edges.length ? failing.map((edge) => otherEnd(edge, id)) : null;
     return drops.length > 0 && failing.length > 0

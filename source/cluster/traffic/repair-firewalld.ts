@@ -1,13 +1,6 @@
 import type { Drop } from './drop.ts';
 import type { Exception } from './exceptions.ts';
-import {
-  forEachPeer,
-  iptablesInsertions,
-  iptablesRule,
-  nftCommand,
-  type Repair,
-  words,
-} from './rule-syntax.ts';
+import { forEachPeer, iptablesInsertions, iptablesRule, type Repair, words } from './rule-syntax.ts';
 
 const PERMANENT = 'firewall-cmd --permanent';
 const NOW_AND_PERMANENT = ['firewall-cmd', PERMANENT];
@@ -75,17 +68,17 @@ const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonl
   return { commands, lasting: LASTS };
 };
 
-const repairByPolicy = (drop: Drop, exceptions: readonly Exception[]): Repair => {
+const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
   const inPolicy = `${PERMANENT} --policy=${POLICY}`;
   return {
     commands: [
       `${PERMANENT} --get-policies | grep -qw ${POLICY} || ${PERMANENT} --new-policy=${POLICY}`,
-      `${inPolicy} --add-ingress-zone=ANY --add-egress-zone=ANY`,
+      `${inPolicy} --add-ingress-zone=ANY`,
+      `${inPolicy} --add-egress-zone=ANY`,
       ...exceptions.filter(({ isReply }) => !isReply).map((one) => addRichRule(inPolicy, one)),
-      ...exceptions.map((one) => nftCommand(drop, one)),
+      'firewall-cmd --reload   # loses all settings that are not permanent',
     ],
-    lasting:
-      'The policy needs firewalld 0.9, and holds from the next reload or reboot. The rules of nft hold until then. If firewalld forbids them, run firewall-cmd --reload, which loses all settings that are not permanent.',
+    lasting: 'That needs firewalld 0.9, which takes a new policy only by a reload. It lasts over a reboot.',
   };
 };
 
@@ -97,7 +90,7 @@ export const repairFirewalld = (
 ): Repair => {
   if (drop.hook === 'input') return repairInZone(drop, exceptions);
   if (drop.hook === 'forward') {
-    if (exceptions.some(({ sources }) => sources)) return repairByPolicy(drop, exceptions);
+    if (exceptions.some(({ sources }) => sources)) return repairByPolicy(exceptions);
     const isBetweenContainers = exceptions.every(({ protocol }) => !protocol);
     const zone = CLOSED_ZONES.find((one) => !drop.zones?.includes(one));
     if (isBetweenContainers && zone)
@@ -108,14 +101,11 @@ export const repairFirewalld = (
         lasting: `${LASTS} That zone has no other use there, and opens no port of the host. If containers use services at an address of weave expose, add these to the zone first.`,
       };
     if (isBetweenContainers && range)
-      return repairByPolicy(
-        drop,
-        exceptions.map((one) => ({ ...one, sources: [range], targets: [range] })),
-      );
+      return repairByPolicy(exceptions.map((one) => ({ ...one, sources: [range], targets: [range] })));
   }
   return {
-    commands: exceptions.map((one) => nftCommand(drop, one)),
+    commands: [],
     lasting:
-      'That ends when firewalld reloads. To keep it, allow these packets in the policy that has the rule.',
+      'Allow these packets in the policy of firewalld that has this rule. To list them: firewall-cmd --list-all-policies',
   };
 };

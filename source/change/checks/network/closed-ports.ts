@@ -66,7 +66,7 @@ const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly Cl
   const repairs = drops.map((drop) => repairFor(view, id, drop));
   const commands = [...new Set(repairs.flatMap((repair) => repair.commands))];
   const because = msg`${hostRef(id)} refuses new connections to ${ports} (${evidence}). ${describeEffect(closed, all)}`;
-  if (repairs[0] === undefined)
+  if (repairs[0] === undefined || commands.length === 0)
     return warn(
       msg`${because} Open ${firewallPorts(port)} for the peers first, in its firewall or on the way.`,
     );
@@ -96,6 +96,8 @@ export const warnOfClosedPorts = (ids: readonly HostAddress[], members: readonly
     'links-return',
     "No firewall is known to refuse weave's ports",
     (context) => {
+      // A peer that is alone has no link to lose.
+      if (members.length < 2) return null;
       const all = members.map((id) => findClosedPorts(context, members, id));
       const closed = all.filter(({ id, protocols }) => ids.includes(id) && protocols.size > 0);
       return mergeIssues(closed.map((one) => toWarning(context, one, all)));
