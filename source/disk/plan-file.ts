@@ -1,16 +1,26 @@
 import { createHash } from 'node:crypto';
 import { lstatSync } from 'node:fs';
 import * as z from 'zod';
+import { firstMismatch } from '../base/first-mismatch.ts';
+import { decodeFile } from '../base/text/bytes.ts';
 import { formatFieldPath, tryParseJson } from '../base/text/json.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type PlanDocument, planSchema } from '../change/review/plan-schema.ts';
-import { describeFileError, readBytes, writeAtomically } from './files.ts';
+import { attempt, describeFileError, readBytes, writeAtomically } from './files.ts';
 import { unwrapJson } from './snapshot-file.ts';
 
 const MOST_BYTES = 16_000_000;
+/** The most objects and lists of a plan, and how deep they may be nested. Each takes far more memory than its two brackets. */
+const MOST_BRACKETS = 1_000_000;
+const MOST_DEPTH = 20;
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const isDeeperThan = (depth: number, value: unknown): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (depth === 0 || Object.values(value).some((one) => isDeeperThan(depth - 1, one)));
 
 /** Returns the checksum of a plan. It covers the values and not the bytes, so that a ticket system may format the file anew. */
 const planChecksum = (plan: object): string => {
@@ -29,24 +39,31 @@ export const withChecksum = (plan: Omit<PlanDocument, 'checksum'>): PlanDocument
 /** Formats a plan as it is printed and saved, without the last line end. */
 export const formatPlan = (plan: PlanDocument): string => JSON.stringify(plan, null, 2);
 
+/** Parses the JSON of a plan file; undefined if it is none. */
+const parseJson = (text: string): unknown => {
+  if (text.split(/[[{]/, MOST_BRACKETS).length === MOST_BRACKETS)
+    throw new Error('it has more rows than any plan');
+  // Web pages indent with no-break spaces.
+  return tryParseJson(text.replace(/^[^\S\r\n]+/gm, ''));
+};
+
 /** Parses the text of a plan file. Throws an Error whose message is a clause that says what is wrong. */
 const parsePlan = (text: string): PlanDocument => {
   if (text.trim() === '') throw new Error('it is empty');
-  // Web pages indent with no-break spaces.
-  const value = tryParseJson(text.replace(/^[^\S\r\n]+/gm, ''));
+  const value = parseJson(text);
   if (value === undefined) throw new Error('it is cut off, or not JSON. Use the file that plan --out wrote');
   if (!isObject(value) || !('request' in value || 'checksum' in value))
     throw new Error('it is not a plan. To make one: weave-console plan CHANGE --out FILE');
   const { data: format } = z.number().gt(1).safeParse(value.schema);
   if (format !== undefined) throw new Error(`it has format ${format}, written by a newer weave-console`);
-  const read = planSchema.safeParse(value);
-  if (!read.success)
-    throw new Error(`its field ${formatFieldPath(read.error.issues[0]?.path ?? [])} is missing or wrong`);
-  if (planChecksum(value) !== read.data.checksum)
+  const wrong = firstMismatch(planSchema, value);
+  if (wrong) throw new Error(`its field ${formatFieldPath(wrong)} is missing or wrong`);
+  if (isDeeperThan(MOST_DEPTH, value)) throw new Error('its fields are nested deeper than those of any plan');
+  if (planChecksum(value) !== value.checksum)
     throw new Error(
       'it was edited or damaged after it was saved, because its checksum does not match. Use the original, or make a new plan',
     );
-  return read.data;
+  return planSchema.parse(value);
 };
 
 /** Reads a plan from a file or pipe. Throws UsageProblem. */
@@ -58,12 +75,20 @@ export const loadPlan = (path: string): PlanDocument => {
   }
 };
 
-/** Writes a plan atomically. Throws UsageProblem. */
+/** Whether a file holds a plan of any release and nothing else. A ticket with a plan in it is no such file. */
+const isPlanFile = (path: string): boolean => {
+  const value = attempt(() => parseJson(decodeFile(readBytes(path, MOST_BYTES))));
+  return isObject(value) && ['request', 'procedure', 'steps', 'checksum'].every((field) => field in value);
+};
+
+/** Writes a plan atomically. It replaces only a plan or an empty file. Throws UsageProblem. */
 export const savePlan = (path: string, plan: PlanDocument): void => {
   try {
+    const old = lstatSync(path, { throwIfNoEntry: false });
     // The new file would take the place of a link or a device, such as /dev/stdout.
-    if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false)
-      throw new Error('it is not a regular file. To print the plan, use --json');
+    if (old && !old.isFile()) throw new Error('it is not a regular file. To print the plan, use --json');
+    if (old && old.size > 0 && !isPlanFile(path))
+      throw new Error('it exists, and is not a plan. Name a new file');
     writeAtomically(path, `${formatPlan(plan)}\n`);
   } catch (error) {
     throw new UsageProblem(`Can't write ${path}: ${describeFileError(error)}. Nothing was written.`);

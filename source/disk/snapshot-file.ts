@@ -1,3 +1,4 @@
+import { lstatSync } from 'node:fs';
 import { decodeFile } from '../base/text/bytes.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
@@ -51,7 +52,7 @@ export const loadSnapshot = (path: string): Snapshot => {
   }
 };
 
-/** Writes a snapshot atomically, and only if it can be opened again. Throws UsageProblem. */
+/** Writes a snapshot atomically to a new file, and only if it can be opened again. Throws UsageProblem. */
 export const saveSnapshot = (path: string, snapshot: Snapshot): void => {
   const text = snapshotText(snapshot);
   try {
@@ -59,6 +60,8 @@ export const saveSnapshot = (path: string, snapshot: Snapshot): void => {
       throw new Error(`${tooLargeError(MOST_BYTES).message}. Name fewer hosts with --peers`);
     const read = parseSnapshot(text);
     if ('why' in read) throw new Error(read.why);
+    // The file may have appeared while the cluster was watched.
+    if (lstatSync(path, { throwIfNoEntry: false })) throw new Error('it exists already. Name a new file');
     writeAtomically(path, text);
   } catch (error) {
     throw new UsageProblem(`Can't write ${path}: ${describeFileError(error)}. Nothing was written.`);

@@ -24,9 +24,26 @@ const text = (most: number) => z.string().transform((raw) => clean(raw, most));
 const plain = z.string().regex(/^[\w/:][\w./:@+-]{0,299}$/);
 const setting = plain.optional().catch(undefined);
 
-/** A list whose length is checked before its rows are parsed: an error for each of a million rows takes seconds. */
+/** A list that is parsed only up to its first wrong row: an error for each of a million rows takes seconds, and gigabytes. */
 const list = <Item extends z.ZodType>(item: Item, most: number) =>
-  z.custom<unknown>((value) => Array.isArray(value) && value.length <= most).pipe(z.array(item));
+  z
+    .custom<unknown[]>((value) => Array.isArray(value) && value.length <= most)
+    .transform((rows, context) => {
+      const parsed: z.output<Item>[] = [];
+      for (const [at, row] of rows.entries()) {
+        const read = item.safeParse(row);
+        if (!read.success) {
+          context.issues.push({
+            code: 'custom',
+            input: row,
+            path: [at, ...(read.error.issues[0]?.path ?? [])],
+          });
+          return z.NEVER;
+        }
+        parsed.push(read.data);
+      }
+      return parsed;
+    });
 const lines = z.custom<readonly string[]>(
   (value) =>
     Array.isArray(value) && value.length <= MOST_LINES && value.every((line) => typeof line === 'string'),

@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { formatPlan, loadPlan, savePlan, withChecksum } from '../../source/disk/plan-file.ts';
@@ -49,6 +49,16 @@ it.each([
   ['other JSON', '{"schema": 1}', 'it is not a plan'],
   ['without a field', text.replace('"steps"', '"stops"'), 'its field steps is missing'],
   ['edited', text.replace('10.0.0.1', '10.0.0.2'), 'its checksum does not match'],
+  [
+    'full of wrong rows',
+    JSON.stringify({ ...plan, steps: Array(300_000).fill({}) }),
+    'its field steps[0].id is missing',
+  ],
+  [
+    'deeply nested',
+    text.replace('{', `{"more":${'['.repeat(50_000)}${']'.repeat(50_000)},`),
+    'nested deeper',
+  ],
   ['of a later format', text.replace('"schema": 1', '"schema": 2'), 'a newer weave-console'],
 ])('refuses a file that is %s', (_, content, reason) => {
   expect(() => load(content)).toThrow(reason);
@@ -58,4 +68,25 @@ it('writes nothing in place of a folder', () => {
   const before = readdirSync(folder.path);
   expect(() => savePlan(folder.path, plan)).toThrow('not a regular file');
   expect(readdirSync(folder.path)).toEqual(before);
+});
+
+it.each([
+  ['a config', '{"schema": 2, "clusters": {}}'],
+  ['a password file', 'secret\n'],
+  ['a ticket with a plan in it', `Please review:\n~~~\n${text}\n~~~\n`],
+])('does not replace %s', (_, content) => {
+  const path = join(folder.path, 'other');
+  writeFileSync(path, content);
+  expect(() => savePlan(path, plan)).toThrow(`Can't write ${path}: it exists, and is not a plan`);
+  expect(readFileSync(path, 'utf8')).toBe(content);
+});
+
+it.each([
+  ['an earlier plan', text.replace('Restart', 'Start')],
+  ['an empty file', ''],
+])('replaces %s', (_, content) => {
+  const path = join(folder.path, 'earlier');
+  writeFileSync(path, content);
+  savePlan(path, plan);
+  expect(loadPlan(path)).toEqual(plan);
 });

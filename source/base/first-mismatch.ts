@@ -1,0 +1,35 @@
+import * as z from 'zod';
+
+type Path = readonly PropertyKey[];
+
+const firstAmong = <Key extends PropertyKey>(
+  keys: Iterable<Key>,
+  check: (key: Key) => Path | null,
+): Path | null => {
+  for (const key of keys) {
+    const path = check(key);
+    if (path) return [key, ...path];
+  }
+  return null;
+};
+
+/**
+ * Returns the path of the first field of a value that doesn't have the form of its schema, or null. Zod itself collects an error
+ * for every field of every row, which takes gigabytes for a long list. Refinements of objects and lists are left to it.
+ */
+export const firstMismatch = (schema: z.core.$ZodType, value: unknown): Path | null => {
+  if (typeof value === 'object' && value !== null) {
+    if (schema instanceof z.ZodLazy) return firstMismatch(schema._zod.innerType, value);
+    if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable)
+      return firstMismatch(schema.unwrap(), value);
+    if (schema instanceof z.ZodUnion)
+      return schema.options.some((one) => !firstMismatch(one, value)) ? null : [];
+    if (schema instanceof z.ZodArray && Array.isArray(value))
+      return firstAmong(value.keys(), (at) => firstMismatch(schema.element, value[at]));
+    if (schema instanceof z.ZodObject && !Array.isArray(value))
+      return firstAmong(Object.keys(schema.shape), (key) =>
+        firstMismatch(schema.shape[key], Reflect.get(value, key)),
+      );
+  }
+  return z.safeParse(schema, value).success ? null : [];
+};
