@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { openJourney, walk } from '../support/change-journey.ts';
 import { runCli, startCli } from '../support/cli.ts';
@@ -151,4 +153,29 @@ it('takes a host that another console is adding for no unknown peer', async ({ o
   expect(await status()).toMatch(/^demo-healthy: healthy/);
   screen.kill();
   await expect.poll(status).toContain('Unknown peer: h3');
+});
+
+it.each([
+  ['one cluster', '--once'],
+  ['all clusters', '--all'],
+])('the Nagios check of %s says UNKNOWN at its time limit', async (_, option) => {
+  const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
+  onTestFinished(() => void silent.close());
+  await once(silent, 'listening');
+  const { port } = silent.address() as AddressInfo;
+  const config = join(folder.path, `silent${option}.json`);
+  await runCli(['config', 'add', 'prod', '--hosts', '127.0.0.1', '--port', String(port), '--config', config]);
+  const ran = await runCli([
+    'status',
+    option,
+    '--format=nagios',
+    '--time-limit=2',
+    '--timeout=600',
+    '--config',
+    config,
+  ]);
+  expect(ran).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/^WEAVE UNKNOWN - .*no result within 2s.*\n$/),
+  });
 });

@@ -9,6 +9,7 @@ import {
   type ClusterSummary,
   summarizeCluster,
   summarizeProblem,
+  summarizeTimeout,
   worstFirst,
 } from '../../session/overview/summary.ts';
 import { clusterFromEntry, requireClusters } from '../cluster/choose-cluster.ts';
@@ -17,7 +18,7 @@ import { print } from '../console/terminal.ts';
 import { verdictExitCodes } from '../exit-code.ts';
 import { type CommonOptions, formatCommandLine } from '../options.ts';
 import { formatTable } from '../text-table.ts';
-import { checkResult, printPluginResult } from './nagios.ts';
+import { checkResult, printPluginResult, withinTimeLimit } from './nagios.ts';
 import { readStatus, type Status, toDocument, toMeasured } from './read-status.ts';
 
 /** One cluster after its check. `status` is null if its entry or its ssh_config is wrong. */
@@ -41,14 +42,19 @@ const checkCluster = async (path: string, entry: ConfigEntry, options: CommonOpt
 
 /**
  * Checks all clusters of the config at the same time, and returns them worst first. Nobody is asked for a password. If one
- * is slow, a person in a terminal gets the results of the others as they come.
+ * is slow, a person in a terminal gets the results of the others as they come. After `timeLimit` seconds, those that are left are unknown.
  */
-const checkAllClusters = async (options: CommonOptions): Promise<readonly Checked[]> => {
+const checkAllClusters = async (options: CommonOptions, timeLimit?: number): Promise<readonly Checked[]> => {
   const { path, entries } = requireClusters(options);
   const open = new Set(entries.map(({ name }) => name));
-  const checks = entries.map((entry) =>
-    checkCluster(path, entry, options).finally(() => open.delete(entry.name)),
-  );
+  const checks = entries.map((entry) => {
+    const check = checkCluster(path, entry, options).finally(() => open.delete(entry.name));
+    if (timeLimit === undefined) return check;
+    return withinTimeLimit(timeLimit, check, {
+      summary: summarizeTimeout(entry.name, timeLimit),
+      status: null,
+    });
+  });
   const printResult = ({ summary: { name, headline } }: Checked) => {
     if (open.size > 0) printWaitNotice(`  ${clean(name, 100)}: ${headline.text}`);
   };
@@ -105,8 +111,9 @@ const allDocument = (all: readonly Checked[], exitCode: number): StatusAllDocume
 export const printAllClusters = async (
   options: CommonOptions,
   format: 'text' | 'json' | 'prometheus' | 'nagios',
+  timeLimit?: number,
 ): Promise<number> => {
-  const all = await checkAllClusters(options);
+  const all = await checkAllClusters(options, timeLimit);
   if (format === 'nagios')
     return printPluginResult(
       checkResult(

@@ -10,7 +10,7 @@ import { formatMetrics } from '../../findings/metrics.ts';
 import { type LockView, lockDocument, lockLine } from '../../session/change/lock-view.ts';
 import { createFirstReadCheck } from '../../session/first-read.ts';
 import type { ClusterEvent, Session } from '../../session/model.ts';
-import { summarizeCluster } from '../../session/overview/summary.ts';
+import { summarizeCluster, summarizeTimeout } from '../../session/overview/summary.ts';
 import { loadCluster, withClusterArgument } from '../cluster/choose-cluster.ts';
 import { typedOptions } from '../cluster/cluster-argument.ts';
 import { type Connections, connect } from '../cluster/connect.ts';
@@ -24,15 +24,17 @@ import {
   type CommandLine,
   type CommonOptions,
   formatCommandLine,
+  numberParser,
 } from '../options.ts';
 import { replaySnapshot, snapshotOption } from '../snapshot/replay.ts';
 import { printAllClusters } from './all-clusters.ts';
-import { checkResult, printPluginResult } from './nagios.ts';
+import { checkResult, DEFAULT_TIME_LIMIT, printPluginResult, withinTimeLimit } from './nagios.ts';
 import { earlyStatusLines, statusPage } from './page.ts';
 import {
   readStatus,
   refuseTestIfReadOnly,
   runningAdd,
+  type Status,
   toDocument,
   toMeasured,
   withRunningChange,
@@ -49,6 +51,7 @@ type Options = CommonOptions & {
   readonly json?: boolean;
   readonly format?: (typeof formats)[number];
   readonly snapshot?: string;
+  readonly timeLimit?: number;
 };
 
 /** Registers `status`, which prints the state of one cluster or of all, as text, JSON, metrics or a monitoring plugin. */
@@ -70,6 +73,11 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
     )
     .addOption(new Option('--json', 'as JSON (schema/status.schema.json)').conflicts('plain'))
     .option('--plain', 'as text (default)')
+    .option(
+      '--time-limit <SECONDS>',
+      `nagios: say UNKNOWN after this long (default ${DEFAULT_TIME_LIMIT})`,
+      numberParser('SECONDS', 1, 3600, false),
+    )
     .addOption(snapshotOption())
     .addHelpText('after', '\nExit codes of --format nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.')
     .action((target: string | undefined, options: Options) => start(runStatus, { ...options, target }));
@@ -90,6 +98,8 @@ const refuseContradictions = (options: Options): void => {
     throw new UsageProblem(
       `--format ${format} checks once. Leave out --watch, and run it from cron or a timer.`,
     );
+  if (options.timeLimit !== undefined && format !== 'nagios')
+    throw new UsageProblem('--time-limit is only for --format nagios.');
   if (target !== undefined && snapshot !== undefined)
     throw new UsageProblem('Name either a cluster or --snapshot, not both.');
 };
@@ -97,13 +107,41 @@ const refuseContradictions = (options: Options): void => {
 /** What `status` says first if it keeps running only because it has a terminal. Without it, it seems to hang. */
 const WATCHING = 'Watching for changes until you press Ctrl-C. To check only once, add --once.\n';
 
+/** Whether a traffic test was asked for, and could not test all hosts. */
+const isUnproved = ({ view }: Status, withTest = false): boolean =>
+  withTest && view.traffic !== undefined && trafficVerdict(view.traffic) === 'unknown';
+
+const loadInventory = async (given: Options) => {
+  const { inventory } = await loadCluster(await withClusterArgument(given));
+  if (given.traffic) refuseTestIfReadOnly(inventory);
+  return inventory;
+};
+
+/** Runs `status --format nagios`. It ends within its time limit, since a monitor would kill it and show no reason. */
+const runPlugin = async (given: Options): Promise<number> => {
+  const { timeLimit = DEFAULT_TIME_LIMIT, snapshot, traffic } = given;
+  if (given.all) return printAllClusters(typedOptions(given), 'nagios', timeLimit);
+  let name = given.target ?? given.cluster ?? 'the cluster';
+  const check = async () => {
+    const connections =
+      snapshot === undefined
+        ? await connect(await loadInventory(given))
+        : replaySnapshot(loadSnapshot(snapshot));
+    name = connections.parts.inventory.cluster;
+    const status = await readStatus(connections, traffic ? {} : undefined);
+    return { summary: summarizeCluster(status), view: status.view, isUnproved: isUnproved(status, traffic) };
+  };
+  const checked = await withinTimeLimit(timeLimit, check(), null);
+  return printPluginResult(checkResult([checked ?? { summary: summarizeTimeout(name, timeLimit) }]));
+};
+
 const runStatus = async (given: Options): Promise<number> => {
   refuseContradictions(given);
   const { once = false, format = given.json ? 'json' : 'text', snapshot } = given;
+  if (format === 'nagios') return runPlugin(given);
   if (given.all) return printAllClusters(typedOptions(given), format);
   if (snapshot !== undefined) return printStatus(replaySnapshot(loadSnapshot(snapshot)), format);
-  const { inventory } = await loadCluster(await withClusterArgument(given));
-  if (given.traffic) refuseTestIfReadOnly(inventory);
+  const inventory = await loadInventory(given);
   const isWatch =
     given.watch ?? (!once && !given.traffic && format === 'text' && process.stdout.isTTY === true);
   if (!isWatch) return printStatus(await connect(inventory), format, given.traffic);
@@ -136,9 +174,6 @@ const printStatus = async (
   const onReports = format === 'text' ? createEarlyPrinter() : undefined;
   const status = await readStatus({ ...connections, onReports }, withTest ? {} : undefined);
   const { view, lock } = status;
-  const isUnproved = withTest && view.traffic && trafficVerdict(view.traffic) === 'unknown';
-  if (format === 'nagios')
-    return printPluginResult(checkResult([{ summary: summarizeCluster(status), view, isUnproved }]));
   if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
   else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
   else
@@ -147,7 +182,8 @@ const printStatus = async (
       ...statusPage(status, process.stdout.columns),
     );
   return (
-    statusExitCode(view, lockDocument(lock).state) || (isUnproved ? exitCode.resultUnknown : exitCode.done)
+    statusExitCode(view, lockDocument(lock).state) ||
+    (isUnproved(status, withTest) ? exitCode.resultUnknown : exitCode.done)
   );
 };
 

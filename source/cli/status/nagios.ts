@@ -2,6 +2,7 @@ import { clean } from '../../base/text/clean.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
+import { systemClock } from '../../disk/clock.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { isKnownVerdict } from '../../findings/verdict.ts';
 import type { ClusterSummary } from '../../session/overview/summary.ts';
@@ -85,3 +86,15 @@ export const printPluginResult = ({ line, code }: PluginResult): number => {
 /** Whether a command line asks for the format of monitoring plugins. Its errors must have that format, too: exit code 2 means CRITICAL there. */
 export const isPluginCall = (argv: readonly string[]): boolean =>
   argv.some((word, at) => word === '--format=nagios' || (word === 'nagios' && argv[at - 1] === '--format'));
+
+/** How long a check may take by default, in seconds. Nagios and Icinga end a plugin after 60. */
+export const DEFAULT_TIME_LIMIT = 50;
+
+/** Resolves like `work`, or with `instead` once this process is `seconds` old. A monitor counts from its start, too. */
+export const withinTimeLimit = <T>(seconds: number, work: Promise<T>, instead: T): Promise<T> => {
+  const late = Promise.withResolvers<T>();
+  const cancel = systemClock.after(Math.max(0, seconds - process.uptime()) * 1000, () =>
+    late.resolve(instead),
+  );
+  return Promise.race([work, late.promise]).finally(cancel);
+};

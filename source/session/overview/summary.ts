@@ -70,6 +70,12 @@ export const summarizePending = (name: string): ClusterSummary =>
 export const summarizeProblem = (name: string, problem: string): ClusterSummary =>
   summarizeUnknown(name, 'bad-config', 'not checked: its config is wrong', problem.split('\n'));
 
+/** Returns the summary of a cluster whose check was given up after this many seconds. */
+export const summarizeTimeout = (name: string, seconds: number): ClusterSummary =>
+  summarizeUnknown(name, 'no-answer', `no result within ${seconds}s`, [
+    'Run weave-console status to see which host is slow, or raise --time-limit.',
+  ]);
+
 const describeLock = (lock: LockView | null): SummaryText | null => {
   const by = hasKnownOwner(lock) ? ` by ${lock.whose === 'other' ? lock.record.who : 'you'}` : '';
   switch (lock?.kind) {
