@@ -70,7 +70,6 @@ export const requirements = {
     isMet: () => process.env.WEAVE_CONSOLE_OLD_BUSYBOX !== undefined,
     remedy: 'run .ci/unpack DIR bullseye busybox and set WEAVE_CONSOLE_OLD_BUSYBOX=DIR/root/bin/busybox',
   },
-  'original-awk': program('original-awk'),
   'one-time codes': {
     isMet: () => succeeds('ls /lib/*/security/pam_google_authenticator.so'),
     remedy: 'install libpam-google-authenticator',

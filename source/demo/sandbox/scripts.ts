@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { assembleScript } from '../../remote/assemble-script.ts';
@@ -5,6 +6,7 @@ import { quote } from '../../remote/quote.ts';
 import { imageOwner, type Release } from '../releases.ts';
 import flockScript from './flock.pl' with { type: 'text' };
 import standIn from './stand-in.sh' with { type: 'text' };
+import statScript from './stat.pl' with { type: 'text' };
 
 const STAND_IN = assembleScript(standIn, {});
 
@@ -33,6 +35,9 @@ const findOnPath = (name: string, path: string): string | undefined =>
     }
   });
 
+const hasLinuxStat = (path: string): boolean =>
+  spawnSync('stat', ['-c', '%a', '/'], { env: { PATH: path }, stdio: 'ignore' }).status === 0;
+
 /** Returns a bash that sends no packet: UDP is refused at once, and with `isOffline` TCP fails. */
 const bashScript = (path: string, isOffline: boolean): string => `#!/bin/sh
 case $2 in */dev/udp/*) echo 'bash: read error: Connection refused' >&2; exit 1 ;; ${isOffline ? '*/dev/tcp/*) exit 1 ;; ' : ''}esac
@@ -40,14 +45,15 @@ exec ${quote(join(findOnPath('bash', path) ?? '/bin', 'bash'))} "$@"
 `;
 
 /**
- * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, bash, and flock if the
- * PATH in `path` has none.
+ * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, bash, and flock and stat if
+ * the PATH in `path` lacks those of Linux.
  */
 export const plainScripts = (path: string): ReadonlyMap<string, string> =>
   new Map([
     ['sudo', sudoScript],
     ['bash', bashScript(path, false)],
     ...(findOnPath('flock', path) ? [] : [['flock', flockScript] as const]),
+    ...(hasLinuxStat(path) ? [] : [['stat', statScript] as const]),
   ]);
 
 /**
