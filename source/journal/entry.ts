@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { tryParseJson } from '../base/text/json.ts';
+import { partsSchema } from '../base/text/stored-message.ts';
 import { handover } from './handover.ts';
 
 const step = z.string();
@@ -12,6 +13,8 @@ const everyLine = {
   run: text,
   /** The names of hosts by their addresses, except those that an earlier line has. */
   names: z.record(text, text).optional(),
+  /** The messages of this line as data, by the field that has their text. Releases up to 0.3.0 stored only the text. */
+  parts: z.record(text, z.array(partsSchema).readonly()).optional().catch(undefined),
 };
 
 /** Builds the schema of one kind of entry, lazily. */
@@ -82,6 +85,7 @@ const intent = entrySchema('intent', {
   command: text,
   confirmed: confirmation.optional(),
   undo: text.optional(),
+  undoKind: z.enum(['none', 'impossible', 'manual']).optional(),
 });
 
 /** A command ended, or was not sent, or its connection was lost. */

@@ -3,6 +3,7 @@ import { render } from '../../base/text/render.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
+import { entryParts } from '../../journal/parts.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, isBlocking, resultKey, runChecks } from '../checks/check.ts';
 import { isLeftOut, remainingWork } from '../steps/absent-peers.ts';
@@ -163,6 +164,7 @@ const skipEntry = (step: Step, context: CheckContext, reason: Message) => {
     step: step.id,
     check: '',
     reason: render(reason),
+    parts: entryParts({ reason, remaining: work }),
     ...(work && { remaining: render(work, { clusterOptions: context.view.naming }) }),
   } as const;
 };

@@ -1,5 +1,7 @@
+import type { Message } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
+import { entryParts } from '../../journal/parts.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { Procedure } from '../procedure.ts';
@@ -44,13 +46,19 @@ export const openRun = (
   // `decided` may be the whole run of the plan.
   const { acknowledged, accepted, overridden } = decided ?? fresh;
   const [run, effects] = enterStep({ ...fresh, acknowledged, accepted, overridden }, now);
-  const entry = (kind: 'acknowledged' | 'override', name: string, reason: string): RunEffect => {
+  const entry = (kind: 'acknowledged' | 'override', name: string, reason: Message): RunEffect => {
     const [step = '', ...check] = name.split('/');
-    return journalEffect({ kind, step, check: check.join('/'), reason });
+    return journalEffect({
+      kind,
+      step,
+      check: check.join('/'),
+      reason: render(reason),
+      parts: entryParts({ reason }),
+    });
   };
   return withEffects(
     run,
-    ...[...run.acknowledged].map(([name, { because }]) => entry('acknowledged', name, render(because))),
+    ...[...run.acknowledged].map(([name, { because }]) => entry('acknowledged', name, because)),
     ...[...run.overridden].map(([name, { reason }]) => entry('override', name, reason)),
     ...effects,
   );

@@ -2,6 +2,7 @@ import type { Message } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext, CheckRecord } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
@@ -191,6 +192,7 @@ export const markStepVerified = (
     step: step.id,
     already,
     because: checks.map((one) => render(one.because)),
+    parts: entryParts({ because: checks.map((one) => one.because) }),
   };
   return completeStep(run, step, context, { phase: 'done', already, took }, entry);
 };
@@ -209,10 +211,16 @@ export const markStepFailed = (
   now: Millis,
   { why, checks = [], changed }: StepProblem & { readonly changed: 'no' | 'maybe' },
 ): RunUpdate => {
-  const because = checks.filter(({ level }) => level !== 'pass').map((one) => render(one.because));
+  const because = checks.filter(({ level }) => level !== 'pass').map((one) => one.because);
   return withEffects(
     withProblemPhase(run, { phase: 'failed', since: now, why, checks, changed }),
-    journalEffect({ kind: 'not-verified', step: step.id, why: render(why), because }),
+    journalEffect({
+      kind: 'not-verified',
+      step: step.id,
+      why: render(why),
+      because: because.map((one) => render(one)),
+      parts: entryParts({ why, because }),
+    }),
   );
 };
 
@@ -225,7 +233,7 @@ export const markStepUncertain = (
 ): RunUpdate =>
   withEffects(
     withProblemPhase(run, { phase: 'uncertain', since: now, why, checks }),
-    journalEffect({ kind: 'uncertain', step: step.id, why: render(why) }),
+    journalEffect({ kind: 'uncertain', step: step.id, why: render(why), parts: entryParts({ why }) }),
     readHostsEffect(step),
   );
 

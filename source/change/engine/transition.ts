@@ -1,6 +1,7 @@
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
+import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { buildConfirmation } from '../describe/question.ts';
 import { optionalReason, type Step } from '../steps/step.ts';
@@ -83,7 +84,8 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
   const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), warning);
   const accepted = about === undefined ? run.accepted : [...run.accepted, about];
   const decided = { ...run, acknowledged, accepted };
-  return logAndRecheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason }, now);
+  const parts = entryParts({ reason: warning.because });
+  return logAndRecheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason, parts }, now);
 };
 
 /** Overrides a failed check that isn't mandatory. The operator must give a reason and type the cluster's name. */

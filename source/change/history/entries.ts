@@ -1,20 +1,23 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
 import type { Message } from '../../base/text/message.ts';
 import { formatLine, renderLines } from '../../base/text/render.ts';
+import { storedParts } from '../../base/text/stored-message.ts';
 import { describeOutputLine } from '../../host/reasons.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
+import { entryParts } from '../../journal/parts.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
 import { currentStageTitle, fullTitle, hostNamePairs, runNames } from '../describe/titles.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run, RunEffect, RunJournalEntry } from '../engine/run.ts';
 import { currentStep, hasChangedNothing, needsNoResume } from '../engine/run-steps.ts';
+import { currentStage } from '../engine/stages.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
 import { stepUndo } from '../steps/step.ts';
 import { buildHandover } from './handover.ts';
+import { loggedHostNames } from './log-reader.ts';
 import { wholeUndo } from './outcome.ts';
-import { loggedHostNames } from './record.ts';
 
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
 type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
@@ -41,25 +44,27 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   if (ended?.how === 'finished') {
     const [isRolledBack, problems] = [isRollingBack(run), remainingProblems(run)];
     const isListOnly = ['adds', 'removes'].includes(findProcedure(procedure.kind)?.effect ?? '');
+    const remember = isRolledBack ? undefined : procedure.afterwards;
+    const undo = wholeUndo(run, log);
     return {
-      remember: isRolledBack ? undefined : loggedText(run, procedure.afterwards),
+      parts: entryParts({ remember, undo }),
+      remember: loggedText(run, remember),
       problems,
       proved: (endState.read(run.saved).trafficFaults && !problems) || undefined,
-      undo: wholeUndo(run, log)
-        ?.map((text) => loggedText(run, text))
-        .join('\n'),
+      undo: undo?.map((text) => loggedText(run, text)).join('\n'),
       managed: context ? managedLines(context, run.saved, isListOnly) : undefined,
     };
   }
   if (ended?.how === 'lost-lock') return { handover: buildHandover(run, log) };
-  const remember =
-    context && !hasChangedNothing(run)
-      ? loggedText(run, currentStep(run)?.wait.progress?.(context).stillRuns)
-      : undefined;
+  const stillRuns =
+    context && !hasChangedNothing(run) ? currentStep(run)?.wait.progress?.(context).stillRuns : undefined;
+  const reminder = { remember: loggedText(run, stillRuns), parts: entryParts({ remember: stillRuns }) };
   return needsNoResume(run)
-    ? { released: true, remember }
-    : { handover: buildHandover(run, log), resume, remember };
+    ? { released: true, ...reminder }
+    : { handover: buildHandover(run, log), resume, ...reminder };
 };
+
+const titleParts = (run: Run) => entryParts({ title: (currentStage(run) ?? currentStep(run))?.title });
 
 /** Completes an entry from the engine with details that the log needs from the run. */
 const withDetails = (note: RunJournalEntry, run: Run): RunJournalEntry => {
@@ -67,14 +72,13 @@ const withDetails = (note: RunJournalEntry, run: Run): RunJournalEntry => {
   if (note.kind === 'not-verified' && phase?.phase === 'failed') return { ...note, changed: phase.changed };
   // A resumed change may begin with this line.
   if (note.kind === 'uncertain' && note.step === currentStep(run)?.id)
-    return { ...note, title: currentStageTitle(run) };
-  return note.kind === 'override'
-    ? { ...note, problem: loggedText(run, run.overridden.get(`${note.step}/${note.check}`)?.because) }
-    : note;
+    return { ...note, title: currentStageTitle(run), parts: { ...note.parts, ...titleParts(run) } };
+  if (note.kind !== 'override') return note;
+  const problem = run.overridden.get(`${note.step}/${note.check}`)?.because;
+  return { ...note, problem: loggedText(run, problem), parts: entryParts({ problem }) };
 };
 
-/** Builds the log entry for an effect. `run`: the run after the transition that produced the effect. */
-export const buildLogEntry = (
+const draftEntry = (
   effect: Exclude<RunEffect, { kind: 'inspect' }>,
   run: Run,
   moment: EntryContext,
@@ -89,6 +93,7 @@ export const buildLogEntry = (
         ...stamp,
         step: effect.step,
         title: currentStageTitle(run),
+        parts: titleParts(run),
         notes: effect.saved,
       };
     case 'journal':
@@ -97,6 +102,7 @@ export const buildLogEntry = (
       const { step, attempt, on, command, confirmed } = effect;
       const host = run.procedure.hosts.find(({ address }) => address === on);
       const current = currentStep(run);
+      const undo = current && stepUndo(current, run.context);
       return {
         kind: 'intent',
         ...stamp,
@@ -106,7 +112,9 @@ export const buildLogEntry = (
         says: command.says,
         command: commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }),
         confirmed,
-        undo: current && loggedText(run, stepUndo(current, run.context).text),
+        undo: loggedText(run, undo?.text),
+        undoKind: undo?.kind,
+        parts: entryParts({ undo: undo?.text }),
       };
     }
     case 'close':
@@ -118,6 +126,16 @@ export const buildLogEntry = (
         ...closingDetails(run, moment),
       };
   }
+};
+
+/** Builds the log entry for an effect. `run`: the run after the transition that produced the effect. */
+export const buildLogEntry: typeof draftEntry = (effect, run, moment) => {
+  const { parts: given = {}, ...entry } = draftEntry(effect, run, moment);
+  const fields = Object.entries(given).map(([field, messages]) => [
+    field,
+    messages.map((parts) => storedParts({ parts }, runNames(run))),
+  ]);
+  return fields.length === 0 ? entry : { ...entry, parts: Object.fromEntries(fields) };
 };
 
 const maxLines = 40;

@@ -1,8 +1,10 @@
 import { commandLines, hostRef, joinMessages, type Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { UNDO_PREFIXES, type Undo } from '../steps/undo.ts';
+import { isPlainName } from './plain-name.ts';
 
-// Logs of all releases store sentences, with hosts as addresses. This is the only place that finds the parts in them again.
+// The logs and plans of releases up to 0.3.0 store only sentences, with hosts as addresses, and so do the lock's records on the peers.
+// This is the only place that finds the parts in them again.
 
 /** The names of hosts by address, as a log has them. */
 export type LoggedNames = ReadonlyMap<HostAddress, string>;
@@ -14,10 +16,6 @@ const BEFORE_ADDRESS =
   /\b(?:(?:old|new) address|ssh-keygen -R|weave-console move(?: \S+)?|weave (?:connect|forget)(?: [\d.:]+)*) '?\[?$| --(?:peers|cluster) '?(?:\S+,)?$/;
 /** Matches the text before an argument of this program. */
 const BEFORE_ARGUMENT = /\bweave-console [a-z-]+ (?:--[a-z]+ |\S*\d )?$/;
-
-/** Whether a name can be pasted into a command, and means only one host. */
-const isPlainName = (names: LoggedNames, name = ''): boolean =>
-  /^\w[\w.-]*$/.test(name) && [...names.values()].filter((one) => one === name).length === 1;
 
 const readSentence = (names: LoggedNames, text: string): Message => {
   const parts: Message[] = [];
@@ -65,7 +63,7 @@ export const rewordAsAccepted = (warning: string): string =>
 
 /** Returns the last name and address in the title of a change, such as `Add h6 (10.0.0.16)`. Format 2 first had no other names. */
 export const nameInTitle = (title = ''): readonly (readonly [HostAddress, string])[] => {
-  const [, name, address] = / (\S+) \(([^)]+)\)$/.exec(title) ?? [];
+  const [, name, address] = /^(?:.*\) with|\S+(?: dead peer| weave on)?) (.+) \(([^)]+)\)$/.exec(title) ?? [];
   return name === undefined || address === undefined ? [] : [[address, name]];
 };
 

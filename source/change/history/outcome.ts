@@ -8,8 +8,9 @@ import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { stepHosts, stepUndo } from '../steps/step.ts';
 import { mergeUndos, nothingToUndo } from '../steps/undo.ts';
-import { ANY_CLUSTER_OPTIONS, readLoggedUndo } from './logged-text.ts';
-import { buildChangeRecord, type ChangeRecord, foreignHandovers, loggedHostNames } from './record.ts';
+import { createLogReader } from './log-reader.ts';
+import { ANY_CLUSTER_OPTIONS } from './logged-text.ts';
+import { buildChangeRecord, type ChangeRecord, foreignHandovers } from './record.ts';
 
 /**
  * Returns how to undo a finished change as a whole; undefined if the commands in its log tell that. They don't if it was begun
@@ -24,8 +25,8 @@ export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Mess
     const phase = run.phases[index];
     if (!run.sent.has(step.id) || (phase?.phase === 'done' && phase.already)) return [];
     // An undo that depends on the host is best known from before the step.
-    const logged = typeof step.undo === 'function' && intents.find((one) => one.step === step.id)?.undo;
-    const undo = logged ? readLoggedUndo(loggedHostNames(log), logged) : stepUndo(step, run.context);
+    const logged = typeof step.undo === 'function' && intents.find((one) => one.step === step.id && one.undo);
+    const undo = logged ? createLogReader(log).undo(logged) : stepUndo(step, run.context);
     return stepHosts(step).map((on) => ({ ...undo, on }));
   });
   return undos.length === 0 ? [nothingToUndo().text] : mergeUndos(undos);

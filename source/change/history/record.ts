@@ -1,20 +1,15 @@
 import { memoize } from '../../base/memoize.ts';
 import { upperFirst } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
-import { render, renderLines, type TextLine } from '../../base/text/render.ts';
+import { render, type TextLine } from '../../base/text/render.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { type LockNote, parseLockNote } from '../../lock/note.ts';
 import { describeChangeKind, findProcedure, isChangeKind } from '../procedures/index.ts';
 import { mergeUndos, type Undo } from '../steps/undo.ts';
-import {
-  type LoggedNames,
-  nameInTitle,
-  readLoggedText,
-  readLoggedUndo,
-  rewordAsAccepted,
-} from './logged-text.ts';
+import { createLogReader, type LogReader } from './log-reader.ts';
+import { type LoggedNames, readLoggedText, readLoggedUndo, rewordAsAccepted } from './logged-text.ts';
 import { loggedSteps, type RecordedStep } from './steps.ts';
 
 type Log = readonly JournalEntry[];
@@ -98,22 +93,6 @@ export type ChangeRecord = {
   readonly managed?: { readonly advice: string; readonly lines: readonly string[] };
 };
 
-/** Returns the name of each host that a log names. */
-export const loggedHostNames = (log: Log): LoggedNames =>
-  new Map(
-    log.flatMap((entry) =>
-      entry.names ? Object.entries(entry.names) : entry.kind === 'closed' ? nameInTitle(entry.title) : [],
-    ),
-  );
-
-/** Returns the functions that read a text of a log, and that write it with the names of its hosts. */
-const textsOf = (log: Log) => {
-  const names = loggedHostNames(log);
-  const host = (id: HostAddress) => names.get(id) ?? id;
-  const read = (text: string) => readLoggedText(names, text);
-  return { names, host, read, withNames: (text: string) => render(read(text), { host }) };
-};
-
 /** Returns everyone who started or resumed a change, as `user@host`, including those known only from a handover. */
 export const loggedOperators = (log: Log): readonly string[] => [
   ...new Set(
@@ -133,25 +112,25 @@ export const foreignHandovers = (log: Log): readonly Handover[] =>
 
 /** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
 export const loggedAcceptances = (log: Log): readonly string[] => {
-  const { withNames } = textsOf(log);
+  const { host, text } = createLogReader(log);
   const own = log.flatMap((entry) => {
-    if (entry.kind === 'acknowledged') return withNames(rewordAsAccepted(entry.reason));
+    if (entry.kind === 'acknowledged') return rewordAsAccepted(text(entry, 'reason'));
     if (entry.kind !== 'override') return [];
-    const problem = entry.problem === undefined ? '' : ` (The check said: ${withNames(entry.problem)})`;
-    return `Overridden: ${entry.check.replace(/(?<=:).*/, withNames)}. Reason: ${entry.reason}${problem}`;
+    const problem = entry.problem === undefined ? '' : ` (The check said: ${text(entry, 'problem')})`;
+    return `Overridden: ${entry.check.replace(/(?<=:).*/, host)}. Reason: ${entry.reason}${problem}`;
   });
   return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...own])];
 };
 
 /** Returns how to undo the commands in a log. A command that certainly changed nothing is left out. */
-const loggedUndos = (log: Log, names: LoggedNames): readonly Message[] => {
+const loggedUndos = (log: Log, reader: LogReader): readonly Message[] => {
   const sent: (Undo & { on: HostAddress })[] = [];
   let last: (typeof sent)[number] | null = null;
   for (const entry of log) {
     if (entry.kind === 'arrived') last = null;
     if (entry.kind === 'not-verified' && entry.changed === 'no' && last !== null) sent.pop();
     if (entry.kind === 'intent' && entry.undo !== undefined) {
-      last = { on: entry.on, ...readLoggedUndo(names, entry.undo) };
+      last = { on: entry.on, ...reader.undo(entry) };
       sent.push(last);
     }
   }
@@ -189,9 +168,9 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const isReleased =
     closed?.released ??
     (closed?.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent);
-  const { names, host, read, withNames } = textsOf(log);
-  const linesOf = (texts: readonly Message[]) => texts.flatMap((text) => renderLines(text, { host }));
-  const undos = loggedUndos(log, names);
+  const reader = createLogReader(log);
+  const { names, host } = reader;
+  const undos = loggedUndos(log, reader);
   const left = findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
   const end = isReleased ? (undos.length === 0 ? 'untouched' : left) : (closed?.how ?? 'open');
 
@@ -201,7 +180,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     : procedure;
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
   const isPartial = foreignHandovers(log).some(({ done, mayHaveRun }) => done.length + mayHaveRun.length > 0);
-  const whole = closed?.undo === undefined ? undos : [read(closed.undo)];
+  const whole = closed?.undo === undefined ? undos : reader.messages(closed, 'undo');
   const isManual = whole.some((text) => readLoggedUndo(names, render(text)).kind === 'manual');
   const isWithheld = isPartial && closed?.undo === undefined;
   const kept = log.findLast((entry) => entry.kind === 'lock' && entry.note !== undefined);
@@ -212,7 +191,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     isProved: closed?.proved,
     problems: closed?.problems && {
       ...closed.problems,
-      lines: linesOf(closed.problems.lines.map(read)),
+      lines: reader.lines(closed.problems.lines.map((line) => readLoggedText(names, line))),
     },
     opened,
     epoch: sessions.at(-1)?.epoch,
@@ -222,18 +201,16 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     names,
     turns: loggedTurns(log),
     doneElsewhere,
-    steps: loggedSteps(log, read, host),
+    steps: loggedSteps(log, reader),
     exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
     accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
-    undo: linesOf(isWithheld ? [PARTIAL_UNDO] : whole),
+    undo: reader.lines(isWithheld ? [PARTIAL_UNDO] : whole),
     canBeUndone: isManual && !isWithheld,
     handover: closed?.handover,
     resume: closed?.resume,
-    remaining: [...new Set(log.flatMap((entry) => (entry.kind === 'skipped' && entry.remaining) || []))].map(
-      withNames,
-    ),
-    remember: closed?.remember && withNames(closed.remember),
+    remaining: [...new Set(log.flatMap((entry) => reader.messages(entry, 'remaining')).map(reader.say))],
+    remember: closed?.remember && reader.text(closed, 'remember'),
     managed: closed?.managed && {
       advice: `Put this into ${closed.managed.tool}, or its next run will undo the change (as on ${host(closed.managed.host)})`,
       lines: closed.managed.lines,

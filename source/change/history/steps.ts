@@ -1,7 +1,7 @@
-import { hostsIn, type Message, messageKey, replaceHost } from '../../base/text/message.ts';
-import { render } from '../../base/text/render.ts';
+import { hostsIn, type Message, messageKey, replaceHost, uniqueMessages } from '../../base/text/message.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import { FINAL_CHECK_ID } from '../steps/step.ts';
+import type { LogReader } from './log-reader.ts';
 
 /** One step in the record of a change. The same work on several hosts is one step. */
 export type RecordedStep = {
@@ -34,17 +34,21 @@ type AttributedEntry = JournalEntry & { readonly by: string };
 const unchanged = 'no change needed';
 
 /** Returns the result that a log entry reports for its step, or null if it reports none. */
-const entryResult = (entry: JournalEntry): { readonly text: string; readonly fine: boolean } | null => {
+const entryResult = (
+  entry: JournalEntry,
+  reader: LogReader,
+): { readonly text: string; readonly fine: boolean } | null => {
   switch (entry.kind) {
     case 'verified':
       return { text: entry.already ? unchanged : 'done', fine: true };
     case 'skipped':
-      if (entry.fellBack) return { text: `took another way after: ${entry.reason}`, fine: true };
+      if (entry.fellBack)
+        return { text: `took another way after: ${reader.text(entry, 'reason')}`, fine: true };
       return { text: `${entry.leftOut ? 'left out' : 'skipped'}: ${entry.reason}`, fine: true };
     case 'not-verified':
-      return { text: `failed: ${entry.why}`, fine: false };
+      return { text: `failed: ${reader.text(entry, 'why')}`, fine: false };
     case 'uncertain':
-      return { text: `result unknown: ${entry.why}`, fine: false };
+      return { text: `result unknown: ${reader.text(entry, 'why')}`, fine: false };
     case 'intent':
       return { text: 'started, result unknown', fine: false };
     case 'said':
@@ -67,11 +71,11 @@ const sameOnEachHost = (verified: readonly Message[], hosts: readonly string[]) 
 const buildRecordedStep = (
   title: string,
   entries: readonly AttributedEntry[],
-  read: (text: string) => Message,
-  host: (id: string) => string,
+  reader: LogReader,
 ): RecordedStep => {
+  const { host, say } = reader;
   const results = entries.flatMap((entry) => {
-    const result = entryResult(entry);
+    const result = entryResult(entry, reader);
     return result && 'step' in entry ? { ...result, entry, step: entry.step, at: entry.at } : [];
   });
   const latest = [...new Map(results.map((result) => [result.step, result])).values()];
@@ -95,15 +99,14 @@ const buildRecordedStep = (
       return entry.kind === 'intent' && !isUnsent ? entry : [];
     });
   const hosts = [...new Set(sent.map(({ on }) => on))];
-  const verified = [
-    ...new Set(
-      entries.flatMap((entry) => (entry.kind === 'verified' && !entry.already ? entry.because : [])),
+  const verified = uniqueMessages(
+    entries.flatMap((entry) =>
+      entry.kind === 'verified' && !entry.already ? reader.messages(entry, 'because') : [],
     ),
-  ].map(read);
+  );
   return {
     title,
-    result:
-      render(read([...new Set(texts)].join('; ')), { host }) || (isFinal ? 'not passed' : 'not started'),
+    result: [...new Set(texts)].join('; ') || (isFinal ? 'not passed' : 'not started'),
     fine,
     wasDone: !isOpen && latest.some(isDone),
     wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
@@ -119,17 +122,13 @@ const buildRecordedStep = (
     output: entries.flatMap((entry) =>
       entry.kind === 'outcome' ? [entry.why, entry.output].filter((text) => text !== '') : [],
     ),
-    verified: verified.map((text) => render(text, { host })),
-    verifiedOnEach: sameOnEachHost(verified, hosts)?.map((text) => render(text, { host })),
+    verified: verified.map(say),
+    verifiedOnEach: sameOnEachHost(verified, hosts)?.map(say),
   };
 };
 
-/** Returns the steps in a log, except those that needed no change. `read` parses a text of it, and `host` names a host. */
-export const loggedSteps = (
-  log: readonly JournalEntry[],
-  read: (text: string) => Message,
-  host: (id: string) => string,
-): readonly RecordedStep[] => {
+/** Returns the steps in a log, except those that needed no change. */
+export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): readonly RecordedStep[] => {
   const steps: { readonly title: string; readonly entries: AttributedEntry[] }[] = [];
   let by = '';
   let current = '';
@@ -138,15 +137,13 @@ export const loggedSteps = (
     if ((entry.kind === 'arrived' || entry.kind === 'uncertain') && entry.step !== current) {
       current = entry.step;
       const title =
-        entry.title === undefined
-          ? entry.step.replace(/(?<=:).*/, host)
-          : render(read(entry.title), { host });
+        entry.title === undefined ? entry.step.replace(/(?<=:).*/, reader.host) : reader.text(entry, 'title');
       if (title !== steps.at(-1)?.title) steps.push({ title, entries: [] });
     }
     steps.at(-1)?.entries.push({ ...entry, by });
   }
   // The plan leaves out what needs no change, too.
   return steps
-    .map(({ title, entries }) => buildRecordedStep(title, entries, read, host))
+    .map(({ title, entries }) => buildRecordedStep(title, entries, reader))
     .filter(({ result, hosts }) => result !== unchanged || hosts.length > 0);
 };

@@ -1,10 +1,12 @@
 import { clean } from '../../base/text/clean.ts';
 import type { Message } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
-import { redactEnvironmentFile } from '../../host/files/redaction.ts';
+import { storedParts } from '../../base/text/stored-message.ts';
+import { describeHiddenNames, type FilePart, redactEnvironmentFile } from '../../host/files/redaction.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
 import { redactUnit } from '../../host/files/unit-redaction.ts';
-import type { FileState, HostFacts } from '../../host/host-facts.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import { passedVariables } from '../../host/startup/startup.ts';
 import { type CheckContext, isBlocking } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { shownPath } from '../describe/effects.ts';
@@ -18,21 +20,34 @@ import type { PlanContent } from './plan-schema.ts';
 
 const stepKinds = { command: 'command', human: 'manual', 'check-only': 'check' } as const;
 
+const shownLines = (parts: readonly FilePart[]): string[] =>
+  parts.flatMap(({ shown }) => clean(shown).trim() || []);
+
 /** Returns the redacted lines of the files by which a host starts weave. A digest would help to guess a password. */
-const startupFiles = ({ file, setup, unitFile }: HostFacts) => {
-  const linesOf =
-    (redact: typeof redactUnit) =>
-    ({ path, content }: Pick<FileState, 'path' | 'content'>) => {
-      if (content === null) return [];
-      const lines = redact(content.reveal()).flatMap(({ shown }) => clean(shown).trim() || []);
-      return { path: displayPath(path), lines };
+const startupFiles = (facts: HostFacts) => {
+  const { file, setup, unitFile } = facts;
+  const environment = [file, ...(setup?.otherFiles ?? [])].flatMap(({ path, content }) => {
+    if (content === null) return [];
+    const lines = shownLines(redactEnvironmentFile(content.reveal()));
+    const linesAsUsed = shownLines(redactEnvironmentFile(content.reveal(), passedVariables(facts)));
+    return {
+      path: displayPath(path),
+      lines,
+      ...(linesAsUsed.join('\n') !== lines.join('\n') && { linesAsUsed }),
     };
+  });
   const dropIns = setup?.unitFiles.filter(({ name }) => setup.dropIns.includes(name)) ?? [];
-  return [
-    ...[file, ...(setup?.otherFiles ?? [])].flatMap(linesOf(redactEnvironmentFile)),
-    ...[unitFile, ...dropIns].flatMap(linesOf(redactUnit)),
-  ];
+  const unit = [unitFile, ...dropIns].flatMap(({ path, content }) =>
+    content === null ? [] : { path: displayPath(path), lines: shownLines(redactUnit(content.reveal())) },
+  );
+  return [...environment, ...unit];
 };
+
+/** Returns what the scripts of a host's unit do with weave. The host has removed their secrets. */
+const scriptLines = ({ setup }: HostFacts): string[] =>
+  (setup?.directives ?? []).flatMap(({ key, value }) =>
+    key.startsWith('Script') ? describeHiddenNames(value) : [],
+  );
 
 /** Returns a plan as data. Its texts name hosts by address, so that they are the same on every machine. */
 export const planContent = (procedure: Procedure, given: CheckContext): PlanContent => {
@@ -77,6 +92,7 @@ export const planContent = (procedure: Procedure, given: CheckContext): PlanCont
       id: check,
       level,
       text: say(because),
+      ...(level === 'warn' && { parts: storedParts(because, { path: runNames(run).path }) }),
       details: details.map(say),
       varies,
     })),
@@ -88,6 +104,7 @@ export const planContent = (procedure: Procedure, given: CheckContext): PlanCont
         isPeer: peers.includes(address),
         weave: report && { peerName: report.name, version: report.version },
         files: facts && startupFiles(facts),
+        ...(facts && { scriptLines: scriptLines(facts) }),
       };
     }),
   };

@@ -1,10 +1,17 @@
+import packageJson from '../../../package.json' with { type: 'json' };
 import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
 import type { PlanContent } from './plan-schema.ts';
+import { createWarningKey } from './warning-key.ts';
 
+/** A plan from a file, with the release that made it. */
+type Reviewed = PlanContent & { readonly version?: string };
 type Host = PlanContent['hosts'][number];
 type Step = PlanContent['steps'][number];
 type Check = PlanContent['checks'][number];
+
+/** The most lines that are shown of all differences. */
+const MOST_LINES = 500;
 
 /** One difference: what differs, on which host, and its lines as they were and as they are. */
 type Difference = { readonly what: string; readonly on?: string; readonly lines?: readonly string[] };
@@ -15,13 +22,29 @@ const without = <T>(some: readonly T[], others: readonly T[], keyOf: (one: T) =>
   return some.filter((one) => left.get(keyOf(one))?.pop() === undefined);
 };
 
+const labelled = (was: readonly string[], is: readonly string[]): readonly string[] => [
+  ...was.map((line) => `planned: ${line}`),
+  ...is.map((line) => `now:     ${line}`),
+];
+
 /** Returns the lines that only one side has as one difference, or none. Their order doesn't count. */
 const compareLines = (place: Difference, was: readonly string[], is: readonly string[]) => {
-  const lines = [
-    ...without(was, is, String).map((line) => `planned: ${line}`),
-    ...without(is, was, String).map((line) => `now:     ${line}`),
-  ];
+  const lines = labelled(without(was, is, String), without(is, was, String));
   return lines.length === 0 ? [] : [{ ...place, lines }];
+};
+
+/** Compares the lines of a file. Their order counts, since the last of several assignments wins. */
+const compareFile = (
+  name: string,
+  on: string,
+  was: readonly string[],
+  is: readonly string[],
+): readonly Difference[] => {
+  const edited = compareLines({ what: `${name} was edited`, on }, was, is);
+  if (edited.length > 0) return edited;
+  const hasMoved = (_: string, at: number) => was[at] !== is[at];
+  const lines = labelled(was.filter(hasMoved), is.filter(hasMoved));
+  return lines.length === 0 ? [] : [{ what: `${name} has its lines in another order`, on, lines }];
 };
 
 /** Pairs the items of two lists by their keys. */
@@ -50,18 +73,24 @@ const hostDifferences = (on: string, was?: Host, is?: Host): readonly Difference
       ? []
       : [{ what: `Weave ${is.weave ? 'now answers' : 'no longer answers'}`, on }]),
     ...(!was.files === !is.files ? [] : [{ what: `${is.files ? 'Can now' : 'Can no longer'} be read`, on }]),
-    ...files.flatMap(([path, old, now]) =>
-      compareLines({ what: `${path} was edited`, on }, old?.lines ?? [], now?.lines ?? []),
-    ),
+    ...files.flatMap(([path, old, now]) => {
+      const current = (old?.linesAsUsed && now?.linesAsUsed) ?? now?.lines;
+      return compareFile(path, on, old?.linesAsUsed ?? old?.lines ?? [], current ?? []);
+    }),
+    ...(was.scriptLines && is.scriptLines
+      ? compareFile("A script of weave's unit", on, was.scriptLines, is.scriptLines)
+      : []),
   ];
 };
 
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
-/** Compares the checks that don't pass. A failure may say since when, so only its id counts. A warning may list its hosts in any order. */
-const checkDifferences = (was: readonly Check[], is: readonly Check[]): readonly Difference[] => {
-  const keyOf = ({ id, level, text }: Check) =>
-    `${id} ${level} ${level === 'warn' ? text.split(/[\s,.:]+/).sort() : ''}`;
+/** Compares the checks that don't pass. A failure may say since when, so only its id counts. */
+const checkDifferences = (reviewed: Reviewed, { checks: is }: PlanContent): readonly Difference[] => {
+  const { checks: was, version = packageJson.version } = reviewed;
+  const warningKey = createWarningKey(reviewed, version === packageJson.version);
+  const keyOf = (check: Check) =>
+    `${check.id} ${check.level} ${check.level === 'warn' ? warningKey(check) : ''}`;
   const onlyIn = (some: readonly Check[], others: readonly Check[], what: string) => {
     const open = without(some, others, keyOf).filter(({ level, varies }) => level !== 'pass' && !varies);
     const lines = [...new Set(open.map(({ level, text }) => `${checkLabels[level]}: ${text}`))];
@@ -103,7 +132,7 @@ const stepDifferences = (was?: Step, is?: Step): readonly Difference[] => {
  * Describes how the plan of this moment differs from a reviewed one, as lines to show; none if the reviewed plan holds. Hosts,
  * checks and steps are matched by their ids, so their order is no difference.
  */
-export const planDifferences = (was: PlanContent, is: PlanContent): readonly string[] => {
+export const planDifferences = (was: Reviewed, is: PlanContent): readonly string[] => {
   const names = new Map(
     [...was.hosts, ...is.hosts].flatMap((one) =>
       one.name === one.address ? [] : [[one.address, `${one.name} (${one.address})`] as const],
@@ -112,14 +141,14 @@ export const planDifferences = (was: PlanContent, is: PlanContent): readonly str
   const all: readonly Difference[] = [
     ...compareLines({ what: 'The kind of change differs' }, [was.procedure], [is.procedure]),
     ...pair(was.hosts, is.hosts, ({ address }) => address).flatMap((one) => hostDifferences(...one)),
-    ...checkDifferences(was.checks, is.checks),
+    ...checkDifferences(was, is),
     ...pair(was.steps, is.steps, ({ id }) => id).flatMap(([, old, now]) => stepDifferences(old, now)),
   ];
-  return groupsBy(all, ({ what, lines }) => JSON.stringify([what, lines])).flatMap((same) => {
+  const shown = groupsBy(all, ({ what, lines }) => JSON.stringify([what, lines])).flatMap((same) => {
     const [{ what, lines = [] }] = same;
     const places = same.flatMap(({ on }) => (on === undefined ? [] : (names.get(on) ?? on)));
-    return [`${what}: ${places.join(', ')}`.trimEnd(), ...lines.map((line) => `  ${line}`)].map((line) =>
-      clean(line),
-    );
+    return [`${what}: ${places.join(', ')}`.trimEnd(), ...lines.map((line) => `  ${line}`)];
   });
+  const rest = shown.length > MOST_LINES ? [`And ${shown.length - MOST_LINES} more lines.`] : [];
+  return [...shown.slice(0, MOST_LINES).map((line) => clean(line)), ...rest];
 };

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { partsSchema } from '../../base/text/stored-message.ts';
 
 const text = z.string();
 const texts = z.array(text);
@@ -12,15 +13,27 @@ const host = z.object({
     .nullable()
     .describe("What the host's weave reports; null if it doesn't answer"),
   files: z
-    .array(z.object({ path: text, lines: texts }))
+    .array(
+      z.object({
+        path: text,
+        lines: texts,
+        linesAsUsed: texts
+          .optional()
+          .describe(
+            'The lines, if the unit shows more of them to be no secret, as when it takes the peers from another variable than PEERS',
+          ),
+      }),
+    )
     .nullable()
     .describe("Weave's environment files and unit, with all hidden that may be a secret; null if not read"),
+  scriptLines: texts.optional().describe("What the scripts of weave's unit do with weave, without secrets"),
 });
 
 const check = z.object({
   id: text,
   level: z.enum(['pass', 'warn', 'block', 'unknown']).describe('unknown blocks the change, too'),
   text,
+  parts: partsSchema.optional().describe('The text of a warning, with its hosts, paths and commands as data'),
   details: texts,
   varies: z
     .boolean()

@@ -16,7 +16,7 @@ import { quote } from '../../remote/quote.ts';
 /** How a step is undone: it leaves nothing to undo, it can't be undone, or a person does what the text says. */
 export type Undo = { readonly kind: 'none' | 'impossible' | 'manual'; readonly text: Message };
 
-/** The first words of an undo text. Logs of all releases store only the text, so these words are part of their format. */
+/** The first words of an undo text. Earlier logs and the peers' audit log store only the text, so these words are part of their format. */
 export const UNDO_PREFIXES = { none: 'Nothing to undo', impossible: 'Not possible' } as const;
 
 /** Returns the undo of a step that leaves nothing to undo. */

@@ -243,7 +243,13 @@ describe('checks', () => {
       d.see({ ...todo, 'a-before': level });
       expect(d.phase()).toBe('blocked');
     }
-    const entry = { kind: 'acknowledged', step: 'a', check: 'a-before', reason: 'a-before says warn.' };
+    const entry = {
+      kind: 'acknowledged',
+      step: 'a',
+      check: 'a-before',
+      reason: 'a-before says warn.',
+      parts: { reason: [['a-before says warn.']] },
+    };
     expect(d.tell({ kind: 'acknowledged', check: 'a-before' })[0]).toEqual({ kind: 'journal', entry });
     expect(d.phase()).toBe('ready');
     d.see({ ...todo, 'a-before': 'block' });
@@ -288,7 +294,13 @@ describe('checks', () => {
     plan.see({ ...todo, 'a-before': 'block' });
     plan.tell({ kind: 'overridden', check: 'a-before', reason: 'CHG-99', typed: 'prod' });
     const [, effects] = openRun('r', procedureOf(stepOf('a')), 0, plan.run());
-    const entry = { kind: 'override', step: 'a', check: 'a-before', reason: 'CHG-99' };
+    const entry = {
+      kind: 'override',
+      step: 'a',
+      check: 'a-before',
+      reason: 'CHG-99',
+      parts: { reason: [['CHG-99']] },
+    };
     expect(effects[0]).toEqual({ kind: 'journal', entry });
   });
 

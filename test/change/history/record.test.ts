@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { hostRef, msg } from '../../../source/base/text/message.ts';
 import { formatLine } from '../../../source/base/text/render.ts';
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import { changeMarkdown, changePage } from '../../../source/change/describe/record.ts';
@@ -158,7 +159,9 @@ it('undoes a new file by deleting it, and a command that changed nothing not at 
 });
 
 it('shows an override on the done screen', () => {
-  const overridden = new Map([['preflight/ports', { because: `${host('h6')} is cut off.`, reason: 'seen' }]]);
+  const overridden = new Map([
+    ['preflight/ports', { because: msg`${hostRef('10.77.0.16')} is cut off.`, reason: 'seen' }],
+  ]);
   const change = adding({ decided: { acknowledged: new Map(), accepted: [], overridden } }).until(
     'end',
     'done',

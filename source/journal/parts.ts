@@ -1,0 +1,23 @@
+import { type Message, partsOf } from '../base/text/message.ts';
+import type { JournalEntry } from './entry.ts';
+
+/** The fields of log entries that hold messages. */
+export type MessageField =
+  | 'title'
+  | 'because'
+  | 'why'
+  | 'reason'
+  | 'problem'
+  | 'remaining'
+  | 'remember'
+  | 'undo';
+
+/** Returns the `parts` of a log entry whose fields have these messages. */
+export const entryParts = (
+  fields: Partial<Record<MessageField, Message | readonly Message[] | null>>,
+): JournalEntry['parts'] =>
+  Object.fromEntries(
+    Object.entries(fields).flatMap(([field, given]) =>
+      given == null ? [] : [[field, [given].flat().map(partsOf)]],
+    ),
+  );
