@@ -47,6 +47,7 @@ export const followAdvice = async (site: Site, args: readonly string[]): Promise
   const advice = blocking.flatMap(({ text, details }) => [text, ...details]).join('\n');
   const change = advisedChange(advice);
   if (change) return runChange(site.operator, change);
+  if (site.peersDown.length > 0 && blocking.some(({ id }) => id === 'majority')) return bringPeersBack(site);
   const commands = firewallCommands(site, advice);
   for (const { host, script } of commands) await host.run(script);
   if (commands.length > 0) return;
