@@ -22,7 +22,9 @@ mount -t overlay overlay -o "lowerdir=$root,upperdir=$disk/upper,workdir=$disk/w
 mkdir -p /run/systemd/nspawn
 mount -t tmpfs tmpfs /run/systemd/nspawn
 export SYSTEMD_NSPAWN_API_VFS_WRITABLE=yes SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1
-exec systemd-nspawn --boot --directory="$disk/root" --machine="$name" --keep-unit --register=no \
+# nspawn mounts /sys before it enters the network namespace, which would show the links of the machine there.
+exec nsenter --net="/run/netns/$name" systemd-nspawn --boot --directory="$disk/root" \
+  --machine="$name" --keep-unit --register=no \
   --network-namespace-path="/run/netns/$name" --capability=all --system-call-filter='@keyring bpf' \
   --bind="$disk/docker:/var/lib/docker" --bind="$disk/containerd:/var/lib/containerd" \
   --resolv-conf=off --timezone=off --link-journal=no --console=pipe
