@@ -31,6 +31,8 @@ export type Layout = {
   readonly hasPeerDown: boolean;
   readonly hasNewHost: boolean;
   readonly hostName: (number: number) => string;
+  /** Whether the hosts list all peers from the start. Otherwise nobody knows the address of one that is down. */
+  readonly listsAllPeers: boolean;
   readonly listsNames: boolean;
   readonly peerNetwork: Network;
   readonly hasJumpHost: boolean;
@@ -54,6 +56,7 @@ export const usualLayout: Layout = {
   hasPeerDown: false,
   hasNewHost: false,
   hostName: (number) => `h${number}`,
+  listsAllPeers: true,
   listsNames: false,
   peerNetwork: 'login',
   hasJumpHost: false,

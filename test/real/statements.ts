@@ -51,8 +51,10 @@ const listedAddresses = async (host: Host, file: string): Promise<string[]> => {
 /** PEERS on each running peer names every other peer once, on the peers' network, and nothing else. */
 export const expectCompletePeers = async (site: Site): Promise<void> => {
   for (const host of site.runningPeers) {
-    const others = (addresses: string[]) =>
-      addresses.filter((one) => one !== site.peerAddress(host)).toSorted();
+    const optional = [host, ...(site.layout.listsAllPeers ? [] : site.peersDown)].map((one) =>
+      site.peerAddress(one),
+    );
+    const others = (addresses: string[]) => addresses.filter((one) => !optional.includes(one)).toSorted();
     const listed = await listedAddresses(host, site.layout.startup.environmentFile ?? environmentFile);
     const wanted = site.peers.map((peer) => site.peerAddress(peer));
     expect(others(listed), `PEERS on ${host.name} is ${listed.join(' ')}`).toEqual(others(wanted));

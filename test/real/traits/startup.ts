@@ -87,7 +87,7 @@ export const startup: Trait = {
     {
       variables: ({ all: [first], self }) => (self === first ? [] : [`PEERS="${first}"`]),
     },
-    { trueFindings: ['not-uniform'] },
+    { listsAllPeers: false, trueFindings: ['not-uniform'] },
   ),
   'no-unit': way(
     {
