@@ -138,6 +138,22 @@ it('tells a clone how to get a new machine-id, unless it has a name of its own',
   expect(bench.plan('add-peer', 'h4')).toMatch(PASSES);
 });
 
+it("doesn't take a peer that is down, and that no list names, for an old name to remove", () => {
+  const bench = clusterOf(3, 1);
+  allocate(bench.world, bench.weaver('h3'));
+  bench.pass(10);
+  bench.world.powerOff('h3');
+  bench.config.delete('h3');
+  for (const id of ids(2)) {
+    bench.lists.set(id, ids(2).map(host).join(' '));
+    bench.weaver(id).direct.splice(2);
+  }
+  bench.pass(100);
+  expect(bench.plan('add-peer', 'h4')).toContain(
+    'h3 owns addresses, but is neither reachable nor in PEERS. Only if it is gone for good:',
+  );
+});
+
 describe('a reinstalled host', () => {
   /** Returns the old name. */
   const reinstall = (bench: WatchedBench, options = '--name 02:00:00:00:00:01'): string => {

@@ -1,7 +1,7 @@
 import { hostsWithVerb, namesWithVerb } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
-import { findOldNames } from '../../../cluster/members/old-names.ts';
+import { findOldNames, type OldName } from '../../../cluster/members/old-names.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
   countOwnedAddresses,
@@ -84,6 +84,14 @@ const ownersOutside = (
 const describeUnreachable = (owners: readonly PeerRef[]): string =>
   `${namesWithVerb(owners.map(peerLabel), 'owns', 'own')} addresses and can't be reached`;
 
+/** Advises on a peer name that no host has. Without a successor it may be a peer outside PEERS that is only down. */
+const describeOldName = ({ name, nickname, successor }: OldName): Message => {
+  const removal = consoleCommand('remove-dead', name);
+  return successor === null
+    ? msg`${nickname || name} owns addresses, but is neither reachable nor in PEERS. Only if it is gone for good: ${removal}.`
+    : msg`An old peer name still owns addresses. To get them back: ${removal}.`;
+};
+
 /**
  * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable member or an
  * old peer name only warns. An unreachable owner that is not in the config blocks. `exceptSilent` is for a step in which
@@ -91,24 +99,20 @@ const describeUnreachable = (owners: readonly PeerRef[]): string =>
  */
 export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = false } = {}): Check =>
   reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
-    const old = findOldNames(context.view)
-      .filter(({ isSure }) => isSure)
-      .map(({ name }) => name);
+    const old = findOldNames(context.view).filter(({ isSure }) => isSure);
     const absent = [
       ...new Set([...acceptedAbsentPeers(context), ...(exceptSilent ? findSilentPeers(context, ids) : [])]),
     ];
-    const owners = findUnreachableOwners(reports).filter(({ name, size }) => size > 0 && !old.includes(name));
+    const owners = findUnreachableOwners(reports).filter(
+      ({ name, size }) => size > 0 && !old.some((one) => one.name === name),
+    );
     const lost = ownersOutside(context, absent, owners);
     const others = ownersOutside(context, ids, lost);
     if (others.length > 0)
       return msg`${describeUnreachable(others)}, and is not in the config here. Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
     return mergeIssues([
       lost.length === 0 ? null : warn(`${describeUnreachable(lost)}.`),
-      ...old.map((name) =>
-        warn(
-          msg`An old peer name still owns addresses. To get them back: ${consoleCommand('remove-dead', name)}.`,
-        ),
-      ),
+      ...old.map((one) => warn(describeOldName(one))),
     ]);
   });
 
