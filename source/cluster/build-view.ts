@@ -15,6 +15,7 @@ import {
   type PeerView,
   type RunningChange,
 } from './cluster-view.ts';
+import { isWaitPassing } from './containers.ts';
 import { hostLabels } from './describe/labels.ts';
 import { currentReports, type HostReport } from './ipam/owners.ts';
 import { ipamConsensus, meshMajority } from './ipam/quorum.ts';
@@ -249,7 +250,9 @@ function buildPeerViews(
     return {
       id,
       host,
-      state: report ? stateFromReport(report, !atFault.has(id)) : (stateWithoutReport(host) ?? 'unseen'),
+      state: report
+        ? stateFromReport(report, !atFault.has(id), isWaitPassing(host))
+        : (stateWithoutReport(host) ?? 'unseen'),
       nickname: likely?.nickname || null,
       name: ref?.name ?? null,
       version: (report ?? host.lastReport?.report)?.version || null,

@@ -42,7 +42,7 @@ export const currentWaits = (host: HostState): readonly Wait[] => {
   if (waits.length === 0) return [];
   const listed = currentContainers(host);
   if (!listed.known) return waits.map(({ subnet }) => ({ subnet }));
-  const { attached, unattached = [] } = listed.value;
+  const { attached, otherIds, unattached = [] } = listed.value;
   // Weave's plugin doesn't say for whom it asks. Docker keeps such a container in the state `created`.
   const created = unattached.filter(({ state, failure }) => state === 'created' && failure === undefined);
   const isOnlyCandidate = created.length === 1 && waits.filter(({ id }) => id === null).length === 1;
@@ -50,10 +50,15 @@ export const currentWaits = (host: HostState): readonly Wait[] => {
     if (id === null) return { container: isOnlyCandidate ? created[0] : undefined, subnet };
     const container = unattached.find((one) => one.id === id);
     const linked = attached.find((one) => one.id === id);
-    const isPassing = linked?.isNew || (container !== undefined && container.state !== 'running');
-    return isPassing ? [] : { container: container ?? linked, subnet };
+    if (linked) return linked.isNew ? [] : { container: linked, subnet };
+    const hasRunForSomeTime = container ? container.state === 'running' : otherIds.includes(id);
+    return hasRunForSomeTime ? { container, subnet } : [];
   });
 };
+
+/** Whether all requests for an address on a host are those of containers that are just starting. */
+export const isWaitPassing = (host: HostState): boolean =>
+  currentReport(host)?.ipam?.waits !== undefined && currentWaits(host).length === 0;
 
 /** Why a container that is meant for the weave network has not got there. */
 export type Unstarted =

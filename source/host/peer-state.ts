@@ -66,12 +66,16 @@ export function stateWithoutReport(host: HostState): PeerState | null {
   return runsWithoutAnswering(host) ? 'hung' : 'stopped';
 }
 
-/** Returns the state of a peer that gave a report. `isLinked` is false if it is at fault for a missing link. */
-export function stateFromReport(report: PeerReport, isLinked: boolean): PeerState {
+/**
+ * Returns the state of a peer that gave a report. `isLinked` is false if it is at fault for a missing link. `isWaitPassing`: only
+ * containers that are just starting wait for an address.
+ */
+export function stateFromReport(report: PeerReport, isLinked: boolean, isWaitPassing = false): PeerState {
   const phase = ipamPhase(report);
   if (phase === 'idle') return 'idle';
   if (phase === 'awaiting-consensus' || phase === 'priming') return 'waiting';
-  return report.ready && phase === 'ready' && isLinked ? 'ready' : 'degraded';
+  const allocates = phase === 'ready' || (phase === 'waiting-for-space' && isWaitPassing);
+  return report.ready && allocates && isLinked ? 'ready' : 'degraded';
 }
 
 /** Whether weave runs although it doesn't answer. If its port refuses, a reading from before that doesn't count. */

@@ -1,6 +1,6 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
-import { currentWaits } from '../../cluster/containers.ts';
+import { currentWaits, isWaitPassing } from '../../cluster/containers.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { describeWaits, FREE_SUBNET, isSubnetFull } from '../../cluster/ipam/address-waits.ts';
 import { type FindingContext, findingAbout, type Member, type RawFinding } from '../finding.ts';
@@ -10,10 +10,6 @@ const NEARLY_FULL = 0.9;
 
 const FREE_SOME =
   'Remove containers that are no longer needed. A larger --ipalloc-range needs a reset of all peers.';
-
-/** Whether a request for an address waits on a peer, other than that of a container that is just starting. */
-const isWaiting = ({ ipam, report, host }: Member): boolean =>
-  ipam.phase === 'waiting-for-space' && (report?.ipam?.waits === undefined || currentWaits(host).length > 0);
 
 /** Says who waits, and why. `fullRange` is the sentence that the whole range is used up, if it is. */
 const explainWaits = (context: FindingContext, waiting: readonly Member[], fullRange: string | null) => {
@@ -39,7 +35,9 @@ export const reportAddressShortage = (
   context: FindingContext,
 ): readonly RawFinding<'address-wait' | 'range-full'>[] => {
   const { space } = context;
-  const waiting = context.peers.filter(isWaiting);
+  const waiting = context.peers.filter(
+    ({ ipam, host }) => ipam.phase === 'waiting-for-space' && !isWaitPassing(host),
+  );
   const { used = 0, usable = 0 } = addressUse(context) ?? {};
   const isFull = usable > 0 && used >= usable * NEARLY_FULL;
   const count = `${used} of ${usable} addresses in ${space.range} are in use.`;
