@@ -4,6 +4,7 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
+import { describeRestores, withRestoreSteps } from './additions/restore-steps.ts';
 import { readsOn } from './checks/check.ts';
 import { isRollingBack } from './engine/rollback.ts';
 import type { StoredParams } from './params.ts';
@@ -94,7 +95,7 @@ export const buildProcedure = (
   const scope = { ...whole, before: whole.before.filter((host) => !checklist.resetHosts?.includes(host)) };
   const stepsWithTests: Checklist['steps'] = (saved) => {
     const own = ((isRollingBack({ saved }) && checklist.rollback) || checklist).steps(saved);
-    return spec.testsNoTraffic ? own : withTrafficTests(own, saved, scope);
+    return spec.testsNoTraffic ? own : withTrafficTests(withRestoreSteps(own, saved, hosts), saved, scope);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   const steps = memoize((saved: SavedState): readonly Step[] => {
@@ -110,6 +111,10 @@ export const buildProcedure = (
   return {
     target: null,
     ...checklist,
+    aboutHosts: (context) => [
+      ...(checklist.aboutHosts?.(context) ?? []),
+      ...describeRestores(steps(initialState), context),
+    ],
     kind,
     ...(newIds.length > 0 && { newHosts: newIds }),
     hosts,

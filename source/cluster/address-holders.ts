@@ -19,7 +19,8 @@ export type AddressHolder = {
   readonly ip: string;
 };
 
-const holdersOnHost = memoize(
+/** Returns who has which address on one host. */
+export const holdersOnHost = memoize(
   ({ attached, bridgeAddresses = [] }: HostContainers, host: HostAddress): readonly AddressHolder[] => {
     const heldBy = (container: Container | null) => (cidr: string) => ({
       host,

@@ -35,6 +35,7 @@ import { findForeignHosts } from './members/other-clusters.ts';
 import { buildPeerDirectory, type PeerDirectory } from './members/peer-directory.ts';
 import { findRemovedPeers, findReturnedPeers } from './members/removed-peers.ts';
 import { findMissingLinks } from './missing-links.ts';
+import { findIndirectPeers, type IndirectPeers } from './partial-mesh.ts';
 import { clockRule, consistencyRules, driftRules, startAtBootRule } from './rules/consistency-rules.ts';
 import { passwordInUseRule } from './rules/password-rules.ts';
 import { findUnconfiguredPeers } from './rules/peer-list-rules.ts';
@@ -115,8 +116,9 @@ export function buildView(
   );
   const missingInConfig = calm?.missingInConfig ?? findUnconfiguredPeers(cluster, directory.ids);
 
-  const missingLinks = findMissingLinks(reports, reported, target);
-  const peers = buildPeerViews(members, directory, reported, { results, clusters, missingLinks });
+  const indirect = findIndirectPeers(members, reported, directory);
+  const missingLinks = findMissingLinks(reports, reported, target, indirect);
+  const peers = buildPeerViews(members, directory, reported, indirect, { results, clusters, missingLinks });
   // A change may start and stop its target, so only its report as a member tells that it is back.
   const steady = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
@@ -226,6 +228,7 @@ function buildPeerViews(
   members: readonly HostState[],
   directory: PeerDirectory,
   reported: ReadonlyMap<HostAddress, ReportedLinks>,
+  indirect: IndirectPeers,
   { results, clusters, missingLinks }: Pick<ClusterView, 'results' | 'clusters' | 'missingLinks'>,
 ): readonly PeerView[] {
   const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
@@ -241,7 +244,7 @@ function buildPeerViews(
     const { length: established } =
       links?.established ??
       directory.ids.filter((other) => reported.get(other)?.states.get(id) === 'established');
-    const expected = members.length - 1;
+    const expected = members.length - 1 - (indirect.get(id)?.size ?? 0);
     const ref = directory.refs.get(id);
     const likely = directory.likely?.id === id ? directory.likely.ref : ref;
     const ring = ringForPeer(id, likely?.name, clusters);
@@ -257,6 +260,7 @@ function buildPeerViews(
       name: ref?.name ?? null,
       version: (report ?? host.lastReport?.report)?.version || null,
       links: { established, expected },
+      indirect: indirect.get(id),
       reported: links,
       ipam: { ...ipamStatus(report), owned: share?.size ?? null, share: share?.share ?? null },
       drift: [...new Set(differing.flatMap(({ kind, hosts }) => (hosts.includes(id) ? kind : [])))],

@@ -58,6 +58,8 @@ export type PeerView = {
   readonly version: string | null;
   /** How many links to other members it has, and should have. */
   readonly links: { readonly established: number; readonly expected: number };
+  /** The peers with which it has no direct link by choice, if there are any. */
+  readonly indirect?: ReadonlySet<HostAddress>;
   /** What it says about the other peers; null if it gives no report. */
   readonly reported: ReportedLinks | null;
   readonly ipam: IpamStatus & {

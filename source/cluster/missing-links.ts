@@ -3,6 +3,7 @@ import type { HostAddress } from '../host/inventory.ts';
 import { hasRing } from '../weave/peer-report.ts';
 import type { HostReport } from './ipam/owners.ts';
 import type { ReportedLinks } from './link-states.ts';
+import type { IndirectPeers } from './partial-mesh.ts';
 
 /** The two ends of a link. */
 export type PeerPair = readonly [HostAddress, HostAddress];
@@ -31,8 +32,9 @@ export function findMissingLinks(
   reports: readonly HostReport[],
   reported: ReadonlyMap<HostAddress, ReportedLinks>,
   target: HostAddress | null,
+  indirect: IndirectPeers,
 ): readonly MissingLink[] {
-  const pairs = unlinkedPairs(reported);
+  const pairs = unlinkedPairs(reported).filter(([a, b]) => !indirect.get(a)?.has(b));
   if (pairs.length === 0) return [];
   const endsByPeer = Map.groupBy(pairs.flat(), (id) => id);
   // One end's word is all there is about a link to a peer without a report. It can still tip the balance.

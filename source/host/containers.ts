@@ -32,14 +32,19 @@ export type Container = {
   readonly removedDnsNames: readonly string[];
   /** The IPv4 name servers that it was started with. Missing if it has Docker's default, or if Docker didn't tell. */
   readonly nameServers?: readonly string[];
+  /** Its host name with the domain, which weave registers by itself. It is read only for a change. */
+  readonly hostName?: string;
   /** Set if it has started within the last minute. */
   readonly isNew?: true;
   /** Set if it is new, and has an address that weave has not allocated for it. */
   readonly hasUnallocatedAddress?: true;
 };
 
-/** A name in weaveDNS for an address that is not on the host that has added it. `owner` is a container's id, or `weave:extern`. */
-export type ForeignName = { readonly owner: string; readonly address: string; readonly name: string };
+/** A name in weaveDNS. `owner` is a container's id, or such as `weave:extern`. */
+export type DnsEntry = { readonly owner: string; readonly address: string; readonly name: string };
+
+/** A name in weaveDNS for an address that is not on the host that has added it. */
+export type ForeignName = DnsEntry;
 
 /** What a host offers to containers that look up names. */
 export type HostDns = {
@@ -77,6 +82,8 @@ export type HostContainers = {
   /** The ids of the containers that exist, but don't run. They are read only for a change. */
   readonly stoppedIds: readonly string[];
   readonly foreignNames?: readonly ForeignName[];
+  /** All names that this peer has in weaveDNS. They are read only for a change. */
+  readonly dnsEntries?: readonly DnsEntry[];
   /** The addresses that weave keeps for the host itself, after `weave expose`, and their names. */
   readonly exposed?: readonly string[];
   readonly exposedNames?: readonly string[];
@@ -119,6 +126,9 @@ const readIds = (fields: ProbeFields, field: string): readonly string[] =>
 const readAttached = (fields: ProbeFields): readonly Container[] => {
   const newIds = new Set(readIds(fields, 'new-containers'));
   const unallocatedIds = new Set(readIds(fields, 'unallocated-containers'));
+  const hostNames = new Map(
+    fields.all('host-name').map((line) => splitFirstWord(clean(line, 300).replace(/\.+$/, ''))),
+  );
   const serversById = new Map<string, readonly string[]>();
   for (const line of fields.all('name-servers')) {
     const [list = '', ...ids] = line.split(' ');
@@ -131,9 +141,22 @@ const readAttached = (fields: ProbeFields): readonly Container[] => {
     .map((one) => ({
       ...one,
       nameServers: serversById.get(one.id),
+      hostName: hostNames.get(one.id),
       isNew: newIds.has(one.id) || undefined,
       hasUnallocatedAddress: unallocatedIds.has(one.id) || undefined,
     }));
+};
+
+/** Parses `OWNER ADDRESS NAME`. It takes only words that are safe in a command. */
+export const parseDnsEntry = (line: string): DnsEntry | readonly [] => {
+  const [, owner, address = '', name] = /^(\w[\w:.-]{0,79}) (\S+) ([\w*][\w*.-]{0,252})$/.exec(line) ?? [];
+  return owner && name && isIpv4(address) ? { owner, address, name } : [];
+};
+
+const readDnsEntries = (fields: ProbeFields): readonly DnsEntry[] | undefined => {
+  const lines = fields.all('dns-entry');
+  const isWhole = parseInteger(fields.first('dns-entries')) === lines.length;
+  return isWhole ? lines.toSorted().flatMap(parseDnsEntry) : undefined;
 };
 
 const readDns = (fields: ProbeFields): HostDns | undefined => {
@@ -199,6 +222,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
       device === 'weave' ? cidr : [],
     ),
     ...(unattached.length > 0 && { unattached }),
+    dnsEntries: readDnsEntries(fields),
     dns: readDns(fields),
     dockerFaults: readDockerFaults(fields),
   });

@@ -3,6 +3,7 @@ import type { BridgeFacts } from './bridge-facts.ts';
 import type { HostContainers } from './containers.ts';
 import type { Directive } from './files/unit-directives.ts';
 import type { OwnAddress } from './own-addresses.ts';
+import type { InUse } from './ports-in-use.ts';
 import type { Known } from './probe-fields.ts';
 import type { Tombstone } from './tombstone.ts';
 import type { UpgradeFacts } from './upgrade-facts.ts';
@@ -238,8 +239,8 @@ export type HostFacts = {
   readonly running: boolean | null;
   /** The addresses at both ends of the SSH connection, as the host sees them, and the routes that lead over weave's bridge. */
   readonly sshPath?: { readonly ends: readonly string[]; readonly weaveRoutes: readonly string[] };
-  /** The ports that programs have opened, as in `22/tcp`, and the links with an address that may be a bridge of Docker. */
-  readonly inUse?: { readonly ports: readonly string[]; readonly links: readonly string[] };
+  /** It is also read where the unit has failed. */
+  readonly inUse?: InUse;
   readonly upgrade?: UpgradeFacts;
   /** The version of Docker that an update of the packages would install. */
   readonly dockerUpdate?: string;

@@ -14,6 +14,7 @@ import type {
   UnitFile,
 } from './host-facts.ts';
 import { readOwnAddresses } from './own-addresses.ts';
+import { readInUse } from './ports-in-use.ts';
 import {
   HOST_BEGIN,
   HOST_END,
@@ -149,19 +150,6 @@ const readSshPath = (fields: ProbeFields): Pick<HostFacts, 'sshPath'> => {
   return ends ? { sshPath: { ends, weaveRoutes: routeDestinations(fields, true) } } : {};
 };
 
-const readInUse = (fields: ProbeFields): Pick<HostFacts, 'inUse'> => {
-  if (!fields.first('ports-known')) return {};
-  const linksOf = (routes: readonly string[]) =>
-    routes.flatMap((line) => / dev ([\w.-]{1,15})/.exec(line)?.[1] ?? []);
-  const routes = fields.all('route');
-  const others = ['weave', ...linksOf(routes.filter((line) => line.startsWith('default')))];
-  const ports = fields.all('port-in-use').flatMap((line) => {
-    const [, protocol, hex] = /^(tcp|udp) ([\dA-F]{4})$/.exec(line) ?? [];
-    return hex ? `${Number.parseInt(hex, 16)}/${protocol}` : [];
-  });
-  return { inUse: { ports, links: linksOf(routes).filter((link) => !others.includes(link)) } };
-};
-
 /** Reads the tombstones. One unreadable line makes all of them unknown: a missing one could let rmpeer run twice. */
 const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
   if (fields.first('reclaimed-known') !== 'yes') return fields.unknown('reclaimed');
@@ -241,7 +229,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     path: readBridgeFacts(fields),
     containers: readContainers(fields),
     ...readSshPath(fields),
-    ...readInUse(fields),
+    inUse: readInUse(fields),
     upgrade: readUpgradeFacts(fields),
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
     running: parseYesNo(fields.first('running')),

@@ -19,5 +19,6 @@ export const CONTAINER_QUERIES = {
   ENDPOINTS_FORMAT:
     '{{range $id, $one := .Containers}}{{println $id $one.EndpointID $one.IPv4Address}}{{end}}',
   POLICY_FORMAT: '{{.Id}} {{.HostConfig.RestartPolicy.Name}}',
+  HOST_NAME_FORMAT: '{{.Id}} {{.Config.Hostname}}.{{.Config.Domainname}}',
   PROCESS_FORMAT: '{{.Id}} {{.State.Pid}}',
 } as const;

@@ -35,6 +35,8 @@ export type ProbeOptions = {
   readonly portOf?: (entry: string) => number;
   /** The restart policies of the containers, and what `weave ps` adds to their list. It starts a short-lived container. */
   readonly attached?: boolean;
+  /** All names that the peer has in weaveDNS, and the host names of its containers. */
+  readonly names?: boolean;
   /** What decides whether weave can start there: images, disk space, the versions of systemd and iptables. */
   readonly starts?: boolean;
   /** The installed, new and old weave scripts, and the images with their architecture. */
@@ -95,7 +97,7 @@ const probeInput = (script: string): Secret => {
 const PROBE = probeInput(scripts.probe);
 const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
 
-const EXTRAS = ['attached', 'starts', 'upgrade', 'packages', 'launch', 'ssh'] as const;
+const EXTRAS = ['attached', 'names', 'starts', 'upgrade', 'packages', 'launch', 'ssh'] as const;
 
 /** Returns a setting as an argument of the probe. If the config doesn't give it, a `?` in front says that it is only a guess. */
 const argumentFor = (peer: HostConfig, setting: StartSetting): string =>

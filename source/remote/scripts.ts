@@ -69,6 +69,7 @@ import bridgeMtu from './scripts/weave/bridge-mtu.sh' with { type: 'text' };
 import weavePrime from './scripts/weave/prime.sh' with { type: 'text' };
 import weaveReset from './scripts/weave/reset.sh' with { type: 'text' };
 import weaveRestart from './scripts/weave/restart.sh' with { type: 'text' };
+import weaveRestore from './scripts/weave/restore.sh' with { type: 'text' };
 import weaveRmpeer from './scripts/weave/rmpeer.sh' with { type: 'text' };
 import weave from './scripts/weave/run.sh' with { type: 'text' };
 import weaveStop from './scripts/weave/stop.sh' with { type: 'text' };
@@ -155,6 +156,7 @@ export const scripts = {
   weavePrime: assemble(weavePrime),
   weaveReset: assemble(weaveReset),
   weaveRestart: assemble(weaveRestart),
+  weaveRestore: assemble(weaveRestore),
   weaveRmpeer: assemble(weaveRmpeer),
   weaveStop: assemble(weaveStop),
   weaveWipe: assemble(weaveWipe),

@@ -16,13 +16,20 @@ export const FAULT_PATTERNS = [
   ['ourself', /cannot connect to ourself/],
   ['seeded-apart', /IP allocation was seeded by different peers/],
   ['range-mismatch', /Incompatible IP allocation (?:ranges|subnets)/],
-  ['ring-conflict', /Received update for IP range I own|Inconsistent entries for/],
+  ['ring-conflict', /Received update for IP range I own|Inconsistent entries for|which I think I own/],
+  [
+    'bad-ring',
+    /Merge of incoming data causes|reporting too much free space|Ring not sorted|Token (?:appears twice|is out of range)/,
+  ],
   ['name-collision', /peer names collision/],
   ['password', /but peer requested an (?:un)?encrypted connection|Unable to decrypt|message authentication/],
   ['version', /version range \[?.*incompatible|incompatible with ours/],
   ['clock', /host clock skew/],
   ['duplicate', /Multiple connections to /],
-  ['no-forwarders', /no working forwarders to /],
+  ['no-forwarders', /no working forwarders to |waiting for UDP heartbeat/],
+  ['no-overlay', /no overlays in common/],
+  ['no-files', /too many open files/],
+  ['no-source', /bind: cannot assign requested address/],
   ['limit', /Connection limit reached/],
   ['not-weave', /remote protocol header not recognised|Bad encryption flag/],
   ['flavour', /Peer name flavour mismatch/],
@@ -38,6 +45,18 @@ export const FAULT_PATTERNS = [
 ] as const;
 /** The kind of error for which a connection between two peers failed. */
 export type ConnectionFault = (typeof FAULT_PATTERNS)[number][0] | 'other';
+
+/** The errors with which weave gives a link up over a network that works, and that have nothing to do with passwords or addresses. */
+export const OWN_FAULTS: readonly ConnectionFault[] = [
+  'limit',
+  'bad-ring',
+  'no-overlay',
+  'no-files',
+  'no-source',
+  'not-weave',
+  'flavour',
+  'too-large',
+];
 
 /** A weave peer name: six hex pairs, or the value of `--name`. */
 export type PeerName = string;
@@ -126,6 +145,8 @@ export type PeerReport = {
   readonly nickname: string;
   /** Whether the peer encrypts its connections; null if the report doesn't say. */
   readonly encryption: boolean | null;
+  /** Set if it dials only its `targets`, and not the peers that it learns of. */
+  readonly hasNoDiscovery?: true;
   /** The addresses that the peer dials: those of `weave launch`, as changed by `weave connect` and `forget`. */
   readonly targets: readonly string[];
   readonly connections: readonly Connection[];

@@ -150,6 +150,7 @@ const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport =
   name: cleanName(Router?.Name),
   nickname: cleanName(Router?.NickName),
   encryption: Router?.Encryption ?? null,
+  ...(Router?.PeerDiscovery === false && { hasNoDiscovery: true }),
   targets: (Router?.Targets ?? []).map(cleanName),
   connections: (Router?.Connections ?? []).map(({ Address, Outbound, State, Info, Attrs }) => ({
     address: cleanName(Address),

@@ -48,6 +48,7 @@ export const createReportSchema = () => {
     Name: text,
     NickName: text,
     Encryption: flag,
+    PeerDiscovery: flag,
     TerminationCount: number,
     Interface: text,
     OverlayDiagnostics: z.object({ fastdp: z.object({ Flows: flows.optional() }).nullish() }).nullish(),

@@ -33,7 +33,7 @@ const stageSummary = (run: Run, { steps }: Stage): string => {
   // Several commands on one host are too long for a line.
   if (
     first?.group?.isTurn ||
-    (commandOf(first)?.weave === 'stops' && commandOf(steps.at(-1))?.weave === 'starts')
+    (commandOf(first)?.weave === 'stops' && steps.some((one) => commandOf(one)?.weave === 'starts'))
   )
     return '';
   return (first && run.context && stepCommand(first, run.context)?.says) ?? '';

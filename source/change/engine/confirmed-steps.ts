@@ -1,7 +1,7 @@
 import { Secret } from '../../base/text/secret.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isLeftOut } from '../steps/absent-peers.ts';
-import { commandOf, isAlreadyDone, type Step, stepCommands, stepDiff } from '../steps/step.ts';
+import { commandOf, isAlreadyDone, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps, restOfGroup } from './run-steps.ts';
 
@@ -24,11 +24,16 @@ const canBeConfirmedEarly = (step: Step, context: CheckContext, typed?: string):
   stepCommands(step, context).length > 0 &&
   (commandOf(step)?.file?.diff === undefined || (stepDiff(step, context)?.lines.length ?? 0) > 0);
 
-/** Returns those of `steps` that have work to do. A start has, although weave runs now, if a stop comes before it. */
+/** Returns those of `steps` that have work to do. A start or restore has, although weave runs now, if a stop comes before it. */
 const withWork = (steps: readonly Step[], context: CheckContext): readonly Step[] => {
   const open = new Set(steps.filter((one) => !isAlreadyDone(one, context) && !isLeftOut(one, context)));
   const stopped = new Set([...open].flatMap((one) => (commandOf(one)?.weave === 'stops' ? [one.on] : [])));
-  return steps.filter((one) => open.has(one) || (commandOf(one)?.weave === 'starts' && stopped.has(one.on)));
+  const restarted = new Set([...open].flatMap((one) => (commandOf(one)?.weave ? stepHosts(one) : [])));
+  return steps.filter((one) => {
+    if (open.has(one)) return true;
+    if (one.isRestore) return stepHosts(one).some((id) => restarted.has(id));
+    return commandOf(one)?.weave === 'starts' && stopped.has(one.on);
+  });
 };
 
 /** Returns what the operator sees of this step, and of the rest of its group that can be confirmed with it. */
@@ -67,7 +72,7 @@ export const laterTurns = (run: Run, { group }: Step, shown: Shown): readonly St
   const seen = new Set(all.flatMap((one) => (shown.has(one.id) ? visibleEffect(one, context) : [])));
   const later = all.slice(at).filter((one) => isOtherTurn(one) && !sent.has(one.id));
   return withWork(later, context).filter(
-    (one) => canBeConfirmedEarly(one, context) && seen.has(visibleEffect(one, context)),
+    (one) => canBeConfirmedEarly(one, context) && (one.isRestore || seen.has(visibleEffect(one, context))),
   );
 };
 

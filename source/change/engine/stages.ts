@@ -47,6 +47,7 @@ export const isHostByHost = (steps: readonly Step[]): boolean =>
 
 /** Whether these steps go by their group's title: not if the group has only one step, or they cover one of its several hosts. */
 export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
+  if (steps[0]?.isRestore) return false;
   const group = allSteps(run).filter((one) => one.group && one.group.id === steps[0]?.group?.id);
   return group.length > 1 && !(hostCount(steps) === 1 && hostCount(group) > 1);
 };
@@ -93,6 +94,7 @@ const stepsWithWork = ({ procedure, phases, saved, context }: Run): readonly Ste
     if (isIdle) return false;
     // A new file or image changes nothing that runs.
     if (step.on !== null && !action?.file && step.abandon?.safe !== 'always') changed.add(step.on);
+    if (action?.weave === 'restarts') for (const id of stepHosts(step)) changed.add(id);
     return true;
   });
 };

@@ -22,6 +22,7 @@ import {
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
+import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service/service.ts';
 import { captureVersions, willStart } from '../checks/service/start.ts';
@@ -54,6 +55,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         ...willStart([id]),
         warnOfRiskyStart([id]),
         warnOfClosedPorts([id], all),
+        warnOfOnlyRelay([id]),
         managedBySystemd(id),
         lockHeldOn(id),
         ...present,

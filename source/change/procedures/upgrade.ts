@@ -25,6 +25,7 @@ import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
+import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
 import { willStartAnyVersion } from '../checks/service/start.ts';
@@ -220,6 +221,7 @@ const checklistBuilder =
           ...targetStartChecks(changed, target),
           warnOfRiskyStart(changed),
           warnOfClosedPorts(changed, all),
+          warnOfOnlyRelay(changed),
           hasRoomForImages(changed, imagesOfTarget(target)),
           ...(place === 'old' ? [targetScriptPresent(changed, target)] : []),
           withReads(

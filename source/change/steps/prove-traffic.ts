@@ -4,6 +4,7 @@ import { formatLine, renderLines } from '../../base/text/render.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { describeLostAdditions } from '../additions/describe.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import {
   captureContainers,
@@ -23,7 +24,7 @@ import {
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { endState, type SavedState } from '../saved-state.ts';
 import type { CommandAction } from './action.ts';
-import { checkStep, commandOf, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
+import { alsoSaving, checkStep, commandOf, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
 
 /** The hosts whose traffic a change tests before and after its work, and whether it deletes weave's data on a host. */
 export type TrafficScope = {
@@ -31,11 +32,6 @@ export type TrafficScope = {
   readonly after: readonly HostAddress[];
   readonly resets: boolean;
 };
-
-const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): Step => ({
-  ...step,
-  saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
-});
 
 const readingContainers = (step: Step, hosts: readonly HostAddress[]): Step => ({
   ...step,
@@ -120,7 +116,10 @@ const withFinalTest = (final: Step, saved: SavedState, { after, resets }: Traffi
           ...describeLeftOut(test, after, context),
           ...waiting.flatMap((id) => describeUncomparedContainers(context, id)),
         ]),
-      lostContainers: logged(waiting.flatMap(lostOn)),
+      lostContainers: logged([
+        ...waiting.flatMap(lostOn),
+        ...after.flatMap((id) => describeLostAdditions(context, id)),
+      ]),
     });
   });
 };
@@ -144,8 +143,9 @@ export const withTrafficTests = (
     if (action?.weave === 'restarts') return [savingContainers(step, action)];
     if (action?.weave === 'starts') started = step;
     const [start, next] = [started, steps[index + 1]];
+    const awaitsRestore = step === start && next?.isRestore && next.on === on;
     // One confirmation covers a group, so the test comes after its last step.
-    if (!start?.on || (group !== undefined && next?.group?.id === group.id)) return [step];
+    if (!start?.on || awaitsRestore || (group !== undefined && next?.group?.id === group.id)) return [step];
     started = undefined;
     return [step, afterStartStep(start.on, start, next, saved, scope)];
   });

@@ -13,7 +13,7 @@ import {
 } from '../checks/addresses/addresses-at-restart.ts';
 import { peersKnowOwnAddress } from '../checks/addresses/prime.ts';
 import { startsWithSameRange } from '../checks/addresses/range.ts';
-import { type Check, type CheckContext, onlyInPlan, warningsAs } from '../checks/check.ts';
+import { type Check, type CheckContext, onlyInPlan, passesIf, warningsAs } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { unitReadsPeerList } from '../checks/config/startup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
@@ -29,6 +29,7 @@ import {
 import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
 import { notRemovedAsDead } from '../checks/membership/tombstones.ts';
 import { linkedWithAllPeers, stoppedPeerGoneFromMesh } from '../checks/network/links.ts';
+import { rejoinsPartialMesh } from '../checks/network/partial-mesh.ts';
 import {
   captureBootId,
   hasRebooted,
@@ -82,10 +83,17 @@ export const strictHealthChecks = (
 };
 
 /** Returns the checks that weave on the peer will find the other peers when it starts, and not form a cluster of its own. */
-export const joinChecks = ({ peer: { address: id }, others, absent = [] }: Restart): readonly Check[] => [
+export const joinChecks = (
+  { peer: { address: id }, others, absent = [] }: Restart,
+  needsNoFullList = (_: CheckContext) => false,
+): readonly Check[] => [
   unitLoaded(id),
-  listsOtherPeers(id, [...others, ...absent]),
-  peerListsComplete([...others, ...absent, id], { only: id }),
+  ...[
+    listsOtherPeers(id, [...others, ...absent]),
+    peerListsComplete([...others, ...absent, id], { only: id }),
+  ].map((one) =>
+    passesIf(needsNoFullList, one, msg`${hostRef(id)} finds its way back into the partial mesh`),
+  ),
   unitReadsPeerList(id),
   startsWithSameRange(id),
 ];
@@ -99,7 +107,9 @@ export const comeBackChecks = (
   { password = true } = {},
 ): readonly Check[] => [
   ...canRunAsRoot(id),
-  ...joinChecks({ peer, others, absent }),
+  ...joinChecks({ peer, others, absent }, (context) =>
+    rejoinsPartialMesh(context, id, [...others, ...(absent ?? [])]),
+  ),
   ...(password
     ? [
         unlessOnlyPeer(others, onlyInPlan(restartsWithSamePassword(id, others))),

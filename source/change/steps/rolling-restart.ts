@@ -12,6 +12,7 @@ import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membershi
 import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
+import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
 import { captureVersions, willStart } from '../checks/service/start.ts';
@@ -70,6 +71,7 @@ export const rollingRestart = (
       ...willStart(all),
       warnOfRiskyStart(all),
       warnOfClosedPorts(all, all),
+      warnOfOnlyRelay(all),
       ...all.flatMap(restartWarnings),
       warnOfContainerOutage(all, { mayReboot: pauseForReboot }),
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),

@@ -83,6 +83,11 @@ export type Step = {
   readonly optional?: Message | ((context: CheckContext) => Message | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
   readonly autoSkipReason?: (saved: SavedState) => Message | null;
+  /**
+   * Set if it only gives back what the restart before it has lost. Its work is not known until then, so the confirmation and
+   * the review of that restart cover it, whatever it turns out to be.
+   */
+  readonly isRestore?: true;
   /** What it means to give up the change at this step. */
   readonly abandon?: {
     /** When nothing is half done: `always`, or only `before` the command is sent. A pause then frees the lock. */
@@ -157,6 +162,12 @@ export const step = (given: StepFields<'id' | 'title' | 'why' | 'on' | 'action' 
   postconditions: [],
   wait: waitUpTo(20_000),
   ...given,
+});
+
+/** Returns the step with `more` added to what it saves. */
+export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): Step => ({
+  ...step,
+  saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
 });
 
 /** Builds a step that only runs checks and changes no host. */

@@ -4,7 +4,7 @@ import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { Clock } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
 import { isPlanBlocked, planPage, planScripts } from '../../change/describe/plan.ts';
-import type { Arguments, StoredParams } from '../../change/params.ts';
+import type { Arguments, Lookups, StoredParams } from '../../change/params.ts';
 import { planChange } from '../../change/planning.ts';
 import type { Procedure } from '../../change/procedure.ts';
 import { type ChangeKind, changeKinds, chooseKind, procedures } from '../../change/procedures/index.ts';
@@ -27,7 +27,7 @@ import { createHostReader } from '../../session/read-host.ts';
 import { clusterForChange, loadCluster, optionsForChange } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { splitClusterWord } from '../cluster/cluster-argument.ts';
-import { withPoll } from '../cluster/connect.ts';
+import { connect, outsideHostReacher, withPoll } from '../cluster/connect.ts';
 import { print } from '../console/terminal.ts';
 import { exitCode } from '../exit-code.ts';
 import { resolveHosts } from '../find/find-host.ts';
@@ -191,6 +191,7 @@ export const withPlan = async <T>(
   const { kind, hosts, args } = typed;
   const words = hostWords(typed, known.inventory);
   const { inventory, params } = await followMovedHost(kind, args, await clusterForChange(kind, hosts, known));
+  const connections = await connect(inventory);
   const plan = async (view: ClusterView, read: PlanParts['read']) => {
     const lock = refuseNewerLock(await readLock(inventory, view, read));
     const prepared = await preparePlan(inventory, view, {
@@ -199,6 +200,7 @@ export const withPlan = async <T>(
       args,
       params,
       read,
+      reachHost: outsideHostReacher(connections, known.hostAt),
       clock: systemClock,
     });
     const { target, newHosts = [] } = resolveHosts(kind, words, inventory, view);
@@ -206,7 +208,7 @@ export const withPlan = async <T>(
       target === null ? hosts : [target, ...newHosts].map((id, at) => withUserOf(hosts[at] ?? id, id));
     return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
   };
-  return withPoll(inventory, plan, ...words);
+  return withPoll(connections, plan, ...words);
 };
 
 /** For a move, returns its parameters and the inventory with the host at its new address, where the plan must read it. */
@@ -237,6 +239,7 @@ type PlanParts = {
   /** The parameters, if the arguments are resolved already. */
   readonly params?: StoredParams;
   readonly read: (host: HostAddress) => RemoteShell;
+  readonly reachHost?: Lookups['reachHost'];
   readonly clock: Clock;
 };
 
@@ -247,10 +250,10 @@ type PlanParts = {
 export const preparePlan = async (
   inventory: Inventory,
   view: ClusterView,
-  { kind, words, args, params: given, read, clock }: PlanParts,
+  { kind, words, args, params: given, read, reachHost, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
   const hosts = resolveHosts(kind, words, inventory, view);
-  const params = given ?? (await resolveParams(kind, args, { inventory, view, read }));
+  const params = given ?? (await resolveParams(kind, args, { inventory, view, read, reachHost }));
   const chosen = chooseKind(kind, { ...hosts, args }, view);
   const procedure = planChange(chosen, hosts.target, { inventory, view }, params, hosts.newHosts);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);

@@ -8,10 +8,10 @@ import { displayName } from './peer-status.ts';
 /** Returns for each peer the peers to which one end reports no established link. Two peers without a report have no entry. */
 function brokenPairs({ peers }: ClusterView): Map<HostAddress, Set<HostAddress>> {
   const pairs = new Map(peers.map(({ id }) => [id, new Set<HostAddress>()]));
-  for (const { id, reported, links } of peers) {
+  for (const { id, reported, links, indirect } of peers) {
     if (reported === null || links.established >= links.expected) continue;
     for (const { id: other } of peers)
-      if (other !== id && reported.states.get(other) !== 'established') {
+      if (other !== id && !indirect?.has(other) && reported.states.get(other) !== 'established') {
         pairs.get(id)?.add(other);
         pairs.get(other)?.add(id);
       }

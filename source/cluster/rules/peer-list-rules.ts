@@ -6,6 +6,7 @@ import type { Host } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { memoizeByList } from '../members/entry-resolver.ts';
+import { isPartialMesh } from '../partial-mesh.ts';
 import { okResult, problemResult, type Rule, type RuleContext, selectHosts, unknownResult } from './rule.ts';
 
 type List = readonly string[] | null;
@@ -90,6 +91,7 @@ export const peerListRule: Rule = {
   from: 'host',
   action: msg`${changeRef('Sync the config')}.`,
   check: (cluster, ids) => {
+    if (isPartialMesh(cluster, ids)) return ids.map((id) => okResult(id));
     const { expected, results } = compareLists(cluster, ids, (host) => ifSet(fileList(host)));
     const namedTwice = memoizeByList((list) =>
       list.toSorted().find((entry, at, all) => entry === all[at + 1]),
@@ -115,7 +117,10 @@ export const activePeerListRule: Rule = {
   title: 'All running peers connect to the same peers',
   from: 'weave',
   action: 'Weave reads PEERS again at its next start.',
-  check: (cluster, ids) => compareLists(cluster, ids, targetList).results,
+  check: (cluster, ids) =>
+    isPartialMesh(cluster, ids)
+      ? ids.map((id) => okResult(id))
+      : compareLists(cluster, ids, targetList).results,
 };
 
 /** The peers that the cluster lists, but that the config of this console doesn't have. */

@@ -55,6 +55,20 @@ const download = ({ system }: Machine, { href, hostname, port }: URL): Result =>
     : failure(22, 'curl: (22) The requested URL returned error: 404');
 };
 
+/** Answers `PUT /name/OWNER/ADDRESS`, which adds a name to weaveDNS. */
+const addName = ({ host, system }: Machine, url: URL, field: string): Result => {
+  if (runningWeaver(host) === null)
+    return failure(7, `curl: (7) ${system.curlRefused(url.hostname, url.port)}`);
+  const [owner = '', address = ''] = url.pathname.split('/').slice(2);
+  const name = field.replace('fqdn=', '');
+  const container = host.containers.find(
+    ({ id, addresses }) => id === owner && addresses[0]?.startsWith(`${address}/`),
+  );
+  if (container) container.dnsNames = [...new Set([...container.dnsNames, name])];
+  else host.path = { ...host.path, foreignNames: [...host.path.foreignNames, { owner, address, name }] };
+  return result(0);
+};
+
 /** The simulated curl: tests of ports, weave's report, and downloads of the weave script. */
 export const curl: StandIn = (machine, args) => {
   const url = URL.parse(args.at(-1) ?? '');
@@ -63,5 +77,7 @@ export const curl: StandIn = (machine, args) => {
   if (url?.protocol === 'telnet:') return testPort(machine, url, optionValue(args, '-w') ?? '', wait);
   if (url?.protocol === 'https:') return download(machine, url);
   if (url?.hostname !== '127.0.0.1' || !['6782', '6784'].includes(url.port)) return unknownCall('curl', args);
+  if (url.pathname.startsWith('/name/'))
+    return addName(machine, url, optionValue(args, '--data-urlencode') ?? '');
   return getReport(machine, url, optionValue(args, '-w') ?? '', wait);
 };

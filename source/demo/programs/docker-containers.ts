@@ -11,7 +11,8 @@ const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT, NAME_SE
   CONTAINER_QUERIES;
 
 /** A container as Docker lists it. */
-type Listed = Pick<Container, 'id' | 'name' | 'restartPolicy' | 'pid'> & { readonly command: string };
+type Listed = Partial<Pick<Container, 'dnsNames'>> &
+  Pick<Container, 'id' | 'name' | 'restartPolicy' | 'pid'> & { readonly command: string };
 
 /** Returns all containers of a host, including weave's own, newest first as `docker ps` lists them. */
 export const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
@@ -56,6 +57,7 @@ export const dockerPs: StandIn = (machine, args) => {
 const inspectFormats: Readonly<Record<string, (container: Listed) => string>> = {
   [POLICY_FORMAT]: ({ id, restartPolicy }) => `${id} ${restartPolicy}`,
   [NAME_SERVERS_FORMAT]: ({ id }) => `${id} 172.17.0.1,`,
+  [CONTAINER_QUERIES.HOST_NAME_FORMAT]: ({ id, name, dnsNames }) => `${id} ${dnsNames?.[0] ?? name}.`,
   [PROCESS_FORMAT]: ({ id, pid }) => `${id} ${pid ?? 0}`,
 };
 

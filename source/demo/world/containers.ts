@@ -112,11 +112,11 @@ export const resetContainers = ({ containers }: Host): void => {
   }
 };
 
-/** Names the containers anew, as weave does at its start. It finds those on its bridge, and those of its proxy. */
+/** Gives each container only its first name, its host name, as weave does at its start. It finds those on its bridge, and those of its proxy. */
 export const registerNames = ({ containers }: Host): void => {
   for (const container of containers.filter(({ link }) => link !== null)) {
     const isFound = container.link !== 'off-bridge' || container.method === 'proxy';
-    container.dnsNames = isFound ? [...container.dnsNames, ...container.removedDnsNames] : [];
+    container.dnsNames = isFound ? [...container.dnsNames, ...container.removedDnsNames].slice(0, 1) : [];
     container.removedDnsNames = [];
   }
 };

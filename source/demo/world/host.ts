@@ -258,3 +258,6 @@ export const otherEnd = (end: LinkEnd): LinkEnd =>
 
 /** Whether a weaver runs and doesn't hang. */
 export const isResponsive = (weaver: Weaver) => weaver.running && !weaver.hung;
+
+/** Whether weave also dials the peers that it learns of from others. */
+export const hasDiscovery = ({ options }: Weaver): boolean => !options.typed?.includes('--no-discovery');

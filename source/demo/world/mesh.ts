@@ -2,6 +2,7 @@ import type { Millis } from '../../base/time.ts';
 import {
   formatPeer,
   type Host,
+  hasDiscovery,
   isResponsive,
   type Link,
   type LinkEnd,
@@ -53,7 +54,7 @@ export const dialDueTargets = (world: Network, weaver: Weaver): void => {
     if (!(inbound.has(address.slice(0, address.lastIndexOf(':'))) && !peer.includes(':'))) add(address);
   }
   // Peer discovery: also connect to the peers of our peers.
-  for (const other of weaver.known.keys()) {
+  for (const other of hasDiscovery(weaver) ? weaver.known.keys() : []) {
     if (other.name === weaver.name || connectedPeers.has(other.name)) continue;
     if (other.ends.size > 0) add(`${other.host.address}:${port}`);
   }

@@ -1,5 +1,5 @@
 import { formatIpv4 } from '../../host/address.ts';
-import { formatPeer, type Weaver } from './host.ts';
+import { formatPeer, hasDiscovery, type Weaver } from './host.ts';
 import { tokensWithSize } from './ring.ts';
 import { formatGoTime } from './timeline.ts';
 import { listStaleFlows, usesFastdp } from './transport.ts';
@@ -64,7 +64,7 @@ export const buildWeaveReport = (world: World, weaver: Weaver) => {
       Encryption: options.password !== null,
       ProtocolMinVersion: 1,
       ProtocolMaxVersion: 2,
-      PeerDiscovery: true,
+      PeerDiscovery: hasDiscovery(weaver),
       TerminationCount: weaver.terminations,
       Interface: weaver.host.path.hasFastdp ? 'datapath (via ODP)' : 'vethwe-pcap (via pcap)',
       ...(flows.length > 0 && { OverlayDiagnostics: { fastdp: { Flows: flows } } }),

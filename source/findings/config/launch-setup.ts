@@ -4,6 +4,7 @@ import { joinMessages, msg } from '../../base/text/message.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { isPartialMesh } from '../../cluster/partial-mesh.ts';
 import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext } from '../../cluster/rules/rule.ts';
 import { formatLocation } from '../../host/files/unit-directives.ts';
@@ -53,6 +54,7 @@ export const lacksFullList = memoize((context: FindingContext): boolean => {
   const { peers, directory, changing, isFresh } = context;
   const members = peers.map(({ host }) => host);
   const cluster = createRuleContext(members, createEntryResolver(allHosts(context)), changing);
+  if (isPartialMesh(cluster, directory.ids)) return false;
   return !isFresh && peers.some(({ facts }) => facts?.setup) && hasNoFullList(cluster, directory.ids);
 });
 

@@ -1,6 +1,8 @@
+import { memoize } from '../../base/memoize.ts';
 import { hostsWithVerb, listHosts, plural } from '../../base/text/formatting.ts';
 import {
   allHostRefs,
+  consoleCommand,
   hostRef,
   joinMessages,
   type Message,
@@ -10,7 +12,8 @@ import {
 import type { MissingLink } from '../../cluster/missing-links.ts';
 import { findWeavePort, firewallPorts } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { ConnectionFault } from '../../weave/peer-report.ts';
+import { isAtConnectionLimit } from '../../host/startup/connection-limit.ts';
+import { type ConnectionFault, OWN_FAULTS } from '../../weave/peer-report.ts';
 import {
   type BrokenLink,
   type FindingContext,
@@ -18,6 +21,7 @@ import {
   findMember,
   inConfigOrder,
   linkErrorText,
+  type Member,
   peersAtFault,
   suspectEnd,
   toMissingLink,
@@ -43,8 +47,13 @@ const REFUSALS: readonly ConnectionFault[] = [
 
 /** The advice for each error of weave that no rule about the hosts explains. */
 const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => Message>> = {
-  limit: ({ from }) =>
-    msg`Raise --conn-limit on ${hostRef(from)} above the number of peers, then restart weave there.`,
+  'bad-ring': ({ from, to }) =>
+    msg`${hostRef(from)} rejects the address data of ${hostRef(to)}. Compare weave status ipam on both, and reset the one that differs from the other peers.`,
+  'no-overlay': () => 'They share no way to carry packets. Launch both with --awsvpc, or neither.',
+  'no-files': ({ from }) =>
+    msg`Weave on ${hostRef(from)} has run out of file descriptors. Raise Docker's default ulimit nofile, then restart weave there.`,
+  'no-source': ({ from }) =>
+    msg`Weave on ${hostRef(from)} dials from an address that the host doesn't have. Correct --host, then restart weave there.`,
   'not-weave': ({ to }) =>
     msg`Another program answers on weave's port of ${hostRef(to)}. Find it there: ss -ltnp.`,
   flavour: () => 'These are different builds of weave. Install the same release on both.',
@@ -102,6 +111,48 @@ export const differInPassword = (context: FindingContext, a: HostAddress, b: Hos
   );
 };
 
+/** Returns the peers that lack a link and take no more, by weave's error or by the count of their links. */
+const fullPeers = memoize(({ peers, brokenLinks, missingLinks }: FindingContext): readonly HostAddress[] => {
+  const saying = new Set(brokenLinks.flatMap(({ fault, from }) => (fault === 'limit' ? from : [])));
+  const lacking = new Set(missingLinks.flatMap(({ ends }) => ends));
+  const isFull = (peer: Member) => {
+    // A link that waits for UDP is missing, although the peer has taken it.
+    const lacksConnection =
+      peer.links.established + (peer.reported?.pending.length ?? 0) < peer.links.expected;
+    return saying.has(peer.id) || (lacking.has(peer.id) && lacksConnection && isAtConnectionLimit(peer));
+  };
+  return peers.filter(isFull).map(({ id }) => id);
+});
+
+/** Returns `critical` if both ends of one of these links run, and don't even reach each other through other peers. */
+const severityOf = (context: FindingContext, links: readonly MissingLink[]) => {
+  const isBlind = (from: HostAddress, to: HostAddress) =>
+    findMember(context, from)?.reported?.sees.has(to) === false;
+  return links.some(({ ends: [a, b] }) => isBlind(a, b) && isBlind(b, a)) ? 'critical' : 'warning';
+};
+
+/** Reports the links that are missing because of weave's connection limit. */
+const reportConnectionLimit = (context: FindingContext) => {
+  const full = fullPeers(context);
+  const refusals = context.brokenLinks.filter(({ fault }) => fault === 'limit');
+  const links = [
+    ...context.missingLinks.filter(({ ends }) => ends.some((id) => full.includes(id))),
+    ...refusals.map((link) => toMissingLink(context, link)),
+  ];
+  if (links.length === 0) return [];
+  const causes = peersAtFault(context, links);
+  const evidence = refusals[0] ? msg` ${linkErrorText(refusals[0])}.` : '';
+  return findingAbout(causes, {
+    id: 'link-refused',
+    severity: severityOf(context, links),
+    subject: ['limit', ...causes],
+    symptom: 'no-link',
+    title: describeMissingLinks(context, links),
+    because: msg`${hostsWithVerb(full, 'is', 'are')} at weave's connection limit.${evidence}`,
+    remedy: msg`Give weave launch --conn-limit ${2 * context.peers.length} or more on all peers, then run ${consoleCommand('restart', '--together')}.`,
+  });
+};
+
 /**
  * Whether weave itself refuses at least one link between two groups of peers, as for a different password or version. The
  * network is not the cause then.
@@ -114,8 +165,11 @@ export const isRefused = (
   const crosses = (a: HostAddress, b: HostAddress) => ours.includes(a) && theirs.includes(b);
   return (
     context.brokenLinks.some(
-      ({ fault, from, to }) => REFUSALS.includes(fault) && (crosses(from, to) || crosses(to, from)),
-    ) || ours.some((a) => theirs.some((b) => differInPassword(context, a, b)))
+      ({ fault, from, to }) =>
+        [...REFUSALS, ...OWN_FAULTS].includes(fault) && (crosses(from, to) || crosses(to, from)),
+    ) ||
+    [ours, theirs].some((side) => side.length > 0 && side.every((id) => fullPeers(context).includes(id))) ||
+    ours.some((a) => theirs.some((b) => differInPassword(context, a, b)))
   );
 };
 
@@ -130,7 +184,7 @@ const sharesEndWithFault = ({ brokenLinks }: FindingContext, faults: readonly st
 /** Reports links that fail for another reason than the network, such as weave's connection limit. */
 export const reportRefusedLinks = (context: FindingContext) => {
   const isExplained = sharesEndWithFault(context, REFUSALS);
-  return Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
+  const others = Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
     const links = context.brokenLinks.filter(
       (link) => link.fault === fault && !(fault === 'other' && isExplained(link)),
     );
@@ -139,6 +193,13 @@ export const reportRefusedLinks = (context: FindingContext) => {
     const causes = peersAtFault(context, links);
     return findingAbout(causes, {
       id: 'link-refused',
+      severity:
+        fault === 'other'
+          ? 'warning'
+          : severityOf(
+              context,
+              links.map((link) => toMissingLink(context, link)),
+            ),
       subject: [fault, ...causes],
       symptom: 'no-link',
       title: describeBrokenLinks(context, links),
@@ -146,13 +207,16 @@ export const reportRefusedLinks = (context: FindingContext) => {
       remedy: remedy(example),
     });
   });
+  return [...reportConnectionLimit(context), ...others];
 };
 
 /** Reports links whose TCP connection fails: it is refused, times out, or has no route. */
 export const reportTcpFailures = (context: FindingContext) => {
   const { peers, brokenLinks } = context;
   const isExplained = sharesEndWithFault(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
-  const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
+  const isNoise = (link: BrokenLink): boolean =>
+    link.fault === 'reset' &&
+    (isExplained(link) || [link.from, link.to].some((id) => fullPeers(context).includes(id)));
   const isStopped = (id: HostAddress): boolean => findMember(context, id)?.state === 'stopped';
   const reported = new Set<HostAddress>();
   const idByFault = new Map(Object.entries(FINDING_BY_FAULT));

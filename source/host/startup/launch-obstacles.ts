@@ -37,7 +37,12 @@ export const runningOptions = memoize((facts: HostFacts): OptionLookup => {
 });
 
 /** A port that the router opens, such as `6783/tcp`, and what for. An empty `host` stands for all addresses. */
-type Listener = { readonly port: string; readonly host: string; readonly use: string };
+export type Listener = { readonly port: string; readonly host: string; readonly use: string };
+
+/** The `host` of a listener at the address of Docker's bridge. */
+export const ON_DOCKER_BRIDGE = 'docker0';
+/** The `use` of the port that the kernel opens for weave. */
+export const FAST_DATAPATH = 'fast datapath';
 
 const LISTEN_OPTIONS = {
   'http-addr': 'its control API',
@@ -56,10 +61,10 @@ export const listeners = (option: OptionLookup): readonly Listener[] => {
     return port ? protocols.map((protocol) => ({ port: `${port}/${protocol}`, host, use })) : [];
   };
   const [host, port] = [option('host') ?? '', Number(option('port'))];
-  const dns = isOn(option('no-dns')) ? null : (option('dns-listen-address') ?? 'docker0:53');
+  const dns = isOn(option('no-dns')) ? null : (option('dns-listen-address') ?? `${ON_DOCKER_BRIDGE}:53`);
   return [
     ...at(`${host}:${port}`, 'its peers', 'tcp', 'udp'),
-    ...at(`${host}:${port + 1}`, 'fast datapath', 'udp'),
+    ...at(`${host}:${port + 1}`, FAST_DATAPATH, 'udp'),
     ...at(dns, 'weaveDNS', 'tcp', 'udp'),
     ...Object.entries(LISTEN_OPTIONS).flatMap(([name, use]) => at(option(name), use, 'tcp')),
   ];

@@ -7,7 +7,8 @@
 #
 #            A ninth argument also reads what a change needs: the files as they are, and leftovers. It is `-`, or a list of:
 #              attached  the restart policies of the containers, and what `weave ps` sees
-#              starts    the images and the disk
+#              names     all names that this peer has in weaveDNS, and the host names of the containers
+#              starts    the images, the disk and the ports in use
 #              launch    the arguments of the running weave, with their secrets, and the ports in use
 #              ssh       the addresses at both ends of this SSH connection
 #              upgrade, packages  see probe-upgrade.sh
@@ -147,6 +148,10 @@ main() {
   wait
   [ -z "$has_flaw$will_start" ] || emit_systemd_version
   case $unit_state$state in *ActiveState=failed* | *SubState=auto-restart* | *'"ExitCode":'[1-9]*) emit_failure_log ;; esac
+  case $extras in
+  *launch* | *starts*) emit_ports_in_use ;;
+  *) case $unit_state in *ActiveState=failed* | *SubState=auto-restart*) emit_ports_in_use ;; esac ;;
+  esac
   emit_bridge
   emit_tombstones
   for tool in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do

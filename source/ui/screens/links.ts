@@ -91,7 +91,8 @@ export function peerMatrix(
 }
 
 /** Returns the symbol for what a peer reports of its link to another. */
-export const signOfLink = (from: PeerView, to: HostAddress): Span => linkSign[linkState(from, to)];
+export const signOfLink = (from: PeerView, to: HostAddress): Span =>
+  from.indirect?.has(to) ? span('·', 'dim') : linkSign[linkState(from, to)];
 
 /** Draws a sentence for each peer that lacks links, the one that lacks most first. */
 export const brokenLinkLines = (view: ClusterView, columns: number): readonly Line[] =>
@@ -108,9 +109,11 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
   if (cliques.length === 1 && alone.length === 0) {
     if (answering < view.peers.length)
       return [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
+    const isPartial = view.peers.some(({ indirect }) => indirect);
+    const allIsWell = isPartial ? ' All links of this partial mesh are up.' : ' All peers are linked.';
     return view.peers.some(({ links }) => links.established < links.expected)
       ? [line(' Some peers reach each other only through others.', 'warning')]
-      : [line(' All peers are linked.', 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
+      : [line(allIsWell, 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
   }
   const named = (label: string, ids: readonly string[]): readonly Line[] =>
     wrapWithLabel(' ', `${label}: ${formatHosts(view, ids)}`, columns);

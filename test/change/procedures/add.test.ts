@@ -56,9 +56,16 @@ const saved = { list: six.map(host), template: [host('h1')], away: [] };
 const weave = (reports: Changes['reports']): Changes => ({ reports });
 const files = (name: string, ...lines: string[]): Changes => ({ hosts: { [name]: { file: fileOf(lines) } } });
 
+const withLimit = (limit: number): Changes => {
+  const file = fileOf([peersLine(...five).replace('"', `"--conn-limit ${limit} `)]);
+  return { hosts: Object.fromEntries(five.map((name) => [name, { file }])) };
+};
+
 describe('before a host is added', () => {
   it.each<[string, string, Changes]>([
     ['the peers are healthy and the new host is clean', '', {}],
+    ['the connection limit is one too low', 'block conn-limit', withLimit(4)],
+    ['the connection limit is just enough', '', withLimit(5)],
     // The new host.
     [
       'the new host cannot be reached over SSH',

@@ -49,6 +49,8 @@ const simulated = async (release: Release): Promise<Hosts> => {
 /** Fields of the probe that real hosts were not asked for yet, such as `kernel`. The comparison leaves them out. */
 const notRecordedYet: readonly string[] = [
   'timed-out',
+  'ports-known',
+  'port-in-use',
   'address',
   'weave-dns',
   'name-servers',

@@ -80,7 +80,7 @@ const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
       '',
     );
   const ports = next.flatMap(({ port }) => (old.some((one) => one.port === port) ? [] : port));
-  const taken = ports.filter((port) => after.inUse?.ports.includes(port));
+  const taken = ports.filter((port) => after.inUse?.sockets.some((one) => one.port === port));
   if (taken.length > 0)
     return fatalObstacle(
       (on) => msg`Another program on ${on} has port ${listNames(taken)}, so weave would exit.`,

@@ -4,6 +4,7 @@ import { hostRef, type Message, messageKey, msg } from '../../../base/text/messa
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { pathOnHost } from '../../../cluster/host-layout.ts';
+import { isPartialMesh } from '../../../cluster/partial-mesh.ts';
 import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
 import { isSameRange } from '../../../host/address.ts';
 import { matchesFilePattern } from '../../../host/files/environment-paths.ts';
@@ -61,7 +62,10 @@ export const peersComeFromFile = (ids: readonly HostAddress[], { isComplete = tr
     );
     const issue = mergeIssues(obstaclesToIssues(obstacles));
     const members = context.view.peers.map(({ id }) => id);
-    if (issue !== null || !isComplete || !hasNoFullList(toRuleContext(context), members)) return issue;
+    if (issue !== null || !isComplete) return issue;
+    if (isPartialMesh(toRuleContext(context), members))
+      return 'This cluster is a partial mesh, by --no-discovery, and this change would link every peer with all others. Make it by hand, or list all peers in PEERS on every host first.';
+    if (!hasNoFullList(toRuleContext(context), members)) return null;
     return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
   }),
 });

@@ -33,6 +33,7 @@ import {
   leftoversIssue,
   titleSubject,
 } from '../hosts.ts';
+import { connectionLimitAllows } from '../network/connection-limit.ts';
 import type { PeerEntries } from '../network/network.ts';
 import { peerEntriesResolve, portsOpen } from '../network/network.ts';
 import { warnOfClosedVxlanPort } from '../network/transport.ts';
@@ -206,6 +207,7 @@ export const readyForWeave = (
   ...willStartWithCopy(hosts, template),
   peerEntriesResolve(hosts, members, entries),
   clocksInSync([...members, ...hosts]),
+  connectionLimitAllows(hosts, members, template),
   portsOpen(hosts, members, entries),
   warnOfClosedVxlanPort(hosts, members, entries),
   existingUnitsUsable(hosts, members),

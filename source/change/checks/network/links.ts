@@ -1,16 +1,25 @@
+import { clean } from '../../../base/text/clean.ts';
 import { hostsWithVerb, listHosts, listNames } from '../../../base/text/formatting.ts';
 import {
   allHostRefs,
   consoleCommand,
   hostRef,
   joinMessages,
+  type Message,
   msg,
   uniqueMessages,
 } from '../../../base/text/message.ts';
-import { reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
+import type { ClusterView } from '../../../cluster/cluster-view.ts';
+import { type HostReport, reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
 import { detectPartition } from '../../../cluster/link-states.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { areLinked, hasFault, isLinked } from '../../../weave/peer-report.ts';
+import {
+  areLinked,
+  type ConnectionFault,
+  hasFault,
+  isLinked,
+  OWN_FAULTS,
+} from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
 import { block, type Check, check, checkOn, inconclusive, mandatoryCheck, warn } from '../check.ts';
 import { lookUpHost, presentPeers, removedPeerName, whyNotRead } from '../host-lookup.ts';
@@ -24,26 +33,28 @@ import {
   peerCheck,
   reportsCheck,
 } from '../reports.ts';
+import { areIndirect } from './partial-mesh.ts';
+
+/** Says why these peers don't see each other. The network is blamed only if weave gives no reason of its own. */
+const partitionAdvice = (reports: readonly HostReport[], view: ClusterView): Message => {
+  const anyHas = (fault: ConnectionFault) => reports.some(({ report }) => hasFault(report, fault));
+  if (anyHas('password') || new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1)
+    return 'They run with different passwords. By hand, give all the same WEAVE_PASSWORD, and restart weave where it differs.';
+  if (view.returned.some(({ isStale }) => isStale) || anyHas('seeded-apart') || anyHas('ring-conflict'))
+    return 'They disagree on who owns which addresses.';
+  const refusals: readonly ConnectionFault[] = [...OWN_FAULTS, 'range-mismatch', 'version', 'clock'];
+  const own = view.faults.find(({ fault, to }) => to !== null && refusals.includes(fault));
+  return own
+    ? msg`Weave on ${hostRef(own.from)} says: “${clean(own.info, 120)}”.`
+    : 'Fix the network between them.';
+};
 
 /** Checks that the peers that answer all see each other, directly or through other peers. */
 export const noPartition = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'no-partition', 'All peers see each other', (reports, { view }) => {
     const { state, parts } = detectPartition(reports);
     if (state === 'whole') return null;
-    const isByPassword =
-      reports.some(({ report }) => hasFault(report, 'password')) ||
-      new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1;
-    // Weave itself refuses links between peers that disagree on addresses, over a network that works.
-    const isByAddresses =
-      view.returned.some(({ isStale }) => isStale) ||
-      reports.some(({ report }) => hasFault(report, 'seeded-apart') || hasFault(report, 'ring-conflict'));
-    const otherwise = isByAddresses
-      ? 'They disagree on who owns which addresses.'
-      : 'Fix the network between them.';
-    const advice = isByPassword
-      ? 'They run with different passwords. By hand, give all the same WEAVE_PASSWORD, and restart weave where it differs.'
-      : otherwise;
-    return msg`The cluster is partitioned: ${joinMessages(parts.map(listHosts), ' | ')}. ${advice}`;
+    return msg`The cluster is partitioned: ${joinMessages(parts.map(listHosts), ' | ')}. ${partitionAdvice(reports, view)}`;
   });
 
 /**
@@ -55,7 +66,12 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
     checkAvailableReports(context, presentPeers(context, ids), (reports) => {
       const missing = reports.flatMap((one) =>
         reports
-          .filter((other) => other !== one && !isLinked(one.report, other.report.name))
+          .filter(
+            (other) =>
+              other !== one &&
+              !isLinked(one.report, other.report.name) &&
+              !areIndirect(context, one.id, other.id),
+          )
           .map((other) => allHostRefs([one.id, other.id].sort(), '–')),
       );
       if (missing.length === 0) return null;
@@ -92,7 +108,9 @@ export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress
   const title = msg`${hostRef(id)} and the other peers are linked both ways`;
   return peerCheck(block)(id, 'joined', title, (report, context) =>
     checkAllReports(context, others, (reports) => {
-      const open = reports.filter((other) => !areLinked(report, other.report));
+      const open = reports.filter(
+        (other) => !areLinked(report, other.report) && !areIndirect(context, id, other.id),
+      );
       return open.length === 0 ? null : msg`${hostRef(id)} is not linked with ${listHosts(open)} yet.`;
     }),
   );

@@ -7,6 +7,7 @@ import { isIp } from '../../../host/address.ts';
 import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
+import { lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
 import {
   copiedApiObstacle,
   describeDockerUpdate,
@@ -122,6 +123,12 @@ const usesHostIptables = obstacleCheck(...IPTABLES_CHECK, (facts) => iptablesObs
 const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
 const imagesPresent = obstacleCheck('images', 'The images of weave are there', imageObstacle);
 const hasDiskSpace = obstacleCheck('disk', 'Docker has free disk space', diskObstacle);
+const portsFree = obstacleCheck('ports-free', 'No other program has a port of weave', portObstacle);
+const noFailureKnown = obstacleCheck(
+  'last-start',
+  'No start of weave is known to have failed',
+  lastFailureObstacle,
+);
 const systemdReadsWholeFile = obstacleCheck(...FILE_READ_CHECK, fileObstacle);
 
 const noRouteOverlaps = obstacleCheck(
@@ -154,6 +161,7 @@ export const dockerCompatible = (id: HostAddress): Check => ({
 /** Checks that nothing blocks a start of any weave version. `routeCheck` decides how much a doubtful route weighs. */
 const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
   hasDiskSpace(ids),
+  predictable(portsFree(ids)),
   ownPeerListResolves(ids),
   predictable(routeCheck),
   predictable(mandatory(systemdReadsWholeFile(ids))),
@@ -170,12 +178,13 @@ const installedVersionStarts = (ids: readonly HostAddress[]): readonly Check[] =
 /** Checks that weave will start on these hosts with the files that they have. The pre-check uses it. */
 export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
   ...installedVersionStarts(ids),
+  noFailureKnown(ids),
   ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
 ];
 
-/** Returns the checks without the one that judges the present settings, for a change that judges its new ones instead. */
+/** Returns the checks without those that judge the present settings, for a change that judges its new ones instead. */
 export const exceptPresentSettings = (checks: readonly Check[]): readonly Check[] =>
-  checks.filter(({ id }) => id !== 'settings-valid');
+  checks.filter(({ id }) => !['settings-valid', 'ports-free', 'last-start'].includes(id));
 
 /** Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start doesn't matter. */
 export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [
@@ -222,6 +231,7 @@ export const willStartWithCopy = (
 ): readonly Check[] => [
   dockerFitsWeave(ids, template),
   usesHostIptables(ids, template),
+  portsFree(ids, template),
   hasDiskSpace(ids),
   warningsAs('block', noRouteOverlaps(ids, template)),
   systemdReadsCopiedFile(ids, template),

@@ -10,6 +10,7 @@
 #              stopped-containers ID...
 #              unlisted-containers COUNT                 the attached ones beyond the first 1024
 #              foreign-name OWNER ADDRESS NAME           a name that this peer has added for an address that is not on this host
+#              dns-entry OWNER ADDRESS NAME              for a change: every name of this peer, and `host-name ID NAME`
 #              exposed ADDRESS,...                       the host's own addresses, by `weave expose`
 #              exposed-names NAME,...
 #              new-containers ID...                      the attached ones that have started within a minute
@@ -138,6 +139,13 @@ function print_container(id,  method) {
     or_else(addresses[id], "-"), known["names"] ? or_else(names[id], "-") : "?", or_else(removed_names[id], "-")
 }
 
+# The count tells whether the list is whole.
+function print_dns_entries(  entry, word, count) {
+  for (entry in entries) if (++count <= 4 * MOST && split(entry, word, " "))
+    print "= dns-entry", (word[1] ~ /^[0-9a-f]+$/ ? substr(word[1], 1, 12) : word[1]), word[2], word[3]
+  print "= dns-entries", count + 0
+}
+
 # A bridge has no more ports than this. The limits keep the output small enough, whatever a host says.
 BEGIN { MOST = 1024 }
 { sub(/\r$/, "") }
@@ -150,6 +158,7 @@ section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
   else removed_names[id] = add(removed_names[id], $3)
 }
 section ~ /transports$/ && match($0, /->\[[^(]+/) { sleeve_since[substr($0, RSTART + 3, RLENGTH - 3)] = $NF == "sleeve" ? $1 (section == "transports" ? "" : " recent") : "" }
+section == "host-names" && NF == 2 && substr($1, 1, 12) in names { print "= host-name", substr($1, 1, 12), $2 }
 section == "macs" && NF >= 3 { macs[substr($1, 1, 12)] = add(macs[substr($1, 1, 12)], $3) }
 section == "allocated" { read_allocations() }
 section == "networks" { plugin_networks[$1] = 1 }
@@ -200,6 +209,7 @@ END {
   }
   for (id in policy) if (!(id in name_of) && length(stopped) < 130 * MOST) stopped = stopped " " id
   if (known["allocated"]) for (entry in entries) if (!(entries[entry] in is_held) && ++foreign <= MOST) print "= foreign-name", entry
+  if (begun["host-names"] && known["names"]) print_dns_entries()
   if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]
   if (known["macs"]) print "= macs-known yes"
   for (id in macs) if (id in name_of) print "= container-mac", name_of[id], macs[id]

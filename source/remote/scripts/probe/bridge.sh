@@ -62,6 +62,7 @@ list_links_and_containers() {
       ask_router /ip && printf '\n@ allocated-known'
     echo
     case $names in *uses-sleeve*) list_fallback_details ;; esac
+    case $extras in *names*) echo '@ host-names'; inspect_briefly "$HOST_NAME_FORMAT" $($docker ps -q) ;; esac
   fi
   list_plugin_networks
   case $extras in *attached*) list_container_details ;; esac

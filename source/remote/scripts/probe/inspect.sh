@@ -45,17 +45,6 @@ emit_launch() {
   [ -z "$found" ] || emit other-starter "$found"
 }
 
-# Prints the ports on which programs wait for connections or datagrams, in hex.
-emit_ports_in_use() {
-  [ -r "$root/proc/net/tcp" ] || return
-  for table in tcp tcp6 udp udp6; do
-    [ -e "$root/proc/net/$table" ] || continue
-    awk -v protocol="${table%6}" '$4 == (protocol == "tcp" ? "0A" : "07") && sub(/.*:/, "", $2) && !seen[$2]++ && ++count <= 2000 {
-      print "= port-in-use", protocol, $2 }' "$root/proc/net/$table" || return
-  done
-  emit ports-known yes
-}
-
 # Prints SSH_CONNECTION. sudo drops that variable, so it is then taken from the nearest parent process that has it.
 emit_ssh_connection() {
   ends=$SSH_CONNECTION parent=$PPID
@@ -70,7 +59,7 @@ emit_ssh_connection() {
 inspect() {
   emit_fence_state
   emit_unit_files
-  case $extras in *launch*) emit_launch; emit_ports_in_use ;; esac
+  case $extras in *launch*) emit_launch ;; esac
   case $extras in *ssh*) emit_ssh_connection ;; esac
   [ -z "$will_start" ] || { emit_images & emit_disks; }
   case $extras in *starts* | *upgrade*) emit_iptables ;; esac

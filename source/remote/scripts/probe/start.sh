@@ -90,3 +90,16 @@ emit_failure_log() {
   unset IFS
   case $last in '' | *"${password:-$nl}"*) ;; *) emit last-line "$last" ;; esac
 }
+
+# Prints the ports and addresses on which programs wait for connections or datagrams, in hex.
+emit_ports_in_use() {
+  [ -r "$root/proc/net/tcp" ] || return
+  emit ports-known yes
+  set --
+  for table in tcp tcp6 udp udp6; do [ ! -r "$root/proc/net/$table" ] || set -- "$@" "protocol=${table%6}" "$root/proc/net/$table"; done
+  awk '$4 == (protocol == "tcp" ? "0A" : "07") && !seen[protocol $2]++ && ++count[FILENAME] <= 2000 && split($2, end, ":") {
+    print "= port-in-use", protocol, end[2], end[1] }' "$@"
+  # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too.
+  [ ! -r "$root/proc/net/tcp6" ] || $timeout ss -6lntue |
+    awk '/v6only:1/ && sub(/^.?::.?:/, "", $5) && ++count <= 2000 { print "= single-stack", $5 "/" $1 }'
+}

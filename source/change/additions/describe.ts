@@ -1,0 +1,96 @@
+import { listHosts, plural } from '../../base/text/formatting.ts';
+import { commandLines, hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isContainerId } from '../../host/unattached-containers.ts';
+import { quote } from '../../remote/quote.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { expectsContainers } from '../checks/network/lost-containers.ts';
+import {
+  type AddedName,
+  type Additions,
+  containersOn,
+  countAdditions,
+  findMissingAdditions,
+} from './additions.ts';
+import { savedAdditions } from './saved-additions.ts';
+
+/** Lists the first `most` of the distinct items, and counts the rest. */
+const listSome = (items: readonly string[], most: number, separator = ' '): string => {
+  const all = [...new Set(items)];
+  const rest = all.length > most ? [`and ${all.length - most} more`] : [];
+  return [...all.slice(0, most), ...rest].join(separator);
+};
+
+/** Lists names and exposed addresses in a sentence. */
+export const listAdditions = ({ names, exposed }: Additions): string =>
+  listSome([...exposed, ...names.map(({ name }) => name)], 12);
+
+/** Returns the commands by which a person would make these additions on a host. */
+const commandsFor = (
+  context: CheckContext,
+  id: HostAddress,
+  { names, exposed }: Additions,
+): readonly string[] => {
+  const attached = containersOn(context, id)?.attached ?? [];
+  const target = ({ owner, holder, address }: AddedName): string => {
+    if (!isContainerId(owner)) return address;
+    const container = attached.find((one) => one.id === owner)?.name ?? owner;
+    return holder === owner ? container : `${address} ${container}`;
+  };
+  const forNames = names.map((one) => `weave dns-add ${target(one)} -h ${quote(one.name)}`);
+  return [...exposed.map((cidr) => `weave expose ${cidr}`), ...new Set(forNames)];
+};
+
+/** Returns the first few of these commands as one line. */
+export const summarizeCommands = (...given: Parameters<typeof commandsFor>): string =>
+  listSome(commandsFor(...given), 4, '; ');
+
+/** Returns the lines of a plan that list what won't come back by itself. */
+export const describeAtRisk = (byHost: ReadonlyMap<HostAddress, Additions>): readonly Message[] => {
+  const line = (what: string, part: (all: Additions) => readonly string[]): readonly Message[] => {
+    const hosts = [...byHost].flatMap(([id, all]) => (part(all).length > 0 ? id : []));
+    if (hosts.length === 0) return [];
+    const items = listSome([...byHost.values()].flatMap(part), 12);
+    return [
+      msg`These ${what} on ${listHosts(hosts)} won't come back by themselves, so this change restores them: ${items}.`,
+    ];
+  };
+  return [
+    ...line('names', ({ names }) => names.map(({ name }) => name)),
+    ...line('addresses of weave expose', ({ exposed }) => exposed),
+  ];
+};
+
+/** Describes what a host lacks of the additions that it had before the change, with the commands that bring them back. */
+export const describeLostAdditions = (context: CheckContext, id: HostAddress): readonly Message[] => {
+  const before = savedAdditions(context.saved, id);
+  const host = hostRef(id);
+  const lines: Message[] = [];
+  if (before.dropped > 0)
+    lines.push(
+      msg`The lock had no room for ${plural(before.dropped, 'added name')} of ${host}. Check weave status dns, and add what is missing.`,
+    );
+  if (countAdditions(before) === 0) return lines;
+  const commands = (some: Additions) => commandLines(commandsFor(context, id, some));
+  const missing = findMissingAdditions(context, id, before);
+  if (missing === null)
+    return [
+      ...lines,
+      msg`Whether ${host} has ${listAdditions(before)} again is not known. If not, run there while weave runs:${commands(before)}`,
+    ];
+  const { restorable, taken } = missing;
+  // A container that came back and has ended since takes its names with it.
+  const isMissed = ({ owner, holder }: AddedName) => owner !== holder || expectsContainers(context.saved, id);
+  const waiting = { names: missing.waiting.filter(isMissed), exposed: [] };
+  if (countAdditions(restorable) > 0)
+    lines.push(msg`${host} lacks ${listAdditions(restorable)}. Run there:${commands(restorable)}`);
+  if (countAdditions(waiting) > 0)
+    lines.push(
+      msg`${host} lacks ${listAdditions(waiting)}, whose container is not back at its address. Once it is, run there:${commands(waiting)}`,
+    );
+  if (countAdditions(taken) > 0)
+    lines.push(
+      msg`Not restored on ${host}, because another container or host has the address now: ${listAdditions(taken)}.`,
+    );
+  return lines;
+};

@@ -1,0 +1,72 @@
+import { isIpv4Range } from '../../host/address.ts';
+import { parseDnsEntry } from '../../host/containers.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { NOTES_LIMIT } from '../../lock/record.ts';
+import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
+import { type AddedName, type Additions, countAdditions } from './additions.ts';
+
+/** What a change saves about the additions of each host. */
+export const additionsState = defineState({
+  /** How many there were at the stop. It is 0 before that, and missing for a host that needs no step to restore them. */
+  count: numberField('added'),
+  /** Lines of `HOLDER OWNER ADDRESS NAME...`. */
+  names: listField('added-names'),
+  exposed: listField('exposed'),
+  /** Set if some names had to wait for their containers. */
+  isWaiting: flagField('added-waiting'),
+});
+
+/** The longest value that a lock record keeps whole. */
+const MAX_LINE = 255;
+const NOBODY = '-';
+
+/** Puts the names of one address on as few lines as possible, because a lock record has little room. */
+const formatNames = (names: readonly AddedName[]): readonly string[] => {
+  const groups = Map.groupBy(
+    names,
+    ({ holder, owner, address }) => `${holder ?? NOBODY} ${owner} ${address}`,
+  );
+  return [...groups].flatMap(([head, same]) => {
+    const lines: string[] = [];
+    for (const { name } of same) {
+      const last = lines.at(-1);
+      if (last !== undefined && last.length + name.length < MAX_LINE)
+        lines[lines.length - 1] = `${last} ${name}`;
+      else lines.push(`${head} ${name}`);
+    }
+    return lines;
+  });
+};
+
+/** Parses a line of `formatNames`. A lock record is remote text, so what is malformed is dropped. */
+const parseNames = (line: string): readonly AddedName[] => {
+  const [holder = NOBODY, owner, address, ...names] = line.split(' ');
+  return names
+    .flatMap((name) => parseDnsEntry(`${owner} ${address} ${name}`))
+    .map((entry) => ({ ...entry, holder: holder === NOBODY ? null : holder }));
+};
+
+/** Returns the additions of a host as saved state. */
+export const saveAdditions = (additions: Additions, id: HostAddress): SavedState =>
+  additionsState.write(
+    { count: countAdditions(additions), names: formatNames(additions.names), exposed: additions.exposed },
+    id,
+  );
+
+/** Returns the additions that were saved for a host, and how many more the lock record had no room for. */
+export const savedAdditions = (
+  saved: SavedState,
+  id: HostAddress,
+): Additions & { readonly dropped: number } => {
+  const { count = 0, names = [], exposed = [] } = additionsState.read(saved, id);
+  const additions = { names: names.flatMap(parseNames), exposed: exposed.filter(isIpv4Range) };
+  return { ...additions, dropped: Math.max(0, count - countAdditions(additions)) };
+};
+
+/** Whether the change has a step that restores the additions of this host. */
+export const restoresAdditions = (saved: SavedState, id: HostAddress): boolean =>
+  additionsState.read(saved, id).count !== undefined;
+
+/** Whether this state takes more than half of the room in a lock record. */
+export const crowdsLockRecord = (saved: SavedState): boolean =>
+  JSON.stringify(saved).length > NOTES_LIMIT / 2;

@@ -1,0 +1,41 @@
+import { consoleCommand, msg } from '../../../base/text/message.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { connectionLimit, runningConnectionLimit } from '../../../host/startup/connection-limit.ts';
+import { nextOptions } from '../../../host/startup/launch-obstacles.ts';
+import { fatalObstacle, nextVersion } from '../../../host/startup/start-obstacles.ts';
+import { type Check, check, mergeIssues } from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
+import { type CopySourceLookup, obstaclesToIssues } from '../service/start.ts';
+
+/** Checks that weave's connection limit lets the `members` and the new `hosts`, which get the files of `template`, all link. */
+export const connectionLimitAllows = (
+  hosts: readonly HostAddress[],
+  members: readonly HostAddress[],
+  template: CopySourceLookup,
+): Check =>
+  check('conn-limit', "Weave's connection limit allows all links", (context) => {
+    const needed = members.length + hosts.length - 1;
+    const source = template(context) ?? hosts[0] ?? '';
+    const limitOf = (id: HostAddress): number => {
+      const host = lookUpHost(context, id);
+      const running = runningConnectionLimit(host) ?? Number.POSITIVE_INFINITY;
+      if (id !== source || host.facts === null) return running;
+      return Math.min(
+        running,
+        connectionLimit(nextOptions(host.facts)('conn-limit'), nextVersion(host.facts)),
+      );
+    };
+    const restart = members.length > 0 ? msg`, then run ${consoleCommand('restart', '--all')}` : '';
+    const obstacleOn = (id: HostAddress) => {
+      const limit = limitOf(id);
+      if (limit >= needed) return null;
+      return fatalObstacle(
+        (on) =>
+          msg`The connection limit of weave on ${on} is ${limit}, and each peer will need ${needed} links.`,
+        msg`Give weave launch --conn-limit ${2 * needed} there${restart}.`,
+      );
+    };
+    return mergeIssues(
+      obstaclesToIssues([...new Set([...members, source])].map((id) => [id, obstacleOn(id)])),
+    );
+  });

@@ -1,0 +1,49 @@
+import type { Host, HostState } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { launchOption, launchPeers } from '../host/startup/startup.ts';
+import { type ReportedLinks, reportedLinks } from './link-states.ts';
+import type { PeerDirectory } from './members/peer-directory.ts';
+import { type RuleContext, selectHosts } from './rules/rule.ts';
+
+// With `--no-discovery` a peer dials only those that it lists. Peers that don't list each other talk through others, by choice.
+
+/** For each peer, the peers with which it is not meant to have a direct link. A peer without any has no entry. */
+export type IndirectPeers = ReadonlyMap<HostAddress, ReadonlySet<HostAddress>>;
+
+/** Finds the pairs of peers of which neither dials the other. If both run and don't even see each other, their link is missing. */
+export const findIndirectPeers = (
+  members: readonly HostState[],
+  reported: ReadonlyMap<HostAddress, ReportedLinks>,
+  directory: PeerDirectory,
+): IndirectPeers => {
+  const selective = members.flatMap(({ peer: { address: id }, lastReport }) =>
+    lastReport?.report.hasNoDiscovery ? { id, links: reportedLinks(lastReport.report, id, directory) } : [],
+  );
+  type End = (typeof selective)[number];
+  const isIndirect = (a: End, b: End): boolean => {
+    if (a === b || a.links.states.has(b.id) || b.links.states.has(a.id)) return false;
+    return !reported.has(a.id) || !reported.has(b.id) || (a.links.sees.has(b.id) && b.links.sees.has(a.id));
+  };
+  return new Map(
+    selective.flatMap((a) => {
+      const others = selective.filter((b) => isIndirect(a, b)).map(({ id }) => id);
+      return others.length === 0 ? [] : [[a.id, new Set(others)] as const];
+    }),
+  );
+};
+
+const hasNoDiscovery = ({ report, facts }: Host): boolean =>
+  report ? report.hasNoDiscovery === true : launchOption(facts, 'no-discovery') !== null;
+
+/** Whether the lists of peers describe a partial mesh: two hosts without discovery don't list each other. */
+export const isPartialMesh = (cluster: RuleContext, ids: readonly HostAddress[]): boolean => {
+  const lists = selectHosts(cluster, ids)
+    .filter(hasNoDiscovery)
+    .flatMap(({ id, facts, report }) => {
+      const entries = launchPeers(facts) ?? report?.targets;
+      return entries ? { id, listed: new Set(entries.map((entry) => cluster.hostOf(entry))) } : [];
+    })
+    // An entry that matches no host may be any of them.
+    .filter(({ listed }) => !listed.has(null));
+  return lists.some((a) => lists.some((b) => a !== b && !a.listed.has(b.id) && !b.listed.has(a.id)));
+};

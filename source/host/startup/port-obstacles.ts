@@ -1,0 +1,65 @@
+import { listNames } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
+import type { HostFacts } from '../host-facts.ts';
+import {
+  FAST_DATAPATH,
+  type Listener,
+  listeners,
+  nextOptions,
+  ON_DOCKER_BRIDGE,
+  runningOptions,
+} from './launch-obstacles.ts';
+import { fatalObstacle, type Obstacle, possibleObstacle } from './start-obstacles.ts';
+
+/** Returns the ports that weave will open at its next start, and doesn't hold itself now. */
+const portsToOpen = (facts: HostFacts): readonly Listener[] => {
+  if (!facts.container.known) return [];
+  const holdsPorts = ['running', 'paused'].includes(facts.container.value.status);
+  const held = holdsPorts ? listeners(runningOptions(facts)).map(({ port }) => port) : [];
+  // The kernel keeps the port of fast datapath for weave while that is stopped.
+  return listeners(nextOptions(facts)).filter(
+    ({ port, use }) => use !== FAST_DATAPATH && !held.includes(port),
+  );
+};
+
+/** Returns an obstacle if another program has a port that weave needs. One on another address, as systemd-resolved, is harmless. */
+export const portObstacle = (facts: HostFacts): Obstacle | null => {
+  const { inUse, unit } = facts;
+  // A weave that is just starting may have opened its ports since its container was read.
+  if (!inUse || (unit.known && unit.value.sub.startsWith('start'))) return null;
+  const bridgeAddress = inUse.linkAddresses.get(nextOptions(facts)('docker-bridge') ?? '');
+  const taken = portsToOpen(facts).filter(({ port, host }) => {
+    const wanted = host === ON_DOCKER_BRIDGE ? bridgeAddress : host;
+    return inUse.sockets.some(
+      (one) =>
+        one.port === port &&
+        one.address !== null &&
+        (host === '' || [wanted, '0.0.0.0'].includes(one.address)),
+    );
+  });
+  if (taken.length === 0) return null;
+  const ports = listNames(taken.map(({ port }) => port));
+  const uses = listNames([...new Set(taken.map(({ use }) => use))]);
+  return fatalObstacle(
+    (on) =>
+      msg`Weave can't start on ${on}: another program has port ${ports}, which weave needs for ${uses}.`,
+    'Stop that program, or bind it to another address. ss -lntup there names it.',
+  );
+};
+
+/** The errors whose cause has a check of its own, which can tell whether it is gone. */
+const CHECKED_ERRORS =
+  /address already in use|overlaps with existing route| lookup |client version|environment files/;
+
+/** Returns a doubt if the last start of weave failed with an error, and nothing tells whether its cause is still there. */
+export const lastFailureObstacle = ({ unit, lastLine }: HostFacts): Obstacle | null => {
+  const hasFailed = unit.known && (unit.value.active === 'failed' || unit.value.sub === 'auto-restart');
+  const isFatal = lastLine !== null && /^(?:FATA|ERROR:|docker: |unable to )|Aborting/.test(lastLine);
+  if (!hasFailed || !isFatal || CHECKED_ERRORS.test(lastLine)) return null;
+  // The time of the line would make it a new warning at each try.
+  const error = lastLine.replace(/^FATA: [\d/]+ [\d:.]+ /, '');
+  return possibleObstacle(
+    (on) => msg`Weave on ${on} last failed with “${error}”.`,
+    'It will fail again unless that is fixed.',
+  );
+};

@@ -1,0 +1,38 @@
+# Gives the host its exposed addresses again, and weaveDNS its names. It can be repeated safely.
+#
+# Arguments: those of lib/weave-setup.sh, then the format by which Docker prints the id and the process of a container.
+# Input:     lines `expose CIDR` and `name ADDRESS OWNER NAME`. OWNER is a container's id, or such as `weave:extern`.
+# Output:    the lines that were carried out.
+# Exit code: 1 if one has failed. The others are still tried.
+
+. ./lib/weave-setup.sh
+
+process_format=$1
+
+# `weave dns-add` would start a container for each name, which takes a second.
+put() {
+  if command -v curl >/dev/null; then prefix=; else prefix="docker exec $container"; fi
+  $prefix curl -q -gsSf --noproxy '*' -m 10 -X PUT "$@"
+}
+
+# Weave removes a name with its container only if it has the whole id.
+add_name() {
+  case ${#owner}:$owner in
+  12:*[!0-9a-f]*) is_container=false id=$owner ;;
+  12:*)
+    is_container=true
+    case $id in "$owner"*) ;; *) id=$(docker inspect -f "$process_format" --type container "$owner") || return ;; esac ;;
+  *) is_container=false id=$owner ;;
+  esac
+  put -d "check-alive=$is_container" --data-urlencode "fqdn=$name" "http://$WEAVE_HTTP_ADDR/name/${id%% *}/$address"
+}
+
+restore() {
+  if [ "$kind" = expose ]; then "$weave" expose "$address"; else add_name; fi
+}
+
+code=0 id=
+while read -r kind address owner name; do
+  if restore </dev/null; then echo "$kind $address${name:+ $owner $name}"; else code=1; fi
+done
+exit $code
