@@ -4,7 +4,7 @@ import { commandLines, consoleCommand, hostRef, msg } from '../../source/base/te
 import { foldNames, shortNames } from '../../source/base/text/short-names.ts';
 import { wrapMessage } from '../../source/base/text/wrap-message.ts';
 import { hostLabels } from '../../source/cluster/describe/labels.ts';
-import { renderForView, viewNames } from '../../source/cluster/describe/names.ts';
+import { lastingName, renderForView, viewNames } from '../../source/cluster/describe/names.ts';
 import { hosts } from '../support/host-mesh.ts';
 import { withNames } from '../support/host-names.ts';
 import { modelOf } from '../support/models.ts';
@@ -54,6 +54,11 @@ describe('a label', () => {
       'worker-02',
       'worker-01',
     ]);
+  });
+
+  it('gives way to the full name in a printed command', () => {
+    const view = viewOf(worker(1), worker(2));
+    expect(['worker-02', '10.0.0.1'].map((word) => lastingName(view, word))).toEqual([worker(2), '10.0.0.1']);
   });
 
   it('stays while a question is open, and follows the new hosts afterwards', () => {

@@ -11,8 +11,8 @@ const reasonKey = (sentence: Message, context: CheckContext | null): string => {
 
 /** For a check, the others that fail on the same host for the same reason. */
 const EFFECTS: Readonly<Record<string, readonly string[]>> = {
-  docker: ['unit-needs', 'docker-fits', 'images', 'later-steps'],
-  root: ['new-file', 'files-editable', 'later-steps'],
+  docker: ['unit-needs', 'docker-fits', 'images'],
+  root: ['new-file', 'files-editable'],
   'weave-version': ['script', 'unit-needs'],
   'no-ring-data': ['clean'],
   'no-partition': ['full-mesh'],

@@ -13,7 +13,7 @@ import { syncConfig } from '../../change/procedures/sync.ts';
 import { planContent } from '../../change/review/plan-content.ts';
 import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
 import { withLabels } from '../../cluster/describe/labels.ts';
-import { viewNames } from '../../cluster/describe/names.ts';
+import { lastingName, viewNames } from '../../cluster/describe/names.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { formatPlan, savePlan, withChecksum } from '../../disk/plan-file.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
@@ -129,7 +129,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
     const { view } = context;
     const blocked = isPlanBlocked(procedure, context);
     const code = isLocked(lock) ? exitCode.locked : blocked ? exitCode.degraded : exitCode.done;
-    let run = typedWords(typed);
+    let run = typedWords({ ...typed, hosts: hosts.map((word) => lastingName(view, word)) });
     const saved: string[] = [];
     if (json || out !== undefined) {
       const at = new Date(systemClock.wall()).toISOString();

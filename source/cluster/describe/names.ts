@@ -88,3 +88,9 @@ export const formatHostRange = (view: ClusterView, ids: readonly HostAddress[]):
   const range = formatNameRange(ids.map((id) => hostDisplayName(view, id)));
   return range.includes(' ') ? formatHosts(view, ids) : range;
 };
+
+/** Returns a typed word for a printed command. A label gives way to the full name or the address, since a new host can change it. */
+export const lastingName = (view: ClusterView, word: string): string => {
+  const id = hostWithLabel(view, word);
+  return id === undefined || id === word ? word : viewNames(view).argument(id);
+};
