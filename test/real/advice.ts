@@ -2,6 +2,7 @@ import type { Host } from '../../scripts/lab/host.ts';
 import { onAll } from '../../scripts/lab/processes.ts';
 import { waitForCluster } from '../../scripts/lab/weave.ts';
 import { runChange } from './confirm-steps.ts';
+import type { Finding } from './operator.ts';
 import type { Site } from './site.ts';
 
 /** A check in schema/plan.schema.json. */
@@ -15,6 +16,12 @@ type Check = {
 /** The harmless change that a text advises, as the words of its command. */
 const advisedChange = (text: string): string[] | undefined =>
   /weave-console (adopt|sync(?: \w[\w.-]*\w)?)/.exec(text)?.[1]?.split(' ');
+
+/** The harmless change that a finding offers or advises. */
+const offeredChange = ({ fix, remedy }: Finding): string[] | undefined => {
+  if (fix?.kind === 'align') return fix.target ? ['sync', fix.target] : ['sync'];
+  return fix?.kind === 'adopt' ? ['adopt'] : advisedChange(remedy);
+};
 
 /** The hosts that a text names, by name or by any address. */
 const hostsIn = (site: Site, text: string): Host[] => {
@@ -36,7 +43,7 @@ export const bringPeersBack = async (site: Site): Promise<void> => {
   await onAll(site.peersDown, (host) => host.boot());
   await waitForCluster(site.peers);
   const { findings } = await site.operator.findings('status');
-  const change = advisedChange(findings.map(({ remedy }) => remedy).join('\n'));
+  const [change] = findings.map(offeredChange).filter(Boolean);
   if (change) await runChange(site.operator, change);
 };
 

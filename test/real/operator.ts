@@ -16,6 +16,7 @@ export type Finding = {
   readonly title: string;
   readonly because: string;
   readonly remedy: string;
+  readonly fix?: { readonly kind: string; readonly target: string | null };
   readonly repair?: readonly { readonly command: string }[];
 };
 
