@@ -31,10 +31,15 @@ const hostsIn = (site: Site, text: string): Host[] => {
   );
 };
 
-/** The commands for ufw in a text, each for the hosts that are named before them. */
+/** Matches advice on a firewall: its hosts, and its commands for ufw or iptables. */
+const firewallAdvice = /\bon ([^:\n]+): ((?:for|ufw|iptables) .*(?:proto \w+|-j ACCEPT)(?:; done)?)/gi;
+
+/** Makes `iptables` also keep its rule over a reboot, in the file that the advice names. */
+const lastingIptables = `iptables() { command iptables "$@"; sed -i "/^COMMIT/i $*" /etc/ufw/before.rules; }`;
+
 const firewallCommands = (site: Site, text: string) =>
-  [...text.matchAll(/\bon ([^:\n]+): ((?:for|ufw) .* proto \w+(?:; done)?)/gi)].flatMap(
-    ([, where = '', script = '']) => hostsIn(site, where).map((host) => ({ host, script })),
+  [...text.matchAll(firewallAdvice)].flatMap(([, where = '', commands]) =>
+    hostsIn(site, where).map((host) => ({ host, script: `${lastingIptables}\n${commands}` })),
   );
 
 /** Boots the peers that are down, and makes the change that a finding then offers for them. */
