@@ -28,8 +28,8 @@ const look = (shown: Shown, columns: number, rows: number) => {
     lines,
     keys: screenContent(context, draw(context)).keys.map(({ key }) => key),
     warnings: [...new Set(text.match(WARNINGS))],
-    // The event of a split ends in names, and the banner of the lock in the ticket. These may be cut.
-    cutLines: lines.filter((line) => line.includes('…') && !/SPLIT: |: step \d of \d/.test(line)).length,
+    // The event of a split ends in names, and the lines about an unfinished change in its ticket. These may be cut.
+    cutLines: lines.filter((line) => line.includes('…') && !/SPLIT: |step \d of \d/.test(line)).length,
     countsFindings: /\d findings?/.test(lines[0] ?? ''),
   };
 };

@@ -16,7 +16,6 @@ import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { troubleFirst } from '../dashboard/peer-list.ts';
 import {
-  firstLines,
   fitsTitle,
   frameHeight,
   mainPaneWidth,
@@ -102,7 +101,11 @@ function peersPane(view: ClusterView, width: number, height: number): PaneConten
     return { who, state: span(`${severityGlyph[tone]} ${text}`, tone) };
   });
   const lines = drawRows([{ cell: ({ who }) => who, padding: [0, 2] }, { cell: ({ state }) => state }], rows);
-  return thinPane('peers', width, firstLines(lines, room, 'Esc'));
+  const hidden = groups.slice(room).flat().length;
+  return {
+    ...thinPane('peers', width, lines.slice(0, room)),
+    footer: hidden === 0 ? [] : line(` and ${hidden} more `, 'dim'),
+  };
 }
 
 /** The fewest lines in which one of these panes is of use. */

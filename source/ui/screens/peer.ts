@@ -112,7 +112,9 @@ function factFields(facts: HostFacts): readonly Field[] {
 function connectionLines(view: ClusterView, connection: Connection, columns: number): readonly Line[] {
   const { state, address, peer, info, fault, outbound } = connection;
   if (fault === 'ourself') return [];
-  const other = `${outbound ? 'to' : 'from'} ${address}${peer === null ? '' : `  ${labelOfName(view, peer.nickname)}`}`;
+  const member = peer && view.memory.directory.byRef(peer);
+  const name = member ? displayName(view, member) : peer && labelOfName(view, peer.nickname);
+  const other = `${outbound ? 'to' : 'from'} ${address}${name === null ? '' : `  ${name}`}`;
   const { tone } = linkSign[state === 'waiting' ? 'connecting' : state];
   return [
     [span(`   ${fitText(state, 12)}`, tone), span(other)],
