@@ -16,7 +16,6 @@ const nowAndPermanent = (options: string): readonly string[] =>
 
 /** Whether a rule is known to come after firewalld's direct rules: it is in a zone, or rejects what no zone has accepted. */
 const isAfterDirectRules = ({ chain, rule, hook }: Drop): boolean =>
-  rule === null ||
   /^(?:IN|FWD[IO]?)_/.test(chain) ||
   rule === `-A ${hook.toUpperCase()} -j REJECT --reject-with icmp-host-prohibited`;
 
