@@ -133,7 +133,7 @@ it.each<[string, Partial<Drop>, number | null, string[]]>([
         '--add-egress-zone=ANY',
         '--add-rich-rule="rule priority=-32000 family=ipv4 source address=10.32.0.7 destination address=10.32.0.9 port port=5432 protocol=tcp accept"',
       ].map((option) => `firewall-cmd --permanent --policy=weave-allowed ${option}`),
-      'firewall-cmd --reload   # loses all settings that are not permanent',
+      'firewall-cmd --reload',
     ],
   ],
   [

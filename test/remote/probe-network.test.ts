@@ -33,5 +33,6 @@ it.each([
   ['open', 'the nc of busybox', { nc: '[ "$1" = -w ]' }],
   ['unknown', 'no program', {}],
 ])('a port is %s by %s', (reach, _, stubs) => {
-  expect(read(stubs, '10.0.0.2').reaches.get('10.0.0.2')).toBe(reach);
+  // macOS has no timeout.
+  expect(read({ timeout: 'shift; exec "$@"', ...stubs }, '10.0.0.2').reaches.get('10.0.0.2')).toBe(reach);
 });

@@ -75,9 +75,10 @@ const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
       `${inPolicy} --add-ingress-zone=ANY`,
       `${inPolicy} --add-egress-zone=ANY`,
       ...exceptions.filter(({ isReply }) => !isReply).map((one) => addRichRule(inPolicy, one)),
-      'firewall-cmd --reload   # loses all settings that are not permanent',
+      'firewall-cmd --reload',
     ],
-    lasting: 'That needs firewalld 0.9, which takes a new policy only by a reload. It lasts over a reboot.',
+    lasting:
+      'Careful: the reload loses all settings that are not permanent. The policy needs firewalld 0.9, and lasts over a reboot.',
   };
 };
 
