@@ -17,20 +17,16 @@ const adviceFor = (firewall: Partial<BridgeFacts>, source = '10.77.0.16') => {
 
 it.each<[string, Partial<BridgeFacts>, string]>([
   ['iptables', {}, 'iptables -I INPUT -s 10.77.0.16 -p tcp --dport 6783 -j ACCEPT'],
-  [
-    'ufw',
-    { runsUfw: true },
-    'for peer in 10.77.0.16; do ufw prepend allow in from $peer to any port 6783 proto tcp; done',
-  ],
+  ['ufw', { runsUfw: true }, 'ufw prepend allow in from 10.77.0.16 to any port 6783 proto tcp'],
   [
     'firewalld',
     { unjudgedFilters: [{ kind: 'firewalld' }] },
-    'for peer in 10.77.0.16; do firewall-cmd --permanent --add-rich-rule=',
+    'firewall-cmd --permanent --add-rich-rule="rule priority=-32000 family=ipv4 source address=10.77.0.16 port',
   ],
   [
     'nftables',
     { unjudgedFilters: [{ kind: 'nftables', table: 'inet site' }] },
-    "nft 'insert rule inet site '$chain' ip saddr { 10.77.0.16 } tcp dport 6783 accept'",
+    "nft 'insert rule inet site '$chain' ip saddr 10.77.0.16 tcp dport 6783 accept'",
   ],
 ])('peers with %s get one set of commands that admit only the new host', (_, firewall, command) => {
   const advice = adviceFor(firewall);
