@@ -100,7 +100,7 @@ export const byHand: readonly Work[] = [
   { name: 'open UDP for the new link', says: /^A new link .* open 6783-6784\/udp/, work: cure('no-udp') },
   {
     name: 'raise the limit',
-    says: /^Raise --conn-limit/,
+    says: /^Give weave launch --conn-limit/,
     work: onEach(async (machine, { faults }) => {
       if (!mend('connection limit')(machine)) return;
       await faults.run('heal');

@@ -4,6 +4,8 @@ import { describeLostAdditions } from '../../source/change/additions/describe.ts
 import { saveAdditions, savedAdditions } from '../../source/change/additions/saved-additions.ts';
 import { planPage } from '../../source/change/describe/plan.ts';
 import { plannedState } from '../../source/change/engine/open-run.ts';
+import { planContent } from '../../source/change/review/plan-content.ts';
+import { planDifferences } from '../../source/change/review/plan-differences.ts';
 import { commandOf } from '../../source/change/steps/step.ts';
 import type { Container, HostContainers } from '../../source/host/containers.ts';
 import { boundedNotes } from '../../source/lock/record.ts';
@@ -131,6 +133,12 @@ it('lists an exposed address in the plan only if the host may reboot', () => {
       .join()
       .includes('restores them: 10.32.0.9/12');
   expect([lists(restart), lists(changeOf('restart-together', five))]).toEqual([true, false]);
+});
+
+it('keeps a reviewed plan valid if a name was added since', () => {
+  const planOf = (state: State) => planContent(restart, contextOf(state));
+  expect(planOf(names(alias)).steps).toHaveLength(planOf({}).steps.length + 1);
+  expect(planDifferences(planOf({}), planOf(names(alias)))).toEqual([]);
 });
 
 describe('a lock record', () => {

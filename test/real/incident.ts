@@ -2,11 +2,16 @@ import { expect } from 'vitest';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import { type Container, inWeaveDns, startContainer, whoAnswers } from './containers.ts';
+import type { Layout } from './layout.ts';
 import { describeFinding } from './operator.ts';
 import type { Site } from './site.ts';
 
 /** A fault, or an unusual but healthy setup. `play` sets it up, confirms what containers experience, and asks the console. */
-export type Incident = { readonly peers: number; readonly play: (site: Site) => Promise<void> };
+export type Incident = {
+  readonly peers: number;
+  readonly version?: Layout['version'];
+  readonly play: (site: Site) => Promise<void>;
+};
 
 /** Starts the container cN on host N. */
 export const startOn = (site: Site, number: number): Promise<Container> =>

@@ -6,7 +6,9 @@ import { fullSubnet } from './incidents/full-subnet.ts';
 import { liveRestore } from './incidents/live-restore.ts';
 import { lostExpose } from './incidents/lost-expose.ts';
 import { lostNames } from './incidents/lost-names.ts';
+import { namesAtUpgrade } from './incidents/names-at-upgrade.ts';
 import { partialMesh } from './incidents/partial-mesh.ts';
+import { takenPort } from './incidents/taken-port.ts';
 import { twoSubnets } from './incidents/two-subnets.ts';
 import { usualLayout } from './layout.ts';
 import { onSite, repeatCommand, Site } from './site.ts';
@@ -21,11 +23,13 @@ const incidents = {
   'connection-limit': connectionLimit,
   'full-subnet': fullSubnet,
   'docker-prune': dockerPrune,
+  'taken-port': takenPort,
+  'names-at-upgrade': namesAtUpgrade,
 };
 
-for (const [name, { peers, play }] of Object.entries(incidents))
+for (const [name, { play, ...layout }] of Object.entries(incidents))
   it.concurrent(name, async () => {
-    const site = new Site(name, { ...usualLayout, peers });
+    const site = new Site(name, { ...usualLayout, ...layout });
     await onSite(site, [repeatCommand(['incidents', '-t', name])], async () => {
       await site.build();
       await play(site);

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
+import { runContainer } from '../../source/demo/world/containers.ts';
+import { lastJournal } from '../../source/disk/journal.ts';
 import { drive } from '../support/change-driver.ts';
 import { folderOn, replaceProgram, type Site } from '../support/change-site.ts';
 import { addresses, begin, changeTest, run } from '../support/change-test.ts';
@@ -48,7 +50,9 @@ describe('an upgrade', () => {
 
   it('rolls back a peer that does not start', async () => {
     const site = await oldWeave();
-    const { files } = site.demo.stage.machine('h1');
+    const { files, world, host } = site.demo.stage.machine('h1');
+    runContainer(world, host, { name: 'shop', method: 'proxy', restartPolicy: 'always' });
+    Object.assign(host.containers.at(-1) ?? {}, { dnsNames: ['shop.weave.local', 'orders.weave.local'] });
     const settings = files.read(hostPaths.environmentFile) ?? '';
     site.onCommand.add(
       (_, line) =>
@@ -56,11 +60,17 @@ describe('an upgrade', () => {
     );
     const anna = openConsole('anna', { speed: 8 });
     const change = await begin(anna, upgrade);
-    await expect(drive(change, { expects })).rejects.toThrow(/Weave did not start on .*no such host/);
+    await expect(drive(change, { expects: [...expects, 'containers'] })).rejects.toThrow(
+      /Weave did not start on .*no such host/,
+    );
     site.onCommand.clear();
     files.write(hostPaths.environmentFile, settings);
     change.send({ kind: 'give-up' });
     await change.ended;
+    const log = lastJournal(`${site.folder}/anna`, anna.session.snapshot().view.cluster);
+    expect(log.findLast((entry) => entry.kind === 'closed')?.remember).toContain(
+      'weave dns-add shop -h orders.weave.local',
+    );
     await run(anna, { ...back, args: { peer: h1 } });
     expect(versions(site)).toEqual(['2.8.1', '2.8.1']);
     expect(folderOn(site, h1, 'bin').filter((name) => name.startsWith('weave'))).toEqual([

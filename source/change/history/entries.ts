@@ -1,11 +1,13 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
 import type { Message } from '../../base/text/message.ts';
+import { joinMessages } from '../../base/text/message.ts';
 import { formatLine, renderLines } from '../../base/text/render.ts';
 import { storedParts } from '../../base/text/stored-message.ts';
 import { describeOutputLine } from '../../host/reasons.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
+import { describeLostAdditions } from '../additions/describe.ts';
 import { currentStageTitle, fullTitle, hostNamePairs, runNames } from '../describe/titles.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run, RunEffect, RunJournalEntry } from '../engine/run.ts';
@@ -38,6 +40,13 @@ const remainingProblems = ({ saved }: Run) => {
   return lines.length > 0 ? ({ kind, lines } as const) : undefined;
 };
 
+/** Returns what a person must restore by hand, because the change is given up while weave is stopped on a host. */
+const unrestoredAdditions = (run: Run): Message | undefined => {
+  const host = currentStep(run)?.on;
+  const lines = run.isGivenUp && run.context && host ? describeLostAdditions(run.context, host) : [];
+  return lines.length > 0 ? joinMessages(lines) : undefined;
+};
+
 /** Returns the fields of a `closed` entry that depend on how the change ended, such as the handover or how to undo it. */
 const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   const { procedure, context, ended } = run;
@@ -58,7 +67,8 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   if (ended?.how === 'lost-lock') return { handover: buildHandover(run, log) };
   const stillRuns =
     context && !hasChangedNothing(run) ? currentStep(run)?.wait.progress?.(context).stillRuns : undefined;
-  const reminder = { remember: loggedText(run, stillRuns), parts: entryParts({ remember: stillRuns }) };
+  const remember = stillRuns ?? unrestoredAdditions(run);
+  const reminder = { remember: loggedText(run, remember), parts: entryParts({ remember }) };
   return needsNoResume(run)
     ? { released: true, ...reminder }
     : { handover: buildHandover(run, log), resume, ...reminder };

@@ -82,6 +82,7 @@ export const planContent = (procedure: Procedure, given: CheckContext): PlanCont
         file: shownPath(run, step) ?? null,
         diff: [...(stepDiff(step, context)?.lines ?? [])],
         irreversible: stepUndo(step, context).kind === 'impossible',
+        ...(step.isRestore && { varies: true }),
       })),
     ),
     outages: stages.flatMap((stage) => {

@@ -116,6 +116,8 @@ const effectOf = (
 ];
 
 const stepDifferences = (was?: Step, is?: Step): readonly Difference[] => {
+  // A saved plan can't exempt a step that will run.
+  if ((is ?? was)?.varies) return [];
   if (!was || !is) {
     const step = is ?? was;
     // Checks come and go with the steps that they prove.

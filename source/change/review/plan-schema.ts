@@ -59,6 +59,10 @@ const step = z.object({
   file: text.nullable(),
   diff: texts.describe('The lines of the file that are removed (-) and added (+), without secrets'),
   irreversible: z.boolean().describe("Whether it can't be undone"),
+  varies: z
+    .boolean()
+    .optional()
+    .describe('Set if it depends on the containers of the moment, so that apply does not compare it'),
 });
 
 const outage = z.object({

@@ -102,7 +102,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): str
     const all = new Set([`weave:${scriptVersion}`, `weaveexec:${scriptVersion}`, ...pulled]);
     out += flag('images-known', true) + is('image', [...all].join('\n'));
   }
-  if (deep.includes('launch')) out += flag('ports-known', true) + is('port-in-use', 'tcp 0016');
+  if (/launch|starts/.test(deep)) out += flag('ports-known', true) + is('port-in-use', 'tcp 0016 00000000');
   if (deep.includes('ssh')) out += is('ssh-connection', `10.9.0.1 50000 ${machine.host.address} 22`);
   if (/starts|upgrade/.test(deep)) out += is('iptables', 'iptables v1.8.9 (nf_tables)');
   for (let at = 0; at < asked.length; at += 3) {
