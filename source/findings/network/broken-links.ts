@@ -2,7 +2,6 @@ import { memoize } from '../../base/memoize.ts';
 import { hostsWithVerb, listHosts, plural } from '../../base/text/formatting.ts';
 import {
   allHostRefs,
-  consoleCommand,
   hostRef,
   joinMessages,
   type Message,
@@ -149,7 +148,7 @@ const reportConnectionLimit = (context: FindingContext) => {
     symptom: 'no-link',
     title: describeMissingLinks(context, links),
     because: msg`${hostsWithVerb(full, 'is', 'are')} at weave's connection limit.${evidence}`,
-    remedy: msg`Give weave launch --conn-limit ${2 * context.peers.length} or more on all peers, then run ${consoleCommand('restart', '--together')}.`,
+    remedy: msg`Give weave launch --conn-limit ${2 * context.peers.length} or more on all peers, then restart them with --together.`,
   });
 };
 
