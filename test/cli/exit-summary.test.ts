@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { hostRef, msg } from '../../source/base/text/message.ts';
 import { buildExitSummary, trackLastChange } from '../../source/cli/console/exit-summary.ts';
 import { outputText } from '../../source/cli/console/terminal.ts';
 import type { Outcome } from '../../source/remote/command.ts';
@@ -79,7 +80,7 @@ it('asks for no resume of a paused change that a colleague has finished', async 
 it('repeats what is left to do after a finished change', () => {
   const change = playChange({
     ...procedureFor('add-peer', host('h6')),
-    afterwards: `Watch ${host('h6')}.`,
+    afterwards: msg`Watch ${hostRef(host('h6'))}.`,
   }).until('end', 'done');
   expect(textOf(change).text).toMatch(/: done\.\nRemember: Watch h6\.\n/);
 });

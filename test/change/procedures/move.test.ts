@@ -86,7 +86,7 @@ describe('the arguments of a move', () => {
       () => clusterOf(1),
       'h9',
       to,
-      `test has no host "h9". It has: ${host('h1')}.`,
+      `test has no host "h9". It has: h1 (${host('h1')}).`,
     ],
     ...['10.77.0.256', '10.77.0.025', '0.0.0.0', '127.0.0.1', 'h8', '10.77.0.25:6783', '10.77.0.25"\n'].map(
       (word) =>
