@@ -116,11 +116,17 @@ export const withSystemdFile = (facts: HostFacts, name: string, text: string): H
   });
 };
 
-/** Returns the facts as they will be once the weave script of this version is installed at `path`. */
-export const withWeaveScript = (facts: HostFacts, path: string, version: string): HostFacts => {
+/** Returns the facts as they will be once the weave script of this version is installed. `leadsToIt` tells its paths. */
+export const withWeaveScript = (
+  facts: HostFacts,
+  version: string,
+  leadsToIt: (path: string) => boolean,
+): HostFacts => {
   const { setup, start } = facts;
   const next = { ...facts, scriptVersion: knownFact(version), start: { ...start, missingScript: null } };
   if (!setup) return next;
-  const has = new Map([...setup.has].map(([name, isThere]) => [name, isThere || setup.root + name === path]));
+  const has = new Map(
+    [...setup.has].map(([name, isThere]) => [name, isThere || leadsToIt(setup.root + name)]),
+  );
   return { ...next, setup: { ...setup, has } };
 };

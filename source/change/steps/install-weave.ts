@@ -117,8 +117,12 @@ const findNeeds = (context: CheckContext, { hosts, rightScripts, template }: Ins
 };
 
 /** Returns the facts of a host as they will be with the script of this release. */
-const withScript = (host: HostConfig, facts: HostFacts, { version }: Release): HostFacts =>
-  withWeaveScript(facts, scriptDestination(host, facts), version);
+const withScript = (host: HostConfig, facts: HostFacts, { version }: Release): HostFacts => {
+  const destination = scriptDestination(host, facts);
+  // A path of the config may be that of the unit through a linked folder, as /bin is /usr/bin.
+  const mayBeLinked = (path: string) => !host.detect?.includes('weave') && path.endsWith('/weave');
+  return withWeaveScript(facts, version, (path) => path === destination || mayBeLinked(path));
+};
 
 /** Returns the step that installs the script on a new host, and keeps one that is there under another name. */
 const installScriptStep = (host: HostConfig, release: Release, installing: Installing): Step => {

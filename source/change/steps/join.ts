@@ -92,16 +92,19 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
   });
   const onEachHost = (checksOf: (host: HostConfig) => readonly Check[]): readonly Check[] =>
     hosts.flatMap((host) => checksOf(host).map((one) => (isSingle ? one : checkOfHost(host.address, one))));
-  const canTakeCopy = (host: HostConfig): readonly Check[] => {
+  const hasDependencies = (host: HostConfig): Check => {
     const isScript = (path: string) =>
       !host.detect?.includes('weave') && path === pathOnHost(model?.weave ?? '', model?.layout?.root);
+    return hasUnitDependencies(chooseCopySource, host.address, isScript);
+  };
+  /** Returns the checks that the installed script is where the copied unit looks for it, which a plan can only assume. */
+  const findsScript = ({ host }: NewHost, saved: SavedState): readonly Check[] =>
+    install.steps(saved).length > 0 && !host.siteUnit ? [hasDependencies(host)] : [];
+  const canTakeCopy = (host: HostConfig): readonly Check[] => {
     return [
       ...(host.siteUnit
         ? [unitsReadEnvironmentFile([host])]
-        : [
-            hasUnitDependencies(chooseCopySource, host.address, isScript),
-            copyHasClusterRange(chooseCopySource),
-          ]),
+        : [hasDependencies(host), copyHasClusterRange(chooseCopySource)]),
       { ...onlyInPlan(hasHostSpecificValues(chooseCopySource, host, 'launch')), precedesLookAhead: true },
       canWriteCopiedFile(null, host.address, host.environmentFile),
     ];
@@ -185,7 +188,10 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       more: Partial<Pick<Step, 'preconditions' | 'saveState'>> = {},
     ): readonly Step[] =>
       newIds.flatMap((id, at) =>
-        startNewHostSteps(newHost(id, saved), [...ids, ...newIds.slice(0, at)], more),
+        startNewHostSteps(newHost(id, saved), [...ids, ...newIds.slice(0, at)], {
+          ...more,
+          preconditions: [...(more.preconditions ?? []), ...findsScript(newHost(id, saved), saved)],
+        }),
       ),
     /** Returns the steps that make the peers that stay connect to the new hosts. */
     connect: (saved: SavedState): readonly Step[] =>
