@@ -1,4 +1,5 @@
 import { it } from 'vitest';
+import { busyCluster } from './incidents/busy-cluster.ts';
 import { connectionLimit } from './incidents/connection-limit.ts';
 import { dockerPrune } from './incidents/docker-prune.ts';
 import { duplicateAddress } from './incidents/duplicate-address.ts';
@@ -23,6 +24,7 @@ const incidents = {
   'connection-limit': connectionLimit,
   'full-subnet': fullSubnet,
   'docker-prune': dockerPrune,
+  'busy-cluster': busyCluster,
   'taken-port': takenPort,
   'names-at-upgrade': namesAtUpgrade,
 };

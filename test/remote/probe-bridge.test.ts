@@ -569,6 +569,30 @@ describe('what keeps containers off the network', () => {
     );
   });
 
+  /** A stub that prints `first` at its first call with these arguments, and `later` from then on. */
+  const changing = (call: string, first: string[], later: string[]) =>
+    `case $* in ${call}) ;; *) echo '{ }'; exit ;; esac\nif [ -e {}/asked ]; then ${prints(...later)}\nelse : >{}/asked; ${prints(...first)}\nfi`;
+  const downLink = link('vethwepl9@if3', { up: false });
+
+  it.each([
+    ['is no fault if it comes up', [link('vethwepl9@if3')], null],
+    ['is no fault if the container ends', [], null],
+    ['is a fault if it stays down', [downLink], { name: 'vethwepl9', fault: 'down' }],
+  ])('the link of a new container that is down %s', (_, later, brokenLink) => {
+    const { list } = read({
+      running: [`${short('a')} web "sh" Up 9 seconds on=bridge`],
+      files: processFiles(9, `0::/docker/${id('a')}`),
+      stubs: { sleep: '', ip: changing("'-o link show'", [BRIDGE, downLink], [BRIDGE, ...later]) },
+    });
+    expect(list?.attached).toMatchObject([{ name: 'web', addresses: ['10.32.0.1/12'], brokenLink }]);
+  });
+
+  it('takes no name for dead that ends with its container during the reading', () => {
+    const [job, old] = [`${id('a')} 0 job.weave.local. 10.32.0.2`, `${id('b')} 0 old.weave.local. 10.32.0.3`];
+    const { list } = read({ stubs: { curl: changing('*report*', [job, old], [old]) } });
+    expect(list?.foreignNames?.map(({ name }) => name)).toEqual(['old.weave.local']);
+  });
+
   it('lists failed starts, and keeps an error that quotes a command on the host', () => {
     const { list, stdout } = read({
       running: [

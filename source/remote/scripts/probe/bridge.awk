@@ -15,7 +15,7 @@
 #              exposed-names NAME,...
 #              new-containers ID...                      the attached ones that have started within a minute
 #              unallocated-containers ID...              those of them with an address that weave has not allocated for them
-#            containers.awk adds more. The lines `ask-SUBJECT ID...` are no facts. They tell bridge.sh what to ask Docker.
+#            containers.awk adds more. The lines `ask-SUBJECT ...` are no facts. They tell bridge.sh what to ask, or to look at again.
 #
 # Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells the container
 # and its addresses, even while weave is stopped, and no program has to start for each container.
@@ -130,12 +130,14 @@ function has_unallocated(id,  item, count) {
   return 0
 }
 
-function print_container(id,  method) {
+function print_container(id,  method, is_doubtful, kind) {
   listed = listed " " id
   if (id in is_new) new_ids = new_ids " " id
   if (id in is_new && has_unallocated(id)) unallocated = unallocated " " id
   method = id in by_plugin ? "plugin" : id in by_proxy ? "proxy" : "attach"
-  print "= attached-container", id, name_of[id], method, or_else(link[id], "?"), or_else(policy[id], "?"),
+  is_doubtful = (id in is_new) && link[id] ~ /:/
+  kind = is_doubtful ? "ask-link " link[id] : "= attached-container"
+  print kind, id, name_of[id], method, or_else(link[id], "?"), or_else(policy[id], "?"),
     or_else(addresses[id], "-"), known["names"] ? or_else(names[id], "-") : "?", or_else(removed_names[id], "-")
 }
 
@@ -206,9 +208,10 @@ END {
     if (!(id in allocated) || (id in by_proxy && id in is_young)) continue
     print "= unlinked-container", id, name_of[id], allocated[id]
     suspects = suspects " " id
+    if (id in is_new) print "ask-later"
   }
   for (id in policy) if (!(id in name_of) && length(stopped) < 130 * MOST) stopped = stopped " " id
-  if (known["allocated"]) for (entry in entries) if (!(entries[entry] in is_held) && ++foreign <= MOST) print "= foreign-name", entry
+  if (known["allocated"]) for (entry in entries) if (!(entries[entry] in is_held) && ++foreign <= MOST) print "ask-name", entry
   if (begun["host-names"] && known["names"]) print_dns_entries()
   if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]
   if (known["macs"]) print "= macs-known yes"

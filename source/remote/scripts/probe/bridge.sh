@@ -34,8 +34,10 @@ emit_firewall() {
   if [ -n "$text" ]; then printf '%s\n' "$text"; else emit_unknown firewall failed awk; fi
 }
 
-# ask_router PATH: asks the control port at $value. A host without curl uses the one in weave's image.
+# ask_router PATH: asks weave's control port. A host without curl uses the one in weave's image.
 ask_router() {
+  running_option http-addr
+  case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac
   set -- curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$value$1"
   if has curl; then "$@"; else $docker exec "$container" "$@"; fi
 }
@@ -55,8 +57,6 @@ list_links_and_containers() {
   echo '@ links'
   links=$(ip -o link show) && printf '%s\n@ links-known\n' "$links"
   if is_running; then
-    running_option http-addr
-    case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac
     echo '@ names'
     names=$(ask_router "$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
       ask_router /ip && printf '\n@ allocated-known'
@@ -85,6 +85,33 @@ list_container_details() {
   case $links in *' weave: '*) would_pull || { echo '@ weave-ps'; $sudo $long_timeout env $settings "$weave" ps; } ;; esac
   echo '@ policies'
   ids=$($docker ps -aq) && [ -n "$ids" ] && $docker inspect -f "$POLICY_FORMAT" --type container $ids
+}
+
+# Gives weave a second to finish attaching a new container, once in a reading. Sets $later_links.
+let_settle() {
+  [ -z "$later_links" ] || return 0
+  sleep 1
+  later_links=$(ip -o link show) || later_links=unknown
+}
+
+# confirm_link FAULT:NAME WORD...: prints a new container, with the fault of its link only if that lasts. Weave creates a link down.
+confirm_link() {
+  let_settle
+  link_state=$1 link_line=${later_links#*" ${1#*:}@"}
+  case $later_links in
+  unknown) ;;
+  "$link_line") link_state='?' ;;
+  *) case ${link_line%%"$nl"*} in *[\<,]UP[,\>]*' master weave '*) link_state=ok ;; esac ;;
+  esac
+  first_words="$2 $3 $4"
+  shift 5
+  emit attached-container "$first_words $link_state $*"
+}
+
+# confirm_name OWNER ADDRESS NAME: prints a name without a container if weave still has it. Its container may just have ended.
+confirm_name() {
+  [ -n "$later_names" ] || later_names=$nl$(ask_router "$DNS_NAMES_PATH") || later_names=unknown
+  case $later_names in unknown | *"$nl$1 0 $3. $2"*) emit foreign-name "$*" ;; esac
 }
 
 # confirm_unlinked ID...: a container that is just stopping has no link either. Docker answers about it only when it has stopped.
@@ -144,8 +171,12 @@ emit_bridge() {
   IFS=$nl
   set -- $text
   unset IFS
+  later_links= later_names=
   for line; do
     case $line in
+    ask-later) let_settle ;;
+    'ask-link '*) confirm_link ${line#* } ;;
+    'ask-name '*) confirm_name ${line#* } ;;
     'ask-unlinked '*) confirm_unlinked ${line#* } ;;
     'ask-name-servers '*) emit_name_servers ${line#* } ;;
     'ask-failures '*) emit_failures ${line#* } ;;
