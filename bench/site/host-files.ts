@@ -72,7 +72,7 @@ const writeModelHost = (folder: string, addresses: readonly string[]): void => {
     hostname: 'echo NAME',
     systemctl: `case $* in *UnitPath) echo UnitPath=/nowhere ;; show*) ${unitState} ;; *) exit 1 ;; esac`,
     docker: `case $1 in inspect) ${container} ;; version) echo 20.10.24 1.12 1.41 ;; ps) ;; *) exit 1 ;; esac`,
-    ip: `case $* in "-o link show") ${links} ;; "route list") ;; *) exit 1 ;; esac`,
+    ip: `case $* in "-o link show") ${links} ;; "-o -4 addr show") echo "3: docker0 inet 172.17.0.1/16 scope global docker0" ;; "route list") ;; *) exit 1 ;; esac`,
     'iptables-save': printing(['*filter', ':INPUT ACCEPT [0:0]', ':FORWARD ACCEPT [0:0]', 'COMMIT']),
     curl: 'exit 7',
     journalctl: 'true',
@@ -118,13 +118,15 @@ export const createHosts = (folder: string, hosts: readonly BenchHost[]) => {
     const own = model
       .replace(/(hostname|--nickname) NAME/g, `$1 ${host.name}`)
       .replace(/-id ID$/gm, `-id ${createHash('md5').update(host.name).digest('hex')}`);
-    const containers = containersOf(host, hosts.length, churn).map(
+    const running = containersOf(host, hosts.length, churn);
+    const nameServers = `= name-servers 172.17.0.1, ${running.map(({ id }) => id.slice(0, 12)).join(' ')}`;
+    const containers = running.map(
       ({ id, name, address }) =>
         `= attached-container ${id.slice(0, 12)} ${name} proxy ok ? ${address} ${name}.weave.local -`,
     );
     // The file is replaced at once, since a command may be reading it.
     const file = join(folder, `${host.address}.facts`);
-    writeFileSync(`${file}.new`, own + lines(containers));
+    writeFileSync(`${file}.new`, own + lines([...containers, nameServers, '= dns-listeners - 010011AC']));
     renameSync(`${file}.new`, file);
   };
 };

@@ -100,7 +100,7 @@ describe('status where nobody answers', () => {
   it('ends with 5 for peers that no name server knows', async () => {
     const ran = await runCli(['status', '--plain', '--peers', 'a.invalid,b.invalid'], { HOME: folder.path });
     expect(ran.code).toBe(5);
-    expect(ran.stdout).toMatch(/^- +a\.invalid +no SSH /m);
+    expect(ran.stdout).toMatch(/^a\.invalid +a\.invalid +no SSH /m);
   });
 });
 
@@ -150,7 +150,7 @@ it('takes a host that another console is adding for no unknown peer', async ({ o
   const file = join(folder.path, 'without-spares.json');
   writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
   const status = async () => (await runCli(['status', '--config', file])).stdout;
-  expect(await status()).toMatch(/^demo-healthy: healthy/);
+  expect(await status()).toMatch(/^demo-healthy: change in progress, add.*; healthy/);
   screen.kill();
   await expect.poll(status).toContain('Unknown peer: h3');
 });
