@@ -49,7 +49,10 @@ const causedDrops = (
   noise: readonly CountedDrop[],
   sent: Trial['packets'],
 ) => {
-  const traced = report.filter(({ drop }) => drop.seenBy === 'trace');
+  // A late packet of an earlier trial must not hide the counter that explains the lookups.
+  const traced = report.filter(
+    ({ drop }) => drop.seenBy === 'trace' && (sent !== 'lookup' || drop.packets === sent),
+  );
   if (traced.length > 0) return traced.map(({ drop }) => drop);
   const possible = report.filter(
     ({ drop }) => drop.seenBy !== 'trace' && (sent !== 'lookup' || drop.hook !== 'forward'),
