@@ -75,7 +75,10 @@ const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): read
 const EXIT_CODES = { ok: exitCode.done, failed: exitCode.degraded, unknown: exitCode.resultUnknown };
 
 const runTraffic = async (given: Options): Promise<number> => {
-  const options = await withClusterArgument(given);
+  const options = await withClusterArgument(
+    given,
+    'To test from a container, also name the target: traffic FROM TO',
+  );
   if (!options.json && !options.allPairs && isClusterName('traffic', options))
     return openCluster({ ...options, cluster: 'traffic' });
   const { inventory } = await loadCluster(options);

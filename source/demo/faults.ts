@@ -1,3 +1,4 @@
+import { foldNames, shortNames } from '../base/text/short-names.ts';
 import type { Faults } from '../ports.ts';
 import type { Fault } from './fault.ts';
 import type { Machine } from './machine/machine.ts';
@@ -130,9 +131,11 @@ const repairs = ['start', 'start-docker', 'boot', 'resume', 'no-udp', 'unmute', 
 /** The faults that also make sense on a spare host without weave. */
 const forSpares = ['drop', 'mute', 'unmute', 'off', 'boot', 'reboot'];
 
-/** Formats a list of hosts by its first and last: `h1-h3`. */
-const formatHostRange = (ids: readonly string[]): string =>
-  ids.length > 1 ? `${ids[0]}-${ids.at(-1)}` : `${ids[0]}`;
+/** Formats a list of hosts by its first and last, as `h1-h3`. Names that have hyphens of their own are folded, as `worker-[01-03]`. */
+const formatHostRange = (names: readonly string[]): string => {
+  if (names.length < 2 || names.some((name) => name.includes('-'))) return foldNames(names).join(' ');
+  return `${names[0]}-${names.at(-1)}`;
+};
 
 /** Creates the demo's menu of faults, which offers only what is possible now. `tick` brings simulated time up to date. */
 export const createFaultMenu = (
@@ -141,7 +144,9 @@ export const createFaultMenu = (
   tick: () => void,
 ): Faults => {
   const [left, right] = sides;
-  const named = (ids: readonly string[]) => formatHostRange(ids.map((id) => world.host(id).name));
+  const labels = shortNames([...peers, ...spares].map(({ host }) => host.name));
+  const labelOf = (name: string) => labels.get(name) ?? name;
+  const named = (ids: readonly string[]) => formatHostRange(ids.map((id) => labelOf(world.host(id).name)));
   const network = [
     {
       id: 'cut',
@@ -175,7 +180,7 @@ export const createFaultMenu = (
   };
   const onHosts = [...peers, ...spares].flatMap((machine) => {
     const server = servers.get(machine) as SshServer;
-    const text = (words: string) => words.replace('*', machine.host.name);
+    const text = (words: string) => words.replace('*', labelOf(machine.host.name));
     return Object.entries(faults).map(([verb, fault]) => ({
       id: `${verb} ${machine.host.id}`,
       label: text(fault.label),

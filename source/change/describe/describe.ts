@@ -33,7 +33,8 @@ const currentStepPanel = (
     const meanwhile =
       phase.phase === 'running' ? 'The command that was sent may still run.' : 'Nothing runs until it is.';
     const text = `The lock is not confirmed: ${endSentence(run.lock.why)} ${meanwhile}`;
-    return panel('warning', 'lock not confirmed', [text], [leave]);
+    const advice = 'Bring back a majority of the peers, or your connection to them. The change then goes on.';
+    return panel('warning', 'lock not confirmed', [text, advice], [leave]);
   }
   const stage = currentStage(run);
   const checking = (): DraftPanel => {

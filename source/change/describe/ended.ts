@@ -74,6 +74,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
   const [kind, title, advice] = problems
     ? (['warning', 'finished with problems'] as const)
     : endings[record.end];
+  const adviceLines = advice === undefined ? [] : ['', advice];
   const isDone = record.end === 'finished';
   const headline = `${titleWithoutAddresses(record.title)}: ${record.result}.`;
   const facts: readonly LabeledValue[] = [
@@ -96,14 +97,15 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
       ...(problems
         ? ['', ...problems.lines.map((one) => (one.isCommand ? verbatimLine(formatLine(one)) : one.text))]
         : []),
+      // Long names may push the end of the panel to a second page.
+      ...(record.resume === undefined ? [] : [...adviceLines, verbatimLine(record.resume)]),
       '',
       ...facts.map(factLine),
       ...(isDone ? undoLines(record) : []),
-      ...(advice === undefined ? [] : ['', advice]),
+      ...(record.resume === undefined ? adviceLines : []),
       ...(record.managed
         ? ['', `${record.managed.advice}:`, ...record.managed.lines.map((text) => verbatimLine(text))]
         : []),
-      ...(record.resume === undefined ? [] : [verbatimLine(record.resume)]),
     ],
     [
       panelAction(

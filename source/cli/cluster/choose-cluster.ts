@@ -95,10 +95,11 @@ export const canResolveHost = async (options: CommonOptions): Promise<boolean> =
 
 /**
  * Returns the options of a command with its argument `target` added: a cluster of the config, or any peer. Throws
- * UsageProblem if it is neither, so that a mistyped name isn't reported as a cluster that doesn't answer.
+ * UsageProblem if it is neither, so that a mistyped name isn't reported as a cluster that doesn't answer. `hint` ends that error.
  */
 export const withClusterArgument = async <Options extends CommonOptions & { readonly target?: string }>(
   options: Options,
+  hint = '',
 ): Promise<Options> => {
   const { target, cluster } = typedOptions(options);
   if (target === undefined || target === cluster) return options;
@@ -109,7 +110,7 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
     return named;
   const names = listClusterNames(configuredEntries(options));
   throw new UsageProblem(
-    `${word} is neither a cluster of the config nor a host that can be found.${names && ` The config has: ${names}.`}`,
+    `${word} is neither a cluster of the config nor a host that can be found.${names && ` The config has: ${names}.`}${hint && ` ${hint}`}`,
   );
 };
 

@@ -210,7 +210,8 @@ const describeFiles = ({ drift, host }: PeerView): StyledText => {
 
 const describeLinks = ({ links: { established, expected }, host: { poll }, seenBy }: PeerView): string => {
   if (expected === 0) return '-';
-  if (poll === null || (poll.kind !== 'report' && seenBy.length > 0)) return '?';
+  if (poll === null || loginWaitsFor(poll) !== undefined || (poll.kind !== 'report' && seenBy.length > 0))
+    return '?';
   return poll.kind === 'report' ? `${established} of ${expected}` : 'none';
 };
 

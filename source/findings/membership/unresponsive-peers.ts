@@ -31,7 +31,8 @@ const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
   dns: 'Check "host" in the config, and that the name resolves on this machine.',
   refused: 'Check "host" and "port" in the config, and that sshd runs there.',
   timeout: 'Check that the host is up, and the firewalls on the way.',
-  unreachable: 'Check the routes and the VPN on this machine, and "host" in the config.',
+  unreachable:
+    'Check the routes and the VPN on this machine, and "host" in the config. The host may also have just gone down.',
   'no-shell': 'Allow this account a shell there, or to forward the status port (permitopen).',
   closed: 'Read the log of sshd there.',
   protocol: 'Check that "host" and "port" in the config lead to sshd.',

@@ -53,7 +53,11 @@ function linesBelowPane(
   const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger?.remedy;
   const phase = run.phases[run.at];
   const isAsked = run.ended === null && (phase?.phase === 'ready' || phase?.phase === 'blocked');
-  const passed = isAsked ? phase.checks.filter(({ level }) => level === 'pass').length : 0;
+  // Checks don't run again while the lock is suspended.
+  const passed =
+    isAsked && run.lock.kind !== 'suspended'
+      ? phase.checks.filter(({ level }) => level === 'pass').length
+      : 0;
   const say = (text: string, tone?: Tone) => wrapWithLabel(' ', text, mainPaneWidth(columns), tone);
   return [
     ...(danger

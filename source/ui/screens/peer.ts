@@ -56,6 +56,8 @@ const describeSilence = (view: ClusterView, peer: PeerView, why: ConnectionProbl
 export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
   const { host, ipam, links, version, name, seenBy } = peer;
   const { poll, lastReport } = host;
+  if (poll?.kind === 'silent' && poll.why.waitsFor !== undefined && seenBy.length === 0)
+    return [['login', poll.why.text]];
   const isSeenByAll = seenBy.length > 4 && seenBy.length === model.view.peers.length - 1;
   const share = ipam.share === null ? '' : ` (${formatPercent(ipam.share)})`;
   const owned = ipam.owned === null ? 'not known' : `${formatCount(ipam.owned)}${share}`;

@@ -49,7 +49,7 @@ const pendingIssue = (context: CheckContext, source: HostAddress): CheckIssue =>
   );
   if (differences.length === 0) return null;
   return warn(
-    msg`A new host gets settings from ${hostRef(source)} that weave there doesn't use yet: ${differences.join(', ')}. If that is not meant, undo the edit first.`,
+    msg`A new host gets options or variables from ${hostRef(source)} that weave there doesn't use yet: ${differences.join(', ')}. If that is not meant, undo the edit first.`,
   );
 };
 
