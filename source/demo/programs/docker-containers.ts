@@ -73,9 +73,10 @@ export const inspectContainers: StandIn = (machine, args) => {
 
 /** The simulated `docker network`, which knows the network of weave's plugin. */
 export const dockerNetwork: StandIn = ({ host }, args) => {
-  if (args[0] === 'ls') return result(0, host.volume === null ? '' : 'weave\n');
-  if (optionValue(args, '-f') !== ENDPOINTS_FORMAT) return unknownCall('docker network', args);
   const linked = host.containers.filter(({ method, link }) => method === 'plugin' && link !== null);
+  // A reset can't remove the network while containers use it.
+  if (args[0] === 'ls') return result(0, host.volume === null && linked.length === 0 ? '' : 'weave\n');
+  if (optionValue(args, '-f') !== ENDPOINTS_FORMAT) return unknownCall('docker network', args);
   return result(0, `${lines(linked.map((one) => `${one.id} ${endpointId(one)} ${one.addresses[0]}`))}\n`);
 };
 

@@ -52,6 +52,14 @@ export const bridgeFields = (machine: Machine, withDetails: boolean): readonly s
       : []),
     'containers-known yes',
     ...attached.map(describe),
+    ...attached.map((one) => `name-servers 172.17.0.1, ${shortId(one)}`),
+    ...others
+      .filter(({ name }) => !name.startsWith('weave'))
+      .toSorted((one, other) => Number(one.pid === null) - Number(other.pid === null))
+      .map(
+        (one) =>
+          `unattached-container ${shortId(one)} ${one.name} ${one.pid === null ? 'stopped' : 'running'}`,
+      ),
     ...unlinked.flatMap((one) => [
       `unlinked-container ${shortId(one)} ${one.name} ${list(one.addresses)}`,
       `unlinked-confirmed ${one.id}`,

@@ -150,6 +150,7 @@ export const hostScript = async (
         flag('left-volume', !!host.volume) +
         flag('left-bridge', !!host.bridge)
       : '',
+    is('address', (await call(machine, 'ip', '-o', '-4', 'addr', 'show')).stdout),
     flag('routes-known', true) + is('route', (await call(machine, 'ip', 'route', 'list')).stdout),
     ...lines.map((line) => `= ${line}\n`),
     flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
