@@ -35,14 +35,32 @@ export const holdersOnHost = memoize(
   },
 );
 
+type HolderIndex = ReadonlyMap<string, readonly AddressHolder[]>;
+
+/** The last index of each cluster, by the holders of its first host. Views are built far more often than hosts are read. */
+const lastIndexes = new WeakMap<
+  object,
+  { readonly byHost: readonly object[]; readonly index: HolderIndex }
+>();
+
 /** Returns who has each address on the weave network now, as far as the hosts could be read. */
-export const addressHolders = memoize(({ peers }: Peers): ReadonlyMap<string, readonly AddressHolder[]> => {
-  const all = peers.flatMap(({ id, host }) => {
+export const addressHolders = memoize(({ peers }: Peers): HolderIndex => {
+  const byHost = peers.flatMap(({ id, host }) => {
     const containers = currentContainers(host);
-    return containers.known ? holdersOnHost(containers.value, id) : [];
+    return containers.known ? [holdersOnHost(containers.value, id)] : [];
   });
-  return Map.groupBy(all, ({ ip }) => ip);
+  const [first = []] = byHost;
+  const last = lastIndexes.get(first);
+  if (last?.byHost.length === byHost.length && byHost.every((one, at) => one === last.byHost[at]))
+    return last.index;
+  const index = Map.groupBy(byHost.flat(), ({ ip }) => ip);
+  lastIndexes.set(first, { byHost, index });
+  return index;
 });
+
+const withSeveralHolders = memoize((index: HolderIndex) =>
+  [...index].filter(([, holders]) => holders.length > 1),
+);
 
 /** Returns who has this address now. */
 export const holdersOf = (view: Peers, ip: string): readonly AddressHolder[] =>
@@ -78,8 +96,7 @@ const mayBeHandover = (
 export const duplicateAddresses = memoize(
   (view: ClusterView): ReadonlyMap<string, readonly AddressHolder[]> => {
     const duplicates = new Map<string, readonly AddressHolder[]>();
-    for (const [ip, all] of addressHolders(view)) {
-      if (all.length < 2) continue;
+    for (const [ip, all] of withSeveralHolders(addressHolders(view))) {
       const linked = all.filter(({ container }) => !container?.brokenLink);
       // A container in two nested subnets lists an address for each.
       const holders = [...new Map(linked.map((one) => [one.container ?? one.host, one])).values()];

@@ -24,8 +24,11 @@ export const findFormerPeers = (
   lists: readonly (readonly string[])[],
 ): readonly HostAddress[] => {
   const named = memoizeByList((list) => new Set(list.map((entry) => hostOf(entry))));
+  const namedByEach = lists.map((list) => named(list));
+  const areAllEqual = new Set(namedByEach).size <= 1;
+  if (areAllEqual) return [];
   const rarelyListed = hosts.filter(({ peer }) => {
-    const lacking = lists.filter((list) => !named(list).has(peer.address));
+    const lacking = namedByEach.filter((ids) => !ids.has(peer.address));
     return lacking.length < lists.length && lacking.length >= majorityOf(lists.length);
   });
   // If most lists lack a running peer, it is they that are outdated, as after an `add` that was given up.
