@@ -170,7 +170,8 @@ export function buildView(
 /** Whether two states of a host have the same answers, apart from its containers and their addresses, which no rule reads. */
 const isSameForRules = (before: HostState | undefined, now: HostState): boolean => {
   if (before?.peer !== now.peer || before.reading?.kind !== now.reading?.kind) return false;
-  const [had, has] = [before.lastReading?.facts, now.lastReading?.facts];
+  const had = before.lastReading?.facts;
+  const has = now.lastReading?.facts;
   return (
     (had && has ? haveSameFields(had, has, 'containers') : had === has) &&
     differsOnlyInUsage(currentReport(before), currentReport(now)) &&
@@ -184,7 +185,8 @@ const haveSameAnswers = (
   members: readonly HostState[],
   outside: readonly HostState[],
 ): boolean => {
-  const [before, now] = [allHosts(view), [...members, ...outside]];
+  const before = allHosts(view);
+  const now = [...members, ...outside];
   return (
     members.length === view.peers.length &&
     before.length === now.length &&

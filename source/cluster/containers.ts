@@ -126,7 +126,9 @@ const matchAmong = (containers: readonly ListedContainer[], word: string) => {
   const [exact, partial]: [ListedContainer[], ListedContainer[]] = [[], []];
   // 10.32.0.7 is no part of 10.32.0.70.
   const isAddress = isIpv4(word);
-  const [withMask, withDomain, isId] = [`${word}/`, `${word}.`, /^[0-9a-f]{12,64}$/.test(word)];
+  const withMask = `${word}/`;
+  const withDomain = `${word}.`;
+  const isId = /^[0-9a-f]{12,64}$/.test(word);
   for (const container of containers) {
     const { id, addresses } = container;
     const name = container.name.toLowerCase();

@@ -109,7 +109,8 @@ export const correspondingPath = (path: string, from: HostConfig, to: HostConfig
  * already, that unit keeps its name.
  */
 export const withLayoutOf = (peer: HostConfig, template: HostConfig | undefined): HostConfig => {
-  const [own, theirs] = [peer.layout, template?.layout];
+  const own = peer.layout;
+  const theirs = template?.layout;
   if (!template || !theirs || !own) return peer;
   const named = withDetected(peer, { unit: own.hasUnit ? null : template.unit });
   const moved = (path: string) => correspondingPath(path, template, named);

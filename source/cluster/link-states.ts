@@ -77,7 +77,8 @@ function readLinks(
 ): ReportedLinks {
   const faults: LinkFault[] = [];
   const addFault = (to: HostAddress | null, row: Connection): void => {
-    const [{ address, info, retry }, fault] = [row, currentFault(row)];
+    const { address, info, retry } = row;
+    const fault = currentFault(row);
     const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
     if (fault !== null) faults.push({ from, to, address, fault, info: error, retry });
   };

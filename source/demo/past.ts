@@ -8,7 +8,10 @@ import type { Machine } from './machine/machine.ts';
 import { startTime } from './scenarios.ts';
 import type { Stage } from './stage.ts';
 
-const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000];
+const SECOND = 1000;
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 
 /** Until this simulated time a scenario builds its cluster. Its fault comes later. */
 const BUILT: Millis = 4 * MINUTE;
@@ -74,7 +77,8 @@ function pastNotes({ world, peers }: Stage): readonly LockNote[] {
       { did: 'released', ...note, at: timeOf(age), outcome: 'finished' },
     ];
   };
-  const [first, last] = [peers[0]?.host.address ?? null, peers.at(-1)?.host.address ?? null];
+  const first = peers[0]?.host.address ?? null;
+  const last = peers.at(-1)?.host.address ?? null;
   return [
     ...change(ROLLING_RESTART, (peers.length + 1) * RESTART_PACE, {
       id: 'demo-restart',

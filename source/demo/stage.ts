@@ -118,7 +118,8 @@ const shortestSleep = 5;
 
 /** Starts to advance simulated time with real time, `speed` times as fast. Call `tick` to bring it up to date before acting on the world. */
 export const startRealTimeClock = ({ world }: Stage, speed: number) => {
-  const [startedAt, offset] = [performance.now(), world.now];
+  const startedAt = performance.now();
+  const offset = world.now;
   world.realTime = { since: offset, wall: Date.now(), speed };
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;

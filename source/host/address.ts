@@ -89,7 +89,8 @@ export const formatIpv4 = (value: number): string =>
 
 /** Whether two IPv4 ranges, such as `10.32.0.0/12`, share an address; false if either can't be parsed. */
 export const rangesOverlap = (a: string, b: string): boolean => {
-  const [one, other] = [ipv4Range(a), ipv4Range(b)];
+  const one = ipv4Range(a);
+  const other = ipv4Range(b);
   return one !== null && other !== null && one[0] <= other[1] && other[0] <= one[1];
 };
 

@@ -89,7 +89,8 @@ function readPast(fields: ProbeFields, moment: HistoryMoment): HostHistory['past
 
 /** Returns the last start and end of the unit, which systemd tells every user. `timeOf` looks up one of its timestamps. */
 function lastRun(timeOf: (name: string) => number | null, { unit }: HostFacts): readonly UnitEvent[] {
-  const [started, ended] = [timeOf('ActiveEnter'), timeOf('InactiveEnter')];
+  const started = timeOf('ActiveEnter');
+  const ended = timeOf('InactiveEnter');
   const state = unit.known ? unit.value.active : null;
   const events: UnitEvent[] = started === null ? [] : [{ wall: started, kind: 'started' }];
   if (ended !== null && state === 'failed') events.push({ wall: ended, kind: 'failed', cause: '' });
@@ -154,7 +155,8 @@ export function readHistory(
   moment: HistoryMoment,
 ): HostHistory | null {
   const lines = stdout.split('\n');
-  const [begin, end] = [lines.indexOf(HISTORY_BEGIN), lines.lastIndexOf(HISTORY_END)];
+  const begin = lines.indexOf(HISTORY_BEGIN);
+  const end = lines.lastIndexOf(HISTORY_END);
   if (begin < 0 || end < begin) return null;
   const fields = new ProbeFields(lines.slice(begin + 1, end));
   const why = fields.why('change');

@@ -115,7 +115,8 @@ export const currentReading = ({ poll, reading, since }: HostState): HostReading
 
 /** Returns the history of a host's unit, unless the host or its weave has started anew since it was read. */
 export function currentUnitHistory(host: HostState): HostHistory['unit'] {
-  const [reading, unit] = [currentReading(host), host.history?.unit];
+  const reading = currentReading(host);
+  const unit = host.history?.unit;
   return reading?.kind === 'facts' && unit?.runKey === runKey(reading.facts) ? unit : undefined;
 }
 

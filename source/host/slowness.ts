@@ -29,7 +29,8 @@ export const PACE_LINE = /^= pace (\d{1,6})(?: (\d{1,5}\.\d\d) ([1-9]\d{0,4}))?.
  * a command counts, and not its duration: a Docker or weave that hangs must not pass for a slow host.
  */
 export const measureSlowness = ([, hundredths, average, processors]: RegExpExecArray, delay: Millis) => {
-  const [ofProgram, ofCommand] = [Number(hundredths), Math.floor(delay / 2_000)];
+  const ofProgram = Number(hundredths);
+  const ofCommand = Math.floor(delay / 2_000);
   const factor = Math.min(MAX_SLOWNESS, Math.max(ofProgram, ofCommand));
   const load = average ? { average: Number(average), processors: Number(processors) } : undefined;
   const startTime = Math.max(delay, ofProgram * 10);

@@ -93,7 +93,8 @@ export const parsePeerLock = (outcome: Outcome): PeerLock => {
   const running = fields.get('running');
   const raw = follows < 0 ? null : body.slice(follows + '\nrecord follows\n'.length).replace(/\n+$/, '');
   const token = clean(fields.get('token') ?? '', 200);
-  const [beat, beatAge] = [parseInteger(fields.get('beat')), parseInteger(fields.get('beat-age'))];
+  const beat = parseInteger(fields.get('beat'));
+  const beatAge = parseInteger(fields.get('beat-age'));
   return {
     kind: 'seen',
     lease:

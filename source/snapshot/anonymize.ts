@@ -52,7 +52,9 @@ type Alias = (word: string) => string;
  * label, so that `web1` still fits `web1.example.com`. Ports stay.
  */
 const createAlias = (seen: Set<string>): Alias => {
-  const [address, peerName, label] = [createNumbering(), createNumbering(), createNumbering()];
+  const address = createNumbering();
+  const peerName = createNumbering();
+  const label = createNumbering();
   const bytes = (number: number) => [number >> 8, number & 255];
   const alias: Alias = (word) => {
     if (['', '-', REDACTED, 'localhost', '0.0.0.0', '127.0.0.1', '127.0.1.1'].includes(word)) return word;

@@ -7,11 +7,14 @@ import { LOCK_WORD } from '../remote/lock/files.ts';
 import { readReport } from '../weave/read-report.ts';
 import type { SnapshotHost } from './format.ts';
 
-const [LOCK_BEGIN, LOCK_END, RECORD_FOLLOWS] = [`${LOCK_WORD} 1`, `${LOCK_WORD} end`, 'record follows'];
+const LOCK_BEGIN = `${LOCK_WORD} 1`;
+const LOCK_END = `${LOCK_WORD} end`;
+const RECORD_FOLLOWS = 'record follows';
 
 /** Returns the lines between the first and last line of a script's output, without what a login prints around it. */
 const linesBetween = (stdout: string, first: string, last: string): readonly string[] => {
-  const [begin, end] = [stdout.indexOf(`${first}\n`), stdout.lastIndexOf(`\n${last}`)];
+  const begin = stdout.indexOf(`${first}\n`);
+  const end = stdout.lastIndexOf(`\n${last}`);
   return begin < 0 || end < begin ? [] : stdout.slice(begin, end).split('\n').slice(1);
 };
 

@@ -129,7 +129,8 @@ export const createExec = (
 
       cancelTimeout();
       if (end === 'timeout' && options.onTimeout === 'kill') session.kill();
-      const [exit, stdout] = [session.exit(), session.stdout()];
+      const exit = session.exit();
+      const stdout = session.stdout();
       if (
         exit?.kind === 'exited' &&
         exit.code === 1 &&

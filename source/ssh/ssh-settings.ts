@@ -78,7 +78,8 @@ const parseSettings = (output: string): Readonly<Record<string, string>> => {
  * is set, so that `ssh` logs in instead.
  */
 export const readSshSettings = (name: string, output: string, defaults: string): SshHostSettings => {
-  const [set, usual] = [parseSettings(output), parseSettings(defaults)];
+  const set = parseSettings(output);
+  const usual = parseSettings(defaults);
   const foreign = Object.keys({ ...usual, ...set }).filter(
     (key) =>
       set[key] !== usual[key] &&

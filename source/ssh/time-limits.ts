@@ -27,7 +27,8 @@ export const createTimeLimits = (peer: HostConfig, clock: Clock) => {
     noteProbe: (output: string, delay: Millis): boolean => {
       const line = PACE_LINE.exec(output);
       if (line === null) return false;
-      const [at, slowness] = [clock.now(), measureSlowness(line, delay)];
+      const at = clock.now();
+      const slowness = measureSlowness(line, delay);
       const wasSlower = (seen?.slowness?.factor ?? 1) > (slowness?.factor ?? 1);
       if (!seen || !wasSlower || at - seen.at > memoryTime) seen = { at, slowness };
       return true;

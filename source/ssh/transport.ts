@@ -23,7 +23,9 @@ export const connectByTcp = (
   signal: AbortSignal,
 ): Promise<Duplex | ConnectionProblem> =>
   new Promise((resolve) => {
-    const [{ host, port }, where, timeouts] = [peer, formatDestination(peer), loginTimeouts(peer)];
+    const { host, port } = peer;
+    const where = formatDestination(peer);
+    const timeouts = loginTimeouts(peer);
     const socket = new Socket();
     let cancelTimer = () => {};
     const settle = (result: Duplex | ConnectionProblem) => {

@@ -104,7 +104,8 @@ export const differsOnlyInUsage = (
  * gossip can come and go without a change in the summary, and so can flows. A weave without `ActiveIPs` can't print a summary.
  */
 export const summarizeReport = (raw: WeaveReport, report: PeerReport): ReportSummary | null => {
-  const [{ name, peers, ipam }, linked] = [report, linkedPeerNames(report)];
+  const { name, peers, ipam } = report;
+  const linked = linkedPeerNames(report);
   const isLinkedToAll =
     linked.size === peers.length - 1 && peers.every((peer) => peer.name === name || linked.has(peer.name));
   if (!isLinkedToAll || usesSleeveAnyway(report) || (ipam !== null && ipam.activeIps === undefined))

@@ -72,7 +72,8 @@ export const refusedSettings: readonly (readonly [name: RegExp, why: Message])[]
 
 /** Returns the known setting whose name is nearest to `name`, if any is near. */
 export const nearestSetting = (name: string): string | undefined => {
-  const [wanted, known] = [name.toUpperCase(), [...weaveSettings.keys()]];
+  const wanted = name.toUpperCase();
+  const known = [...weaveSettings.keys()];
   return (
     known.find((one) => one === `WEAVE_${wanted}`) ??
     closestMatch(wanted, known, { maxDistance: Math.ceil(name.length / 3) })

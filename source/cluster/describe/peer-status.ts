@@ -166,7 +166,8 @@ type QuorumText = StatusText & { readonly shortest?: string };
 
 /** Returns the line that says whether the cluster has a quorum, or how far prime has come. */
 export const describeQuorum = (view: ClusterView): QuorumText => {
-  const [{ ipam }, mesh] = [view.quorum, shownMajority(view)];
+  const { ipam } = view.quorum;
+  const mesh = shownMajority(view);
   const up = view.reports.length;
   if (isFresh(view.peers.map(({ host }) => host)))
     return { tone: 'plain', text: 'no cluster yet: weave runs on no host', short: '' };
@@ -183,7 +184,8 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   if (majorityState === 'unknown')
     return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };
   const linked = (tone: StyledText['tone'], before: string, cause?: string): QuorumText => {
-    const [count, after] = [`${before}${connected} of ${configured}`, cause ?? `, ${majority} needed`];
+    const count = `${before}${connected} of ${configured}`;
+    const after = cause ?? `, ${majority} needed`;
     return {
       tone,
       text: `${count} peers linked${after}`,

@@ -68,7 +68,8 @@ export const addressUse = ({ peers, space, clusters }: ClusterView): AddressUse 
 export const describeAddressUse = (view: ClusterView): readonly string[] => {
   const use = addressUse(view);
   if (use === null) return [];
-  const [used, free] = [formatCount(use.used), formatCount(use.free)];
+  const used = formatCount(use.used);
+  const free = formatCount(use.free);
   return [
     use.isComplete
       ? `Addresses in ${use.range}: ${used} used, ${free} free.`

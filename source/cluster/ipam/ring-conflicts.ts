@@ -173,7 +173,8 @@ function findStuckRanges(
  * taken over, or the rings share no owner. It is also true if either report has no ring.
  */
 export const hasStaleRing = (own: PeerReport, other: PeerReport): boolean => {
-  const [ours, theirs] = [own.ipam?.entries ?? [], other.ipam?.entries ?? []];
+  const ours = own.ipam?.entries ?? [];
+  const theirs = other.ipam?.entries ?? [];
   const owners = new Set(theirs.map(({ owner }) => owner));
   const byToken = new Map(theirs.map((entry) => [entry.token, entry]));
   const wasTaken = ours.some(({ token, owner, version }) => {

@@ -97,7 +97,8 @@ export const peerListRule: Rule = {
       list.toSorted().find((entry, at, all) => entry === all[at + 1]),
     );
     return selectHosts(cluster, ids).map((host, index) => {
-      const [{ id }, list] = [host, fileList(host)];
+      const { id } = host;
+      const list = fileList(host);
       if (list === null) return unknownResult(id);
       // If no host sets PEERS, weave gets it from elsewhere.
       if (list.length === 0) return expected === null ? okResult(id) : problemResult(id, 'not set');

@@ -17,11 +17,13 @@ type Span = readonly [first: number, last: number];
  * Weave and Docker give out the lowest free address. A test reserves none, so that it can leave none behind: it stays at least
  * `MARGIN` free addresses ahead of the containers. Within `REACH`, it is still where rules for their addresses apply.
  */
-const [MARGIN, REACH] = [16, 128];
+const MARGIN = 16;
+const REACH = 128;
 
 /** Returns a free address of these ascending spans for the test with this number, and adds it to `used`; null if too few are free. */
 const takeAddress = (spans: readonly Span[], used: Set<string>, test: number): string | null => {
-  let [free, found] = [0, null as string | null];
+  let free = 0;
+  let found = null as string | null;
   for (const [first, last] of spans)
     for (let at = first; at <= last && (free < REACH || found === null); at += 1) {
       if (used.has(formatIpv4(at))) continue;

@@ -80,9 +80,11 @@ const formatRtt = (ms: number): string => (ms < 9.95 ? Math.max(0.1, ms).toFixed
 export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: TrafficTest): string => {
   const count = (is: (result: PairResult) => boolean) => pairs.filter(({ result }) => is(result)).length;
   const times = pairs.flatMap(({ rttMs }) => rttMs ?? []).sort((a, b) => a - b);
-  const [median, longest] = [times[times.length >> 1], times.at(-1)];
+  const median = times[times.length >> 1];
+  const longest = times.at(-1);
   const tested = new Set(pairs.map(({ from }) => from)).size;
-  const [failed, unknown] = [count(isFailure), count((result) => result === 'unknown')];
+  const failed = count(isFailure);
+  const unknown = count((result) => result === 'unknown');
   return [
     `${count((result) => result === 'ok')} of ${plural(pairs.length, 'direction')} between ${tested < hosts.length && tested > 0 ? `${tested} of ` : ''}${plural(hosts.length, 'host')} work`,
     hosts.some(({ faults }) => faults.includes('flows') || faults.includes('containers'))

@@ -115,10 +115,8 @@ const seenDrops = (view: Tested, path: TrafficPath, ...kinds: readonly Drop['pac
 
 /** Diagnoses a host whose firewall drops all packets between containers. What a test saw replaces the reading of its rules. */
 export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => {
-  const [seen, verdict] = [
-    seenDrops(view, path, 'ping', 'tcp'),
-    blockingVerdict(path) ?? ({ kind: 'policy' } as const),
-  ];
+  const seen = seenDrops(view, path, 'ping', 'tcp');
+  const verdict = blockingVerdict(path) ?? ({ kind: 'policy' } as const);
   const drops =
     seen.length > 0 ? seen : [predictedDrop('ping', verdict, path), predictedDrop('tcp', verdict, path)];
   const diagnosis = diagnoseDrops(view, path.id, drops);
@@ -144,7 +142,8 @@ export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => 
 
 /** Diagnoses a host whose firewall drops the lookups of containers. */
 export const diagnoseLookups = (view: Tested, path: TrafficPath): Diagnosis => {
-  const [seen, verdict] = [seenDrops(view, path, 'lookup'), path.droppedLookups?.verdict];
+  const seen = seenDrops(view, path, 'lookup');
+  const verdict = path.droppedLookups?.verdict;
   return diagnoseDrops(
     view,
     path.id,

@@ -16,7 +16,8 @@ export type TestScript = {
 type TestEndpoint = TestScript & { readonly test: number; address?: string };
 
 /** How long the three pings to a silent end take, and a test that passes, in ms. */
-const [SILENCE, EXCHANGE] = [3000, 100];
+const SILENCE = 3000;
+const EXCHANGE = 100;
 
 const endpointsByWeaver = new WeakMap<Weaver, readonly TestEndpoint[]>();
 

@@ -70,7 +70,8 @@ export const closeAllLinks = (world: Network, weaver: Weaver): void => {
  */
 export const networkChanged = (world: Network): void => {
   const lost = (end: LinkEnd): 'tcp' | 'udp' | null => {
-    const [mine, theirs] = [end.owner.host, end.peer.host];
+    const mine = end.owner.host;
+    const theirs = end.peer.host;
     if (!world.reaches(mine.id, theirs.id) || !isResponsive(end.peer)) return 'tcp';
     return end.link.established && (mine.udpBlocked || theirs.udpBlocked) ? 'udp' : null;
   };

@@ -134,7 +134,8 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
     });
     return;
   }
-  const [ours, theirs] = [weaver.options.password, peer.options.password];
+  const ours = weaver.options.password;
+  const theirs = peer.options.password;
   if (ours !== null && theirs === null)
     return refuse('password specified, but peer requested an unencrypted connection');
   if (ours === null && theirs !== null)
@@ -143,7 +144,8 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
     return refuse(`local "${formatPeer(weaver)}" and remote "${formatPeer(peer)}" peer names collision`);
   const double = (side: Weaver, other: Weaver) =>
     [...side.ends].filter((end) => end.peer.name === other.name);
-  const [here, there] = [double(weaver, peer), double(peer, weaver)];
+  const here = double(weaver, peer);
+  const there = double(peer, weaver);
   const multiple = (end: Pick<LinkEnd, 'owner' | 'peer'>) =>
     `Multiple connections to ${formatPeer(end.peer)} added to ${formatPeer(end.owner)}`;
   if (here.length + there.length > 0) {

@@ -53,7 +53,8 @@ const orNull = <T>(items: T[]): T[] | null => (items.length === 0 ? null : items
 /** Builds the report of a simulated weaver, with the fields of `PROJECTION`. The order of the lists is random, as in weave. */
 export const buildWeaveReport = (world: World, weaver: Weaver) => {
   const { election, options, ring } = weaver;
-  const [peers, flows] = [peersOf(weaver), listStaleFlows(world, weaver)];
+  const peers = peersOf(weaver);
+  const flows = listStaleFlows(world, weaver);
   const names = new Set(peers.map(({ name }) => name));
   return {
     Ready: true,

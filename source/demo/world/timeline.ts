@@ -11,7 +11,8 @@ export class Timeline {
   /** Runs `run` in `delay` ms; the returned function cancels it. Equal times run in order of their calls. */
   after(delay: Millis, run: () => void): () => void {
     const timer: Timer = { at: this.now + Math.max(0, delay), run };
-    let [low, high] = [0, this.#timers.length];
+    let low = 0;
+    let high = this.#timers.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#timers[middle] as Timer).at > timer.at) low = middle + 1;

@@ -9,7 +9,8 @@ import { computeReachability } from './reach.ts';
 const lingering = 2000;
 
 /** The networks for which the early and the late refresh are scheduled. */
-const [early, late] = [new WeakSet<Network>(), new WeakSet<Network>()];
+const early = new WeakSet<Network>();
+const late = new WeakSet<Network>();
 
 const scheduleRefresh = (world: Network, scheduled: WeakSet<Network>, delay: Millis): void => {
   scheduled.add(world);

@@ -23,7 +23,8 @@ const carries = (world: Network, { owner, peer }: LinkEnd): boolean =>
 
 /** Returns what becomes of the packets that a container on one host sends to a container on another. */
 export const sendPackets = (world: Network, from: Host, to: Host): PairResult => {
-  const [sender, receiver] = [runningWeaver(from), runningWeaver(to)];
+  const sender = runningWeaver(from);
+  const receiver = runningWeaver(to);
   const route = sender && receiver && findRoute(sender, receiver);
   if (
     !route?.every((end) => carries(world, end) && !losesVxlan(world, end)) ||

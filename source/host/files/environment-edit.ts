@@ -30,7 +30,8 @@ export const applyListChange = (
 
 /** Whether two lists have the same peers. Order and repetitions don't matter to weave. */
 export const isSameList = (a: readonly string[], b: readonly string[]): boolean => {
-  const [ours, theirs] = [new Set(a), new Set(b)];
+  const ours = new Set(a);
+  const theirs = new Set(b);
   return ours.size === theirs.size && [...ours].every((one) => theirs.has(one));
 };
 
@@ -164,7 +165,8 @@ const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRu
  * host-specific settings. Returns null if the result can't be written safely.
  */
 export const copyEnvironmentFile = (source: string, own: string, rules = usualRules): string | null => {
-  const [theirs, ours] = [findHostSpecificLines(source, rules), findHostSpecificLines(own, rules)];
+  const theirs = findHostSpecificLines(source, rules);
+  const ours = findHostSpecificLines(own, rules);
   const kept = [
     ...ours.lines.filter(ours.isOwnLine),
     ...deriveMissingSettings(theirs.own, ours.own, rules).map(({ name, value }) => `${name}=${value}\n`),

@@ -52,7 +52,8 @@ const withoutEscapes = (plain: string): string => {
 export const parseEnvironmentFile = (text: string): EnvironmentFile => {
   const entries: EnvironmentEntry[] = [];
   const lineEnds = (part: string): number => part.split('\n').length - 1;
-  let [line, done] = [0, 0];
+  let line = 0;
+  let done = 0;
   for (const { 0: item, 1: name, 2: quoted, 3: plain = '', index } of text.matchAll(ITEM)) {
     const firstLine = line + lineEnds(text.slice(done, index));
     line = firstLine + lineEnds(item);

@@ -18,7 +18,8 @@ const diffParts = (before: readonly FilePart[], after: readonly FilePart[]): rea
         ? rest(at + 1, to + 1) + 1
         : Math.max(rest(at + 1, to), rest(at, to + 1));
   const changes: Change[] = [];
-  let [at, to] = [0, 0];
+  let at = 0;
+  let to = 0;
   while (at < before.length || to < after.length) {
     const isRemoved = to === after.length || (at < before.length && rest(at + 1, to) >= rest(at, to + 1));
     const sign = isSame(at, to) ? '  ' : isRemoved ? '- ' : '+ ';

@@ -107,7 +107,8 @@ export const findWeaveCalls = (directives: readonly Directive[], verb: string): 
       const at = all.findIndex(
         ({ text }, index) => /^[^=]*weave[^/=]*$/i.test(text) && all[index + 1]?.text === verb,
       );
-      const [script, subcommand] = [all[at], all[at + 1]];
+      const script = all[at];
+      const subcommand = all[at + 1];
       return script && subcommand
         ? { directive, before: all.slice(0, at), script, verb: subcommand, words: all.slice(at + 2) }
         : [];

@@ -60,7 +60,8 @@ export const listeners = (option: OptionLookup): readonly Listener[] => {
       /^(?:tcp:\/\/)?(?:0\.0\.0\.0|\[::\]|([^/]*)):(\d+)$/.exec(address ?? '') ?? [];
     return port ? protocols.map((protocol) => ({ port: `${port}/${protocol}`, host, use })) : [];
   };
-  const [host, port] = [option('host') ?? '', Number(option('port'))];
+  const host = option('host') ?? '';
+  const port = Number(option('port'));
   const dns = isOn(option('no-dns')) ? null : (option('dns-listen-address') ?? `${ON_DOCKER_BRIDGE}:53`);
   return [
     ...at(`${host}:${port}`, 'its peers', 'tcp', 'udp'),
@@ -87,7 +88,8 @@ const isBadSubnet = (text: string | null): boolean => {
 /** Returns why the router refuses options that are each valid alone. `isKnown`: all words of the launch line are known. */
 const whyOptionsConflict = (facts: HostFacts, isKnown: boolean): string | undefined => {
   const { password, peers, optionsAfterPeers } = analyzeStartup(facts);
-  const [option, range] = [nextOptions(facts), nextRange(facts)];
+  const option = nextOptions(facts);
+  const range = nextRange(facts);
   const subnet = option('ipalloc-default-subnet') ?? '';
   const list = parseLaunchArguments(listValue(facts.file.content?.reveal() ?? '', facts.file.variable));
   const late = [...optionsAfterPeers, ...namesAfterPeers(list)].filter((name) => !SCRIPT_OPTION.test(name));
@@ -120,7 +122,8 @@ const whyOptionsConflict = (facts: HostFacts, isKnown: boolean): string | undefi
 /** Returns why weave exits at its next start with the files of a host, without a full stop; undefined if nothing is known. */
 const whyLaunchFails = memoize((given: HostFacts): string | undefined => {
   const facts = withSecretsRevealed(given);
-  const [next, version] = [nextLaunch(facts), nextVersion(facts)];
+  const next = nextLaunch(facts);
+  const version = nextVersion(facts);
   // Other releases, and a site's own script, may take other options.
   const isKnown =
     isVersion(version) && !isOlderVersion(version, '2.8') && !isOlderVersion(NEWEST_VERSION, version);

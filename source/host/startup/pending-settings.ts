@@ -19,7 +19,8 @@ export type PendingSetting = {
   readonly next: string;
 };
 
-const [SET, UNSET] = ['set', 'unset'];
+const SET = 'set';
+const UNSET = 'unset';
 
 /**
  * Matches the options that are not compared here. The range, the password and the restart policy have findings of their
@@ -65,7 +66,8 @@ const pendingOptions = (facts: HostFacts, next: NextLaunch, words: string): read
   const running = runningOptions(words, next, facts.hostname);
   const later = [...SCRIPT_DEFAULTS, ...next.options];
   return [...new Set([...running, ...later].map(({ option }) => option))].flatMap((key) => {
-    const [now, then] = [effectiveValue(running, key), effectiveValue(later, key)];
+    const now = effectiveValue(running, key);
+    const then = effectiveValue(later, key);
     const isPresenceSame = (now === undefined) === (then === undefined);
     if (NOT_COMPARED.test(key) || now === then || (isPresenceSame && (now === null || then === null)))
       return [];
@@ -85,7 +87,8 @@ const pendingOptions = (facts: HostFacts, next: NextLaunch, words: string): read
 /** Compares WEAVE_DEBUG, which the script hands to the container as a variable. WEAVE_DOCKER_ARGS may do that, too. */
 const pendingDebug = (facts: HostFacts, next: NextLaunch): readonly PendingSetting[] => {
   const key = 'WEAVE_DEBUG';
-  const [isOn, willBeOn] = [facts.setup?.isDebugging === true, launchVariable(facts, key) !== null];
+  const isOn = facts.setup?.isDebugging === true;
+  const willBeOn = launchVariable(facts, key) !== null;
   if (isOn === willBeOn || !next.hasAllVariables || (isOn && launchVariable(facts, 'WEAVE_DOCKER_ARGS')))
     return [];
   return [{ key, name: key, running: isOn ? SET : UNSET, next: willBeOn ? SET : UNSET }];
@@ -96,7 +99,8 @@ const pendingDebug = (facts: HostFacts, next: NextLaunch): readonly PendingSetti
  * out, and so are the peers, the IP range and the password.
  */
 export const pendingSettings = memoize((facts: HostFacts): readonly PendingSetting[] => {
-  const [next, words] = [nextLaunch(facts), facts.setup?.containerArguments];
+  const next = nextLaunch(facts);
+  const words = facts.setup?.containerArguments;
   return next && words ? [...pendingOptions(facts, next, words), ...pendingDebug(facts, next)] : [];
 });
 

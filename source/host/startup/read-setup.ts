@@ -122,7 +122,8 @@ export const readSetup = (
   const text = (name: string) => clean(fields.first(name) ?? '', 300);
   const texts = (name: string) => fields.all(name).map((line) => clean(line, 300));
   const files = filesOfKind('environment');
-  const [root, configured] = [text('root-folder'), text('configured-file')];
+  const root = text('root-folder');
+  const configured = text('configured-file');
   const wanted = [configured, expected, root + expected];
   const file =
     files.find(({ name }) => wanted.includes(name)) ?? files[0] ?? readFile(new ProbeFields([]), expected);

@@ -38,7 +38,8 @@ export const groupObstacles = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly SharedObstacle[] =>
   groupsBy(found, ([, obstacle]) => messageKey(obstacle?.because(''))).flatMap((same) => {
-    const [obstacle, hosts] = [same[0][1], same.map(([id]) => id)];
+    const obstacle = same[0][1];
+    const hosts = same.map(([id]) => id);
     return obstacle ? { ...obstacle, hosts, because: obstacle.because(listHosts(hosts)) } : [];
   });
 
@@ -159,7 +160,8 @@ const OLDEST_APIS = [
  * Returns null if no update is known, or if the version of weave is not known.
  */
 export const describeDockerUpdate = (facts: HostFacts): Message | null => {
-  const [version, weave] = [facts.dockerUpdate, nextVersion(facts)];
+  const version = facts.dockerUpdate;
+  const weave = nextVersion(facts);
   if (version === undefined || !isVersion(weave)) return null;
   const oldestApi = OLDEST_APIS.find(([since]) => !isOlderVersion(version, since))?.[1] ?? '1.12';
   const obstacle = dockerObstacle({ ...facts, start: { ...facts.start, docker: { version, oldestApi } } });
@@ -316,7 +318,8 @@ export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacl
  * image is missing while weave runs. Returns null if the version of the next start is not known.
  */
 export const imageObstacle = (facts: HostFacts): Obstacle | null => {
-  const [{ images }, tag] = [facts.start, nextVersion(facts)];
+  const { images } = facts.start;
+  const tag = nextVersion(facts);
   if (!isVersion(tag)) return null;
   const remedy = 'Run weave setup there first.';
   if (images === null)

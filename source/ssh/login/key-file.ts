@@ -22,7 +22,9 @@ const readHead = (text: string): { readonly cipher?: string; readonly publicKey?
   const start = 'openssh-key-v1\0'.length;
   try {
     const next = sshStringReader(bytes, start);
-    const [cipher, kdf, kdfOptions] = [next(), next(), next()];
+    const cipher = next();
+    const kdf = next();
+    const kdfOptions = next();
     // Each of these has a length of 4 bytes before it, and the number of keys follows in 4 bytes.
     const keys = start + cipher.length + kdf.length + kdfOptions.length + 16;
     return { cipher: cipher.toString('latin1'), publicKey: sshStringReader(bytes, keys)() };

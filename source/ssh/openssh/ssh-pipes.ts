@@ -47,7 +47,8 @@ const openPipes = (path: string) => {
       readable,
       writable: !readable,
     });
-  const [from, to] = [open(`${path}.out`, true), open(`${path}.in`, false)];
+  const from = open(`${path}.out`, true);
+  const to = open(`${path}.in`, false);
   return { from, to, stop: () => void [from.destroy(), to.destroy()] };
 };
 
