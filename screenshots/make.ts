@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import buildPrograms from '../test/support/build-programs.ts';
-import { walk } from '../test/support/change-journey.ts';
-import { openScreen, type Screen } from '../test/support/pty.ts';
+import { walk } from '../test/support/change/change-journey.ts';
+import { openScreen, type Screen } from '../test/support/program/pty.ts';
+import buildPrograms from '../test/support/runner/build-programs.ts';
 import { type Frame, movieOf, type Picture, palettes, pictureOf, svgOf } from './svg.ts';
 
 /** One console, of which one or several pictures are kept. */

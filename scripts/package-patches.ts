@@ -1,5 +1,5 @@
 // Everything in which the bundled packages differ from the installed ones. `npm start` runs without these patches.
-// test/scripts/bundle.test.ts fails if an update of a package bypasses one of them.
+// test/slow/scripts/bundle.test.ts fails if an update of a package bypasses one of them.
 import type { Plugin } from 'esbuild';
 
 /** Code that stands in for a module. The code itself can import the module that it replaces. */

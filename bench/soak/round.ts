@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { DemoCluster } from '../../source/demo/cluster.ts';
 import { addressNumber, restoreContainers, runContainer } from '../../source/demo/world/containers.ts';
 import { runningWeaver } from '../../source/demo/world/host.ts';
-import type { Screen } from '../../test/support/pty.ts';
+import type { Screen } from '../../test/support/program/pty.ts';
 import { conditions } from '../site/conditions.ts';
 
 /** So that weave notices a cut within a round. The console runs in real time. */

@@ -1,5 +1,5 @@
 // The only file that depends on private parts of ssh2. Each patch says what it gains, and has a test in
-// test/ssh/ssh2-internals.test.ts that fails if an update of ssh2 bypasses it.
+// test/quick/ssh/ssh2-internals.test.ts that fails if an update of ssh2 bypasses it.
 import type { Client, ExecOptions } from 'ssh2';
 
 /** The private members of ssh2's client that the patches use. */

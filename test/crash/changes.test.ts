@@ -2,8 +2,8 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { DemoOptions } from '../../source/demo/cluster.ts';
 import { documentedUnit, hostPaths } from '../../source/demo/machine/files.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
-import type { ChildNews } from '../support/change-child.ts';
-import { openSite, type Site } from '../support/change-site.ts';
+import type { ChildNews } from '../support/change/change-child.ts';
+import { openSite, type Site } from '../support/change/change-site.ts';
 import {
   environmentOf,
   expectAdded,
@@ -15,10 +15,10 @@ import {
   expectRestarted,
   expectSynced,
   unitPlace,
-} from '../support/change-state.ts';
-import { addresses } from '../support/change-test.ts';
-import { byDepth } from '../support/depth.ts';
-import { killConsoles, type Point, pointsOf } from '../support/kill-consoles.ts';
+} from '../support/change/change-state.ts';
+import { addresses } from '../support/change/change-test.ts';
+import { killConsoles, type Point, pointsOf } from '../support/change/kill-consoles.ts';
+import { byDepth } from '../support/runner/depth.ts';
 
 let site: Site;
 afterEach(() => site.stop());

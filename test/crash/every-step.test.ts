@@ -2,7 +2,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { withPlayers } from '../simulation/players.ts';
 import { parseSchedule } from '../simulation/schedule.ts';
 import type { Player, RunResult } from '../simulation/search.ts';
-import { sampleEvery } from '../support/depth.ts';
+import { sampleEvery } from '../support/runner/depth.ts';
 
 let play: Player;
 beforeAll(async () => {

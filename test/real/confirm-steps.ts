@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { expect } from 'vitest';
-import type { Screen } from '../support/pty.ts';
+import type { Screen } from '../support/program/pty.ts';
 import type { Operator } from './operator.ts';
 
 /** How long (ms) a person looks at a screen. The console ignores a key that comes sooner than anybody could read. */

@@ -5,8 +5,8 @@ import type { Lab } from '../../scripts/lab/lab.ts';
 import { attempt, type Result, run } from '../../scripts/lab/processes.ts';
 import { labHome } from '../../scripts/lab/releases.ts';
 import { type JournalEntry, parseJournal } from '../../source/journal/entry.ts';
-import { built, sharedCache } from '../support/programs.ts';
-import { openTerminal, type Screen } from '../support/pty.ts';
+import { openTerminal, type Screen } from '../support/program/pty.ts';
+import { built, sharedCache } from '../support/runner/programs.ts';
 
 /** The parts of schema/status.schema.json that the tests read. */
 export type Finding = {

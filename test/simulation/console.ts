@@ -6,7 +6,7 @@ import { openChangeService } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { openSession } from '../../source/session/session.ts';
-import { inventoryPeer } from '../support/inventory-peer.ts';
+import { inventoryPeer } from '../support/cluster/inventory-peer.ts';
 import { Route } from './world/connection.ts';
 import type { Host } from './world/host.ts';
 import { Process } from './world/process.ts';

@@ -3,7 +3,7 @@ import { resultKey, runChecks } from '../../source/change/checks/check.ts';
 import { stepsSkippedTogether } from '../../source/change/engine/run-steps.ts';
 import { optionalReason, receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
-import { textOf } from '../support/messages.ts';
+import { textOf } from '../support/plans/messages.ts';
 import type { Turn } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';

@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest';
-import { environmentFile, openJourney, statusAfter, walk, wholeRange } from '../support/change-journey.ts';
+import {
+  environmentFile,
+  openJourney,
+  statusAfter,
+  walk,
+  wholeRange,
+} from '../support/change/change-journey.ts';
 
 it('adds a sixth peer with at most 8 keys, of which 4 confirm a step', { timeout: 300_000 }, async () => {
   const { demo, screen, end } = await openJourney({ scenario: 'healthy' });

@@ -5,10 +5,10 @@ import ssh2 from 'ssh2';
 import { describe, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
 import type { DemoHost } from '../../source/demo/cluster.ts';
-import { runCli, startCli } from '../support/cli.ts';
-import { built, sharedCache } from '../support/programs.ts';
-import { findOldNode, needs } from '../support/requirements.ts';
-import { found, readStatus } from '../support/status.ts';
+import { runCli, startCli } from '../support/program/cli.ts';
+import { found, readStatus } from '../support/program/status.ts';
+import { built, sharedCache } from '../support/runner/programs.ts';
+import { findOldNode, needs } from '../support/runner/requirements.ts';
 
 /** A client that leaves between the opening of its session and its command. */
 const leaveHalfway = ({ address, port, user, identity }: DemoHost): Promise<void> =>

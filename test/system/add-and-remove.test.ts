@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadJournal } from '../../source/disk/journal.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
-import { dropWhileRunning, quickPace, type Site } from '../support/change-site.ts';
-import { expectAdded, expectRemoved } from '../support/change-state.ts';
-import { addresses, changeTest, run } from '../support/change-test.ts';
+import { dropWhileRunning, quickPace, type Site } from '../support/change/change-site.ts';
+import { expectAdded, expectRemoved } from '../support/change/change-state.ts';
+import { addresses, changeTest, run } from '../support/change/change-test.ts';
 
 const { openSite, openConsole } = changeTest();
 const three = addresses(3);

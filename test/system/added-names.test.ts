@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { runContainer } from '../../source/demo/world/containers.ts';
-import { addresses, changeTest } from '../support/change-test.ts';
-import { killConsoles, pointsOf } from '../support/kill-consoles.ts';
+import { addresses, changeTest } from '../support/change/change-test.ts';
+import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
 
 const { openSite } = changeTest();
 

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import { releaseImages } from '../../source/demo/releases.ts';
 import { standInScript } from '../../source/demo/sandbox/scripts.ts';
-import type { Site } from '../support/change-site.ts';
-import { addresses, changeTest, run } from '../support/change-test.ts';
-import { fullOnly } from '../support/depth.ts';
-import { killConsoles, pointsOf } from '../support/kill-consoles.ts';
+import type { Site } from '../support/change/change-site.ts';
+import { addresses, changeTest, run } from '../support/change/change-test.ts';
+import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
+import { fullOnly } from '../support/runner/depth.ts';
 
 const { openSite, openConsole } = changeTest();
 const [, h2 = '', h3 = ''] = addresses(3);

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connectionSchema } from '../../source/findings/json/connection-document.ts';
-import { runCli, startCli } from '../support/cli.ts';
-import { temporaryFolder } from '../support/keys.ts';
-import { readStatus } from '../support/status.ts';
+import { runCli, startCli } from '../support/program/cli.ts';
+import { readStatus } from '../support/program/status.ts';
+import { temporaryFolder } from '../support/ssh/keys.ts';
 
 const folder = temporaryFolder();
 let demo: ReturnType<typeof startCli>;

@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { startCli } from '../support/cli.ts';
-import { temporaryFolder } from '../support/keys.ts';
-import { needs } from '../support/requirements.ts';
+import { startCli } from '../support/program/cli.ts';
+import { needs } from '../support/runner/requirements.ts';
+import { temporaryFolder } from '../support/ssh/keys.ts';
 
 type Host = {
   readonly address: string;

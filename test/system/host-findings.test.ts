@@ -3,8 +3,8 @@ import { startDemo } from '../../source/demo/cluster.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import type { Stage } from '../../source/demo/stage.ts';
-import { runCli } from '../support/cli.ts';
-import { fixes, found, readStatus } from '../support/status.ts';
+import { runCli } from '../support/program/cli.ts';
+import { fixes, found, readStatus } from '../support/program/status.ts';
 
 /** `status --once` on a demo whose hosts were changed behind weave's back. */
 const look = async (scenario: ScenarioName, change: (stage: Stage) => void, format = '--json') => {

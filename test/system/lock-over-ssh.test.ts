@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
-import { request } from '../support/lock-request.ts';
+import { request } from '../support/lock/lock-request.ts';
 import {
   demoSite,
   type Holder,
@@ -11,8 +11,8 @@ import {
   lockConsole,
   sshdSite,
   startHolder,
-} from '../support/lock-site.ts';
-import { needs } from '../support/requirements.ts';
+} from '../support/lock/lock-site.ts';
+import { needs } from '../support/runner/requirements.ts';
 
 const SITES = [
   ['a real sshd', needs('sshd', 'flock'), sshdSite],

@@ -8,10 +8,10 @@ import { systemClock } from '../../source/disk/clock.ts';
 import { validateTakeover } from '../../source/lock/consent.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { createLockClient, type LockClient, type LockStatus } from '../../source/session/lock/lock-client.ts';
-import { LocalLink } from '../support/local-shell.ts';
-import { names, request } from '../support/lock-request.ts';
-import { built } from '../support/programs.ts';
-import { needs } from '../support/requirements.ts';
+import { names, request } from '../support/lock/lock-request.ts';
+import { built } from '../support/runner/programs.ts';
+import { needs } from '../support/runner/requirements.ts';
+import { LocalLink } from '../support/shell/local-shell.ts';
 
 const QUIET = 4_000;
 const pace = {

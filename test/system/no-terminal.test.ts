@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runCli } from '../support/cli.ts';
+import { runCli } from '../support/program/cli.ts';
 
 const bare = '--peers 127.0.0.1,127.0.0.2';
 

@@ -18,8 +18,8 @@ import { collectFindings } from '../../source/findings/index.ts';
 import type { RemoteShell } from '../../source/ports.ts';
 import { commandLine } from '../../source/remote/command.ts';
 import { pollOnce } from '../../source/session/polling/poll-once.ts';
-import { sampleEvery } from '../support/depth.ts';
-import { planDifferences } from '../support/plan-differences.ts';
+import { planDifferences } from '../support/plans/plan-differences.ts';
+import { sampleEvery } from '../support/runner/depth.ts';
 
 /**
  * What every procedure would do in every scenario: steps, hosts, commands, and each check that doesn't pass. Without

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { commandLine } from '../../source/remote/command.ts';
 import { primeNotStartedCodes, weavePrime } from '../../source/remote/weave.ts';
-import { inventoryPeer } from '../support/inventory-peer.ts';
+import { inventoryPeer } from '../support/cluster/inventory-peer.ts';
 
 const shells = ['sh', 'dash', 'busybox sh', 'bash --norc'].filter(
   (shell) => spawnSync('sh', ['-c', `command -v ${shell.split(' ')[0]}`]).status === 0,

@@ -9,7 +9,6 @@ import { trafficVerdict } from '../../source/cluster/traffic/traffic-test.ts';
 import type { Finding } from '../../source/findings/index.ts';
 import { trafficFindings } from '../../source/findings/json/traffic-document.ts';
 import { quote } from '../../source/remote/quote.ts';
-import { byDepth } from '../support/depth.ts';
 import { readView, runConnectionTest, runTrafficTest } from '../support/namespaces/console.ts';
 import { withHosts } from '../support/namespaces/hosts.ts';
 import {
@@ -22,7 +21,8 @@ import {
 } from '../support/namespaces/plain-client.ts';
 import { drawFirewalls, firewalldId, firewallScript } from '../support/namespaces/rulesets.ts';
 import { describeWay, findRefusedWays, type Way } from '../support/namespaces/sample.ts';
-import { needs } from '../support/requirements.ts';
+import { byDepth } from '../support/runner/depth.ts';
+import { needs } from '../support/runner/requirements.ts';
 
 // RULESET_SEEDS=7,300-400 tries other rulesets, and so does PROPERTY_SEED.
 const offset = Math.abs(inject('propertySeed') - 1) * 1000;

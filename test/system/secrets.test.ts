@@ -9,16 +9,16 @@ import { documentedUnit } from '../../source/demo/machine/files.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { createQuestions, type Questions } from '../../source/ssh/login/questions.ts';
-import { drive, type Human } from '../support/change-driver.ts';
-import { fileOn, folderOn, type Site } from '../support/change-site.ts';
-import { unitPlace } from '../support/change-state.ts';
-import { begin, changeTest } from '../support/change-test.ts';
-import { runCli } from '../support/cli.ts';
-import { rootOf } from '../support/demo-root.ts';
-import { fullOnly } from '../support/depth.ts';
-import { LINES, leaksIn, plantIn, SECRET_SEED } from '../support/planted-secrets.ts';
-import { openScreen } from '../support/screen.ts';
-import { sudoWithPassword } from '../support/sudo.ts';
+import { drive, type Human } from '../support/change/change-driver.ts';
+import { fileOn, folderOn, type Site } from '../support/change/change-site.ts';
+import { unitPlace } from '../support/change/change-state.ts';
+import { begin, changeTest } from '../support/change/change-test.ts';
+import { rootOf } from '../support/demo/demo-root.ts';
+import { runCli } from '../support/program/cli.ts';
+import { fullOnly } from '../support/runner/depth.ts';
+import { openScreen } from '../support/screens/screen.ts';
+import { LINES, leaksIn, plantIn, SECRET_SEED } from '../support/shell/planted-secrets.ts';
+import { sudoWithPassword } from '../support/shell/sudo.ts';
 
 /** What may be nowhere but in the files of the hosts: whole words, so that a piece of one is found, too. */
 const needles = [

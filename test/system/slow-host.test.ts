@@ -14,8 +14,8 @@ import { type HostState, newHostState } from '../../source/host/host-state.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { createFleet } from '../../source/ssh/fleet.ts';
-import { inventoryAt } from '../support/change-console.ts';
-import { fakeClock } from '../support/fake-clock.ts';
+import { inventoryAt } from '../support/change/change-console.ts';
+import { fakeClock } from '../support/session/fake-clock.ts';
 
 /** Runs `status` on a demo in which `delay` passes for h3 before each of its commands starts. Only h3 has that clock. */
 const statusWithDelay = async (delay: number, test?: object) => {

@@ -4,10 +4,10 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
-import { openJourney, walk } from '../support/change-journey.ts';
-import { runCli, startCli } from '../support/cli.ts';
-import { temporaryFolder } from '../support/keys.ts';
-import { readStatus } from '../support/status.ts';
+import { openJourney, walk } from '../support/change/change-journey.ts';
+import { runCli, startCli } from '../support/program/cli.ts';
+import { readStatus } from '../support/program/status.ts';
+import { temporaryFolder } from '../support/ssh/keys.ts';
 
 const folder = temporaryFolder();
 afterAll(folder.remove);

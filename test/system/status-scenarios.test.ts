@@ -3,10 +3,10 @@ import { startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
 import type { Stage } from '../../source/demo/stage.ts';
 import type { StatusDocument } from '../../source/findings/json/status-schema.ts';
-import { replaceProgram } from '../support/change-site.ts';
-import { runCli } from '../support/cli.ts';
-import { sampleEvery } from '../support/depth.ts';
-import { byPeer, fixes, found, readStatus } from '../support/status.ts';
+import { replaceProgram } from '../support/change/change-site.ts';
+import { runCli } from '../support/program/cli.ts';
+import { byPeer, fixes, found, readStatus } from '../support/program/status.ts';
+import { sampleEvery } from '../support/runner/depth.ts';
 
 type Expected = {
   readonly code: number;

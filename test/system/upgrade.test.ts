@@ -3,10 +3,10 @@ import { describeChange } from '../../source/change/describe/describe.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import { runContainer } from '../../source/demo/world/containers.ts';
 import { lastJournal } from '../../source/disk/journal.ts';
-import { drive } from '../support/change-driver.ts';
-import { folderOn, replaceProgram, type Site } from '../support/change-site.ts';
-import { addresses, begin, changeTest, run } from '../support/change-test.ts';
-import { fullOnly } from '../support/depth.ts';
+import { drive } from '../support/change/change-driver.ts';
+import { folderOn, replaceProgram, type Site } from '../support/change/change-site.ts';
+import { addresses, begin, changeTest, run } from '../support/change/change-test.ts';
+import { fullOnly } from '../support/runner/depth.ts';
 
 const { openSite, openConsole } = changeTest();
 const [h1 = '', h2 = ''] = addresses(2);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { trafficVerdict } from '../../source/cluster/traffic/traffic-test.ts';
 import { connectionCommand } from '../../source/remote/connection.ts';
-import { inventoryPeer } from '../support/inventory-peer.ts';
+import { inventoryPeer } from '../support/cluster/inventory-peer.ts';
 import { readView, runTrafficTest } from '../support/namespaces/console.ts';
 import { type Host, withHosts } from '../support/namespaces/hosts.ts';
-import { needs } from '../support/requirements.ts';
+import { needs } from '../support/runner/requirements.ts';
 
 const NEEDED = [
   'Linux',

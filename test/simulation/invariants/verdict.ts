@@ -1,4 +1,4 @@
-import { contradictionIn } from '../../support/verdict.ts';
+import { contradictionIn } from '../../support/cluster/verdict.ts';
 import type { Console } from '../console.ts';
 import type { Log } from '../log.ts';
 

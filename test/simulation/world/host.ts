@@ -8,7 +8,7 @@ import { buildWeaveReport } from '../../../source/demo/world/report.ts';
 import type { Slowness } from '../../../source/host/slowness.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { EXIT_FENCED, FENCE_WORD } from '../../../source/remote/lock/files.ts';
-import { LockPeer } from '../../support/lock-peer.ts';
+import { LockPeer } from '../../support/lock/lock-peer.ts';
 import type { Lie } from '../schedule.ts';
 import { changeScripts } from './change-scripts.ts';
 import { Gate } from './gate.ts';

@@ -8,10 +8,10 @@ import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
 import { testConnection } from '../../../source/session/traffic/test-connection.ts';
 import { testTraffic } from '../../../source/session/traffic/test-traffic.ts';
-import { container, containersOf } from '../containers.ts';
-import { inventoryPeer } from '../inventory-peer.ts';
-import { entry, live, meshReport } from '../mesh.ts';
-import { told, watch } from '../watches.ts';
+import { container, containersOf } from '../cluster/containers.ts';
+import { inventoryPeer } from '../cluster/inventory-peer.ts';
+import { entry, live, meshReport } from '../cluster/mesh.ts';
+import { told, watch } from '../cluster/watches.ts';
 import type { Host } from './hosts.ts';
 
 const SHARE = 2 ** 19;

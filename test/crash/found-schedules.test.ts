@@ -1,0 +1,171 @@
+import { expect, it } from 'vitest';
+import { playSchedule } from '../simulation/play.ts';
+import { parseSchedule } from '../simulation/schedule.ts';
+
+/** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
+it.each([
+  [
+    'the host that is being added does not make a majority of half of the peers',
+    'seed 299 peers 4; 70s add anna h5; ran:lock-record#7 cut anna h4,h1 40s',
+    'no majority of the current peers holds it',
+  ],
+  [
+    'nor does it if the other half has only fallen silent',
+    'seed 2184 peers 4; 70s add anna h5; sent:lock-record#6 mute anna h4,h3 20s',
+    'no majority of the current peers holds it',
+  ],
+  [
+    'a sync copies no PEERS that has lost peers since the pre-check',
+    'seed 1 peers 3; 0s drift h1; 1s sync anna h1; sent:change#1 lie-peers h1 90s; sent:change#1 cut sender receiver 0s',
+    'PEERS on 10.0.0.1 lacks 10.0.0.2 10.0.0.3',
+  ],
+  [
+    'the only PEERS that can be read must name the peers that are away',
+    'seed 748 peers 3; 70s remove anna h2; sent:lock-lease#1 lie-peers receiver 20s; 69s cut anna h3 40s',
+    'PEERS on 10.0.0.1 lacks 10.0.0.3',
+  ],
+  [
+    'a console with an old view does not list a removed peer again',
+    'seed 2753 peers 3; 0s die h2; 70s remove-dead anna h2; ran:lock-release#1 cut ben h1,h3 1s; ran:lock-release#1+0.1s add ben h4',
+    'lacks 10.0.0.2',
+  ],
+  [
+    'a change can be finished after each peer was away at some time',
+    'seed 1115 peers 3; 0s kill h3 900s; 70s remove anna h2; ran:write-environment#1 cut sender receiver 3s',
+    'anna skips list:10.0.0.1',
+  ],
+  [
+    'a simulated weave that hung forgets the peer that left meanwhile',
+    'seed 734 peers 5; 70s remove anna h3; sent:lock-record#1 hang receiver 7s',
+    'anna sees finished',
+  ],
+  [
+    'a removal is finished after the power failed in the middle of the reset',
+    'seed 12129 peers 3; 70s remove anna h2; 73s reboot h2 25s',
+    'dora sends weave-reset',
+  ],
+  [
+    'a removal is finished after a reset that nobody heard of',
+    'seed 84 peers 3; 70s remove anna h3; 69s split h3 40s',
+    'dora sends weave-reset',
+  ],
+  [
+    'an edit that the host refused leaves nothing to resume',
+    'seed 18905 peers 3; 0s reboot h3 80s; 70s sync anna h1; 70s lie-peers h2 90s',
+    'exit code 65',
+  ],
+  [
+    'a change does not end as done while a linked peer was left out of its last traffic test',
+    'seed 231 peers 5; 0s drift h1; 70s sync anna h1; sent:write-environment#1 mute anna h4,h3 40s; 0s bridge-down h3 200s',
+    'The traffic of 10.0.0.3 10.0.0.4 is not known',
+  ],
+  [
+    'a host is added while an upgrade rests, and the peers run two versions',
+    'seed 1025 peers 3; 0s upgrade cleo; seen:stop#2 pause cleo; ran:lock-release#1+0.1s add ben h4',
+    'ben sees finished',
+  ],
+  [
+    'an upgrade says how to go on if a reboot has started the peer that it stopped',
+    'seed 621 peers 3; 70s upgrade anna; sent:script-swap#1 reboot receiver 25s; sent:script-swap#1 crash sender',
+    'dora sees finished',
+  ],
+  [
+    'a cluster with a chosen range is created on hosts that have no file yet',
+    'seed 1 peers 2 spares 0 new strict; 1s create-encrypted anna',
+    'anna sees finished',
+  ],
+  [
+    'a rollback restarts a peer that has rebooted with the new password',
+    'seed 1 peers 3 strict; 1s password anna; ran:write-environment#1 reboot h1 1s; ran:write-environment#1 pause anna; 40s resume ben; seen:step#5 restore ben',
+    'ben sends unit-restart to h1',
+  ],
+  [
+    'a replacement is begun anew after the old peer has died',
+    'seed 2334 peers 4; 70s replace anna h1,h5; ran:write-environment#1 die h1; ran:write-environment#1 crash anna; 150s unlock cleo; 150s replace cleo h1,h5',
+    'cleo sees finished',
+  ],
+  [
+    'the only running peer is read again for the last traffic test',
+    'seed 1199 peers 3; 0s split h3 120s; 0s cut anna h3 120s; 0s kill h2 900s; 70s remove-dead anna h3; 73s bridge-down h1 90s',
+    'reclaim-peer leaves: ',
+  ],
+  [
+    'a new password is not rolled back to files with different passwords',
+    'seed 4944 peers 3 encrypted; 70s password anna; ran:write-environment#1 crash sender; ran:write-environment#1+15s unlock cleo; ran:write-environment#1+15s password cleo; sent:change#7+4s restore sender',
+    'cleo sees finished',
+  ],
+  [
+    'an add stops at its final check when a peer that was seeded apart comes back',
+    'seed 5737 peers 3 apart; 0s reboot h3 900s; 70s add cleo h4; sent:lock-record#24 kill receiver 90s',
+    'Heal the split first',
+  ],
+  [
+    'the header is not green over the second host of an add',
+    'seed 9654 peers 3 spares 2; 70s add anna h4,h5; ran:lock-release#1 cut sender receiver 0s',
+    'anna sees finished',
+  ],
+  [
+    'a stopped peer has a finding although its host loses power before it is read',
+    'seed 9983 peers 3 encrypted; 0s kill h3 900s; 70s restart-together anna; 70.02s reboot h3 90s',
+    'anna began restart-together',
+  ],
+  [
+    'a removal is resumed with the peers that it began with, while another is away',
+    'seed 10756 peers 3 moved; 70s remove ben h1; sent:change#4 cut ben h3,h2 20s',
+    'dora sees finished',
+  ],
+  [
+    'the rollback of a second password goes back to the first',
+    'seed 12188 peers 3; 70s password anna; ran:lock-release#1+0.1s password ben; ran:change#7+4s restore sender',
+    'ben comes to restart-back',
+  ],
+  [
+    'the finding of a running add stands for each of its hosts',
+    'seed 13210 peers 3 spares 2; 70s add anna h4,h5; ran:lock-release#1 cut sender all 0s',
+    'anna sees finished',
+  ],
+  [
+    'the same chosen password may be set twice',
+    'seed 206 peers 3; 70s password-from-file anna; ran:lock-release#1+0.1s password-from-file ben',
+    'ben sees finished',
+  ],
+  [
+    'the header is not green over the new host of a replacement',
+    'seed 14289 peers 3 encrypted; 70s replace anna h2,h4; ran:lock-release#3 cut sender receiver 0s',
+    'anna sees finished',
+  ],
+  [
+    'a rollback keeps what a change wrote that was unlocked before',
+    'seed 14550 peers 3; 70s set-rolling anna; sent:change#1 pause sender; sent:change#1+1s unlock cleo; sent:change#1+1s set-rolling cleo; ran:unit-stop#1+0.5s restore sender',
+    'cleo comes to restart-back',
+  ],
+  [
+    'the MTU is set again on a bridge that weave made with the old one before its restart',
+    'seed 17230 peers 3 encrypted; 70s set-mtu anna; sent:bridge-mtu#1 pause sender; 0s delete-bridge h2 200s',
+    'dora comes to restart-again',
+  ],
+  [
+    'a rollback sets the old MTU again on such a bridge',
+    'seed 1 peers 3; 70s set-mtu anna; ran:unit-restart#3+1s restore sender; ran:unit-restart#3+0.5s delete-bridge h2 200s; sent:bridge-mtu#4 pause sender',
+    'dora comes to restart-back-again',
+  ],
+  [
+    'an add stops at its final check when a peer comes back that was skipped in the rollback of a password',
+    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 25s; ran:lock-release#1+0.1s add ben h5; sent:write-environment#1+0.1s restore sender',
+    'give all the same WEAVE_PASSWORD',
+  ],
+  [
+    'the limit: a config with the old address of a moved host must be corrected before a resume',
+    'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s',
+    'the config here has 10.0.0.3 instead',
+  ],
+  [
+    'the limit: a peer of a bare majority hides an unfinished change',
+    'seed 10029 peers 3; 0s drift h1; 0s reboot h3 80s; 70s sync anna h1; sent:write-unit#1 lie-unlocked receiver 40s; sent:write-unit#1 pause sender; sent:write-unit#1+11s sync ben h1',
+    'ben began align',
+  ],
+])('%s', async (_, schedule, happens) => {
+  const { violation, lines } = await playSchedule(parseSchedule(schedule));
+  expect(violation).toBeNull();
+  expect(lines.join('\n')).toContain(happens);
+});

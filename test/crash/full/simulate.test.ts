@@ -1,0 +1,87 @@
+import { execFile } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { generate } from '../../simulation/generate.ts';
+import type { plants } from '../../simulation/plants.ts';
+import { playSchedule } from '../../simulation/play.ts';
+import { withPlayers } from '../../simulation/players.ts';
+import { parseSchedule } from '../../simulation/schedule.ts';
+
+const simulate = (...args: string[]) =>
+  new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) =>
+    execFile(process.execPath, ['test/simulation/main.ts', '--workers=1', ...args], (error, stdout, stderr) =>
+      resolve({ code: error?.code ?? 0, stdout, stderr }),
+    ),
+  );
+
+/** Each search starts shortly before its first find. With another generator it only takes longer. */
+const searches: Record<
+  Exclude<keyof typeof plants, 'rest-after-fault'>,
+  readonly [invariant: string, seed: number]
+> = {
+  'half-lock': ['locked', 25],
+  'no-fence': ['locked', 46],
+  'repeated-step': ['confirmed', 1],
+  'rmpeer-twice': ['rmpeer-once', 26],
+  'short-list': ['peers-kept', 16],
+  'green-header': ['verdict', 105],
+  'quiet-end': ['proved', 16],
+  'password-on-record': ['secret', 2],
+};
+
+const printedIn = (stdout: string): string => /--schedule '(.*)'$/m.exec(stdout)?.[1] ?? '';
+
+it.each(Object.entries(searches))('finds the planted fault %s', async (plant, [invariant, seed]) => {
+  const { code, stdout } = await simulate(`--plant=${plant}`, `--seed=${seed}`, '--runs=2000');
+  expect(stdout).toContain(`VIOLATION of ${invariant}: `);
+  expect(code).toBe(1);
+  const withoutPlant = await playSchedule(parseSchedule(printedIn(stdout)));
+  expect(withoutPlant.violation).toBeNull();
+});
+
+// Only a patient person sees a blocked step become ready, so a search would take long.
+it('notices the planted fault rest-after-fault', async () => {
+  const schedule = 'seed 3 peers 3 strict; 1s password anna; ran:write-environment#1 cut anna h2 2s';
+  expect((await simulate('--plant=rest-after-fault', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of confirmed: ',
+  );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it('prints a shorter schedule, and the command that repeats the failure', async () => {
+  const { stdout } = await simulate('--plant=short-list', '--seed=19');
+  const schedule = printedIn(stdout);
+  const { seed, events } = parseSchedule(schedule);
+  expect(events.length).toBeLessThan(generate(seed).events.length);
+  expect(stdout).toContain(`npm run simulate -- --plant short-list --schedule '${schedule}'`);
+  const again = await simulate('--plant', 'short-list', '--schedule', schedule);
+  expect([again.code, again.stdout.split('\n').at(-2)]).toEqual([1, stdout.split('\n')[0]]);
+});
+
+it('plays the same runs in its bundle, where pure functions remember their results', () =>
+  withPlayers(1, undefined, async ([play]) => {
+    for (let seed = 1; seed <= 20; seed += 1)
+      expect((await play?.(generate(seed)))?.lines).toEqual((await playSchedule(generate(seed))).lines);
+  }));
+
+it('gets changes done, and into trouble', async () => {
+  const { code, stdout } = await simulate('--runs=100');
+  expect([code, stdout.split('\n').at(-2)]).toEqual([0, 'No violation in 100 schedules from seed 1.']);
+  for (const [group, counted] of Object.entries({
+    'changes finished': ['add-peer', 'remove-peer', 'reclaim-peer', 'align', 'restart-peer'],
+    commands: ['lost before their end', 'lost after their end', 'stopped by the fence', 'rmpeer'],
+    people: ['refused', 'resumed', 'retried', 'skipped', 'unlocked by force'],
+    'findings demanded': ['no owner', 'two owners'],
+    'resumed after the faults': ['finished'],
+  }))
+    for (const what of counted) expect(stdout).toMatch(new RegExp(`^${group}:.* [1-9]\\d* ${what}`, 'm'));
+});
+
+it.each([
+  ['--runs=0', 'a whole number from 1'],
+  ['--seed=1.5', 'a whole number from 0'],
+  ['--plant=tree', 'half-lock, no-fence'],
+  ['--schedule=tonight', 'a schedule begins like'],
+  ['--fast', 'unknown option'],
+])('refuses %s', async (argument, why) =>
+  expect(await simulate(argument)).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(why) }),
+);

@@ -1,0 +1,165 @@
+import { describe, expect, it } from 'vitest';
+import { findAdditions } from '../../../source/change/additions/additions.ts';
+import { describeLostAdditions } from '../../../source/change/additions/describe.ts';
+import { saveAdditions, savedAdditions } from '../../../source/change/additions/saved-additions.ts';
+import { planPage } from '../../../source/change/describe/plan.ts';
+import { plannedState } from '../../../source/change/engine/open-run.ts';
+import { planContent } from '../../../source/change/review/plan-content.ts';
+import { planDifferences } from '../../../source/change/review/plan-differences.ts';
+import { commandOf } from '../../../source/change/steps/step.ts';
+import type { Container, HostContainers } from '../../../source/host/containers.ts';
+import { boundedNotes } from '../../../source/lock/record.ts';
+import { container, containersOf } from '../../support/cluster/containers.ts';
+import { host, stepOf } from '../../support/cluster/world.ts';
+import { textOf } from '../../support/plans/messages.ts';
+import { changeOf, five, issues, maintenanceOf, worldAt } from '../../support/plans/steps.ts';
+
+const h2 = host('h2');
+const at = (name: string, ...addresses: string[]) =>
+  container(name, { addresses, hostName: `${name}.weave.local` });
+const shop = at('shop', '10.32.0.7/12');
+const db = at('db', '10.40.0.1/12');
+const entry = (owner: string, address: string, name: string) => ({
+  owner,
+  address,
+  name: `${name}.weave.local`,
+});
+const ownName = entry(shop.id, '10.32.0.7', 'shop');
+const alias = entry(shop.id, '10.32.0.7', 'orders');
+const toDb = entry('weave:extern', '10.40.0.1', 'sql');
+const exposed = { bridgeAddresses: ['10.32.0.9/12'], dnsEntries: [entry('weave:expose', '10.32.0.9', 'gw')] };
+
+/** What h2 has besides the container shop, and the containers of h3. */
+type State = Partial<HostContainers> & { readonly onH3?: readonly Container[] };
+
+const healthy = worldAt('18-golden-add/0-before');
+const contextOf = ({ onH3 = [db], ...own }: State) =>
+  healthy({
+    hosts: {
+      h2: { containers: containersOf([shop], { dnsEntries: [], bridgeAddresses: [], ...own }) },
+      h3: { containers: containersOf(onH3) },
+    },
+  });
+const restart = maintenanceOf(five, 'h2');
+
+/** Returns the context of another console, which knows of the time before the stop only from the lock record. */
+const resumed = (before: State, after: State) => {
+  const saved = boundedNotes(commandOf(stepOf(restart, 'stop'))?.saveBefore?.(contextOf(before)) ?? {});
+  return { ...contextOf(after), saved };
+};
+
+const names = (...dnsEntries: ReturnType<typeof entry>[]): State => ({ dnsEntries });
+
+it.each<[string, State, State, string]>([
+  [
+    'an added name, but not the host name',
+    names(ownName, alias),
+    {},
+    `name 10.32.0.7 ${shop.id} orders.weave.local\n`,
+  ],
+  ['no name that is back already', names(alias), names(alias), ''],
+  [
+    'a name at the new address of its container, in the same subnet',
+    names(alias),
+    { attached: [at('wiki', '10.32.0.7/12'), at('shop', '10.2.0.1/24', '10.32.0.8/12')] },
+    `name 10.32.0.8 ${shop.id} orders.weave.local\n`,
+  ],
+  ['no name of a container that is not back', names(alias), { attached: [] }, ''],
+  [
+    'no name whose address another container has',
+    names(alias),
+    { attached: [at('wiki', '10.32.0.7/12')] },
+    '',
+  ],
+  [
+    'a name for a container on another host',
+    names(toDb),
+    {},
+    'name 10.40.0.1 weave:extern sql.weave.local\n',
+  ],
+  ['no such name if another has that address now', names(toDb), { onH3: [at('wiki', '10.40.0.1/12')] }, ''],
+  ['no such name if nobody has that address now', names(toDb), { onH3: [] }, ''],
+  [
+    'a name for an address outside weave',
+    names(entry('weave:extern', '192.0.2.1', 'mail')),
+    {},
+    'name 192.0.2.1 weave:extern mail.weave.local\n',
+  ],
+  [
+    'an exposed address and its name',
+    exposed,
+    {},
+    'expose 10.32.0.9/12\nname 10.32.0.9 weave:expose gw.weave.local\n',
+  ],
+  ['neither if a container has that address', exposed, { onH3: [at('wiki', '10.32.0.9/12')] }, ''],
+])('a restart gives back %s', (_, before, after, input) => {
+  const context = resumed(before, after);
+  const restore = stepOf(restart, 'names-after-start', context.saved);
+  expect(commandOf(restore)?.command(context)?.input?.reveal()).toBe(input);
+});
+
+it.each<[string, State, RegExp]>([
+  ['nothing if all is back', names(toDb), /^$/],
+  ['the command for a name that is missing', {}, /lacks sql.*weave dns-add 10.40.0.1 -h sql.weave.local/s],
+  ['that its container is gone', { onH3: [] }, /not back at its address/],
+  ['that its address is taken', { onH3: [at('wiki', '10.40.0.1/12')] }, /has the address now: sql/],
+  ['that weave lists no names', { dnsEntries: undefined }, /is not known/],
+])('the end of a change says %s', (_, after, text) => {
+  expect(
+    describeLostAdditions(resumed(names(toDb), after), h2)
+      .map(textOf)
+      .join(),
+  ).toMatch(text);
+});
+
+it('tries again before the final check if a container was not back', () => {
+  const context = resumed(names(alias), { attached: [] });
+  const saved = {
+    ...context.saved,
+    ...stepOf(restart, 'names-after-start', context.saved).saveState?.(context),
+  };
+  const ids = restart.steps(saved).map(({ id }) => id);
+  expect(ids.slice(-4)).toEqual(['names-after-start', `traffic:${h2}`, `names-late:${h2}`, 'summary']);
+});
+
+it('does not stop weave while the names that the plan has listed are not known', () => {
+  const saved = plannedState(restart, contextOf(names(alias)));
+  expect(issues(restart, 'stop', contextOf({ dnsEntries: undefined }), saved)).toBe('unknown names-known');
+});
+
+it('lists an exposed address in the plan only if the host may reboot', () => {
+  const lists = (change: typeof restart) =>
+    planPage(change, contextOf({ bridgeAddresses: ['10.32.0.9/12'] }))
+      .join()
+      .includes('restores them: 10.32.0.9/12');
+  expect([lists(restart), lists(changeOf('restart-together', five))]).toEqual([true, false]);
+});
+
+it('keeps a reviewed plan valid if a name was added since', () => {
+  const planOf = (state: State) => planContent(restart, contextOf(state));
+  expect(planOf(names(alias)).steps).toHaveLength(planOf({}).steps.length + 1);
+  expect(planDifferences(planOf({}), planOf(names(alias)))).toEqual([]);
+});
+
+describe('a lock record', () => {
+  const many = (length: number) =>
+    findAdditions(
+      contextOf(names(...Array.from({ length }, (_, n) => entry(shop.id, '10.32.0.7', `n${n}`)))),
+      h2,
+    );
+  const stored = (length: number) => savedAdditions(boundedNotes(saveAdditions(many(length), h2)), h2);
+
+  it('holds 500 names', () => expect(stored(500)).toEqual({ ...many(500), dropped: 0 }));
+  it('tells if it had no room', () => expect(stored(2_000)).toMatchObject({ names: [], dropped: 2_000 }));
+  it('brings no malformed word into a command', () => {
+    const saved = {
+      [`added-names:${h2}`]: [
+        '- ../ip 10.32.0.1 a',
+        '- weave:extern --help a',
+        '- weave:extern 10.32.0.1 $(a)',
+      ],
+      [`exposed:${h2}`]: ['net:default'],
+    };
+    expect(savedAdditions(saved, h2)).toMatchObject({ names: [], exposed: [] });
+  });
+});

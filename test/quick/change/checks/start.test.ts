@@ -1,0 +1,310 @@
+import { describe, expect, it } from 'vitest';
+import { type CheckContext, runChecks } from '../../../../source/change/checks/check.ts';
+import { launchesLikeSource } from '../../../../source/change/checks/config/unit-files.ts';
+import { planPage } from '../../../../source/change/describe/plan.ts';
+import type { Procedure } from '../../../../source/change/procedure.ts';
+import { stepDiff } from '../../../../source/change/steps/step.ts';
+import type { FileFlaw, StartFacts } from '../../../../source/host/host-facts.ts';
+import {
+  describeDockerUpdate,
+  dockerObstacle,
+  dockerSpecificVariables,
+  iptablesObstacle,
+  withCopiedFiles,
+} from '../../../../source/host/startup/start-obstacles.ts';
+import { containerFacts, known, startFacts } from '../../../support/cluster/watches.ts';
+import {
+  factsOf,
+  fileOf,
+  type Given,
+  host,
+  peersLine,
+  stepOf,
+  unitFileOf,
+  unitOf,
+} from '../../../support/cluster/world.ts';
+import { textOf } from '../../../support/plans/messages.ts';
+import {
+  changeOf,
+  five,
+  including,
+  issues,
+  maintenanceOf,
+  withIpam,
+  worldAt,
+} from '../../../support/plans/steps.ts';
+
+const [restart, all, reset] = [
+  maintenanceOf(five, 'h2'),
+  maintenanceOf(five),
+  changeOf('wipe-peer', five, 'h2'),
+];
+const each = <T>(value: T) => Object.fromEntries(five.map((name) => [name, value]));
+const world = (hosts: Record<string, Given>): CheckContext =>
+  worldAt('18-golden-add/0-before')({ hosts, reports: each(withIpam({ range: '10.32.0.0/12' })) });
+const said = (change: Procedure, id: string, hosts: Record<string, Given>) =>
+  textOf(
+    runChecks(stepOf(change, 'preflight').preconditions, world(hosts)).find(({ check }) => check === id)
+      ?.because,
+  )?.replaceAll('10.77.0.1', 'h');
+
+const start = (given: Partial<StartFacts>): Given => ({ start: startFacts(given) });
+const docker = (version: string, oldestApi: string, more: Partial<StartFacts> = {}) =>
+  start({ docker: { version, oldestApi }, ...more });
+const file = (given: Parameters<typeof fileOf>[1]): Given => ({
+  file: fileOf([peersLine(...five), 'WEAVE_MTU=1400'], given),
+});
+const flaw = (kind: FileFlaw['kind'], variable = 'PEERS') => file({ flaws: [{ kind, line: 1, variable }] });
+const vpn = { routes: known(['10.40.0.0/16']) };
+const failed = {
+  unit: unitOf({ active: 'failed', result: 'timeout' }),
+  container: known(containerFacts({ status: 'exited' })),
+};
+
+it.each<[string, string, Given]>([
+  ['Docker 25', 'docker-fits', docker('25.0.0', '1.24')],
+  ['Docker 28 under a stopped peer', 'docker-fits', { ...failed, ...docker('28.5.2', '1.24') }],
+  ['Podman', 'docker-fits', start({ docker: 'podman' })],
+  ['a route in the default range', 'range-free', vpn],
+  ['a route around the default range', 'range-free', { routes: known(['10.0.0.0/8']) }],
+  ['a name that weave won’t find', 'resolves', file({ unresolved: ['db5.local'] })],
+  ['a byte order mark', 'file-read !', flaw('byte-order-mark')],
+  ['a comment that goes on', 'file-read !', flaw('continued-comment')],
+  ['a value in Latin-1', 'file-read !', flaw('not-utf-8', '')],
+  ['no script', 'script', start({ missingScript: '/usr/local/bin/weave' })],
+  ['no image', 'images', start({ images: ['weaveexec:2.8.1'] })],
+  ['a full disk', 'disk', start({ disk: { folder: '/var/lib/docker', freeKib: 0 } })],
+])('%s blocks the plan, the stop, the reset and the start', (_, id, h2) => {
+  for (const change of [restart, all, reset]) {
+    const on = change === all ? `:${host('h2')}` : '';
+    for (const step of ['preflight', `stop${on}`, `start${on}`])
+      expect(issues(change, step, world({ h2 }))).toContain(`block ${id}`);
+  }
+  expect(issues(reset, 'wipe', world({ h2 }))).toContain(`block ${id}`);
+});
+
+const modern = { scriptVersion: known('2.9.0') };
+const api = { unitVariables: { DOCKER_API_VERSION: '1.44' } };
+
+it.each<[string, string, Given]>([
+  ['', 'a Docker that allows old clients', docker('25.0.5', '1.12')],
+  ['', 'weave 2.9.0 on Docker 28', { ...modern, ...docker('28.5.2', '1.24') }],
+  [
+    '',
+    'weave 2.8.10 on Docker 28',
+    { scriptVersion: known('2.8.10'), ...docker('28.5.2', '1.24', { images: null }) },
+  ],
+  [
+    '',
+    'newer images by WEAVE_VERSION',
+    { ...file({ settings: { WEAVE_VERSION: '2.9.0' } }), ...docker('28.5.2', '1.24') },
+  ],
+  ['block docker-fits', 'Docker 29', { ...modern, ...docker('29.0.0', '1.44') }],
+  [
+    'block docker-fits',
+    'an API version for the script alone',
+    { ...modern, ...docker('29.0.0', '1.44', api) },
+  ],
+  ['', 'an API version for both', { ...modern, ...docker('29.0.0', '1.44', { ...api, isApiPassed: true }) }],
+  ['', 'a comment with \\ in systemd 254', { ...flaw('continued-comment'), ...start({ systemd: 254 }) }],
+])('the start: "%s" for %s', (expected, _, h2) => {
+  expect(issues(restart, 'start', world({ h2 }))).toBe(expected);
+});
+
+it.each<[string, string, Given]>([
+  ['block range-free', 'a route in a given range', { ...vpn, ...start({ isRangeGiven: true }) }],
+  [
+    'block range-free',
+    'a route in a range from PEERS',
+    { routes: known(['10.2.3.0/24']), ...file({ settings: { PEERS: '--ipalloc-range 10.2.0.0/16' } }) },
+  ],
+  ['warn file-read', 'a byte order mark', flaw('byte-order-mark', 'WEAVE_MTU')],
+  ['warn docker-fits', 'an unknown Docker version', start({ docker: null })],
+  ['warn images', 'missing images', { ...failed, ...start({ images: [] }) }],
+])('what weave may survive is decided once, in the plan: "%s" for %s', (expected, _, h2) => {
+  expect(issues(restart, 'preflight', world({ h2 }))).toContain(expected);
+  expect(issues(restart, 'start', world({ h2 }))).toBe('');
+});
+
+it('names in PEERS that resolve block nothing', () => {
+  const named = world(
+    each(file({ peers: five, resolved: Object.fromEntries(five.map((name) => [name, host(name)])) })),
+  );
+  for (const step of ['preflight', 'stop', 'start']) {
+    expect(issues(restart, step, named)).toBe('');
+    expect(issues(reset, step, named)).not.toContain('resolves');
+  }
+  expect(issues(all, 'preflight', named)).toBe('');
+});
+
+it('says one sentence for all hosts', () => {
+  expect(said(all, 'docker-fits', each(docker('27.3.1', '1.24')))).toBe(
+    "Weave 2.8.1 can't start with Docker 27.3.1 on h1 h2 h3 h4 h5: client version 1.18 is too old. Install weave 2.8.3 or later first: weave-console upgrade --download 2.9.0.",
+  );
+  expect(said(all, 'resolves', each(file({ unresolved: ['b', 'a'] })))).toMatch(
+    /^a b don't resolve on h1 h2 h3 h4 h5 by/,
+  );
+  expect(said(restart, 'docker-fits', { h2: start({ docker: 'podman' }) })).toBe(
+    'The docker command on h2 is Podman, and weave needs Docker.',
+  );
+  expect(said(restart, 'file-read', { h2: flaw('not-utf-8', '') })).toMatch(
+    /^Line 1 of .* Weave would start without PEERS/,
+  );
+});
+
+it('the plan checks what later steps need', () => {
+  expect(issues(all, 'preflight', world({ h5: { unit: unitOf({ load: 'masked' }) } }))).toBe(
+    'block come-back',
+  );
+  const hosts = { h2: docker('28.5.2', '1.24'), h5: file({ writable: false }) };
+  expect(issues(changeOf('remove-peer', five, 'h2'), 'preflight', world(hosts))).toBe(
+    'block files-editable, block docker-fits',
+  );
+});
+
+it('warns of a Docker upgrade before the work on the host', () => {
+  for (const change of [restart, all])
+    expect(planPage(change, world({})).join(' ')).toContain("weave 2.8.1 won't start on Docker 25 or later");
+});
+
+it('a start fails as soon as systemd gives up, and not before', () => {
+  const result = (h2: Given, since = 0) =>
+    stepOf(restart, 'start').wait.failFastReason?.(world({ h2 }), since);
+  expect(textOf(result({ ...failed, lastLine: 'pulling' }))).toBe(
+    `Weave did not start on ${host('h2')}. systemd says: “failed, timeout”. Its log ends: “pulling”.`,
+  );
+  expect(result({ unit: unitOf({ active: 'activating' }) })).toBeNull();
+  expect(textOf(result({ unit: unitOf({ active: 'activating', sub: 'auto-restart' }) }))).toContain(
+    'did not start',
+  );
+  expect(result({ ...failed, at: 5 }, 6)).toBeNull();
+});
+
+it('sync removes a byte order mark on every host, and spreads no other flaw', () => {
+  const sync = changeOf('align', five, 'h1');
+  const marked = world(each(flaw('byte-order-mark')));
+  expect(issues(sync, 'preflight', marked)).toBe('');
+  for (const name of five)
+    expect(stepDiff(stepOf(sync, `file:${host(name)}`), marked)?.lines).toEqual(['- (byte order mark)']);
+  expect(
+    issues(sync, 'preflight', world({ h1: { ...flaw('continued-comment'), ...start({ systemd: 257 }) } })),
+  ).toBe('block file-read');
+});
+
+describe('the unit reads the environment file', () => {
+  const reads = (h2: Given, does: boolean) =>
+    expect(issues(restart, 'start', world({ h2 }))).toEqual(including(does ? '' : 'block unit-reads-list'));
+  const own = 'EnvironmentFile=/etc/sysconfig/weave';
+
+  it.each([
+    [' EnvironmentFile = -/etc/sysconfig/weave \r', true],
+    ['EnvironmentFile=\\\n  %E/sysconfig/%N', true],
+    ['EnvironmentFile=/etc/sysconfig/we*', true],
+    [`${own}\nEnvironmentFile=-/etc/other`, true],
+    [`EnvironmentFile=\n${own}`, true],
+    [`${own}\nEnvironmentFile=`, false],
+    ['EnvironmentFile="/etc/sysconfig/weave"', false],
+    [`[Install]\n${own}`, false],
+  ])('by its text %j: %s', (text, does) => {
+    reads(
+      { unitFile: unitFileOf({ lines: ['\ufeff[Service]', 'ExecStart=weave launch $PEERS', text] }) },
+      does,
+    );
+  });
+});
+
+describe('DOCKER_API_VERSION', () => {
+  const dockers = {
+    20: { version: '20.10.24', oldestApi: '1.12', newestApi: '1.41' },
+    28: { version: '28.5.2', oldestApi: '1.24', newestApi: '1.51' },
+    29: { version: '29.0.1', oldestApi: '1.44', newestApi: '1.52' },
+  };
+  const on = (major: keyof typeof dockers, value?: string): Given => ({
+    ...modern,
+    ...start({ docker: dockers[major], isApiPassed: value !== undefined }),
+    file: fileOf([peersLine(...five), ...(value ? [`DOCKER_API_VERSION=${value}`] : [])]),
+  });
+  const facts = (name: string, given: Given) => ({ ...factsOf(name), ...given });
+
+  it('blocks a restart if it is too new', () => {
+    expect(said(restart, 'docker-fits', { h2: on(20, '1.44') })).toBe(
+      "Weave can't start with Docker 20.10.24 on h2: DOCKER_API_VERSION is 1.44, and this Docker takes at most 1.41. Remove DOCKER_API_VERSION, also from WEAVE_DOCKER_ARGS, in /etc/sysconfig/weave.",
+    );
+  });
+
+  it.each([
+    ['brings it to an older Docker', on(29, '1.44'), on(20), 'block docker-fits'],
+    ['takes it from a Docker that needs it', on(28), on(29, '1.44'), 'block docker-fits'],
+    ['brings it to a Docker that takes it', on(29, '1.44'), on(28), ''],
+    ['removes a value that is too new', on(20), on(20, '1.44'), ''],
+    ['changes nothing about it', on(28), on(29), ''],
+  ])('a sync that %s', (_, h1, other, expected) => {
+    expect(issues(changeOf('align', five, 'h1'), 'preflight', world({ ...each(other), h1 }))).toBe(expected);
+  });
+
+  it.each([
+    [
+      'no value suits both',
+      on(20),
+      on(29),
+      'The files are copied from h1, and no API version suits both Dockers. Update the older Docker first.',
+    ],
+    [
+      'one value suits both',
+      on(28),
+      on(29),
+      'Set DOCKER_API_VERSION=1.44 and WEAVE_DOCKER_ARGS="-e DOCKER_API_VERSION=1.44" in /etc/sysconfig/weave on h1, which is copied.',
+    ],
+    [
+      'neither needs it',
+      on(28, '1.44'),
+      on(20),
+      'Remove DOCKER_API_VERSION, also from WEAVE_DOCKER_ARGS, in /etc/sysconfig/weave on h1, which is copied.',
+    ],
+  ])('the advice for a copy if %s', (_, from, to, remedy) => {
+    const source = facts('h1', from);
+    expect(textOf(dockerObstacle(withCopiedFiles(facts('h2', to), source), source)?.remedy)).toBe(remedy);
+  });
+
+  it.each([
+    ['one Docker needs it', on(29, '1.44'), ['DOCKER_API_VERSION', 'WEAVE_DOCKER_ARGS']],
+    ['no Docker needs it', on(28, '1.44'), []],
+  ])('may differ between hosts only for a reason: %s', (_, h1, expected) => {
+    expect(dockerSpecificVariables([facts('h1', h1), facts('h2', on(20))])).toEqual(expected);
+  });
+
+  it('is not advised before an update if the present Docker refuses it', () => {
+    expect(textOf(describeDockerUpdate({ ...facts('h1', on(20)), dockerUpdate: '29.0.1' }))).toMatch(
+      /Do that after the update: Docker 20.10.24 refuses this value.$/,
+    );
+  });
+});
+
+it.each([
+  ['2.8.1', true, true],
+  ['2.8.1', undefined, false],
+  ['2.9.0', true, false],
+] as const)(
+  'weave %s on nf_tables that needs its rules (%s) gets a warning: %s',
+  (version, needsWeaveRules, warns) => {
+    const facts = { ...factsOf('h1'), start: startFacts({ iptables: 'nft', needsWeaveRules }) };
+    expect(iptablesObstacle(facts, version) !== null).toBe(warns);
+  },
+);
+
+it('names the ways out for legacy iptables', () => {
+  const facts = { ...factsOf('h1'), start: startFacts({ iptables: 'legacy' }) };
+  expect(textOf(iptablesObstacle(facts, '2.9.0')?.remedy)).toBe(
+    'Use weave 2.8.10, or switch the host to iptables-nft and reboot it first.',
+  );
+});
+
+it.each([
+  ['warns of sleeve, with which it still links', ['WEAVE_NO_FASTDP=1'], 'warn'],
+  ['is blocked by any other setting', ['WEAVE_NO_FASTDP=1', 'WEAVE_MTU=1300'], 'block'],
+  ['passes with the same settings', [], 'pass'],
+])('a new host %s', (_, lines, level) => {
+  const withLines = (...more: string[]) => ({ file: fileOf([peersLine(...five), ...more]) });
+  const context = world({ h1: withLines(), h2: withLines(...lines) });
+  expect(runChecks([launchesLikeSource('10.77.0.11', '10.77.0.12')], context)).toMatchObject([{ level }]);
+});

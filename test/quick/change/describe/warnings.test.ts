@@ -1,0 +1,119 @@
+import { describe, expect, it } from 'vitest';
+import { hostRef, type Message, msg } from '../../../../source/base/text/message.ts';
+import type { CheckRecord } from '../../../../source/change/checks/check.ts';
+import { describeChange } from '../../../../source/change/describe/describe.ts';
+import { groupWarnings } from '../../../../source/change/describe/warnings.ts';
+import { currentUnresolvedChecks } from '../../../../source/change/engine/evaluate-step.ts';
+import { loggedAcceptances } from '../../../../source/change/history/record.ts';
+import { fitsOnScreen } from '../../../../source/ui/screens/change.ts';
+import { host, peersLine } from '../../../support/cluster/world.ts';
+import { type PlayedChange, playChange, procedureFor } from '../../../support/plans/played-change.ts';
+import { addStage, five, member, type Stage } from '../../../support/plans/recorded-changes.ts';
+
+const sync = procedureFor('align', host('h1'));
+
+/** h1 has these settings, and the others have none. */
+const giveSource = (stage: Stage, ...settings: string[]): Stage => {
+  for (const name of five)
+    stage.readings.set(host(name), member(name, [peersLine(...five), ...(name === 'h1' ? settings : [])]));
+  return stage;
+};
+
+const panelOf = (change: PlayedChange, height = 39) => {
+  const { run, steps, now } = change.snapshot();
+  return describeChange(run, steps, now, { fits: fitsOnScreen(80, height) });
+};
+
+const accept = (change: PlayedChange, height?: number) => {
+  for (const { check } of panelOf(change, height).accepts ?? []) change.send({ kind: 'acknowledged', check });
+};
+
+const planWithPassword = () => {
+  const plan = playChange(sync, { stage: giveSource(addStage(), 'WEAVE_PASSWORD=one'), plan: true });
+  plan.toQuestion();
+  return plan;
+};
+
+const startedFrom = (plan: PlayedChange) => {
+  accept(plan);
+  const change = playChange(sync, { stage: plan.stage, decided: plan.snapshot().run });
+  change.toQuestion();
+  return change;
+};
+
+const openChecks = (change: PlayedChange) =>
+  currentUnresolvedChecks(change.snapshot().run).map(({ check }) => check);
+
+describe('the plan of a sync that copies a password', () => {
+  it('shows its own warnings and those of later steps together, and one answer accepts them', () => {
+    const plan = planWithPassword();
+    const warnings = panelOf(plan).lines.filter(({ text }) => text.startsWith('▲'));
+    expect(warnings.map(({ text }) => text)).toEqual(
+      expect.arrayContaining([
+        expect.stringContaining('The running peers do not encrypt'),
+        '▲ Copied from h1 and not shown: WEAVE_PASSWORD.',
+      ]),
+    );
+    accept(plan);
+    expect(panelOf(plan).kind).toBe('plan');
+  });
+
+  it('accepts only the warnings that are wholly on a low screen, and then shows the rest', () => {
+    const plan = planWithPassword();
+    expect(panelOf(plan, 12).title).toMatch(/^1 of \d warnings$/);
+    accept(plan, 12);
+    expect(panelOf(plan).lines.map(({ text }) => text)).toContain(
+      '▲ Copied from h1 and not shown: WEAVE_PASSWORD.',
+    );
+  });
+
+  it('leaves no warning to the steps, so that one answer covers all hosts, and all is on record', () => {
+    const change = startedFrom(planWithPassword());
+    expect(panelOf(change).lines[0]?.text).toBe('Copy the config file to 4 hosts?');
+    expect(loggedAcceptances(change.snapshot().log)).toContain(
+      'Copied from h1 and not shown: WEAVE_PASSWORD.',
+    );
+  });
+
+  it('warns again in the step if the hidden bytes have changed since', () => {
+    const change = startedFrom(planWithPassword());
+    giveSource(change.stage, 'WEAVE_PASSWORD=another');
+    change.pass();
+    expect(openChecks(change)).toEqual(['hidden']);
+  });
+});
+
+describe('results are one warning', () => {
+  const [h1, h2, h3, h4] = five.map(host).map(hostRef);
+  const warning = (because: Message): CheckRecord => ({
+    check: 'c',
+    title: '',
+    mandatory: false,
+    level: 'warn',
+    because,
+  });
+  it.each<[string, Message[], string[][]]>([
+    ['if they say the same', [msg`${h1} is away.`, msg`${h1} is away.`], [[]]],
+    [
+      'if they differ in one host',
+      [msg`${h2} is away.`, msg`${h3} is away.`, msg`${h4} is away.`],
+      [['10.77.0.13', '10.77.0.14']],
+    ],
+    [
+      'and a host that all name is not among the others',
+      [msg`${h2} gets it from ${h1}.`, msg`${h3} gets it from ${h1}.`],
+      [['10.77.0.13']],
+    ],
+    ['not if they differ in two hosts', [msg`${h1} can't see ${h2}.`, msg`${h3} can't see ${h4}.`], [[], []]],
+    [
+      'not if they differ in an address that is meant as one',
+      ['It names 10.77.0.11.', 'It names 10.77.0.12.'],
+      [[], []],
+    ],
+    ['not if they differ in anything else', [msg`${h1} runs 2.8.0.`, msg`${h2} runs 2.8.1.`], [[], []]],
+  ])('%s', (_, sentences, others) => {
+    const groups = groupWarnings(sentences.map(warning));
+    expect(groups.map(({ alsoOf }) => alsoOf)).toEqual(others);
+    expect(groups.flatMap(({ results }) => results)).toHaveLength(sentences.length);
+  });
+});

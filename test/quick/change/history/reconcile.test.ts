@@ -1,0 +1,67 @@
+import { expect, it } from 'vitest';
+import { formatLine } from '../../../../source/base/text/render.ts';
+import { type ChangeEvidence, reconcileRecord } from '../../../../source/change/history/reconcile.ts';
+import { buildChangeRecord } from '../../../../source/change/history/record.ts';
+import { type LockNote, noteOfRecord } from '../../../../source/lock/note.ts';
+import { host } from '../../../support/cluster/world.ts';
+import { lockRecord, playChange, procedureFor } from '../../../support/plans/played-change.ts';
+
+/** Returns the result and the undo of an add whose log ends before this step. */
+const reconciled = (step: string, evidence: ChangeEvidence) => {
+  const change = playChange(procedureFor('add-peer', host('h6')));
+  const record = buildChangeRecord(change.until(step, step === 'end' ? 'done' : 'ready').snapshot().log);
+  if (record === null) throw new Error('The change has no log.');
+  const { result, undo } = reconcileRecord(record, evidence);
+  return [result, undo.map(formatLine).join('\n')];
+};
+
+const free = { kind: 'free' };
+const taken = noteOfRecord('taken', lockRecord);
+const byBen = { ...lockRecord, epoch: 2, who: 'ben@desk' };
+const released = (more: Partial<LockNote>): LockNote => ({ ...noteOfRecord('released', byBen), ...more });
+const finished = released({ outcome: 'finished', undo: ['weave-console remove h6 {cluster}'] });
+const later = (procedure: string, outcome = 'finished') => released({ id: 'later', procedure, outcome });
+const after = (...notes: readonly LockNote[]) => ({ lock: free, audits: [[taken, ...notes]] });
+const withheld = /^Not offered: [^\n]*$/;
+
+it.each<readonly [string, ChangeEvidence, string, RegExp]>([
+  ['the peers were not asked', { lock: null }, 'not finished', withheld],
+  ['it is left behind', { lock: { kind: 'left-behind', record: lockRecord } }, 'not finished', /rm \/etc/],
+  [
+    'ben has it',
+    { lock: { kind: 'held', record: byBen } },
+    'interrupted, then resumed by ben@desk',
+    withheld,
+  ],
+  ['only the lock is gone', { lock: free }, 'interrupted, then finished or unlocked', withheld],
+  ['ben finished it', after(finished), 'done', /^weave-console remove h6( --cluster \w+)?$/],
+  ['an earlier release finished it', after(released({ outcome: 'finished' })), 'done', /^Not known here/],
+  ['traffic fails', after({ ...finished, outcome: 'traffic' }), 'finished, but traffic fails', /remove h6/],
+  ['ben rolled it back', after(released({ outcome: 'rolled-back' })), 'rolled back', /^Nothing to undo/],
+  [
+    'ben unlocked it',
+    after(released({ procedure: 'break-lock' })),
+    'not finished, force-unlocked by ben@desk',
+    withheld,
+  ],
+  ['another change followed', after(finished, later('remove-peer')), 'done', withheld],
+  [
+    'one peer has another undo',
+    { lock: free, audits: [[finished], [{ ...finished, undo: ['  reboot'] }]] },
+    'done',
+    /^Not known here/,
+  ],
+])('the record of an interrupted change: %s', (_, evidence, result, undo) => {
+  expect(reconciled('launch', evidence)).toEqual([result, expect.stringMatching(undo)]);
+});
+
+it.each<readonly [string, ChangeEvidence, RegExp]>([
+  ['nothing followed', after(), /^Remove h6 again/],
+  ['a restart followed', after(later('restart-peer')), /^Remove h6 again/],
+  ['a change was rolled back', after(later('set', 'rolled-back')), /^Remove h6 again/],
+  ['a removal followed', after(later('remove-peer')), withheld],
+  ['another change is running', { lock: { kind: 'held', record: { ...byBen, id: 'later' } } }, withheld],
+  ['the peers were not asked', { lock: null }, /^It is not known whether .*\nRemove h6 again/],
+])('the undo of a finished change: %s', (_, evidence, undo) => {
+  expect(reconciled('end', evidence)).toEqual(['done', expect.stringMatching(undo)]);
+});

@@ -1,0 +1,278 @@
+import { describe, expect, it } from 'vitest';
+import { msg } from '../../../source/base/text/message.ts';
+import { type CheckContext, runChecks } from '../../../source/change/checks/check.ts';
+import type { ChangeKind } from '../../../source/change/procedures/index.ts';
+import { endState, type SavedState } from '../../../source/change/saved-state.ts';
+import { trafficOf } from '../../../source/change/steps/step.ts';
+import type { TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
+import type { Container, HostContainers } from '../../../source/host/containers.ts';
+import { container, containersOf, failing, trafficTestOf } from '../../support/cluster/containers.ts';
+import { host, stepOf } from '../../support/cluster/world.ts';
+import { plainLines } from '../../support/plans/messages.ts';
+import { changeOf, five, maintenanceOf, worldAt } from '../../support/plans/steps.ts';
+import { recordedWorld } from '../../support/setups/recordings.ts';
+
+const healthy = worldAt('18-golden-add/0-before');
+const ids = five.map(host);
+const [H2, H4, H5] = [host('h2'), host('h4'), host('h5')];
+const restart = maintenanceOf(five, 'h2');
+const named = (text: string) => text.replaceAll(/10\.77\.0\.1(\d)/g, 'h$1');
+
+const tested = (test: TrafficTest, saved: SavedState = {}, context = healthy()): CheckContext => ({
+  ...context,
+  saved,
+  traffic: { step: '', at: 0, test },
+});
+
+/** The level and the sentence of one check of a step. */
+const said = (step: string, check: string, context: CheckContext, procedure = restart) => {
+  const [result] = runChecks(
+    stepOf(procedure, step, context.saved).preconditions.filter(({ id }) => id === check),
+    context,
+  );
+  return named(plainLines(msg`${result?.level}: ${result?.because}`, ...(result?.details ?? [])).join('\n'));
+};
+
+it.each<[ChangeKind, string | null, string]>([
+  ['restart-peer', 'h2', 'preflight > traffic, start > traffic:h2, traffic:h2 > summary'],
+  ['add-peer', 'h6', 'preflight > traffic, prime > traffic:h6, connect:h2 > summary'],
+  [
+    'upgrade',
+    null,
+    'preflight > traffic, start:h1 > traffic:h1, start:h2 > traffic:h2, traffic:h2 > summary',
+  ],
+  ['remove-peer', 'h2', 'preflight > traffic, retire-file > summary'],
+  ['prime', 'h1', ''],
+])('tests traffic in %s', (kind, target, expected) => {
+  const steps = changeOf(kind, ['h1', 'h2'], target).steps({});
+  expect(
+    named(steps.flatMap((one, at) => (trafficOf(one) ? `${steps[at - 1]?.id} > ${one.id}` : [])).join(', ')),
+  ).toBe(expected);
+});
+
+describe('traffic', () => {
+  const fine = trafficTestOf(ids);
+  const cutOff = trafficTestOf(ids, failing('none', H2));
+  const small = trafficTestOf(ids, failing('no-large', H2));
+  const untested = trafficTestOf(ids, failing('unknown', H2), {
+    [H2]: { notTested: 'it needs root', dns: 'unknown' },
+  });
+  const noDns = trafficTestOf(ids, undefined, { [H2]: { dns: 'silent' } });
+  const noBridge = trafficTestOf(ids, failing('unknown', H2), {
+    [H2]: { notTested: 'it has no bridge', dns: 'unknown', faults: ['bridge'] },
+  });
+  const baseline = (test: TrafficTest) => stepOf(restart, 'traffic').saveState?.(tested(test)) ?? {};
+
+  it('that fails before the change only warns', () => {
+    expect(said('traffic', 'traffic-before', tested(cutOff))).toBe(
+      "warn: Traffic was already failing before this change. Containers on h2 can't reach other hosts. For the cause, run: weave-console traffic",
+    );
+  });
+
+  it.each([
+    ['works as before', fine, fine, 'pass'],
+    ['is mended', cutOff, fine, 'pass'],
+    ['does not come back', fine, cutOff, 'block'],
+    ['loses large packets now', fine, small, 'block'],
+    ['fails as before', cutOff, cutOff, 'pass'],
+    ['fails less than before', cutOff, small, 'pass'],
+    ['fails more than before', small, cutOff, 'block'],
+    [
+      'fails elsewhere than before',
+      trafficTestOf(ids, failing('none', H4, H5)),
+      trafficTestOf(ids, failing('none', H2, H5)),
+      'block',
+    ],
+    [
+      'has one container cut off, which only warns',
+      fine,
+      trafficTestOf(ids, undefined, { [H2]: { faults: ['containers'] } }),
+      'pass',
+    ],
+    [
+      'fails, and only had a nearly full conntrack table before',
+      trafficTestOf(ids, undefined, { [H2]: { faults: ['conntrack'] } }),
+      cutOff,
+      'block',
+    ],
+    [
+      'loses large packets, and only had another MTU before',
+      trafficTestOf(ids, undefined, { [H2]: { faults: ['mtu'] } }),
+      small,
+      'block',
+    ],
+    ['has lost DNS', fine, noDns, 'block'],
+    ['lacks DNS as before', noDns, noDns, 'pass'],
+    ['has lost the bridge', fine, noBridge, 'block'],
+    ['lacks the bridge as before', noBridge, noBridge, 'pass'],
+    ["can't be tested any more", fine, untested, 'unknown'],
+    ["can't be tested, as before", untested, untested, 'pass'],
+    ['fails, and was not known before', untested, cutOff, 'block'],
+    [
+      'fails on a peer that was stopped before',
+      trafficTestOf(ids.filter((id) => id !== H2)),
+      cutOff,
+      'block',
+    ],
+  ])('after a start %s', (_, before, after, level) => {
+    for (const step of [`traffic:${H2}`, 'summary'])
+      expect(said(step, 'traffic', tested(after, baseline(before)))).toMatch(new RegExp(`^${level}:`));
+  });
+
+  it.each([
+    ['works', fine, [], []],
+    ['still fails', cutOff, [expect.stringContaining("can't reach other hosts")], []],
+    ['is not known', untested, [], [`The traffic of ${H2} is not known: it needs root.`]],
+  ])('is left for the end of the change if it %s', (_, test, trafficFaults, untested) => {
+    const saved = stepOf(restart, 'summary').saveState?.(tested(test, baseline(test))) ?? {};
+    expect(endState.read(saved)).toEqual({ trafficFaults, untested, lostContainers: [] });
+  });
+});
+
+describe('containers', () => {
+  const c = container('c');
+  const n = container('n', { restartPolicy: 'no' });
+  const m = container('m', { method: 'attach' });
+  const p = container('p', { method: 'plugin' });
+  const on = (attached: readonly Container[], over?: Partial<HostContainers>) => ({
+    containers: containersOf(attached, over),
+  });
+
+  it.each<[string, ChangeKind, string | null, string]>([
+    [
+      'a restart of all',
+      'restart-all',
+      null,
+      "5 containers on h2 h4 will lose the weave network until weave is back, for at least 10 s on each host: c n m p web. After a reboot 3 won't come back without help: n (restart policy no), m (attached by hand), p (on --net weave).",
+    ],
+    [
+      'a restart of one',
+      'restart-peer',
+      'h4',
+      '1 container on h4 will lose the weave network until weave is back, for at least 10 s: web. After a reboot all come back by themselves.',
+    ],
+    [
+      'an upgrade',
+      'upgrade',
+      null,
+      '5 containers on h2 h4 will lose the weave network until weave is back, for about 10 s on each host: c n m p web.',
+    ],
+    [
+      'a removal',
+      'remove-peer',
+      'h2',
+      "4 containers on h2 will lose the weave network: c n m p. Move them first. What weave's proxy has started can't be restarted afterwards, and must be recreated: c n.",
+    ],
+  ])('get one warning before %s', (_, kind, target, expected) => {
+    const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });
+    const change = kind.startsWith('restart') ? maintenanceOf(five, target) : changeOf(kind, five, target);
+    expect(said('preflight', 'containers', context, change)).toBe(`warn: ${expected}`);
+  });
+
+  it('are not promised back by a unit that resets weave', () => {
+    const [resetting] = recordedWorld('reset-at-each-start').readings.values();
+    const context = healthy({ hosts: { h2: { ...resetting?.facts, ...on([c]) } } });
+    expect(said('preflight', 'containers', context)).toBe(
+      "warn: 1 container on h2 will lose the weave network: c. Move those on h2 first, because they won't get it back.",
+    );
+  });
+
+  it('are counted first, however many there are', () => {
+    const many = Array.from({ length: 1024 }, (_, at) => container(`c${at}`, { method: 'attach' }));
+    expect(
+      said(
+        'preflight',
+        'containers',
+        healthy({ hosts: { h2: on(many, { unlisted: 48_976 }) } }),
+        changeOf('remove-peer', five, 'h2'),
+      ),
+    ).toBe(
+      'warn: 50,000 containers on h2 will lose the weave network: c0 c1 c2 c3 c4 and 49,995 more. Move them first.',
+    );
+  });
+
+  const captured = (before: readonly Container[]) =>
+    stepOf(restart, 'stop').saveState?.(healthy({ hosts: { h2: on(before) } })) ?? {};
+  const afterStart = (saved: SavedState, now: ReturnType<typeof on>) =>
+    tested(trafficTestOf(ids), saved, healthy({ hosts: { h2: now } }));
+  const offBridge = { ...c, brokenLink: { name: 'vethwepl9', fault: 'off-bridge' } } as const;
+  const fixed = { ...m, addresses: ['10.2.1.1/24'] };
+
+  it.each<[string, Container, ReturnType<typeof on>, string | null]>([
+    ['is back', c, on([c]), null],
+    ['was created anew', c, on([{ ...c, id: 'f'.repeat(12) }]), null],
+    ['is stopped', n, on([], { stoppedIds: [n.id] }), 'n is not running.\nRun on h2:\n  docker start n'],
+    [
+      'runs without weave',
+      m,
+      on([], { otherIds: [m.id] }),
+      'm runs without weave.\nRun on h2:\n  weave attach m',
+    ],
+    [
+      'had an address of its own',
+      fixed,
+      on([], { stoppedIds: [m.id] }),
+      'm is not running.\nRun on h2:\n  docker start m\n  weave attach 10.2.1.1/24 m',
+    ],
+    [
+      'missed the plugin',
+      p,
+      on([], { stoppedIds: [p.id] }),
+      'p is not running.\nRun on h2:\n  docker start p',
+    ],
+    [
+      'has lost the bridge',
+      c,
+      on([offBridge]),
+      'c is cut off from the bridge.\nRun on h2:\n  ip link set vethwepl9 master weave up',
+    ],
+    ['is gone', c, on([]), 'c no longer exists.'],
+  ])('are compared after a start: one %s', (_, before, now, expected) => {
+    expect(said(`traffic:${H2}`, 'containers-back', afterStart(captured([before]), now))).toBe(
+      expected === null
+        ? 'pass: No container on h2 is missing'
+        : `warn: 1 container on h2 did not come back. ${expected}`,
+    );
+  });
+
+  it.each([
+    [
+      'their list did not fit into the lock record',
+      Object.fromEntries(Object.entries(captured([c, n])).filter(([key]) => key !== `attached:${H2}`)),
+    ],
+    [
+      'Docker did not list them at the stop',
+      stepOf(restart, 'stop').saveState?.(
+        healthy({ hosts: { h2: { containers: { known: false, because: 'no answer' } } } }),
+      ) ?? {},
+    ],
+  ])('stay not known up to the end if %s', (_, before) => {
+    const doubt = 'Whether the containers on h2 came back is not known. Check with weave ps there.';
+    expect(said(`traffic:${H2}`, 'containers-back', afterStart(before, on([])))).toBe(`warn: ${doubt}`);
+    const saved = {
+      ...before,
+      ...stepOf(restart, `traffic:${H2}`, before).saveState?.(afterStart(before, on([]))),
+    };
+    const { untested, lostContainers } = endState.read(
+      stepOf(restart, 'summary', saved).saveState?.(afterStart(saved, on([]))) ?? {},
+    );
+    expect([untested?.map(named), lostContainers]).toEqual([[doubt], []]);
+  });
+
+  it('are named at the end, unless somebody has brought them back meanwhile', () => {
+    const before = captured([c, n, m]);
+    const saved = {
+      ...before,
+      ...stepOf(restart, `traffic:${H2}`, before).saveState?.(
+        afterStart(before, on([c], { stoppedIds: [n.id], otherIds: [m.id] })),
+      ),
+    };
+    const atEnd =
+      stepOf(restart, 'summary', saved).saveState?.(afterStart(saved, on([n], { otherIds: [m.id] }))) ?? {};
+    expect(endState.read(atEnd).lostContainers?.map(named)).toEqual([
+      '1 container on h2 did not come back.',
+      'm runs without weave. On h2:',
+      '  weave attach m',
+    ]);
+  });
+});

@@ -1,0 +1,191 @@
+import { describe, expect, it } from 'vitest';
+import { buildView } from '../../../../source/cluster/build-view.ts';
+import { findAddressIn, findClusterAddress } from '../../../../source/cluster/members/cluster-address.ts';
+import { createEntryResolver } from '../../../../source/cluster/members/entry-resolver.ts';
+import { chooseNewEntry } from '../../../../source/cluster/members/list-entries.ts';
+import type { HostState } from '../../../../source/host/host-state.ts';
+import { withNewPeer } from '../../../../source/host/inventory.ts';
+import { readOwnAddresses } from '../../../../source/host/own-addresses.ts';
+import { ProbeFields } from '../../../../source/host/probe-fields.ts';
+import { hostsAsRecorded } from '../../../../source/session/change/recorded-names.ts';
+import { all, bareHost, down, file, hosts } from '../../../support/cluster/host-mesh.ts';
+import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
+import { facts, hostFacts, silent, watch } from '../../../support/cluster/watches.ts';
+import { aRecord } from '../../../support/lock/lock-record.ts';
+
+const read = (...lines: string[]) =>
+  readOwnAddresses(new ProbeFields(lines.map((line) => `= address ${line}`)));
+const owning = (cidrs: string) =>
+  read(...cidrs.split(' ').map((cidr) => `2: eth0    inet ${cidr} scope global eth0`));
+
+/** Sites of three peers whose PEERS is 10.0.0.1 to 10.0.0.3. `N` is the number of a peer. */
+const sites = {
+  'one network': { login: '10.0.0.N', own: '10.0.0.N/24' },
+  'two networks': { login: '192.168.0.N', own: '192.168.0.N/24 10.0.0.N/24' },
+  'public logins by NAT': { login: '203.0.113.N', own: '10.0.0.N/24' },
+  'single addresses': { login: '203.0.113.N', own: '203.0.113.N/32 10.0.0.N/32' },
+  'PEERS behind a NAT': { login: '10.0.0.N', own: '192.168.0.N/24' },
+};
+
+const peersOf = (site: keyof typeof sites) => {
+  const of = (text: string, at: number) => text.replaceAll('N', String(at + 1));
+  const own = Object.fromEntries([0, 1, 2].map((at) => [at, { addresses: owning(of(sites[site].own, at)) }]));
+  return hosts(3, own).map((host, at) => ({
+    ...host,
+    peer: { ...host.peer, host: of(sites[site].login, at) },
+  }));
+};
+
+const withNewHost = (site: keyof typeof sites, named: string, own: string | null, host = named) => {
+  const reading = facts({
+    ...bareHost,
+    hostname: 'new',
+    file: file(null),
+    addresses: own ? owning(own) : undefined,
+  });
+  const peer = inventoryPeer({ address: named, host });
+  const spare = watch(named, down, { peer, reading, lastReading: reading.kind === 'facts' ? reading : null });
+  return { peer, view: buildView('prod', [...peersOf(site), spare], { now: 1000 }) };
+};
+
+it('reads the addresses at which other hosts may reach a host', () => {
+  expect(
+    read(
+      '1: lo    inet 127.0.0.1/8 scope host lo',
+      '2: ens5    inet 10.0.3.7/20 metric 100 brd 10.0.15.255 scope global dynamic ens5',
+      '3: docker0    inet 172.17.0.1/16 brd 172.17.255.255 scope global docker0',
+      '4: br-0123456789ab    inet 172.18.0.1/16 scope global br-0123456789ab',
+      '5: weave    inet 10.32.0.1/12 scope global weave',
+      '6: tun0    inet 10.8.0.6 peer 10.8.0.5/32 scope global tun0',
+      '7: eth1    inet 169.254.3.3/16 scope link eth1',
+      '8: eth2    inet 300.1.1.1/8 scope global eth2',
+    ),
+  ).toEqual([
+    { ip: '10.0.3.7', subnet: '10.0.0.0/20' },
+    { ip: '10.8.0.6', subnet: '10.8.0.6/32' },
+  ]);
+  expect(read()).toBeUndefined();
+});
+
+describe('the address of a new host in the cluster', () => {
+  it.each([
+    ['is the one that was named', 'one network', '10.0.0.9', '10.0.0.9/24 10.0.0.99/24', '10.0.0.9'],
+    ['is the named one in a routed subnet', 'one network', '10.0.5.9', '10.0.5.9/24 10.9.0.9/24', '10.0.5.9'],
+    ['is the private one', 'two networks', '192.168.0.9', '192.168.0.9/24 10.0.0.9/24', '10.0.0.9'],
+    [
+      'is the private one in another rack',
+      'two networks',
+      '192.168.0.9',
+      '192.168.0.9/24 10.0.5.9/24',
+      '10.0.5.9',
+    ],
+    ['is never the login address', 'two networks', '192.168.0.9', '192.168.0.9/24', 'none'],
+    ['is not guessed among two', 'two networks', '192.168.0.9', '10.0.0.9/24 10.0.0.99/24', 'several'],
+    [
+      'is not guessed if both networks are routed',
+      'two networks',
+      '192.168.5.9',
+      '192.168.5.9/24 10.0.5.9/24',
+      'several',
+    ],
+    ['is not known without a list of addresses', 'two networks', '192.168.0.9', null, 'unknown'],
+    ['needs no list of addresses', 'one network', '10.0.0.9', null, 'as-named'],
+    ['is the only one, in another zone', 'public logins by NAT', '203.0.113.9', '10.0.5.9/24', '10.0.5.9'],
+    [
+      'is the private one',
+      'single addresses',
+      '203.0.113.9',
+      '203.0.113.9/32 10.0.0.9/32 100.64.0.9/32',
+      '10.0.0.9',
+    ],
+    ['is never the public one', 'single addresses', '203.0.113.9', '203.0.113.9/32', 'none'],
+    ['stays as it was named', 'PEERS behind a NAT', '10.0.0.9', '192.168.0.9/24', 'as-named'],
+  ] as const)('%s, with %s', (_, site, named, own, expected) => {
+    const { view, peer } = withNewHost(site, named, own);
+    const found = findClusterAddress(view, peer);
+    expect(found.kind === 'found' ? found.ip : found.kind).toBe(expected);
+  });
+
+  it('is that of the config, if the config has both', () => {
+    const { view, peer } = withNewHost('two networks', '10.7.0.9', '10.0.0.9/24', '192.168.0.9');
+    expect(findClusterAddress(view, peer)).toEqual({ kind: 'as-named' });
+  });
+
+  it('is the one in the network that a person names', () => {
+    const { view } = withNewHost('two networks', 'new', '192.168.5.9/24 10.0.5.9/24');
+    expect(findAddressIn('10.0.0.0/16', view, 'new')).toEqual({ kind: 'found', ip: '10.0.5.9' });
+    expect(findAddressIn('10.1.0.0/16', view, 'new')).toEqual({ kind: 'none', networks: ['10.1.0.0/16'] });
+  });
+
+  it.each([
+    ['replaces a name that leads the peers to the login address', '192.168.0.9', '10.0.0.9'],
+    ['leaves a name that leads the peers to it', '10.0.0.9', 'new'],
+  ])('%s', (_, resolvedTo, entry) => {
+    const { view, peer } = withNewHost('two networks', 'new', '192.168.0.9/24 10.0.0.9/24');
+    const members = [hostFacts({ file: file(all(3), { resolved: { new: resolvedTo } }) })];
+    expect(chooseNewEntry(view, peer, null, members, findClusterAddress(view, peer, members))).toBe(entry);
+  });
+});
+
+it.each([
+  [
+    'is found if all peers have the same number in both networks',
+    ['192.168.0.1', '192.168.0.2'],
+    '192.168.0.3',
+  ],
+  ['is not guessed if one peer is numbered differently', ['192.168.0.1', '192.168.0.7'], null],
+  ['is not guessed from a single peer', ['192.168.0.1'], null],
+])('a peer that is down, and known only by its login address, %s', (_, logins, expected) => {
+  const up = logins.map((address, at) => ({
+    ...(peersOf('two networks')[at] as HostState),
+    peer: inventoryPeer({ address }),
+  }));
+  expect(createEntryResolver([...up, watch('192.168.0.3', silent())])('10.0.0.3')).toBe(expected);
+});
+
+it.each([
+  ['a new host gets both addresses', [], [{ address: '10.0.0.9', host: 'new' }]],
+  [
+    'a spare keeps its settings',
+    [{ address: 'new', port: 2222 }],
+    [{ address: '10.0.0.9', host: 'new', port: 2222 }],
+  ],
+  [
+    'an earlier host at that address goes',
+    [{ address: '10.0.0.9', host: 'old' }],
+    [{ address: '10.0.0.9', host: 'new' }],
+  ],
+])('in the config, %s', (_, before, after) => {
+  expect(withNewPeer<{ address: string }>(before, { address: 'new' }, '10.0.0.9')).toEqual(after);
+});
+
+describe('a change that is resumed', () => {
+  const adding = {
+    procedure: 'add-peer',
+    target: 'new',
+    peers: ['10.0.0.1', '10.0.0.2', 'new'],
+    step: { index: 1, of: 4, id: 'launch', sent: 'this' as const, notes: { entry: ['10.0.0.3'] } },
+  };
+  const logins = ['192.168.0.1', '192.168.0.2', '192.168.0.3'];
+  const peers = peersOf('two networks');
+  it.each([
+    ['calls the peers by the login addresses of its record', peers, { target: null, peers: logins }, logins],
+    ['does not count a new host twice that PEERS lists by now', peers, adding, adding.peers],
+    [
+      "leaves out a new host that can't be read at its address in PEERS",
+      peers.with(2, watch('10.0.0.3', silent())),
+      adding,
+      all(2),
+    ],
+    [
+      'never takes a peer of the record for another',
+      peers,
+      { target: null, peers: [...all(3), '192.168.0.3'] },
+      all(3),
+    ],
+  ])('%s', (_, states, record, expected) => {
+    const view = buildView('prod', states, { now: 1000 });
+    const configs = states.map(({ peer }) => peer);
+    expect(hostsAsRecorded(configs, view, aRecord(record)).map(({ address }) => address)).toEqual(expected);
+  });
+});

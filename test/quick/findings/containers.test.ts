@@ -1,0 +1,146 @@
+import { expect, it } from 'vitest';
+import { findContainers } from '../../../source/cluster/containers.ts';
+import { collectFindings } from '../../../source/findings/index.ts';
+import type { Container } from '../../../source/host/containers.ts';
+import { currentReport } from '../../../source/host/host-state.ts';
+import { container, containersOf } from '../../support/cluster/containers.ts';
+import { told } from '../../support/cluster/watches.ts';
+import { modelOf } from '../../support/screens/models.ts';
+import { hostsWith } from '../../support/screens/traffic-samples.ts';
+
+type Listed = ReturnType<typeof containersOf>;
+const none = containersOf([]);
+const statesOf = (h1: Listed, h2 = none) =>
+  hostsWith({
+    h1: { containers: h1 },
+    h2: { containers: h2 },
+    h3: { containers: none },
+    h4: { containers: none },
+    h5: { containers: none },
+  });
+const idsOf = (states: ReturnType<typeof statesOf>) =>
+  collectFindings(modelOf(states).view)
+    .map(({ severity, id }) => `${severity} ${id}`)
+    .join();
+const at = (address: string, over: Partial<Container> = {}) =>
+  containersOf([container('web', { addresses: [address], ...over })]);
+
+const DUPLICATE = 'warning container-address-duplicate';
+
+it.each([
+  ['a fixed address on two hosts', at('10.2.1.5/24'), at('10.2.1.5/24', { isNew: true }), DUPLICATE],
+  [
+    'an address of a container and an exposed host',
+    at('10.2.1.5/24'),
+    containersOf([], { bridgeAddresses: ['10.2.1.5/24'] }),
+    DUPLICATE,
+  ],
+  ['an address that weave has just handed on', at('10.32.0.5/12'), at('10.32.0.5/12', { isNew: true }), ''],
+  [
+    'an address that a new container took by itself',
+    at('10.32.0.5/12'),
+    at('10.32.0.5/12', { isNew: true, hasUnallocatedAddress: true }),
+    DUPLICATE,
+  ],
+  ['an allocated address that two old containers have', at('10.32.0.5/12'), at('10.32.0.5/12'), DUPLICATE],
+  [
+    'an exposed address that is gone',
+    none,
+    containersOf([], { exposed: ['10.32.0.9/12'], bridgeAddresses: [] }),
+    'info expose-lost',
+  ],
+  [
+    'an exposed address of a host that lists no addresses',
+    none,
+    containersOf([], { exposed: ['10.32.0.9/12'] }),
+    '',
+  ],
+  [
+    'a missing network that nobody uses',
+    none,
+    containersOf([], { dockerFaults: { isSocketStale: false, isNetworkMissing: true } }),
+    'info docker-network-missing',
+  ],
+  [
+    'a missing network that the cluster uses',
+    at('10.32.0.5/12', { method: 'plugin' }),
+    containersOf([], { dockerFaults: { isSocketStale: false, isNetworkMissing: true } }),
+    'warning docker-network-missing',
+  ],
+  [
+    'a failed container without a restart policy',
+    none,
+    containersOf([], {
+      unattached: [
+        { id: 'a', name: 'once', state: 'stopped', failure: { error: 'no network', shouldRun: false } },
+      ],
+    }),
+    '',
+  ],
+])('judges %s', (_, h1, h2, expected) => {
+  expect(idsOf(statesOf(h1, h2))).toBe(expected);
+});
+
+it('takes a fixed address for moved if the reading of its old host is older', () => {
+  const states = statesOf(at('10.2.1.5/24'), at('10.2.1.5/24', { isNew: true }));
+  const later = states.map((host, index) =>
+    index === 1 && host.reading
+      ? { ...host, reading: { ...host.reading, at: host.reading.at + 10_000 } }
+      : host,
+  );
+  expect(idsOf(later)).toBe('');
+});
+
+it.each([
+  ['weaveDNS', '172.20.0.1', ['172.20.0.1'], false],
+  ['a resolver on all addresses of the host', '172.20.0.1', ['0.0.0.0'], false],
+  ['an address of the host where nothing listens', '172.20.0.1', ['127.0.0.53'], true],
+  ["the former address of Docker's bridge", '172.18.0.1', ['172.20.0.1'], true],
+  ['a container', '10.32.0.53', [], false],
+  ['a container that is gone', '10.32.0.54', [], true],
+  ['a server of the site', '192.168.7.53', [], false],
+])('judges a name server that is %s', (_, server, listeners, isMissing) => {
+  const dns = {
+    listenAddress: '172.20.0.1:53',
+    domain: 'weave.local',
+    isGivenByProxy: true,
+    localAddresses: ['172.20.0.1'],
+    listeners,
+  };
+  const h1 = containersOf([container('app', { nameServers: [server] })], { dns });
+  expect(idsOf(statesOf(h1, at('10.32.0.53/12')))).toBe(isMissing ? 'warning name-server-missing' : '');
+});
+
+it.each([
+  [
+    'a container of the proxy that waits',
+    'a',
+    'running',
+    ['job waits for an address in 10.33.0.0/30, and that subnet is full.'],
+  ],
+  [
+    'a container of the plugin that waits',
+    null,
+    'created',
+    ['job waits for an address in 10.33.0.0/30, and that subnet is full.'],
+  ],
+  ['no container that is just starting', 'a', 'starting', []],
+] as const)('names %s', (_, id, state, expected) => {
+  const h1 = containersOf([container('old', { addresses: ['10.33.0.1/30'] })], {
+    unattached: [{ id: 'a', name: 'job', state }],
+  });
+  const states = statesOf(h1, at('10.33.0.2/30')).map((host, index) => {
+    const report = currentReport(host);
+    if (index > 0 || !report?.ipam) return host;
+    return {
+      ...host,
+      poll: told({
+        ...report,
+        ipam: { ...report.ipam, pendingAllocates: 1, waits: [{ id, subnet: '10.33.0.0/30' }] },
+      }),
+    };
+  });
+  const { view } = modelOf(states);
+  expect(collectFindings(view).map(({ because }) => because)).toEqual(expected);
+  expect(findContainers(view, 'job').matches).toHaveLength(expected.length);
+});

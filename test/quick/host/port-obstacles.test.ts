@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest';
+import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
+import { readHostFacts } from '../../../source/host/read-host-facts.ts';
+import { connectionLimit } from '../../../source/host/startup/connection-limit.ts';
+import { lastFailureObstacle, portObstacle } from '../../../source/host/startup/port-obstacles.ts';
+import { containerFacts, known } from '../../support/cluster/watches.ts';
+import { factsOf, unitOf } from '../../support/cluster/world.ts';
+
+const ANY6 = '0'.repeat(32);
+
+const inUse = (lines: readonly string[]) => {
+  const fields = [
+    'ports-known yes',
+    'address 3: docker0    inet 172.17.0.1/16 scope global docker0',
+    ...lines,
+  ];
+  const read = readHostFacts([HOST_BEGIN, ...fields.map((line) => `= ${line}`), HOST_END, ''].join('\n'));
+  return read.kind === 'facts' ? read.facts.inUse : undefined;
+};
+
+it.each([
+  ['port 53 on all addresses', 'exited', ['port-in-use udp 0035 00000000'], true],
+  ["port 53 on Docker's bridge", 'absent', ['port-in-use tcp 0035 010011AC'], true],
+  ['systemd-resolved on 127.0.0.53', 'exited', ['port-in-use udp 0035 3500007F'], false],
+  ['port 53 for IPv4 and IPv6', 'exited', [`port-in-use tcp 0035 ${ANY6}`], true],
+  ['port 53 only for IPv6', 'exited', [`port-in-use tcp 0035 ${ANY6}`, 'single-stack 53/tcp'], false],
+  ['the port of the peers on one address', 'exited', ['port-in-use tcp 1A7F 0100007F'], true],
+  ['the control port', 'exited', ['port-in-use tcp 1A80 0100007F'], true],
+  ["the kernel's port of fast datapath", 'exited', ['port-in-use udp 1A80 00000000'], false],
+  ['the ports of the running weave', 'running', ['port-in-use udp 0035 010011AC'], false],
+])('judges whether weave can start beside %s', (_, status, lines, isBlocked) => {
+  const facts = factsOf('h1', { container: known(containerFacts({ status })), inUse: inUse(lines) });
+  expect(portObstacle(facts) !== null).toBe(isBlocked);
+});
+
+it.each([
+  ['an error without a check of its own', 'FATA: 2026/01/02 03:04:05.6 [boltDB] Unable to open', 'doubt'],
+  [
+    'a port, which is checked itself',
+    'FATA: listen udp 172.17.0.1:53: bind: address already in use',
+    undefined,
+  ],
+  ['an ordinary line before a kill', 'INFO: connection added', undefined],
+])('weighs the last line of a failed unit: %s', (_, lastLine, weight) => {
+  expect(lastFailureObstacle(factsOf('h1', { unit: unitOf({ active: 'failed' }), lastLine }))?.weight).toBe(
+    weight,
+  );
+});
+
+it.each([
+  ['3', '2.8.1', 3],
+  ['0', '2.8.1', Number.POSITIVE_INFINITY],
+  [null, '2.8.1', 200],
+  [null, '2.5.2', 100],
+  [null, '2.1.3', 30],
+])('with --conn-limit %s, weave %s takes %d links', (option, version, limit) => {
+  expect(connectionLimit(option, version)).toBe(limit);
+});

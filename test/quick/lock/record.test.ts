@@ -1,0 +1,126 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { clean } from '../../../source/base/text/clean.ts';
+import {
+  boundedNotes,
+  formatStepPosition,
+  type LockRecord,
+  NOTES_LIMIT,
+  parseLockRecord,
+  recordPrefix,
+  serializeRecord,
+  stepPosition,
+} from '../../../source/lock/record.ts';
+import { aRecord } from '../../support/lock/lock-record.ts';
+
+const cleaned = (max: number) =>
+  fc.string({ unit: 'grapheme', maxLength: max }).map((text) => clean(text, max));
+const name = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9-]{5,63}$/);
+const list = (max: number) => fc.array(cleaned(20), { minLength: 1, maxLength: max });
+const place = fc.record({ index: fc.nat(), of: fc.nat() });
+const records = fc.record<LockRecord>({
+  id: name,
+  epoch: fc.integer({ min: 1 }),
+  session: name,
+  cluster: cleaned(50),
+  who: cleaned(50),
+  user: cleaned(30),
+  version: cleaned(20),
+  procedure: cleaned(30),
+  target: fc.option(cleaned(40)),
+  step: fc.option(
+    fc.record(
+      {
+        index: fc.nat(),
+        of: fc.nat(),
+        id: cleaned(20),
+        sent: fc.constantFrom('nothing', 'earlier', 'this'),
+        place,
+        notes: fc.record({ list: list(3), away: fc.constant([]) }),
+      },
+      { requiredKeys: ['index', 'of', 'id', 'sent'] },
+    ),
+  ),
+  reason: cleaned(80),
+  startedAt: cleaned(30),
+  beat: fc.nat(),
+  peers: list(9),
+  survivors: fc.option(list(3)),
+});
+
+const withNotes = (notes: object) =>
+  serializeRecord(aRecord({ step: { index: 1, of: 2, id: 'launch', sent: 'this', notes: notes as never } }));
+
+describe('the lock record', () => {
+  // Scripts on the peers recognize our own record by its start, and other consoles read the rest.
+  it('has fixed keys in a fixed order', () => {
+    const record = aRecord({
+      step: { index: 2, of: 5, id: 'launch', sent: 'this' },
+      survivors: ['10.0.0.11'],
+    });
+    expect(serializeRecord(record)).toBe(
+      '{"schema":2,"id":"ab12cd-lock","epoch":1,"session":"session-1","cluster":"prod","who":"anna@laptop",' +
+        '"user":"ops","version":"1.0.0","procedure":"add-peer","target":"10.0.0.16","step":{"index":2,"of":5,"id":"launch","sent":"this"},' +
+        '"reason":"OPS-7","startedAt":"2026-11-23T12:00:00Z","beat":0,"peers":["10.0.0.11","10.0.0.12","10.0.0.13"],' +
+        '"survivors":["10.0.0.11"]}',
+    );
+    const prefix = recordPrefix(record);
+    expect(prefix).toBe('{"schema":2,"id":"ab12cd-lock","epoch":1,"session":"session-1",');
+    for (const other of [{ id: 'ab12cd-lock2' }, { epoch: 11 }, { session: 'session-12' }])
+      expect(serializeRecord(aRecord(other)).startsWith(prefix)).toBe(false);
+  });
+
+  it('is one line that reads back as the same record', () => {
+    fc.assert(
+      fc.property(records, (record) => {
+        const text = serializeRecord(record);
+        expect(text).not.toContain('\n');
+        expect(text.startsWith(recordPrefix(record))).toBe(true);
+        expect(parseLockRecord(`${text}\n`)).toEqual({ kind: 'record', record });
+      }),
+    );
+  });
+
+  it('has no more notes than a command line can take', () => {
+    const owned = Array.from({ length: 500 }, (_, token) => `10.32.${token}.0 256 v1`);
+    expect(boundedNotes({ owned, 'na\u001b[31mme': ['a\u001b[31mb'] })).toEqual({ owned, name: ['ab'] });
+    const long = owned.map((one) => one.repeat(10));
+    expect(boundedNotes({ owned: long, list: ['10.0.0.11'] })).toEqual({ list: ['10.0.0.11'] });
+    expect(JSON.stringify(boundedNotes({ owned, more: owned })).length).toBeLessThan(NOTES_LIMIT);
+  });
+
+  it('has the step number that people see. Older records only have the one per host', () => {
+    const step = { index: 4, of: 15, id: 'launch', sent: 'this' } as const;
+    expect(
+      [stepPosition({ ...step, place: { index: 3, of: 5 } }), stepPosition(step)].map(formatStepPosition),
+    ).toEqual(['step 3 of 5', 'step 4 of 15']);
+    expect([0, 6].map((index) => formatStepPosition({ index, of: 5 }))).toEqual(['', 'final check']);
+  });
+
+  it.each([
+    [' \n', 'the file is empty'],
+    ['{"schema":1,"id":"ab12', 'it is not JSON'],
+    ['null', 'it is not a record of weave-console'],
+    ['{"schema":"1"}', 'it is not a record of weave-console'],
+    [
+      '{"schema":3,"id":"x"}',
+      'it has format 3 (field schema), written by a newer weave-console. Use that one to resume or unlock it',
+    ],
+    ['{"schema":1,"id":"x"}', 'its field id does not fit'],
+    [serializeRecord(aRecord({ id: "it's; reboot" })), 'its field id does not fit'],
+    [serializeRecord(aRecord({ peers: [] })), 'its field peers does not fit'],
+    [withNotes({ 'x\u001b[31m': 5 }), 'its field step.notes.x does not fit'],
+  ])('is broken: %j', (raw, why) => {
+    expect(parseLockRecord(raw)).toMatchObject({ kind: 'broken', why });
+  });
+
+  it('is cleaned, and nothing in it throws', () => {
+    const raw = serializeRecord(aRecord({ who: '\x1b[2Janna', reason: 'a\r\nb' }));
+    expect(parseLockRecord(raw)).toMatchObject({ record: { who: 'anna', reason: 'a b' } });
+    fc.assert(
+      fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
+        expect(['record', 'broken']).toContain(parseLockRecord(text).kind);
+      }),
+    );
+  });
+});

@@ -1,0 +1,39 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { restoreAdditions } from '../../../source/remote/restore.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { stubHost } from '../../support/shell/stub-host.ts';
+
+const id = 'abcdef012345';
+const names = [
+  { owner: id, address: '10.32.0.7', name: 'orders.weave.local' },
+  { owner: 'weave:extern', address: '192.0.2.1', name: 'mail.weave.local' },
+];
+const docker = `case $1 in inspect) echo ${id}ffff 77 ;; *) echo "docker $*" ;; esac`;
+
+const restore = (stubs: Record<string, string>) => {
+  const host = stubHost({ weave: 'cat; echo "weave $*"', ...stubs });
+  onTestFinished(host.remove);
+  return host.run(restoreAdditions(inventoryPeer({ weave: 'weave' }), ['10.32.0.9/12'], names, ''));
+};
+
+it.each([
+  ["the host's curl", { docker, curl: 'echo "curl $*"' }, 'curl'],
+  ["the curl in weave's container", { docker }, 'docker exec weave curl'],
+])('adds names under the whole id of their container, by %s', (_, stubs, curl) => {
+  const put = `${curl} -q -gsSf --noproxy * -m 10 -X PUT -d check-alive`;
+  expect(restore(stubs).stdout.trimEnd().split('\n')).toEqual([
+    'weave expose 10.32.0.9/12',
+    'expose 10.32.0.9/12',
+    `${put}=true --data-urlencode fqdn=orders.weave.local http://127.0.0.1:6784/name/${id}ffff/10.32.0.7`,
+    `name 10.32.0.7 ${id} orders.weave.local`,
+    `${put}=false --data-urlencode fqdn=mail.weave.local http://127.0.0.1:6784/name/weave:extern/192.0.2.1`,
+    'name 192.0.2.1 weave:extern mail.weave.local',
+  ]);
+});
+
+it('goes on after a failure, and reports it', () => {
+  expect(restore({ weave: 'exit 1', docker: 'exit 1', curl: '' })).toEqual({
+    status: 1,
+    stdout: 'name 192.0.2.1 weave:extern mail.weave.local\n',
+  });
+});

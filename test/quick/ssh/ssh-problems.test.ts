@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { problemFromSshStderr } from '../../../source/ssh/ssh-problems.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+
+it('tells why ssh failed, without its warning of a key exchange that is not post-quantum', () => {
+  const stderr = [
+    '** WARNING: connection is not using a post-quantum key exchange algorithm.',
+    '** This session may be vulnerable to "store now, decrypt later" attacks.',
+    '** The server may need to be upgraded. See https://openssh.com/pq.html',
+    'ops@h1: Permission denied (publickey).',
+    '',
+  ].join('\r\n');
+  expect(problemFromSshStderr(inventoryPeer({ user: 'ops', host: 'h1' }), stderr)).toMatchObject({
+    kind: 'auth',
+    text: expect.stringContaining(
+      'did not log in to ops@h1:22: ops@h1: Permission denied (publickey). To try it',
+    ),
+  });
+});

@@ -1,0 +1,98 @@
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { Secret } from '../../../source/base/text/secret.ts';
+import { fleetOf, peerBehind, readCommand } from '../../support/session/fleet.ts';
+import { sudoWithPassword } from '../../support/shell/sudo.ts';
+import { closedPort } from '../../support/ssh/http-server.ts';
+import { person } from '../../support/ssh/person.ts';
+import { type Ssh2Server, startSsh2Server } from '../../support/ssh/ssh2-server.ts';
+
+let server: Ssh2Server;
+let folder: string;
+beforeAll(async () => {
+  server = await startSsh2Server();
+  folder = join(server.folder, 'bin');
+  mkdirSync(folder);
+  sudoWithPassword(folder);
+  vi.stubEnv('PATH', `${folder}:${process.env.PATH}`);
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await server.stop();
+});
+beforeEach(() => {
+  writeFileSync(join(folder, 'password'), 'pass word');
+  writeFileSync(join(folder, 'seen'), '');
+  rmSync(join(folder, 'free'), { force: true });
+});
+
+let fleet: ReturnType<typeof fleetOf>;
+afterEach(() => fleet.close());
+const connect = (
+  answers: (string | null)[],
+  port = server.port,
+  sudo: 'prompt' | 'passwordless' = 'prompt',
+) => {
+  const { questions, asked } = person(answers);
+  const peer = peerBehind(server, { sudo, port });
+  fleet = fleetOf([peer], { questions });
+  const copy = { ...readCommand('copies', 'cat'), privileged: true };
+  const read = (input: string) => fleet.peer(peer.address).shell.read({ ...copy, input: new Secret(input) });
+  return { asked, read, questions };
+};
+const soon = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 20_000, interval: 20 });
+
+it('asks once, and gives the command its own input and nothing else', async () => {
+  const { asked, read } = connect(['wrong', 'pass word']);
+  expect(await read('first')).toMatchObject({ kind: 'unsent' });
+  await soon(async () => expect(await read('one\ntwo')).toMatchObject({ code: 0, stdout: 'one\ntwo' }));
+  expect(await read('')).toMatchObject({ code: 0, stdout: '' });
+  expect(asked).toEqual(['Password for sudo', 'That was not accepted. Password for sudo']);
+  // Now the host no longer wants a password.
+  writeFileSync(join(folder, 'free'), '');
+  expect(await read('three')).toMatchObject({ code: 0, stdout: 'three' });
+  expect(readFileSync(join(folder, 'seen'), 'utf8')).not.toMatch(/pass word|wrong/);
+});
+
+it('asks without "sudo": "prompt", too, once the person wants root', async () => {
+  const { asked, read, questions } = connect(['pass word'], server.port, 'passwordless');
+  expect([await read('one'), asked]).toMatchObject([{ code: 1 }, []]);
+  questions.allowSudo();
+  await read('one');
+  await questions.answered();
+  expect([await read('two'), asked]).toMatchObject([{ code: 0, stdout: 'two' }, ['Password for sudo']]);
+});
+
+it('asks nobody if sudo wants no password', async () => {
+  writeFileSync(join(folder, 'free'), '');
+  const { asked, read } = connect([]);
+  expect(await read('one')).toMatchObject({ code: 0, stdout: 'one' });
+  expect(asked).toEqual([]);
+});
+
+it('runs nothing if the question is cancelled, and asks again on request', async () => {
+  const { asked, read } = connect([null, 'pass word']);
+  await soon(async () => {
+    const why = { text: expect.stringContaining('the question was cancelled. r asks again') };
+    expect(await read('one')).toMatchObject({ kind: 'unsent', why });
+  });
+  expect(asked).toHaveLength(1);
+  fleet.retryNow();
+  await soon(async () => expect(await read('one')).toMatchObject({ code: 0, stdout: 'one' }));
+});
+
+it('does not blame sudo if the host is down', async () => {
+  const { read } = connect([], await closedPort());
+  expect(await read('one')).toMatchObject({ kind: 'unsent', why: { kind: 'refused' } });
+});
+
+it('sends a password that was changed only once, and then asks. A backslash arrives as it is', async () => {
+  const { asked, read } = connect(['pass word', 'new\\nword\\']);
+  await soon(async () => expect(await read('one')).toMatchObject({ code: 0, stderr: '' }));
+  writeFileSync(join(folder, 'password'), 'new\\nword\\');
+  expect(await read('one\ntwo\n')).toMatchObject({ kind: 'unsent' });
+  await soon(async () => expect(await read('one')).toMatchObject({ code: 0, stdout: 'one' }));
+  expect(asked).toHaveLength(2);
+  expect(readFileSync(join(folder, 'seen'), 'utf8').match(/^refused$/gm)).toHaveLength(1);
+});

@@ -1,0 +1,276 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { Secret } from '../../../source/base/text/secret.ts';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import type { Procedure } from '../../../source/change/procedure.ts';
+import type { SavedState } from '../../../source/change/saved-state.ts';
+import type { Step } from '../../../source/change/steps/step.ts';
+import { buildView } from '../../../source/cluster/build-view.ts';
+import type { ClusterView, PeerView } from '../../../source/cluster/cluster-view.ts';
+import { currentReports } from '../../../source/cluster/ipam/owners.ts';
+import { buildPeerDirectory } from '../../../source/cluster/members/peer-directory.ts';
+import { whyListNotEditable } from '../../../source/host/files/environment-file.ts';
+import type { FileState, HostFacts, UnitFile } from '../../../source/host/host-facts.ts';
+import type { HostReading, HostState, PollResult } from '../../../source/host/host-state.ts';
+import type { HostAddress, HostConfig } from '../../../source/host/inventory.ts';
+import { parseVariables } from '../../../source/host/startup/read-setup.ts';
+import { unitText } from '../../../source/remote/unit.ts';
+import { joinArguments, parseLaunchOptions, parsePeers } from '../../../source/weave/launch-arguments.ts';
+import type { PeerReport } from '../../../source/weave/peer-report.ts';
+import { readReport } from '../../../source/weave/read-report.ts';
+import { inventoryPeer } from './inventory-peer.ts';
+import { hostFacts, known, unitFacts } from './watches.ts';
+
+/** `h3` is 10.77.0.13: the hosts of the captured traces. */
+export const host = (name: string): HostAddress => `10.77.0.${10 + Number(name.slice(1))}`;
+
+/** The inventory's entry of one of them. */
+export const peer = (name: string): HostConfig => inventoryPeer({ address: host(name) });
+
+/** A step of a procedure by its id. */
+export const stepOf = (procedure: Procedure, id: string, saved: SavedState = {}): Step => {
+  const step = procedure.steps(saved).find((one) => one.id === id);
+  if (step === undefined) throw new Error(`no step ${id}`);
+  return step;
+};
+
+/** A report captured from a real cluster. */
+export const traced = (folder: string, name: string): PeerReport => {
+  const file = fileURLToPath(new URL(`../../fixtures/traces/${folder}/${name}.report.json`, import.meta.url));
+  const read = readReport(readFileSync(file, 'utf8'));
+  if (read.kind !== 'report') throw new Error(`${file}: ${read.why}`);
+  return read.report;
+};
+
+/** Reports of several hosts of one trace, by address. */
+export const tracedAll = (folder: string, ...names: string[]): Record<HostAddress, PeerReport> =>
+  Object.fromEntries(names.map((name) => [host(name), traced(folder, name)]));
+
+/** What looking at a peer gave: a report, or the kind of problem it had. */
+export type Look = PeerReport | 'timeout' | 'refused' | null;
+
+const silent = (at: number, kind: 'timeout' | 'refused'): PollResult => ({
+  kind: 'silent',
+  at,
+  why: { kind, text: `no answer (${kind})`, layer: 'ssh' },
+});
+
+const watched = (address: HostAddress, look: Look, at: number, last?: PeerReport): HostState => {
+  const report = (of: PeerReport): Extract<PollResult, { kind: 'report' }> => ({
+    kind: 'report',
+    at,
+    took: 3,
+    via: 'status-port',
+    report: of,
+  });
+  const result = look === null ? null : typeof look === 'string' ? silent(at, look) : report(look);
+  const known = look !== null && typeof look !== 'string' ? look : last;
+  return {
+    peer: inventoryPeer({ address }),
+    poll: result,
+    lastReport: known === undefined ? null : report(known),
+    reading: null,
+    lastReading: null,
+  };
+};
+
+const peerView = (host: HostState): PeerView => ({
+  id: host.peer.address,
+  host,
+  state: 'ready',
+  nickname: null,
+  name: null,
+  version: null,
+  links: { established: 0, expected: 0 },
+  ipam: { phase: 'unknown', quorum: null, known: null, owned: null, share: null },
+  drift: [],
+  seenBy: [],
+  reported: null,
+});
+
+/**
+ * A world for checks, which go by what peers and hosts say and not by what the screens make of it: that part of the view
+ * is empty. `outside` are hosts that are no members; `last` is what a peer told before it fell silent.
+ */
+export const worldOf = (given: {
+  readonly looks?: Readonly<Record<HostAddress, Look>>;
+  readonly outside?: Readonly<Record<HostAddress, Look>>;
+  readonly last?: Readonly<Record<HostAddress, PeerReport>>;
+  readonly readings?: readonly Inspection[];
+  readonly saved?: SavedState;
+  readonly removed?: ClusterView['removed'];
+  readonly now?: number;
+  /** How old the looks are, in ms. */
+  readonly age?: number;
+}): CheckContext => {
+  const now = given.now ?? 100_000;
+  const at = now - (given.age ?? 500);
+  const peers = Object.entries(given.looks ?? {}).map(([id, look]) =>
+    peerView(watched(id, look, at, given.last?.[id])),
+  );
+  const view: ClusterView = {
+    ...buildView('prod', [], { now }),
+    peers,
+    reports: currentReports(peers.map((peer) => peer.host)),
+    quorum: {
+      ipam: { phase: 'unknown', quorum: null, known: null },
+      mesh: { configured: 0, connected: 0, majority: 0, cliques: [], answering: 0, majorityState: 'unknown' },
+    },
+    removed: given.removed ?? [],
+    outside: Object.entries(given.outside ?? {}).map(([id, look]) => watched(id, look, at)),
+    memory: {
+      members: null,
+      directory: buildPeerDirectory(peers.map((peer) => peer.host)),
+      links: new Map(),
+      pending: new Map(),
+      differences: new Map(),
+      linkedAt: new Map(),
+    },
+  };
+  return {
+    now,
+    view,
+    readings: new Map((given.readings ?? []).map((one) => [one.host, one])),
+    saved: given.saved ?? {},
+  };
+};
+
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+
+/** An environment file with these lines; what a member's has, without an argument. */
+export const fileOf = (lines: readonly string[], given: Partial<FileState> = {}): FileState => {
+  const text = lines.map((line) => `${line}\n`).join('');
+  const list = parseVariables(text).PEERS;
+  const settings = Object.entries(parseVariables(text)).filter(([name]) => name !== 'PEERS');
+  const hidden = Object.fromEntries(
+    settings.filter(([name]) => /PASS|TOKEN/.test(name)).map(([name, value]) => [name, sha256(value)]),
+  );
+  return {
+    name: '/etc/sysconfig/weave',
+    variable: 'PEERS',
+    path: '/etc/sysconfig/weave',
+    state: 'there',
+    peers: list === undefined ? null : parsePeers(list),
+    settings: {
+      ...Object.fromEntries(settings),
+      ...(list !== undefined && { PEERS: joinArguments(parseLaunchOptions(list)) }),
+    },
+    hidden,
+    flaws: [],
+    unresolved: [],
+    resolved: {},
+    passwordDigest: hidden.WEAVE_PASSWORD ?? null,
+    runningPasswordDigest: null,
+    digest: sha256(text),
+    content: new Secret(text),
+    obstacle: whyListNotEditable(text),
+    mode: '644',
+    writable: true,
+    ...given,
+  };
+};
+
+export const noFile: FileState = {
+  ...fileOf([]),
+  state: 'missing',
+  digest: null,
+  content: null,
+  mode: null,
+};
+
+export const peersLine = (...names: string[]): string => `PEERS="${names.map(host).join(' ')}"`;
+
+/** The documented unit, or one with these lines, as the reading tells it. */
+export const unitFileOf = ({
+  lines = unitText(inventoryPeer()).split('\n').slice(0, -1),
+  ...given
+}: Partial<UnitFile> & { readonly lines?: readonly string[] } = {}): UnitFile => {
+  const text = lines.map((line) => `${line}\n`).join('');
+  return {
+    path: '/etc/systemd/system/weave.service',
+    digest: sha256(text),
+    content: new Secret(text),
+    mode: '644',
+    unread: false,
+    ...given,
+  };
+};
+
+export const noUnitFile = unitFileOf({ path: '', digest: null, content: null });
+
+const six = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'].map((name) => host(name));
+const memberFile = fileOf([peersLine('h1', 'h2', 'h3', 'h4', 'h5'), 'WEAVE_MTU=1400']);
+
+/** Facts of a host with the documented unit, where weave runs. */
+export const factsOf = (name: string, given: Partial<HostFacts> = {}): HostFacts => ({
+  ...hostFacts(),
+  hostname: name,
+  machineId: known(`${name}`.repeat(16)),
+  bootId: known('boot'),
+  clock: known(1_700_000_000_000),
+  unit: known(unitFacts({ digest: 'd'.repeat(64) })),
+  tools: ['flock', 'curl', 'docker', 'systemctl', 'timeout', 'sha256sum', 'awk'],
+  leftovers: { container: true, volume: true, bridge: true },
+  routes: known(['10.77.0.0/24', '172.17.0.0/16']),
+  file: memberFile,
+  unitFile: unitFileOf(),
+  resolves: new Map(six.map((id) => [id, true])),
+  reaches: new Map(six.map((id) => [id, id === host('h6') ? 'refused' : 'open'])),
+  containers: known({ attached: [], detached: [], otherIds: [], stoppedIds: [] }),
+  running: false,
+  ...given,
+});
+
+/** The unit of `factsOf`, changed. */
+export const unitOf = (given: Partial<Extract<HostFacts['unit'], { known: true }>['value']>) => {
+  const { unit } = factsOf('h1');
+  return unit.known ? known({ ...unit.value, ...given }) : unit;
+};
+
+export const noUnit = unitOf({
+  load: 'not-found',
+  active: 'inactive',
+  sub: 'dead',
+  enabled: '',
+  digest: null,
+});
+export const noContainer = known({ status: 'absent', exitCode: null, restartPolicy: null });
+
+/** A reading of a host with all that a change asks. */
+export type Inspection = HostReading & { readonly host: HostAddress };
+/** What is other than on a member that runs, reaches everybody and resolves everything. `facts`: instead of all of its own. */
+export type Given = Partial<HostFacts & Pick<Inspection, 'at' | 'host'>> & {
+  readonly facts?: HostFacts;
+  readonly skew?: number | null;
+};
+
+export const inspectionOf = (
+  name: string,
+  { facts = factsOf(name), at = 100_000, host: id = host(name), skew = 0, ...given }: Given = {},
+): Extract<Inspection, { kind: 'facts' }> => ({
+  kind: 'facts',
+  at,
+  host: id,
+  skew,
+  facts: { ...facts, ...given },
+});
+
+/** A clean spare host. */
+export const spareOf = (name: string, given: Given = {}) =>
+  inspectionOf(name, {
+    facts: factsOf(name, {
+      unit: unitOf({ active: 'inactive', sub: 'dead', enabled: 'disabled' }),
+      container: noContainer,
+    }),
+    file: noFile,
+    leftovers: { container: false, volume: false, bridge: false },
+    ...given,
+  });
+
+export const notInspected = (name: string, text = `${host(name)}: timed out.`): Inspection => ({
+  kind: 'none',
+  at: 100_000,
+  host: host(name),
+  why: { kind: 'timeout', text, layer: 'ssh' },
+});

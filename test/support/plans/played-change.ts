@@ -1,0 +1,301 @@
+import { buildProcedure } from '../../../source/change/build-procedure.ts';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { unresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { type CheckDecisions, openPlan, openRun, resumeRun } from '../../../source/change/engine/open-run.ts';
+import type { Run, RunEffect, RunEvent, StepPhase } from '../../../source/change/engine/run.ts';
+import type { RunUpdate } from '../../../source/change/engine/run-steps.ts';
+import { transition } from '../../../source/change/engine/transition.ts';
+import { buildLogEntry, loggedOutcome } from '../../../source/change/history/entries.ts';
+import { handoverFromLock } from '../../../source/change/history/handover.ts';
+import type { Procedure } from '../../../source/change/procedure.ts';
+import { procedures } from '../../../source/change/procedures/index.ts';
+import { trafficOf } from '../../../source/change/steps/step.ts';
+import type { HostAddress } from '../../../source/host/inventory.ts';
+import type { JournalEntry } from '../../../source/journal/entry.ts';
+import type { LockRecord } from '../../../source/lock/record.ts';
+import type { Outcome } from '../../../source/remote/command.ts';
+import type {
+  ActiveChange,
+  ChangeRequest,
+  ChangeService,
+  ChangeState,
+  HumanEvent,
+} from '../../../source/session/change/model.ts';
+import { trafficTestOf } from '../cluster/containers.ts';
+import { down } from '../cluster/host-mesh.ts';
+import { host, peer, worldOf } from '../cluster/world.ts';
+import { modelOf } from '../screens/models.ts';
+import { addStage, five, playAdd, playRemove, removeStage, type Stage, six } from './recorded-changes.ts';
+import { exampleParams } from './steps.ts';
+
+type Sent = Extract<RunEffect, { kind: 'run' }>;
+
+const done: Outcome = { kind: 'exited', code: 0, stdout: '', stderr: '', took: 700 };
+
+const record: LockRecord = {
+  id: 'fae146b0c2',
+  epoch: 1,
+  session: 's-4711aa',
+  cluster: 'prod',
+  who: 'ops1@bastion',
+  user: 'ops1',
+  version: '0.3.0',
+  procedure: 'add-peer',
+  target: host('h6'),
+  step: { index: 4, of: 15, place: { index: 3, of: 5 }, id: `list:${host('h1')}`, sent: 'this' },
+  reason: 'CHG-77',
+  startedAt: '2026-11-23 03:02:07',
+  beat: 812,
+  peers: five.map(host),
+  survivors: null,
+};
+
+export const lockRecord = record;
+
+/** What the hosts of a change are like at this moment; the view is what a console would make of it. */
+const lookAt = (stage: Stage, now: number): CheckContext => {
+  const readings = [...stage.readings.values()].map((one) => ({ ...one, at: now }));
+  const seen = worldOf({ now, looks: stage.reports, outside: stage.outside ?? {}, readings });
+  const hosts = seen.view.peers.map(({ id, host }) => {
+    const found = readings.find((one) => one.host === id);
+    if (found?.kind !== 'facts') return host;
+    const reading = { kind: 'facts', at: now, facts: found.facts, skew: 0 } as const;
+    const poll = stage.reports[id] === 'refused' ? { ...down, at: now } : host.poll;
+    return { ...host, poll, reading, lastReading: reading };
+  });
+  return { ...seen, view: { ...modelOf(hosts, { now }).view, outside: seen.view.outside ?? [] } };
+};
+
+/** A change or its plan by the program's own rules, on recorded hosts and a clock that only a test moves. */
+export type PlayedChange = ActiveChange & {
+  readonly stage: Stage;
+  /** Commands that were sent: `STEP`. */
+  readonly ran: string[];
+  readonly sent: HumanEvent[];
+  /** Seconds go by; everything is looked at in each. */
+  pass(seconds?: number): void;
+  /** The command that runs ends so, with what it does to the hosts where it ended well. */
+  ends(outcome?: Outcome): void;
+  /** Lets time pass and commands end until a person is asked, or it is over. */
+  toQuestion(): void;
+  /** Lets time pass and commands end until the step at hand is in this phase; confirms whatever comes before. */
+  until(step: string, phase: StepPhase['phase']): PlayedChange;
+};
+
+const playsOf = (kind: string): ((stage: Stage) => (effect: Sent) => void) =>
+  kind === 'add-peer' ? playAdd : kind === 'remove-peer' ? playRemove : () => () => {};
+
+const stageOf = (kind: string): Stage => (kind === 'remove-peer' ? removeStage() : addStage());
+
+export const procedureFor = (kind: ChangeRequest['kind'], target: HostAddress | null): Procedure =>
+  buildProcedure(
+    procedures[kind],
+    (kind === 'remove-peer' ? six : five).map(peer),
+    target === null ? null : peer(`h${target.slice(-1)}`),
+    'fae146',
+  );
+
+export function playChange(
+  procedure: Procedure,
+  {
+    stage = stageOf(procedure.kind),
+    plan = false,
+    reason = 'CHG-77',
+    decided,
+    resumes,
+  }: {
+    /** The lock that `ops2` takes over, and the log that their machine has. */
+    readonly resumes?: { readonly lock: LockRecord; readonly log: readonly JournalEntry[] };
+    readonly stage?: Stage;
+    readonly plan?: boolean;
+    readonly reason?: string;
+    readonly decided?: CheckDecisions;
+  } = {},
+): PlayedChange {
+  let now = resumes ? 700_000 : 100_000;
+  let running: Sent | null = null;
+  let model: ChangeState | null = null;
+  let over = () => {};
+  const ran: string[] = [];
+  const sent: HumanEvent[] = [];
+  const listeners = new Set<() => void>();
+  const ended = new Promise<void>((resolve) => {
+    over = resolve;
+  });
+  let run: Run;
+  const stamp = () => ({ at: new Date(Date.UTC(2026, 10, 23, 3) + now).toISOString(), run: 'fae146' });
+  const session = resumes
+    ? ({ how: 'resumed', who: 'ops2', epoch: 2, handover: handoverFromLock(resumes.lock) } as const)
+    : ({ how: 'new', who: 'ops1', epoch: 1 } as const);
+  const { cluster, version, id: lock } = record;
+  const about = { cluster, version, lock, reason, procedure: procedure.kind, target: procedure.target };
+  let log: readonly JournalEntry[] = plan
+    ? []
+    : [
+        ...(resumes?.log ?? []),
+        { kind: 'opened', ...stamp(), ...session, ...about, host: 'bastion', members: [] },
+      ];
+  const take = ([next, effects]: RunUpdate): void => {
+    run = next;
+    model = null;
+    for (const effect of effects) {
+      if (!plan && effect.kind !== 'inspect')
+        log = [
+          ...log,
+          buildLogEntry(effect, run, { log, at: stamp().at, resume: 'weave-console resume --cluster prod' }),
+        ];
+      if (effect.kind !== 'run') continue;
+      running = effect;
+      ran.push(effect.step);
+    }
+    if (run.ended !== null) over();
+    for (const listener of listeners) listener();
+  };
+  const tell = (event: RunEvent): void => take(transition(run, event, now));
+  const opened = plan ? openPlan(procedure, now) : openRun('fae146', procedure, now, decided);
+  take(resumes ? resumeRun({ ...resumes.lock, id: 'fae146' }, procedure, now) : opened);
+  const change: PlayedChange = {
+    stage,
+    ran,
+    sent,
+    ended,
+    snapshot: () => {
+      const steps = procedure.steps(run.saved);
+      model ??= {
+        run,
+        steps,
+        log,
+        output: [],
+        reason,
+        now,
+      };
+      return model;
+    },
+    subscribe: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    send: (event) => {
+      sent.push(event);
+      tell(event);
+    },
+    pass: (seconds = 1) => {
+      for (let second = 0; second < seconds; second += 1) {
+        now += 1_000;
+        const step = procedure.steps(run.saved)[run.at];
+        const traffic = step && trafficOf(step);
+        const test = traffic && (stage.traffic ?? trafficTestOf(traffic.hosts));
+        tell({
+          kind: 'context',
+          context: { ...lookAt(stage, now), ...(test && { traffic: { step: step.id, at: now, test } }) },
+        });
+      }
+    },
+    ends: (outcome = done) => {
+      const effect = running;
+      if (effect === null) throw new Error('no command runs');
+      running = null;
+      if (outcome === done) playsOf(procedure.kind)(stage)(effect);
+      log = [
+        ...log,
+        {
+          kind: 'outcome',
+          ...stamp(),
+          step: effect.step,
+          attempt: effect.attempt,
+          ...loggedOutcome(outcome),
+        },
+      ];
+      tell({ kind: 'outcome', attempt: effect.attempt, outcome });
+    },
+    toQuestion: () => {
+      for (let turn = 0; turn < 500 && run.ended === null; turn += 1) {
+        change.pass();
+        const at = run.phases[run.at];
+        const step = procedure.steps(run.saved)[run.at];
+        if (at?.phase === 'running') change.ends();
+        else if (at?.phase === 'ready' || at?.phase === 'failed' || at?.phase === 'uncertain') return;
+        else if (at?.phase === 'blocked' && step && unresolvedChecks(run, step, at.checks).length > 0) return;
+      }
+    },
+    until: (id, phase) => {
+      for (let turn = 0; turn < 500; turn += 1) {
+        const step = procedure.steps(run.saved)[run.at];
+        const at = run.phases[run.at];
+        const wanted = procedure.steps(run.saved).find((one) => one.id === id);
+        if ((step?.id ?? 'end') === id && (at?.phase ?? 'done') === phase) return change;
+        if (at?.phase === 'ready' && step !== undefined)
+          tell({
+            kind: 'confirmed',
+            confirmationId: at.confirmationId,
+            ...(step.confirmWord !== undefined && { typed: step.confirmWord }),
+            // A step that is confirmed with its group never gets a question of its own.
+            group: phase !== 'ready' || step.group?.id !== wanted?.group?.id,
+          });
+        else if (at?.phase === 'running') change.ends();
+        else if (at?.phase === 'blocked' && step !== undefined)
+          for (const { check, level } of unresolvedChecks(run, step, at.checks))
+            if (level === 'warn') tell({ kind: 'acknowledged', check });
+        change.pass();
+      }
+      throw new Error(`${id} was never ${phase}: ${JSON.stringify(run.phases[run.at])}`);
+    },
+  };
+  return change;
+}
+
+export type PlayedMaintenance = ChangeService & {
+  readonly asked: string[];
+  /** The plan or change that was opened last. */
+  readonly change: () => PlayedChange;
+};
+
+const noDecisions = { acknowledged: new Map(), accepted: [], overridden: new Map() };
+
+/** Plans and begins changes on recorded hosts; `over` replaces what a test wants to go another way. */
+export function playMaintenance(
+  over: Partial<ChangeService> = {},
+  stage?: (kind: string) => Stage,
+): PlayedMaintenance {
+  const asked: string[] = [];
+  let last: PlayedChange | null = null;
+  const open = (request: ChangeRequest, more: { plan?: boolean; decided?: CheckDecisions }) => {
+    last = playChange(procedureFor(request.kind, request.target), {
+      reason: request.reason,
+      ...(stage && { stage: stage(request.kind) }),
+      ...more,
+    });
+    return { ok: true, maintenance: last } as const;
+  };
+  const noted = <A extends readonly unknown[], R>(what: string, does: (...args: A) => R) => {
+    return (...args: A): R => {
+      const [first] = args as unknown as readonly [{ kind?: string; target?: string | null }?];
+      asked.push([what, first?.kind, first?.target].filter(Boolean).join(' '));
+      return does(...args);
+    };
+  };
+  const refused = { ok: false, why: 'The test did not expect this.', lock: null, shortage: null } as const;
+  return {
+    asked,
+    change: () => {
+      if (last === null) throw new Error('no change was opened');
+      return last;
+    },
+    prepare: over.prepare ?? (async () => {}),
+    resolveParams: async (kind) => exampleParams(kind).params,
+    forget: () => {},
+    plan: noted('plan', over.plan ?? ((request) => open(request, { plan: true }))),
+    lock: over.lock ?? (async () => ({ kind: 'free' })),
+    begin: noted(
+      'begin',
+      over.begin ??
+        (async (request, _, decided) => {
+          // The rest of the plan's run is not taken along.
+          const { acknowledged, accepted, overridden } = decided ?? noDecisions;
+          return open(request, { decided: { acknowledged, accepted, overridden } });
+        }),
+    ),
+    resume: noted('resume', over.resume ?? (async () => refused)),
+    breakLock: noted('unlock', over.breakLock ?? (async () => refused)),
+  };
+}

@@ -1,0 +1,124 @@
+import { render } from '../../../source/base/text/render.ts';
+import type { CheckRecord } from '../../../source/change/checks/check.ts';
+import { describeChange } from '../../../source/change/describe/describe.ts';
+import { distinctReasons } from '../../../source/change/describe/reasons.ts';
+import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { chooseKind, procedures } from '../../../source/change/procedures/index.ts';
+import { optionalReason } from '../../../source/change/steps/step.ts';
+import { describeLikelyCause } from '../../../source/findings/likely-cause.ts';
+import type { ActiveChange, ChangeRequest } from '../../../source/session/change/model.ts';
+import { plainLines } from '../../support/plans/messages.ts';
+import { pasteAll } from './shell.ts';
+import type { Site } from './site.ts';
+
+/** Returns the box that the console shows for a plan or a change. */
+const panelOf = ({ session }: Site, change: ActiveChange) => {
+  const { run, steps, now, log } = change.snapshot();
+  return describeChange(run, steps, now, {
+    log,
+    likelyCause: (blocks) => describeLikelyCause(session.snapshot().view, run.procedure, blocks),
+  });
+};
+
+const linesOf = (site: Site, change: ActiveChange) => panelOf(site, change).lines.map(({ text }) => text);
+
+const phaseOf = (change: ActiveChange) => {
+  const { run } = change.snapshot();
+  return run.phases[run.at];
+};
+
+/** A plan after its checks. `blocks` is empty if it can start, and `lines` is what its box says. */
+export type Plan = {
+  readonly request: ChangeRequest;
+  readonly change: ActiveChange;
+  readonly blocks: readonly CheckRecord[];
+  readonly lines: readonly string[];
+};
+
+/** Opens a plan as the console does, and waits for its checks. Returns a sentence if the change is refused at once. */
+export const openPlan = async (site: Site, asked: ChangeRequest): Promise<Plan | string> => {
+  const { service, session, clock } = site;
+  const kind = chooseKind(asked.kind, asked, session.snapshot().view);
+  const params = await service.resolveParams(kind, asked.args).catch((error: Error) => error);
+  if (params instanceof Error) return params.message;
+  const request = { ...asked, kind, params };
+  const planned = service.plan(request);
+  if (!planned.ok) return planned.why;
+  const change = planned.maintenance;
+  const isOpen = () =>
+    phaseOf(change)?.phase === 'checking' ||
+    currentUnresolvedChecks(change.snapshot().run).some(({ unread }) => unread);
+  for (let tries = 0; isOpen() && tries < 100; tries += 1) await clock.sleep(250);
+  const failed = currentUnresolvedChecks(change.snapshot().run).filter(({ level }) => level !== 'warn');
+  return {
+    request,
+    change,
+    blocks: distinctReasons(failed, change.snapshot().run.context),
+    lines: linesOf(site, change),
+  };
+};
+
+/** Opens a plan, reads it, and cancels it. */
+export const readPlan = async (site: Site, request: ChangeRequest): Promise<Plan | string> => {
+  const plan = await openPlan(site, request);
+  if (typeof plan !== 'string') plan.change.send({ kind: 'pause' });
+  return plan;
+};
+
+/** Accepts the warnings in the box, and returns their sentences. */
+const accept = (site: Site, change: ActiveChange): readonly string[] =>
+  (panelOf(site, change).accepts ?? []).map(({ check, because }) => {
+    change.send({ kind: 'acknowledged', check });
+    return render(because);
+  });
+
+/** How long a step may stay as it is before the person gives up, in ms. */
+const PATIENCE = 180_000;
+
+/**
+ * Starts a plan and confirms each step. It pastes the commands that a warning has, reboots a host if it must, and never overrides
+ * or retries. Throws with the box if the change doesn't finish, or if a warning of the plan comes again.
+ * Returns the warnings that were not in the plan.
+ */
+export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[]> => {
+  const late: string[] = [];
+  const accepted = accept(site, plan.change);
+  const begun = await site.service.begin(plan.request, undefined, plan.change.snapshot().run);
+  plan.change.send({ kind: 'pause' });
+  if (!begun.ok) throw new Error(begun.why);
+  const change = begun.maintenance;
+  site.changes.push(change);
+  const fail = (why: string) =>
+    new Error([`${procedures[plan.request.kind].command}: ${why}`, ...linesOf(site, change)].join('\n'));
+  let [place, since] = ['', site.clock.now()];
+  while (change.snapshot().run.ended === null) {
+    await site.clock.sleep(500);
+    const { run, steps } = change.snapshot();
+    const [step, phase] = [steps[run.at], phaseOf(change)];
+    if (step === undefined || phase === undefined) continue;
+    if (place !== step.id) [place, since] = [step.id, site.clock.now()];
+    if (phase.phase === 'failed' || site.clock.now() - since > PATIENCE) throw fail('It does not go on.');
+    if (phase.phase === 'ready' && step.action.kind === 'human' && optionalReason(step, run.context) !== null)
+      change.send({ kind: 'skip', reason: 'not needed' });
+    else if (phase.phase === 'ready') {
+      const typed = step.confirmWord;
+      change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group: true });
+      if (step.action.kind === 'human' && step.id.startsWith('work'))
+        site.stage.peers.find(({ host }) => host.address === step.on)?.reboot();
+    }
+    const warnings = phase.phase === 'blocked' ? (panelOf(site, change).accepts ?? []) : [];
+    if (warnings.some(({ because, mandatory }) => !mandatory && accepted.includes(render(because))))
+      throw fail('A warning of the plan comes again.');
+    const lost = warnings.find(({ check, details }) => check === 'containers-back' && details);
+    if (lost === undefined) late.push(...accept(site, change));
+    else {
+      await pasteAll(site, plainLines(...(lost.details ?? [])));
+      await site.clock.sleep(15_000);
+      if (currentUnresolvedChecks(change.snapshot().run).some(({ details }) => details))
+        throw fail('Its commands did not help.');
+    }
+  }
+  await change.ended;
+  if (change.snapshot().run.ended?.how !== 'finished') throw fail('It is not finished.');
+  return late;
+};

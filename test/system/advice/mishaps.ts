@@ -1,0 +1,198 @@
+import { Machine } from '../../../source/demo/machine/machine.ts';
+import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
+import type { Stage } from '../../../source/demo/stage.ts';
+import { SLEEVE_MTU } from '../../../source/demo/world/host.ts';
+import { firstAddress } from '../../simulation/world/addresses.ts';
+import { MemoryFiles } from '../../simulation/world/files.ts';
+import { carryOut, openPlan, type Plan } from './changes.ts';
+import { type DefectName, defect, UNKNOWN_NAME } from './defects.ts';
+import type { Site } from './site.ts';
+import { edit, type Mistake, on, primeHere, restart } from './situations.ts';
+import { changeByCommand } from './starts.ts';
+
+const onH2 = (name: DefectName) => on('h2', defect(name));
+
+/** Returns a cut between h1 and h3, for which their weave gives the error of this defect. */
+const cutsLink = (name: DefectName) => (stage: Stage) => {
+  for (const id of ['h1', 'h3']) defect(name)(stage.machine(id));
+  stage.world.cut(['h1'], ['h3']);
+};
+
+/** Returns a fault of the demo's menu on h2, after which the connection to web-2 is tested. */
+const breaksConnection = (verb: string) =>
+  ({
+    on: 'containers',
+    make: (_: Stage, { faults }: Site) => faults.run(`${verb} h2`),
+    tests: { from: 'db-1', to: 'web-2:80' },
+  }) as const;
+
+/** Starts a cluster of its own on the spare and on a host that is not in the config. */
+const foundOtherCluster = async (stage: Stage): Promise<void> => {
+  const { world } = stage;
+  const stranger = new Machine(world, world.addHost('h9', firstAddress(9)), new MemoryFiles(''), '2.8.1');
+  stranger.writeIds();
+  stranger.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
+  const both = [stage.machine('h4'), stranger];
+  for (const machine of both) {
+    stage.install(machine);
+    stage.writeList(
+      machine,
+      both.map(({ host }) => host.address),
+    );
+    await restart(machine);
+  }
+  primeHere(stranger, stage);
+};
+
+/** What happens to hosts, to their network and to connections, beyond the demo's scenarios and its menu of faults. */
+export const mishaps: Readonly<Record<string, Mistake>> = {
+  'a VXLAN link that is down': {
+    make: on('h2', defect('VXLAN link down'), ({ host, world }) =>
+      Object.assign(host, { vxlanBlockedAt: world.now }),
+    ),
+    row: ['vxlan-down: ip link set vxlan-6784 up'],
+  },
+  'a boot of a kernel without openvswitch': {
+    make: on('h2', (machine) => {
+      machine.host.defaultMtu = SLEEVE_MTU;
+      machine.reboot();
+    }),
+    row: ['mtu-differs: set WEAVE_MTU=1376', 'fastdp-missing: set WEAVE_NO_FASTDP=1'],
+  },
+  'a jump of a clock': { make: onH2('wrong clock'), row: ['clock-skew: set the clock'] },
+  'the start of a VPN': { make: onH2('route into the range'), row: ['range-overlap: delete the route'] },
+  'the copy of a unit': { make: onH2('second unit'), row: ['setup-unclear: disable the other unit'] },
+  'a slow answer of Docker': { make: onH2('slow Docker'), row: ['reading-timed-out: wait longer'] },
+  'a rise of the load': { make: onH2('high load'), row: ['host-slow: lower the load'] },
+  'a start that takes long': { make: onH2('starting'), row: ['not-ready: wait for the start'] },
+  'an edit that adds a byte order mark': {
+    make: on('h2', defect('byte order mark'), (machine) => edit(machine, (text) => `\uFEFF${text}`)),
+    row: ['list-drift: sync h1', 'list-drift: sync h1', 'file-misread: sync h1'],
+  },
+  'an edit that puts an unknown name into PEERS': {
+    make: on('h2', defect('unknown name'), (machine) =>
+      edit(machine, (text) => text.replace(firstAddress(3), UNKNOWN_NAME)),
+    ),
+    row: ['list-drift: sync h1', 'list-unresolvable: sync h1'],
+  },
+  'a firewall between two peers': {
+    make: cutsLink('silent firewall'),
+    after: 600_000,
+    row: ['tcp-timeout: open TCP and UDP'],
+  },
+  'a link beyond the limit of a peer': {
+    make: cutsLink('connection limit'),
+    after: 600_000,
+    row: ['link-refused: raise the limit'],
+  },
+  'a restart behind a firewall for UDP': {
+    make: on('h2', ({ world }) => world.blockUdp('h2', true), restart),
+    after: 0,
+    row: ['link-missing: open UDP for the new link'],
+  },
+  'the start of another cluster on the spare': {
+    make: foundOtherCluster,
+    row: ['other-cluster: take it out of the config'],
+  },
+  'the stop of a peer by a change': {
+    make: async (stage, site) => {
+      void carryOut(site, (await openPlan(site, changeByCommand(site, 'restart h2'))) as Plan);
+      while (stage.machine('h2').host.weaver?.running) await site.clock.sleep(100);
+    },
+    after: 0,
+    row: ['being-changed: wait for the change'],
+  },
+  'a test with packet loss': {
+    make: onH2('packet loss'),
+    tests: 'traffic',
+    row: ['traffic-lossy: end the packet loss'],
+  },
+  'a test with redirected TCP': {
+    make: onH2('TCP redirected'),
+    tests: 'traffic',
+    row: ['traffic-tcp-blocked: delete the redirection'],
+  },
+  'a test with dropped pings': {
+    make: onH2('pings dropped'),
+    tests: 'traffic',
+    row: ['traffic-ping-blocked: let ICMP pass'],
+  },
+  'a test in which weaveDNS denies a name': {
+    make: onH2('weaveDNS denies names'),
+    tests: 'traffic',
+    row: ['dns-fails: restart h2'],
+  },
+  'a repair without a new test': {
+    make: async (stage, site) => {
+      await site.faults.run('drop-rule h2');
+      await site.findings();
+      await site.testTraffic();
+      stage.machine('h2').host.path.blockingRule = null;
+    },
+    row: ['traffic-unproved: test again'],
+  },
+  'a connection to a removed name': {
+    ...breaksConnection('remove-name'),
+    row: ['connection-wrong-name', 'container-name-lost'].map(
+      (id) => `${id}: weave dns-add web-2 -h web-2.weave.local`,
+    ),
+  },
+  'a connection that a rule drops': {
+    ...breaksConnection('drop-rule'),
+    row: ['connection-rule', 'forward-blocked'].map(
+      (id) => `${id}: iptables -I DOCKER-USER -i weave -o weave -j ACCEPT`,
+    ),
+  },
+  'a connection over a bridge that is down': {
+    ...breaksConnection('bridge-down'),
+    row: ['connection-no-path: see the cause', 'bridge-broken: ip link set weave up'],
+  },
+  'a connection that loses large packets': {
+    on: 'containers',
+    make: async (_, site) => {
+      await site.faults.run('lose-large h2');
+      await site.testTraffic();
+    },
+    tests: { from: 'db-3', to: 'web-2:80' },
+    row: ['connection-no-large: see the cause', 'traffic-large-packets: let large packets pass'],
+  },
+  'one fixed address on two hosts': {
+    make: (stage) => {
+      for (const id of ['h1', 'h2']) defect('address twice')(stage.machine(id));
+    },
+    row: ['container-address-duplicate: correct the fixed address'],
+  },
+  "a new address of Docker's bridge": {
+    make: onH2('name server gone'),
+    row: ['name-server-missing: create the container again'],
+  },
+  'a container that Docker failed to start': {
+    make: onH2('failed start'),
+    row: ['container-start-failed: start the container'],
+  },
+  'a restart of Docker that weave outlived': {
+    make: onH2('old socket of Docker'),
+    row: ['docker-lost: restart h2'],
+  },
+  'a pruned network': { make: onH2('pruned network'), row: ['docker-network-missing: create the network'] },
+  'a pruned weavedb': { make: onH2('pruned weavedb'), row: ['weavedb-missing: create weavedb'] },
+  'an exposed address after a reboot': { make: onH2('lost exposure'), row: ['expose-lost: expose the host'] },
+  'a connection that loses packets': {
+    on: 'containers',
+    make: on('h1', defect('loss in a connection')),
+    tests: { from: 'db-1', to: 'web-2:80' },
+    row: ['connection-unreliable: end the loss between two hosts'],
+  },
+  'a connection to the wrong port': {
+    on: 'containers',
+    make: () => {},
+    tests: { from: 'db-1', to: 'web-2:8080' },
+    row: ['connection-not-listening: use the right port'],
+  },
+  'a connection that a container filters': {
+    on: 'containers',
+    make: on('h1', defect('filter in a container')),
+    tests: { from: 'db-1', to: 'web-2:80' },
+    row: ['connection-unexplained: open the filter of the container'],
+  },
+};

@@ -1,0 +1,156 @@
+import { spawn } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { startDemo } from '../../../source/demo/cluster.ts';
+import { type Release, releaseImages, releases } from '../../../source/demo/releases.ts';
+import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
+import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
+import { runWorkload } from '../../../source/demo/workload.ts';
+import type { HostConfig } from '../../../source/host/inventory.ts';
+import * as connection from '../../../source/remote/connection.ts';
+import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
+import { pathWithFormat } from '../../../source/remote/report.ts';
+import { parseDrops } from '../../../source/remote/trace.ts';
+import * as traffic from '../../../source/remote/traffic.ts';
+import * as unit from '../../../source/remote/unit.ts';
+import * as weave from '../../../source/remote/weave.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { rootOf } from '../../support/demo/demo-root.ts';
+import { formOf, withoutFields } from '../../support/recorded/form.ts';
+import { type Answers, type Hosts, recorded } from '../../support/recorded/hosts.ts';
+import { tour } from '../../support/recorded/tour.ts';
+import { needs } from '../../support/runner/requirements.ts';
+
+const simulated = async (release: Release): Promise<Hosts> => {
+  const demo = await startDemo({ scenario: 'fresh-hosts', peers: 2, release, speed: 100, seed: 7 });
+  onTestFinished(demo.stop);
+  for (const { images } of demo.stage.peers) for (const name of releaseImages('2.8.1')) images.add(name);
+  const [first, second] = JSON.parse(readFileSync(demo.configFile, 'utf8')).clusters[demo.cluster].hosts;
+  const idOf = ({ address }: HostConfig) => demo.stage.world.resolve(address)?.id;
+  return {
+    release,
+    peers: [inventoryPeer(first), inventoryPeer(second)],
+    shell: ({ address }, line) =>
+      spawn('/bin/sh', ['-c', line], {
+        env: loginEnvironment(rootOf(demo, address), 'root', process.env.PATH ?? ''),
+      }),
+    byHand: (peer, work) => {
+      const { world, host } = demo.stage.machine(`${idOf(peer)}`);
+      if (work === 'run-containers') return runWorkload(world, host, 3);
+      return work === 'remove-containers' ? host.containers.splice(0) : demo.faults.run(`${work} ${host.id}`);
+    },
+    settle: () => demo.stage.machine('h1').sleep(6000),
+    stopDocker: (peer) => demo.faults.run(`stop-docker ${idOf(peer)}`),
+    installOldWeave: (peer) => writeFileSync(peer.weave, standInScript('weave', '2.8.1')),
+  };
+};
+
+/** Fields of the probe that real hosts were not asked for yet, such as `kernel`. The comparison leaves them out. */
+const notRecordedYet: readonly string[] = [
+  'timed-out',
+  'ports-known',
+  'port-in-use',
+  'address',
+  'weave-dns',
+  'name-servers',
+  'unattached-container',
+];
+
+const forms = (answers: Answers) =>
+  Object.fromEntries(
+    Object.entries(answers).map(([title, answer]) => [title, formOf(withoutFields(answer, notRecordedYet))]),
+  );
+
+it.each(releases)(
+  'simulated hosts answer each command as real hosts with weave %s did',
+  needs('Linux'),
+  async (release) => {
+    // The recorded hosts with weave 2.8.1 had no nft. Simulated hosts have it, and so never read counters.
+    const compared = (answers: Answers) =>
+      forms(
+        Object.fromEntries(
+          Object.entries(answers).filter(([title]) => release !== '2.8.1' || !title.endsWith(': trace')),
+        ),
+      );
+    expect(compared(await tour(await simulated(release)))).toEqual(compared(recorded(release)));
+  },
+);
+
+it('lists no field as not recorded yet that every release has recorded', () => {
+  const isRecorded = (field: string, release: Release) =>
+    Object.values(recorded(release)).some(
+      (answer) => withoutFields(answer, [field]).stdout !== answer.stdout,
+    );
+  expect(isRecorded('hostname', '2.8.1')).toBe(true);
+  expect(notRecordedYet.filter((field) => releases.every((release) => isRecorded(field, release)))).toEqual(
+    [],
+  );
+});
+
+it('leaves out a field with all its lines, and no other', () => {
+  const answer = { code: 0, stdout: '= unit a\n= unit-name b\n! unit why\n= unit c\n', stderr: '' };
+  expect(withoutFields(answer, ['unit']).stdout).toBe('= unit-name b\n');
+});
+
+/** The files of `source/remote` that build no command for a host. */
+const helperFiles = ['assemble-script.ts', 'command.ts', 'quote.ts', 'shell-errors.ts', 'lock/files.ts'];
+
+/** The functions of the other files that build no command. */
+const helpers: readonly unknown[] = [
+  fenceRefusal,
+  pathWithFormat,
+  traffic.linesOfKind,
+  traffic.parseEndpointFacts,
+  traffic.parseTestAnswer,
+  parseDrops,
+  connection.answerLines,
+  connection.parseAttempt,
+  connection.parseListeners,
+  connection.parseLookup,
+  connection.parseLosses,
+  traffic.describeFailedProgram,
+  unit.guideUnit,
+  unit.unitName,
+  unit.hasPlainUnitPaths,
+  unit.unitText,
+  weave.isPeerName,
+  weave.isWeaveAddress,
+  weave.requirePeerName,
+  weave.requireChangeId,
+  weave.weaveSetupArguments,
+  weave.requireWeaveAddress,
+];
+
+/** Commands whose answers on real hosts are not recorded yet. `npm run test:real` sends them to real hosts. */
+const commandsNotRecordedYet = ['installScript', 'restoreAdditions'];
+
+it('the recorded tour has every other command of the console', async () => {
+  const files = readdirSync('source/remote', { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.ts') && !helperFiles.includes(file),
+  );
+  const modules: object[] = await Promise.all(files.map((file) => import(resolve('source/remote', file))));
+  const builders = modules
+    .flatMap((module) => Object.entries(module))
+    .filter(([, value]) => typeof value === 'function' && !helpers.includes(value));
+  expect(builders.map(([, value]) => value)).toEqual(
+    expect.arrayContaining([unit.unitStop, weave.weaveReset]),
+  );
+  const text = readFileSync('test/support/recorded/tour.ts', 'utf8');
+  expect(
+    builders
+      .map(([name]) => name)
+      .filter((name) => !new RegExp(`\\b${name}\\(`).test(text))
+      .sort(),
+  ).toEqual(commandsNotRecordedYet);
+});
+
+it.each([
+  ['line ends', { stdout: 'gone\r\n' }],
+  ['outputs', { stdout: '', stderr: 'gone\n' }],
+  ['exit codes', { code: 7 }],
+  ['words', { stdout: 'lost\n' }],
+])('answers with different %s have different forms', (_, difference) => {
+  const answer = { code: 1, stdout: 'gone\n', stderr: '' };
+  expect(formOf({ ...answer, ...difference })).not.toEqual(formOf(answer));
+});

@@ -1,0 +1,219 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { Secret } from '../../../source/base/text/secret.ts';
+import { startDemo } from '../../../source/demo/cluster.ts';
+import { hostPaths } from '../../../source/demo/machine/files.ts';
+import type { Result } from '../../../source/demo/programs/command.ts';
+import { releaseImages } from '../../../source/demo/releases.ts';
+import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
+import { systemClock } from '../../../source/disk/clock.ts';
+import type { HostConfig } from '../../../source/host/inventory.ts';
+import { readHostFacts } from '../../../source/host/read-host-facts.ts';
+import { downloadUrl } from '../../../source/host/release.ts';
+import { setBridgeMtu } from '../../../source/remote/bridge.ts';
+import { type Command, revealInput } from '../../../source/remote/command.ts';
+import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../../source/remote/edit-file.ts';
+import { fence } from '../../../source/remote/lock/fence.ts';
+import { leaseCommand } from '../../../source/remote/lock/lease.ts';
+import { readLockCommand } from '../../../source/remote/lock/read.ts';
+import { type ExpectedRecord, removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
+import { readHostCommand } from '../../../source/remote/read-host.ts';
+import { unitTakeOver } from '../../../source/remote/take-over.ts';
+import {
+  addTombstone,
+  removeTombstones,
+  thenRemoveTombstones,
+  weaveRmpeer,
+} from '../../../source/remote/tombstones.ts';
+import * as unit from '../../../source/remote/unit.ts';
+import * as upgrade from '../../../source/remote/upgrade.ts';
+import * as weave from '../../../source/remote/weave.ts';
+import { createFleet } from '../../../source/ssh/fleet.ts';
+import { changeScripts } from '../../simulation/world/change-scripts.ts';
+import { Host } from '../../simulation/world/host.ts';
+import { sha256 } from '../../simulation/world/programs.ts';
+import { inventoryAt } from '../../support/change/change-console.ts';
+
+/** What depends on the time, the account or the machine that runs the test. */
+const LOCAL = ['at', 'clock', 'disk', 'user', 'root', 'sudo', 'tools', 'dockerPath', 'startedAt'];
+
+const isKnown = (value: unknown): value is { value: { digest: unknown } } =>
+  typeof value === 'object' && value !== null && 'value' in value;
+
+/** A practice cluster on whose first host commands run as real scripts, or as the simulation's models of them. */
+const openSite = async (by: 'script' | 'model') => {
+  const demo = await startDemo({ scenario: 'dead-peer', peers: 3, seed: 7, speed: 50 });
+  const inventory = inventoryAt(demo.configFile);
+  const fleet = createFleet(inventory, { clock: systemClock });
+  onTestFinished(() => fleet.close().then(demo.stop));
+  const peer = inventory.hosts[0] as HostConfig;
+  const shell = fleet.changing(peer.address);
+  const model = new Host(demo.stage.machine('h1'));
+  const run = async (command: Command) =>
+    (await (by === 'model'
+      ? model.run(command, () => {})
+      : shell.change({ ...command, effect: 'changes' }))) as Result;
+  const lease = (token: string) =>
+    new Promise<string>((resolve) => {
+      const command = leaseCommand(peer.runtimeDir, { token, leaseTimeout: 600_000 });
+      if (by === 'script') shell.open(command, resolve);
+      else resolve(model.lock.open(revealInput(command).trim(), {}, 0));
+    });
+  return { stage: demo.stage, peer, machine: model.machine, run, lease };
+};
+
+const upgradeTour = (peer: HostConfig): readonly Command[] => {
+  const script = standInScript('weave', '2.9.0');
+  const [digest, old] = [sha256(script), sha256(standInScript('weave', '2.8.1'))];
+  const [first = '', second = ''] = releaseImages('2.9.0');
+  const load = upgrade.loadImages(peer, { from: peer.address, command: upgrade.sendImages(peer, []) });
+  return [
+    upgrade.swapScript(peer, 'new', digest),
+    upgrade.placeScript(peer, digest, { input: new Secret(script.slice(0, -9)) }),
+    upgrade.placeScript(peer, digest, { input: new Secret(script) }),
+    upgrade.placeScript(peer, digest, { address: downloadUrl('2.9.0') }),
+    upgrade.pullImages(peer, ['nobody/weave:1']),
+    upgrade.pullImages(peer, [first]),
+    ...['layer\n', `${second} end\n`].map((archive) => ({ ...load, input: new Secret(archive) })),
+    unit.unitStop(peer),
+    upgrade.swapScript(peer, 'new', digest),
+    upgrade.swapScript(peer, 'new', digest),
+    upgrade.swapScript(peer, 'old', old),
+  ];
+};
+
+const changeTour = async (by: 'script' | 'model') => {
+  const { stage, peer, machine, run } = await openSite(by);
+  const { files, host } = machine;
+  const seen: { name: string; code: number; facts: unknown; targets: unknown; ring: unknown }[] = [];
+  const plain = (key: string, value: unknown) => {
+    if (LOCAL.includes(key)) return undefined;
+    if (['images', 'stoppedIds'].includes(key) && Array.isArray(value)) return value.toSorted();
+    // The model has its own digests of the unit's other lines, and of the firewall.
+    if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
+    if (key === 'rulesDigest') return value !== undefined;
+    if (value instanceof Secret) return value.reveal();
+    if (value instanceof Map) return Object.fromEntries(value);
+    return typeof value === 'string' ? value.replaceAll(files.root, '') : value;
+  };
+  const questions = {
+    ask: stage.addresses,
+    ports: true,
+    starts: true,
+    attached: true,
+    upgrade: true,
+    launch: true,
+    backups: true,
+  };
+  const step = async (command: Command) => {
+    const { code } = await run(command);
+    const read = await Promise.all(
+      [undefined, questions].map((asks) => run(readHostCommand(peer, 'two', asks))),
+    );
+    const facts = JSON.parse(
+      JSON.stringify(
+        read.map(({ stdout }) => readHostFacts(stdout)),
+        plain,
+      ),
+    );
+    const ring = command.name === 'weave-rmpeer' && host.volume?.ring.tokens;
+    seen.push({ name: command.name, code, facts, targets: host.weaver?.direct, ring });
+  };
+  const [live = '', name = ''] = ['h2', 'h3'].map((id) => stage.world.host(id).volume?.name);
+  const mark = { name, address: '127.77.0.13', nickname: 'h3', run: 'one', executor: peer.address };
+  const [file = '', service = ''] = [hostPaths.environmentFile, hostPaths.unit].map(
+    (place) => files.read(place) ?? '',
+  );
+  const write = (base: string) => writeEnvironmentFile(peer, base, 'one', new Secret(file), '644');
+
+  for (const command of [
+    weaveRmpeer(peer, { name: live, run: 'one' }),
+    weaveRmpeer(peer, mark),
+    addTombstone(peer, { ...mark, run: 'elsewhere', executor: '127.77.0.12' }),
+    weaveRmpeer(peer, { name, run: 'elsewhere' }),
+    addTombstone(peer, mark),
+    addTombstone(peer, mark),
+    weaveRmpeer(peer, mark),
+    addTombstone(peer, { ...mark, run: 'two' }),
+    removeTombstones(peer, [name]),
+    addTombstone(peer, { ...mark, run: 'two' }),
+    write('missing'),
+    retireEnvironmentFile(peer, sha256(file), 'one'),
+    thenRemoveTombstones(write('missing'), peer, [name]),
+    weave.weaveForget(peer, [mark.address]),
+    weave.weaveConnect(peer, mark.address),
+    weave.weavePrime(peer),
+    weave.weaveWipe(peer),
+    unit.unitStop(peer),
+    unit.unitStart(peer),
+    weave.unitAndWeaveStop(peer),
+    unit.unitStart(peer),
+    unit.unitDisable(peer),
+    weave.weaveReset(peer),
+  ])
+    await step(command);
+  files.remove(hostPaths.unit);
+  for (const command of [
+    weave.weaveWipe(peer),
+    writeUnit(peer, 'missing', 'one', new Secret(service)),
+    unit.unitEnable(peer),
+    unit.unitEnableNow(peer),
+    ...upgradeTour(peer),
+    writeEnvironmentFile(peer, sha256(file), 'two', new Secret(`${file}WEAVE_PASSWORD='a b'\n`), 'private'),
+    unit.unitStart(peer),
+    setBridgeMtu(peer, 1300),
+    unit.unitRestart(peer),
+    setBridgeMtu(peer, 'default'),
+    weave.unitAndWeaveRestart(peer),
+    unitTakeOver(peer, { endsDockerRestarts: true, start: null }),
+  ])
+    await step(command);
+  return seen;
+};
+
+const lockTour = async (by: 'script' | 'model') => {
+  const { peer, run, lease } = await openSite(by);
+  const seen: string[] = [];
+  const step = async (command: Command) => {
+    const { stdout } = await run(command);
+    seen.push(stdout.replace(/^(clock|sum|\w+-age) .*/gm, '$1').replace(/^file .*\n/m, ''));
+    return stdout;
+  };
+  const swap = (token: string, expected: ExpectedRecord, record: string) =>
+    step(swapRecord(peer, { token, expected, record, note: '' }));
+  const fenced = (token: string, prefix: string) =>
+    step(fence(unit.unitEnable(peer), peer, { token, prefix }));
+  const remove = (prefix: string) =>
+    step(removeRecord(peer, { expected: { kind: 'own', prefix }, note: '' }));
+
+  await step(readLockCommand(peer));
+  await swap('anna', { kind: 'absent' }, 'a1');
+  seen.push(await lease('anna'), await lease('ben'));
+  await swap('anna', { kind: 'absent' }, 'a1');
+  await swap('anna', { kind: 'absent' }, 'a2');
+  await swap('ben', { kind: 'own', prefix: 'a' }, 'b1');
+  await swap('anna', { kind: 'own', prefix: 'a' }, 'a2');
+  await step(readLockCommand(peer, 'ben'));
+  const [, sum = ''] = /^sum (.*)/m.exec(await step(readLockCommand(peer, 'anna'))) ?? [];
+  await swap('anna', { kind: 'exact', sum }, 'a3');
+  await swap('anna', { kind: 'exact', sum }, 'a4');
+  await fenced('ben', 'a');
+  await fenced('anna', 'b');
+  await fenced('anna', 'a');
+  await remove('b');
+  await remove('a');
+  await fenced('anna', 'a');
+  return seen;
+};
+
+it('the simulation changes and reads a host as the real scripts do', async () => {
+  const [model, script] = await Promise.all([changeTour('model'), changeTour('script')]);
+  for (const [at, step] of script.entries()) expect(model[at]).toEqual(step);
+  expect(new Set(script.flatMap(({ name, code }) => (code === 0 ? name : [])))).toEqual(
+    new Set(Object.keys(changeScripts)),
+  );
+});
+
+it('the simulation locks and fences a host as the real scripts do', async () => {
+  const [model, script] = await Promise.all([lockTour('model'), lockTour('script')]);
+  expect(model).toEqual(script);
+});

@@ -1,0 +1,192 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { Secret } from '../../../source/base/text/secret.ts';
+import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
+import { parseScriptRelease, readWeaveScript } from '../../../source/disk/weave-script.ts';
+import { readHostFacts } from '../../../source/host/read-host-facts.ts';
+import type { RemoteShell } from '../../../source/ports.ts';
+import { type Command, commandLine, revealInput } from '../../../source/remote/command.ts';
+import { readHostCommand } from '../../../source/remote/read-host.ts';
+import {
+  EXIT_HOST_UNCHANGED,
+  installScript,
+  placeScript,
+  previewDownload,
+  pullImages,
+  sendScript,
+  swapScript,
+} from '../../../source/remote/upgrade.ts';
+import { receiveBytes } from '../../../source/session/transfer.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { stubHost } from '../../support/shell/stub-host.ts';
+
+const script = standInScript('weave', '2.9.0');
+const digestOf = (text: string) => parseScriptRelease(text, '').digest;
+
+const openHost = (stubs = {}) => {
+  const host = stubHost({ docker: 'exit 1', ...stubs });
+  onTestFinished(host.remove);
+  const peer = inventoryPeer({ weave: host.write("it's here/weave", 'old') });
+  const folder = dirname(peer.weave);
+  return {
+    ...host,
+    peer,
+    files: () =>
+      Object.fromEntries(
+        readdirSync(folder).map((name) => [name, readFileSync(`${folder}/${name}`, 'utf8')]),
+      ),
+    send: (command: Command, before = '') =>
+      spawnSync('sh', ['-c', before + commandLine(command, { sudo: false })], {
+        env: { PATH: `${host.folder}/bin:${process.env.PATH}` },
+        input: revealInput(command),
+        encoding: 'utf8',
+      }),
+  };
+};
+
+it.each([
+  ['script-differs', script.slice(0, 300), script, ''],
+  ['script-invalid', `${script}case`, `${script}case`, ''],
+  ['script-unwritten', script, script, "trap '' XFSZ; ulimit -f 0; "],
+])('leaves the host as it was: %s', (why, sent, planned, limits) => {
+  const { peer, send, files } = openHost();
+  expect(send(placeScript(peer, digestOf(planned), { input: new Secret(sent) }), limits)).toMatchObject({
+    status: EXIT_HOST_UNCHANGED,
+    stderr: expect.stringContaining(why),
+  });
+  expect(files()).toEqual({ weave: 'old' });
+});
+
+it('doesn’t install a script that changed after it was placed', () => {
+  const { peer, send, files, write } = openHost();
+  write("it's here/weave.new", 'rm "$0"', 0o755);
+  expect(send(swapScript(peer, 'new', digestOf(script))).status).toBe(EXIT_HOST_UNCHANGED);
+  expect(files()).toEqual({ weave: 'old', 'weave.new': 'rm "$0"' });
+});
+
+it('keeps the old script if the swap is sent twice', () => {
+  const { peer, send, files } = openHost();
+  const swap = swapScript(peer, 'new', digestOf(script));
+  const commands = [placeScript(peer, digestOf(script), { input: new Secret(script) }), swap, swap];
+  expect(commands.map((one) => send(one).status)).toEqual([0, 0, 0]);
+  expect(files()).toEqual({ weave: script, 'weave.old': 'old' });
+});
+
+it.each([1, 7, 1000])('passes on no banner of the sender, in pieces of %i bytes', async (size) => {
+  const { peer, send } = openHost();
+  const shell: RemoteShell = {
+    read: async (command, options) => {
+      const bytes = Buffer.from(send(command, 'printf Grüße; ').stdout);
+      for (let at = 0; at < bytes.length; at += size) await options?.into?.(bytes.subarray(at, at + size));
+      return { kind: 'exited', code: 0, stdout: '', stderr: '', took: 0 };
+    },
+  };
+  const pieces: Uint8Array[] = [];
+  await receiveBytes(shell, sendScript(peer, 'installed'), (bytes) => pieces.push(bytes) > 0);
+  expect(String(Buffer.concat(pieces))).toBe('old');
+});
+
+it.each([
+  { text: '<html>Not Found', why: "line 1 doesn't begin with #!" },
+  { text: '#!/bin/sh\n', why: 'it has no line SCRIPT_VERSION=' },
+  { text: '#!/bin/sh\nSCRIPT_VERSION="1.0.0"\n', why: 'it names no images of weave' },
+  { text: script.replace('2.9.0', 'unreleased'), why: '"unreleased" of rajchaudhuri is no release' },
+  { text: script.repeat(5_000), why: 'it is no plain file of at most 1 MB' },
+])('refuses a file that is no weave script: $why', ({ text, why }) => {
+  const path = openHost().write('file', text);
+  expect(() => readWeaveScript(path)).toThrow(`${path} is not a weave script: ${why}. Nothing was changed.`);
+});
+
+it('takes a script in UTF-16', () => {
+  const path = openHost().write('file', '');
+  writeFileSync(path, `\ufeff${script}`, 'utf16le');
+  expect(readWeaveScript(path).text?.reveal()).toBe(script);
+});
+
+it('takes a script that was saved on Windows', () => {
+  expect(
+    readWeaveScript(openHost().write('file', `\ufeff${script.replaceAll('\n', '\r\n')}`)).text?.reveal(),
+  ).toBe(script);
+});
+
+it.each([
+  [
+    'apt-cache',
+    'a newer one',
+    '  Installed: (none)\n  Candidate: 26.1.5\n  Installed: 5:24.0.7-1\n  Candidate: 5:28.5.2-1~debian',
+    '28.5.2',
+  ],
+  ['apt-cache', 'none', '  Installed: 20.10.24\n  Candidate: 20.10.24', undefined],
+  ['yum', 'a newer one', 'Updated Packages\ndocker.x86_64  25.0.8-1.amzn2.0.1  amzn2extra-docker', '25.0.8'],
+  ['yum', 'one in two lines', 'docker-ce.x86_64\n    3:26.1.4-1.el7  docker-ce-stable', '26.1.4'],
+  ['dnf', 'a newer one', 'Available Upgrades\ndocker-ce.x86_64  3:29.0.1-1.el9  docker-ce-stable', '29.0.1'],
+])('asks %s which Docker an update would bring: %s', (tool, _, answer, expected) => {
+  const { run, peer } = openHost({ [tool]: `echo '${answer}'` });
+  expect(readHostFacts(run(readHostCommand(peer, '', { packages: true })).stdout)).toMatchObject({
+    facts: { dockerUpdate: expected },
+  });
+});
+
+it.each([
+  ['all are pulled', 'echo "$*"', 0, 'pull site/weave:2.9.0\npull site/weavedb:latest\n'],
+  ['the first fails', 'echo "$*"; exit 1', EXIT_HOST_UNCHANGED, 'pull site/weave:2.9.0\n'],
+])('pulls images without running a weave script: %s', (_, docker, status, stdout) => {
+  const { peer, send } = openHost({ docker });
+  expect(send(pullImages(peer, ['site/weave:2.9.0', 'site/weavedb:latest']))).toMatchObject({
+    status,
+    stdout,
+  });
+});
+
+it('knows the images that Red Hat’s Docker lists with docker.io/ in front', () => {
+  const name = 'docker.io/rajchaudhuri/weave:2.9.0';
+  const { run, peer } = openHost({
+    docker: `case $1 in images) echo ${name} ;; image) echo amd64 ${name} ;; esac`,
+  });
+  expect(readHostFacts(run(readHostCommand(peer, '', { upgrade: true })).stdout)).toMatchObject({
+    facts: { upgrade: { images: new Map([['rajchaudhuri/weave:2.9.0', 'amd64']]) } },
+  });
+});
+
+it('keeps the script that an installation replaces, also if it is sent twice', () => {
+  const { peer, send, files } = openHost();
+  const install = installScript(peer.weave, digestOf(script), 'r1', { input: new Secret(script) });
+  expect([send(install).status, send(install).status]).toEqual([0, 0]);
+  expect(files()).toEqual({ weave: script, 'weave.weave-console-r1': 'old' });
+});
+
+it('installs nothing of a script that is cut off', () => {
+  const { peer, send, files } = openHost();
+  const input = new Secret(script.slice(0, 300));
+  expect(send(installScript(peer.weave, digestOf(script), 'r1', { input })).status).toBe(EXIT_HOST_UNCHANGED);
+  expect(files()).toEqual({ weave: 'old' });
+});
+
+it('makes the folder of the script, so that every account can run it', () => {
+  const { folder, send } = openHost();
+  const path = `${folder}/opt/bin/weave`;
+  send(installScript(path, digestOf(script), 'r1', { input: new Secret(script) }), 'umask 077; ');
+  expect([path, dirname(path)].map((one) => statSync(one).mode & 0o777)).toEqual([0o755, 0o755]);
+});
+
+it('downloads by wget on a host without curl', () => {
+  expect(openHost({ wget: 'echo "$*"' }).run(previewDownload('URL')).stdout).toBe(
+    'weave-console-bytes 0\n-nv -t 1 -T 20 -O - URL\n',
+  );
+});
+
+it.each([
+  ['never answers', '', 45],
+  ['stops in the middle', 'echo Pulling; ', 300],
+])('gives up on a registry that %s', (_, output, seconds) => {
+  const { peer, send } = openHost({
+    docker: `${output}exec sleep 600`,
+    timeout: `[ "$1" != ${seconds} ] || exit 124; shift; exec "$@"`,
+  });
+  expect(send(pullImages(peer, ['site/weave:2.9.0']))).toMatchObject({
+    status: EXIT_HOST_UNCHANGED,
+    stderr: expect.stringMatching(`pull-stalled ${seconds}\n$`),
+  });
+});
