@@ -36,57 +36,81 @@ it.each([
   expect(parseTestAnswer([`to 10.32.0.2 ${rest}`]).reach.get('10.32.0.2')).toEqual(expected);
 });
 
-it.each([
+/** The fields of a `drop` line, in the order in which trace.awk prints them. */
+const iptablesPolicy = {
+  packets: 'ping',
+  count: 1,
+  tool: 'iptables',
+  family: 'ip',
+  table: 'filter',
+  chain: 'FORWARD',
+  entry: 'FORWARD',
+  hook: 'forward',
+  signs: '-',
+  file: '-',
+  rule: 'policy',
+};
+const nftRule = {
+  ...iptablesPolicy,
+  packets: 'tcp',
+  tool: 'nft',
+  family: 'inet',
+  table: 'site',
+  chain: 'a',
+  entry: 'a',
+  rule: 'drop',
+};
+
+it.each<[string, typeof iptablesPolicy, object | undefined]>([
   [
     "a policy where Docker's chains are",
-    'ping 1 iptables ip filter FORWARD FORWARD forward docker, - policy',
+    { ...iptablesPolicy, signs: 'docker,' },
     { rule: null, owner: 'docker' },
   ],
-  [
-    'a policy where ufw runs',
-    'ping 1 iptables ip filter FORWARD FORWARD forward docker,ufw, - policy',
-    { owner: 'ufw' },
-  ],
+  ['a policy where ufw runs', { ...iptablesPolicy, signs: 'docker,ufw,' }, { owner: 'ufw' }],
   [
     "a rule of the site beside ufw's",
-    'ping 1 iptables ip filter FORWARD FORWARD forward ufw, - -A FORWARD -j DROP',
+    { ...iptablesPolicy, signs: 'ufw,', rule: '-A FORWARD -j DROP' },
     { owner: null },
   ],
   [
     'a rule of firewalld',
-    'tcp 1 nft inet firewalld a b forward public,docker, - reject',
+    { ...nftRule, table: 'firewalld', entry: 'b', signs: 'public,docker,', rule: 'reject' },
     { owner: 'firewalld', zones: ['public', 'docker'] },
   ],
-  [
-    'a table from a file',
-    'tcp 1 nft inet site a a forward - /etc/nftables.conf drop',
-    { file: '/etc/nftables.conf' },
-  ],
+  ['a table from a file', { ...nftRule, file: '/etc/nftables.conf' }, { file: '/etc/nftables.conf' }],
   [
     'a counter of INPUT',
-    '? 10 iptables-legacy ip filter INPUT INPUT input - - policy',
+    {
+      ...iptablesPolicy,
+      packets: '?',
+      count: 10,
+      tool: 'iptables-legacy',
+      chain: 'INPUT',
+      entry: 'INPUT',
+      hook: 'input',
+    },
     { packets: 'link', seenBy: 'counter' },
   ],
   [
     'a rule with control characters',
-    'tcp 1 nft inet site a a forward - - \u001b[2Jdrop',
+    { ...nftRule, rule: '\u001b[2Jdrop' },
     { rule: expect.not.stringContaining('\u001b') },
   ],
   [
     'a chain with an odd name',
-    'tcp 1 iptables ip filter a:b FORWARD forward - - -A a:b -j DROP',
+    { ...iptablesPolicy, packets: 'tcp', chain: 'a:b', rule: '-A a:b -j DROP' },
     { chain: 'a:b' },
   ],
   [
     'a file with a blank',
-    'tcp 1 nft inet site a a forward - /etc/my%20site.nft drop',
+    { ...nftRule, file: '/etc/my%20site.nft' },
     { file: '/etc/my site.nft', rule: 'drop' },
   ],
-  ['no entry that is not safe in a shell', "tcp 1 nft inet site a a';reboot forward - - drop", undefined],
-])('a trace reports %s', (_, line, expected) => {
-  expect(parseDrops([`drop ${line}`], 'ping')[0]?.drop).toEqual(
-    expected && expect.objectContaining(expected),
-  );
+  ['no entry that is not safe in a shell', { ...nftRule, entry: "a';reboot" }, undefined],
+])('a trace reports %s', (_, fields, expected) => {
+  const line = ['drop', ...Object.values(fields)].join(' ');
+  expect(parseDrops([line], 'ping')[0]?.drop).toEqual(expected && expect.objectContaining(expected));
 });
 
 // The script needs `read -t`, which the shell of busybox has in weave's image, and bash here.
@@ -121,7 +145,14 @@ describe('an endpoint', needs('bash'), () => {
       sh: `exec ${which('bash')} "$@"`,
       systemctl: '',
       docker: '[ "$1 $2 $3" = "exec -i weave" ] || exit 64; shift 3; exec "$@"',
-      busybox: `case $* in --list) printf '%s\\n' ${applets} ;; 'unshare -pfn '*) shift 2; exec "$@" ;; *' 127.0.0.1') ;; 'nsenter -t 1 -n -- '*) shift 5; exec "$@" ;; 'ping -c 1 -W 1 -s '*' 10.40.0.2') size=$7; ${ping} ;; *) exit 64 ;; esac`,
+      busybox: `case $* in
+        --list) printf '%s\\n' ${applets} ;;
+        'unshare -pfn '*) shift 2; exec "$@" ;;
+        *' 127.0.0.1') ;;
+        'nsenter -t 1 -n -- '*) shift 5; exec "$@" ;;
+        'ping -c 1 -W 1 -s '*' 10.40.0.2') size=$7; ${ping} ;;
+        *) exit 64 ;;
+      esac`,
       ip: `echo "$*" >>{}/calls; case $* in '-o -d link'*) echo '4: br: <UP> mtu ${mtu} qdisc noqueue' ;; -o*) echo '3: docker0 inet 172.17.0.1/16 brd' ;; esac`,
       iptables: '[ "$*" = "-w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill" ]',
       curl: `for url; do :; done; size=\${url##*/}

@@ -12,6 +12,7 @@ import type { ClusterView } from '../../../source/cluster/cluster-view.ts';
 import { currentFacts } from '../../../source/cluster/traffic/path-faults.ts';
 import { startDemo } from '../../../source/demo/cluster.ts';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
+import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { Snapshot } from '../../../source/snapshot/format.ts';
 import { walk } from '../../support/change/change-journey.ts';
@@ -20,6 +21,7 @@ import { openScreen } from '../../support/program/pty.ts';
 import { deadPeerFile, deadPeerText, snapshotOf } from '../../support/program/snapshots.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 
+/** Starts the rehearsal cluster of a snapshot. `real` is the view of the cluster that the snapshot was taken of. */
 const copyOf = async (snapshot: Snapshot) => {
   const real = await withPoll(replaySnapshot(snapshot), (view) => view);
   const copy = await startRehearsal(real, { speed: 1 });
@@ -27,26 +29,30 @@ const copyOf = async (snapshot: Snapshot) => {
   return {
     ...copy,
     real,
-    unlike: async () => withPoll(copy.cluster.inventory, (view) => describeDifferences(real, view)),
+    differencesFromReal: async () =>
+      withPoll(copy.cluster.inventory, (view) => describeDifferences(real, view)),
   };
 };
 
-it.each([
-  'drift',
-  'not-uniform',
-  'partition',
-  'stopped-peer',
-  'seeded-apart',
-  'returned-peer',
-  'waiting-for-quorum',
-] as const)('copies a cluster: %s', async (scenario) => {
+/** Copies a scenario of the demo, and returns how the copy differs from it. */
+const differencesOfCopy = async (scenario: ScenarioName) => {
   const demo = await startDemo({ scenario, peers: 4, seed: 7 });
   const snapshot = await takeSnapshot({ config: demo.configFile, color: false }).finally(demo.stop);
-  const unlike = await (await copyOf(snapshot)).unlike();
-  // The links to a peer with stale data come and go.
-  expect(
-    unlike.filter((line) => scenario !== 'returned-peer' || !/: (links|state (ready|degraded))/.test(line)),
-  ).toEqual([]);
+  const copy = await copyOf(snapshot);
+  return copy.differencesFromReal();
+};
+
+it.each(['drift', 'not-uniform', 'partition', 'stopped-peer', 'seeded-apart', 'waiting-for-quorum'] as const)(
+  'copies a cluster: %s',
+  async (scenario) => {
+    expect(await differencesOfCopy(scenario)).toEqual([]);
+  },
+);
+
+it('copies a peer that returned with stale data, except for its links, which come and go', async () => {
+  const followsFromLinks = /: (links|state (ready|degraded))/;
+  const differences = await differencesOfCopy('returned-peer');
+  expect(differences.filter((line) => !followsFromLinks.test(line))).toEqual([]);
 });
 
 it.each([
@@ -88,8 +94,10 @@ it.each([
 
 it('copies names in PEERS, a range of its own, and which password differs', async () => {
   let host = 0;
-  const more = () => {
-    const digest = (++host === 2 ? 'a' : 'b').repeat(64);
+  /** Returns more lines for the next host's reading. Only the file of the second host has another password. */
+  const passwordAndNameLines = () => {
+    host += 1;
+    const digest = (host === 2 ? 'a' : 'b').repeat(64);
     const lines = [
       'environment WEAVE_PASSWORD=(removed)',
       `environment-secret WEAVE_PASSWORD ${digest}`,
@@ -104,14 +112,14 @@ it('copies names in PEERS, a range of its own, and which password differs', asyn
     .replace(/(?<=PEERS=.*|"address": "|Targets[^\]]*)10\.78\.0\.1(\d)/g, 'h$1.example')
     .replace(/10\.(32|40|44)\.0\.0/g, '11.$1.0.0')
     .replaceAll('Encryption\\":false', 'Encryption\\":true')
-    .replace(/(?="= tool flock)/g, more);
-  const { real, unlike } = await copyOf(snapshotOf(text));
+    .replace(/(?="= tool flock)/g, passwordAndNameLines);
+  const { real, differencesFromReal } = await copyOf(snapshotOf(text));
   expect(
     collectFindings(real)
       .map(({ title }) => title)
       .join(),
   ).toMatch(/WEAVE_PASSWORD.* h2/);
-  expect(await unlike()).toEqual([]);
+  expect(await differencesFromReal()).toEqual([]);
 });
 
 it('copies how SSH failed, and tells what it could not copy', async () => {
