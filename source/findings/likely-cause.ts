@@ -57,9 +57,12 @@ const symptoms: readonly {
       'told',
       'runs',
       'electors',
+      'executor',
     ],
     canCause: explainsSilence,
   },
+  // A host that has moved looks dead at its old address, while the others see it.
+  { checks: ['unseen'], canCause: ({ suggestedChange }) => suggestedChange?.kind === movePeer.kind },
   { checks: ['no-partition', 'full-mesh', 'heir', 'owners-in-sight'], canCause: explainsLinks },
   {
     checks: ['same-ring', 'nothing-pending', 'tokens', 'others-agree', 'at-most-one-ring', 'quorum-fits'],
