@@ -1,23 +1,21 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { changeKinds } from '../../source/change/procedures/index.ts';
+import { type ChangeKind, changeKinds } from '../../source/change/procedures/index.ts';
 import type { PlanDocument } from '../../source/change/review/plan-schema.ts';
 import type { DemoOptions } from '../../source/demo/cluster.ts';
-import { hostPaths } from '../../source/demo/machine/files.ts';
 import { runWorkload } from '../../source/demo/workload.ts';
 import { formatPlan, withChecksum } from '../../source/disk/plan-file.ts';
+import { append, changeExamples, PASSWORD } from '../support/change/change-examples.ts';
 import { boxOf, walk } from '../support/change/change-journey.ts';
-import { reinstall, type Site } from '../support/change/change-site.ts';
-import { changeTest, run } from '../support/change/change-test.ts';
-import { trustNewAddress } from '../support/change/moved-host.ts';
+import type { Site } from '../support/change/change-site.ts';
+import { changeTest } from '../support/change/change-test.ts';
 import { runCli } from '../support/program/cli.ts';
 import { violations } from '../support/program/json-schema.ts';
 import { openScreen } from '../support/program/pty.ts';
 import { byDepth, fullOnly } from '../support/runner/depth.ts';
 
 const { openSite, openConsole } = changeTest();
-const PASSWORD = 'zq-old-7Hc2LmQ9x';
 const schema = JSON.parse(readFileSync('schema/plan.schema.json', 'utf8'));
 
 /** Starts a demo, on which Anna plans and Ben applies. Each has a state folder, and Ben's config has the hosts in another order. */
@@ -51,80 +49,13 @@ const openReview = async (options: Partial<DemoOptions> = {}) => {
   };
 };
 
-const append = ({ demo }: Site, host: string, line: string): void => {
-  const { files } = demo.stage.machine(host);
-  files.write(hostPaths.environmentFile, `${files.read(hostPaths.environmentFile)}${line}\n`, 0o600);
-};
-
-/** Gives all peers a password, and restarts them with it. */
-const encrypt = async (site: Site): Promise<void> => {
-  const { peers } = site.demo.stage;
-  for (const { host } of peers) append(site, host.id, `WEAVE_PASSWORD=${PASSWORD}`);
-  for (const verb of ['stop', 'start'])
-    for (const { host } of peers) await site.demo.faults.run(`${verb} ${host.id}`);
-  const status = () => runCli(['status', '--config', site.demo.configFile]);
-  await expect.poll(async () => (await status()).code).toBe(0);
-};
-
-const upgrade = { kind: 'upgrade', target: null, reason: '', args: { download: '2.9.0' } } as const;
-
-type Case = {
-  readonly words: string;
-  readonly demo?: Partial<DemoOptions>;
-  readonly prepare?: (site: Site) => unknown;
-};
-
-const cases: Readonly<Record<string, Case>> = {
-  'add-peer': { words: 'add h4' },
-  'add-peers': { words: 'add h4 h5' },
-  'remove-peer': { words: 'remove h3' },
-  'reclaim-peer': { words: 'remove-dead 127.77.0.13', demo: { scenario: 'dead-peer' } },
-  'replace-peer': { words: 'replace h3 h4' },
-  'replace-dead-peer': { words: 'replace 127.77.0.13 h4', demo: { scenario: 'dead-peer' } },
-  'replace-reinstalled-peer': {
-    words: 'replace 127.77.0.13 127.77.0.13',
-    demo: { scenario: 'dead-peer' },
-    prepare: (site) => reinstall(site, 'h3'),
-  },
-  'restart-peer': { words: 'restart h2' },
-  'restart-all': { words: 'restart --all' },
-  'restart-together': { words: 'restart --together' },
-  'wipe-peer': { words: 'reset h3', demo: { scenario: 'returned-peer' } },
-  'heal-split': { words: 'heal', demo: { scenario: 'seeded-apart', peers: 5 } },
-  'move-peer': {
-    words: 'move h3 127.78.0.13',
-    demo: { scenario: 'moved-host' },
-    prepare: ({ demo }) => trustNewAddress(demo),
-  },
-  prime: { words: 'prime h1', demo: { scenario: 'idle' } },
-  adopt: { words: 'adopt', demo: { scenario: 'not-uniform' } },
-  bootstrap: { words: 'create', demo: { scenario: 'fresh-hosts' } },
-  'bootstrap-network': { words: 'create --range 10.40.0.0/16 --encrypt', demo: { scenario: 'fresh-hosts' } },
-  set: { words: 'set WEAVE_MTU=1300 --unset CHECKPOINT_DISABLE' },
-  align: {
-    words: 'sync h1',
-    prepare: async (site) => {
-      await encrypt(site);
-      append(site, 'h2', `WEAVE_PASSWORD=${PASSWORD}-2`);
-    },
-  },
-  password: { words: 'password', prepare: encrypt },
-  'password-off': { words: 'password --off', prepare: encrypt },
-  upgrade: { words: 'upgrade --download 2.9.0', demo: { scenario: 'old-weave' } },
-  'upgrade-back': {
-    words: 'upgrade --back',
-    demo: { scenario: 'old-weave', peers: 2, containers: 0 },
-    prepare: () => run(openConsole('anna', { speed: 8 }), upgrade, { expects: ['majority'] }),
-  },
-};
-
 describe('a saved plan', () => {
-  it.each(byDepth({ sample: ['reclaim-peer'], full: changeKinds }))(
+  it.each(byDepth<readonly ChangeKind[]>({ sample: ['reclaim-peer'], full: changeKinds }))(
     'holds on another machine after containers came and went: %s',
     async (kind) => {
-      const { words, demo, prepare } = cases[kind] as Case;
-      const { site, plan, check } = await openReview({ containers: 2, ...demo });
-      await prepare?.(site);
+      const { words, demo, prepare } = changeExamples[kind];
+      const { site, plan, check } = await openReview({ peers: 2, containers: 2, ...demo });
+      await prepare?.(site, openConsole);
       site.done.length = 0;
       const saved = await plan(words);
       expect(saved.procedure).toBe(kind);
