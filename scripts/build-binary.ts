@@ -2,7 +2,7 @@
 import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageProblem } from '../source/base/text/usage-problem.ts';
-import { bundleProgram } from './bundle.ts';
+import { bundleProgram } from '../source/bundle/bundle.ts';
 import { inScratch, releaseFolder } from './release/build-steps.ts';
 import { buildExecutable } from './release/executable.ts';
 import { architectures } from './release/node.ts';

@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFile
 import { join } from 'node:path';
 import packageJson from '../package.json' with { type: 'json' };
 import { UsageProblem } from '../source/base/text/usage-problem.ts';
+import { bundleProgram } from '../source/bundle/bundle.ts';
 import { completionScripts } from '../source/cli/completion/command.ts';
 import { createProgram } from '../source/cli/program.ts';
-import { bundleProgram } from './bundle.ts';
 import { licenceFile, licenceList, readBundledLicences, readLicence } from './licences.ts';
 import { packageFiles, writeArchive } from './release/archive.ts';
 import { inScratch, releaseFolder } from './release/build-steps.ts';

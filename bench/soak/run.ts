@@ -4,7 +4,7 @@ import { createServer, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
-import { bundle } from '../../scripts/bundle.ts';
+import { bundle } from '../../source/bundle/bundle.ts';
 import { numberParser } from '../../source/cli/options.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { openScreen } from '../../test/support/program/pty.ts';

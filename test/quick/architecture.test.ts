@@ -10,6 +10,7 @@ const files = (folder: string): string[] =>
 
 /** The folders of `source/`. A file may import from its own folder and from later rows, not from its neighbours in a row. */
 const layers: readonly (readonly string[])[] = [
+  ['bundle'],
   ['cli'],
   ['ui'],
   ['session', 'demo', 'disk'],

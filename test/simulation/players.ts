@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { bundle } from '../../scripts/bundle.ts';
+import { bundle } from '../../source/bundle/bundle.ts';
 import { type Plant, planting } from './plants.ts';
 import type { Player } from './search.ts';
 import { rememberingResults } from './speed/pure-functions.ts';

@@ -39,10 +39,17 @@ it.each([
   ['traffic that fails', trafficSchema, trafficDocument(failed.view, failed.view.traffic ?? lastTest())],
 ])('the output of %s keeps to its schema', (_, schema, document) => {
   const printed: unknown = JSON.parse(JSON.stringify(document));
-  expect(violations(printed, jsonSchema(schema) as Parameters<typeof violations>[1], 'output')).toEqual([]);
+  expect(violations(printed, jsonSchema(schema), 'output')).toEqual([]);
 });
 
 it('status tells no containers from containers that are not known, and has the last test', () => {
   expect(status.peers.map(({ containers }) => containers)).toEqual([4, 1, 0, 0, null]);
   expect(status.traffic).toMatchObject({ verdict: 'ok', sample: false });
+});
+
+it('refuses a field that the schema does not declare, at any depth', () => {
+  const schema = { type: 'array', items: { type: 'object', properties: { name: { type: 'string' } } } };
+  expect(violations([{ name: 'h1', port: 22 }], schema, 'hosts')).toEqual([
+    expect.stringMatching(/^hosts\/0 .*"port"/),
+  ]);
 });

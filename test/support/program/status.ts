@@ -5,7 +5,7 @@ import { violations } from './json-schema.ts';
 
 const schema = JSON.parse(
   readFileSync(fileURLToPath(new URL('../../../schema/status.schema.json', import.meta.url)), 'utf8'),
-) as Parameters<typeof violations>[1];
+);
 
 /**
  * What `status --json` printed, held against the schema that ships with the program. The note on slow hosts is left out:

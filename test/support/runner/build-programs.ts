@@ -1,4 +1,4 @@
-import { bundle, bundleProgram } from '../../../scripts/bundle.ts';
+import { bundle, bundleProgram } from '../../../source/bundle/bundle.ts';
 import { temporaryFolder } from '../ssh/keys.ts';
 import { areProgramsBuilt, programsLieIn, testPrograms } from './programs.ts';
 

@@ -1,6 +1,6 @@
 import { chmodSync, chownSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import { readCodeCache, writeCodeCache } from '../../../scripts/code-cache.ts';
+import { readCodeCache, writeCodeCache } from '../../../source/bundle/code-cache.ts';
 import { needs } from '../../support/runner/requirements.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import stringWidth from 'string-width';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundle, bundleProgram } from '../../../scripts/bundle.ts';
-import { patches } from '../../../scripts/package-patches.ts';
 import { isNarrow } from '../../../source/base/text/narrow.ts';
+import { bundle, bundleProgram } from '../../../source/bundle/bundle.ts';
+import { patches } from '../../../source/bundle/package-patches.ts';
 import { asciiFor } from '../../../source/ui/text/glyphs.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 

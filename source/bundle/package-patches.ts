@@ -1,5 +1,5 @@
-// Everything in which the bundled packages differ from the installed ones. `npm start` runs without these patches.
-// test/slow/scripts/bundle.test.ts fails if an update of a package bypasses one of them.
+// Everything in which the bundled packages differ from the installed ones.
+// test/slow/bundle/bundle.test.ts fails if an update of a package bypasses one of them.
 import type { Plugin } from 'esbuild';
 
 /** Code that stands in for a module. The code itself can import the module that it replaces. */
@@ -46,7 +46,7 @@ export const patches: Readonly<Record<string, Patch>> = {
   // frame. Most lines have only characters that are one column wide.
   'string-width': {
     module: /^string-width$/,
-    code: String.raw`import { isNarrow } from '../source/base/text/narrow.ts';
+    code: String.raw`import { isNarrow } from '../base/text/narrow.ts';
       export default (text, options) => {
         const plain = options?.countAnsiEscapeCodes ? text : text.replace(/\u001B\[[\d;]*m/g, '');
         const isSimple = options?.ambiguousIsNarrow !== false && isNarrow(plain);
