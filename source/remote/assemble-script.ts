@@ -7,9 +7,9 @@ const SOURCED = /^ *\. \.\/(\S+)\n/gm;
 const EMBEDDED = /(?<=^\w+=)\$\(cat \.\/(\S+)\)$/gm;
 
 /**
- * Turns a file of `scripts/` into one text that needs no other file on the host. It drops comment lines and empty lines,
- * and replaces a line `. ./PATH` by that file, and `NAME=$(cat ./PATH)` by an assignment of that file's text. Throws if
- * `includes` lacks a file.
+ * Turns a file of `scripts/` into one text that needs no other file on the host.
+ * It drops comment lines and empty lines, and replaces a line `. ./PATH` by that file, and `NAME=$(cat ./PATH)` by
+ * an assignment of that file's text. Throws if `includes` lacks a file.
  */
 export const assembleScript = (text: string, includes: Readonly<Record<string, string>>): string => {
   const include = (path: string): string => {

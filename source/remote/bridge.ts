@@ -14,13 +14,9 @@ export const DEFAULT_MTUS: readonly number[] = [1376, 65_535];
 export const EXIT_MTU_UNCHANGED = 69;
 
 /** Builds the command that gives weave's bridge, its links and its containers this MTU. It can be repeated safely. */
-export const setBridgeMtu = (peer: HostConfig, mtu: Mtu): Command<'changes'> =>
-  changes(
-    'bridge-mtu',
-    scripts.bridgeMtu,
-    [...weaveSetupArguments(peer), `${mtu}`, CONTAINER_QUERIES.PROCESS_FORMAT],
-    180_000,
-    {
-      says: `ip link set dev LINK mtu ${mtu === 'default' ? 'DEFAULT' : mtu}   # the bridge, and each container`,
-    },
-  );
+export const setBridgeMtu = (peer: HostConfig, mtu: Mtu): Command<'changes'> => {
+  const args = [...weaveSetupArguments(peer), `${mtu}`, CONTAINER_QUERIES.PROCESS_FORMAT];
+  const shownMtu = mtu === 'default' ? 'DEFAULT' : mtu;
+  const says = `ip link set dev LINK mtu ${shownMtu}   # the bridge, and each container`;
+  return changes('bridge-mtu', scripts.bridgeMtu, args, 180_000, { says });
+};

@@ -12,7 +12,9 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   /** The script, in POSIX sh. `args` are its positional parameters. */
   readonly script: string;
   readonly args: readonly string[];
-  /** Its standard input: what is too long for the command line, or must not be there: all users of a host can read that. */
+  /**
+   * Its standard input: what is too long for the command line, or must not be there: all users of a host can read that.
+   */
   readonly input?: Secret;
   /** Bytes from another host, which follow `input`. */
   readonly feed?: Feed;
@@ -21,11 +23,17 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly effect: Effect;
   /** Its time limit on a quick host. */
   readonly timeout: Millis;
-  /** The factor for the limits within its script, which gets it as `$slowness`. A command that reads gets at least that of its host. */
+  /**
+   * The factor for the limits within its script, which gets it as `$slowness`.
+   * A command that reads gets at least that of its host.
+   */
   readonly slowness?: number;
   /** Whether its first line tells how slow the host is. */
   readonly measuresHost?: true;
-  /** Whether it needs root, and so runs by sudo for other users. `if-possible`: only if the password for sudo is known. */
+  /**
+   * Whether it needs root, and so runs by sudo for other users.
+   * `if-possible`: only if the password for sudo is known.
+   */
   readonly privileged: boolean | 'if-possible';
 };
 
@@ -48,7 +56,10 @@ export const changes = commandBuilder('changes');
 /** Input that comes from another host: the output of `command` on the host `from`. */
 export type Feed = { readonly from: string; readonly command: Command<'reads'> };
 
-/** The word that the command of a `Feed` prints before its bytes, with their number. A login may print a banner before it. */
+/**
+ * The word that the command of a `Feed` prints before its bytes, with their number.
+ * A login may print a banner before it.
+ */
 export const BYTES_FOLLOW = 'weave-console-bytes';
 
 /** The progress of a running command: its latest line of output, or how many bytes of its feed were sent. */
@@ -73,16 +84,23 @@ export type SudoMode = boolean | 'password';
 /** The line that follows sudo's password on standard input. The command's own input comes after it. */
 export const endOfPassword = '.';
 
-/** Markers on standard error that tell, in any language, that sudo asks for the password or has let the command start. */
+/**
+ * Markers on standard error that tell, in any language, that sudo asks for the password or has let the command start.
+ */
 export const sudoMarks = { asks: 'weave-console:asks:', started: 'weave-console:root:' } as const;
 
 /**
- * The prefix that runs a command by sudo with a password.
- * sudo reads the password from standard input, but leaves it there if it needs none. The command must not get it as input, so
- * everything up to `endOfPassword` is dropped first. Without that line nothing runs. The mark is printed in two
- * pieces, because sudo repeats a command that it forbids.
+ * The script that sudo starts when it is given a password. sudo reads the password from standard input, but leaves
+ * it there if it needs none. The command must not get it as input, so everything up to `endOfPassword` is dropped
+ * first. Without that line nothing runs. The mark is printed in two pieces, because sudo repeats a command that it
+ * forbids.
  */
-const sudoWithPassword = `env LC_ALL=C sudo -k -S -p ${sudoMarks.asks} sh -c ${quote(`printf %s:root: weave-console >&2; while IFS= read -r l; do [ "$l" != ${endOfPassword} ] || exec "$@"; done`)} sudo`;
+const skipPassword =
+  'printf %s:root: weave-console >&2; ' +
+  `while IFS= read -r l; do [ "$l" != ${endOfPassword} ] || exec "$@"; done`;
+
+/** The prefix that runs a command by sudo with a password. */
+const sudoWithPassword = `env LC_ALL=C sudo -k -S -p ${sudoMarks.asks} sh -c ${quote(skipPassword)} sudo`;
 
 /** Returns the exact string that is sent: `sh -c SCRIPT NAME ARG...`, by sudo if the command needs root. */
 export const commandLine = (command: Command, { sudo }: { readonly sudo: SudoMode }): string => {
@@ -97,20 +115,26 @@ export const commandLine = (command: Command, { sudo }: { readonly sudo: SudoMod
 export const revealInput = (command: Command): string => command.input?.reveal() ?? '';
 
 /** Returns sentences that describe a command's standard input without revealing it; none if it has no input. */
-export const describeInput = ({ input, feed }: Command): readonly string[] =>
-  feed
-    ? [`Its standard input comes from ${feed.from}: ${commandLine(feed.command, { sudo: false })}`]
-    : input
-      ? ['Its standard input has any new content, and the checksum of a file that it edits.']
-      : [];
+export const describeInput = ({ input, feed }: Command): readonly string[] => {
+  if (feed)
+    return [`Its standard input comes from ${feed.from}: ${commandLine(feed.command, { sudo: false })}`];
+  if (input) return ['Its standard input has any new content, and the checksum of a file that it edits.'];
+  return [];
+};
 
 /**
  * Whether two commands have the same name, script, arguments, input and feed. Other fields, such as the timeout, may
  * differ.
  */
 export const isSameCommand = (a: Command | null, b: Command | null): boolean => {
-  const whole = (one: Command | null) => [one?.name, one?.script, one?.feed, one?.args, one?.input?.reveal()];
-  return JSON.stringify(whole(a)) === JSON.stringify(whole(b));
+  const comparedFields = (one: Command | null) => [
+    one?.name,
+    one?.script,
+    one?.feed,
+    one?.args,
+    one?.input?.reveal(),
+  ];
+  return JSON.stringify(comparedFields(a)) === JSON.stringify(comparedFields(b));
 };
 
 /** Returns how this account runs commands that need root. */

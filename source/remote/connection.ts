@@ -13,7 +13,9 @@ import { type Command, reads } from './command.ts';
 import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
-/** Builds the command that asks a question in the network namespace of a container: see `scripts/connection/inside.sh`. */
+/**
+ * Builds the command that asks a question in the network namespace of a container: see `scripts/connection/inside.sh`.
+ */
 export const connectionCommand = (
   peer: HostConfig,
   id: string,
@@ -44,6 +46,12 @@ export const parseLookup = (output: string): Lookup | undefined => {
   };
 };
 
+const parseYesOrNo = (word = ''): boolean | null => {
+  if (word === 'yes') return true;
+  if (word === 'no') return false;
+  return null;
+};
+
 /** Parses the answer to `reach` for one address. */
 export const parseAttempt = (output: string, address: string): Attempt => {
   const [, word, arp, source] = answerLines(output, 'to').find(([to]) => to === address) ?? [];
@@ -51,7 +59,7 @@ export const parseAttempt = (output: string, address: string): Attempt => {
   return {
     address,
     result,
-    answersArp: arp === 'yes' || (arp === 'no' ? false : null),
+    answersArp: parseYesOrNo(arp),
     source: addressOrNull(source),
   };
 };
@@ -75,7 +83,6 @@ export const parseListeners = (output: string) =>
     const [, hex = '', port = ''] = /^([\dA-F]+):([\dA-F]{4})$/.exec(word) ?? [];
     const address = decodeSocketAddress(hex);
     // Docker's own resolver listens on 127.0.0.11.
-    return address === undefined || address === '127.0.0.11'
-      ? []
-      : { address, port: Number.parseInt(port, 16) };
+    if (address === undefined || address === '127.0.0.11') return [];
+    return { address, port: Number.parseInt(port, 16) };
   }) ?? null;

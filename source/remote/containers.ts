@@ -2,15 +2,21 @@ import { IS_SLEEVE } from '../weave/report-summary.ts';
 import { pathWithFormat } from './report.ts';
 
 /**
- * The Go template for the names that a peer has given its own containers: `ID TOMBSTONE NAME ADDRESS` on each line. A line
- * `uses-sleeve` follows for each link that doesn't use the fast datapath that the peer has.
+ * The Go template for the names that a peer has given its own containers: `ID TOMBSTONE NAME ADDRESS` on each line.
+ * A line `uses-sleeve` follows for each link that doesn't use the fast datapath that the peer has.
  */
 export const DNS_NAMES_TEMPLATE = [
-  '{{with .DNS}}{{range .Entries}}{{if eq .Origin $.Router.Name}}{{println .ContainerID .Tombstone .Hostname .Address}}{{end}}{{end}}{{end}}',
-  `{{with .Router.OverlayDiagnostics}}{{if .fastdp}}{{range $.Router.Connections}}{{if ${IS_SLEEVE}}}{{println "uses-sleeve"}}{{end}}{{end}}{{end}}{{end}}`,
+  '{{with .DNS}}{{range .Entries}}{{if eq .Origin $.Router.Name}}',
+  '{{println .ContainerID .Tombstone .Hostname .Address}}',
+  '{{end}}{{end}}{{end}}',
+  '{{with .Router.OverlayDiagnostics}}{{if .fastdp}}{{range $.Router.Connections}}',
+  `{{if ${IS_SLEEVE}}}{{println "uses-sleeve"}}{{end}}`,
+  '{{end}}{{end}}{{end}}',
 ].join('');
 
-/** The formats in which `scripts/probe/bridge.sh` asks Docker and weave about containers, by the name of their variable. */
+/**
+ * The formats in which `scripts/probe/bridge.sh` asks Docker and weave about containers, by the name of their variable.
+ */
 export const CONTAINER_QUERIES = {
   DNS_NAMES_PATH: pathWithFormat(DNS_NAMES_TEMPLATE),
   RUNNING_FORMAT: '{{.ID}} {{.Names}} {{.Command}} {{.Status}} on={{.Networks}}',

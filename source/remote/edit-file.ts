@@ -14,7 +14,8 @@ export const fileUnchangedCodes: readonly number[] = [65];
 /** Builds a command that edits a file. `base` is the sha256 that the file must still have, or `missing`. */
 const editCommand = (name: string, script: string, args: readonly string[], base: string, text?: Secret) => {
   const content = text ? `${encodeLossless(text.reveal()).length}\n${text.reveal()}` : '';
-  const input = new Secret(`${requireMatch(base, /^(?:[0-9a-f]{64}|missing)$/, 'a sha256')}\n${content}`);
+  const checksum = requireMatch(base, /^(?:[0-9a-f]{64}|missing)$/, 'a sha256');
+  const input = new Secret(`${checksum}\n${content}`);
   return changes(name, script, args, 60_000, { input });
 };
 
@@ -28,7 +29,8 @@ export type FileMode = '600' | '640' | '644';
 
 /**
  * Builds the command that replaces an environment file, if its sha256 is still `base` (or `missing`).
- * `id` is the id of the change, and names the backup. `mode` is for a new file; `private` also gives an existing one mode 600.
+ * `id` is the id of the change, and names the backup.
+ * `mode` is for a new file; `private` also gives an existing one mode 600.
  */
 export const writeEnvironmentFile = (
   file: WithFile,
@@ -56,7 +58,10 @@ export const retireEnvironmentFile = (file: WithFile, base: string, id: string):
   says: `mv ${file.environmentFile} ${backupPath(file.environmentFile, 'ID', file.hidesBackup)}`,
 });
 
-/** Builds the command that replaces the unit file and reloads systemd. The parameters are as for `writeEnvironmentFile`. */
+/**
+ * Builds the command that replaces the unit file and reloads systemd.
+ * The parameters are as for `writeEnvironmentFile`.
+ */
 export const writeUnit = (
   peer: HostConfig,
   base: string,

@@ -1,13 +1,15 @@
-const BARE = /^[\w@%+:,./-]+$/;
+const NEEDS_NO_QUOTES = /^[\w@%+:,./-]+$/;
 
 /**
- * Quotes a text as one word of POSIX sh. Throws RangeError on NUL, which no argument can contain. Also works in fish, where a
- * backslash inside quotes escapes another backslash or a quote: there it goes outside of the quotes.
+ * Quotes a text as one word of POSIX sh. Throws RangeError on NUL, which no argument can contain. Also works in
+ * fish, where a backslash inside quotes escapes another backslash or a quote: there it goes outside of the quotes.
  */
 export const quote = (text: string): string => {
   if (text.includes('\0')) throw new RangeError('an argument cannot hold a NUL byte');
-  if (BARE.test(text)) return text;
-  return `'${text.replace(/'|\\(?=[\\']|$)/g, (found) => (found === "'" ? `'\\''` : `'\\\\'`))}'`;
+  if (NEEDS_NO_QUOTES.test(text)) return text;
+  // Each special character closes the quotes, stands behind a backslash, and opens them again.
+  const escaped = text.replace(/'|\\(?=[\\']|$)/g, (special) => `'\\${special}'`);
+  return `'${escaped}'`;
 };
 
 /** Splits a line of words that `quote` has made, and returns their texts. */

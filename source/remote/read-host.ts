@@ -33,7 +33,10 @@ export type ProbeOptions = {
   readonly ports?: boolean;
   /** Returns the port for an entry that names none. */
   readonly portOf?: (entry: string) => number;
-  /** The restart policies of the containers, and what `weave ps` adds to their list. It starts a short-lived container. */
+  /**
+   * The restart policies of the containers, and what `weave ps` adds to their list.
+   * It starts a short-lived container.
+   */
   readonly attached?: boolean;
   /** All names that the peer has in weaveDNS, and the host names of its containers. */
   readonly names?: boolean;
@@ -52,11 +55,14 @@ export type ProbeOptions = {
 };
 
 /**
- * The format for `docker inspect` of weave's container: state and restart policy, then a line for each argument and variable.
+ * The format for `docker inspect` of weave's container: state and restart policy, then a line for each argument and
+ * variable.
  * It is one call, because docker starts slowly.
  */
 export const CONTAINER_FORMAT =
-  '{{json .State}} {{json .HostConfig.RestartPolicy}}{{println}}{{range .Args}}{{println "-" .}}{{end}}{{range .Config.Env}}{{println .}}{{end}}';
+  '{{json .State}} {{json .HostConfig.RestartPolicy}}{{println}}' +
+  '{{range .Args}}{{println "-" .}}{{end}}' +
+  '{{range .Config.Env}}{{println .}}{{end}}';
 
 /** The awk functions that the probe gets from here, and the pattern for which each tests its argument. */
 const AWK_PATTERNS = {
@@ -88,7 +94,10 @@ const PROBE_VARIABLES = {
   ...CONTAINER_QUERIES,
 };
 
-/** Puts the variables in front of a probe script. No screen shows a probe, and it is sent all the time, so its indentation goes. */
+/**
+ * Puts the variables in front of a probe script.
+ * No screen shows a probe, and it is sent all the time, so its indentation goes.
+ */
 const probeInput = (script: string): Secret => {
   const assignments = Object.entries(PROBE_VARIABLES).map(([name, value]) => `${name}=${quote(value)}\n`);
   return new Secret(assignments.join('') + script.replace(/^ +/gm, ''));
@@ -99,7 +108,10 @@ const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
 
 const EXTRAS = ['attached', 'names', 'starts', 'upgrade', 'packages', 'launch', 'ssh'] as const;
 
-/** Returns a setting as an argument of the probe. If the config doesn't give it, a `?` in front says that it is only a guess. */
+/**
+ * Returns a setting as an argument of the probe.
+ * If the config doesn't give it, a `?` in front says that it is only a guess.
+ */
 const argumentFor = (peer: HostConfig, setting: StartSetting): string =>
   `${peer.detect?.includes(setting) ? '?' : ''}${peer[setting]}`;
 
@@ -110,15 +122,34 @@ const layoutArguments = ({ layout }: HostConfig): readonly string[] => [
   ...(layout?.needs ?? []).flatMap((name) => ['--needs', name]),
 ];
 
+/** Returns the arguments that ask the probe for the extra facts of a change, and to look up these `addresses`. */
+const optionArguments = (
+  peer: HostConfig,
+  salt: string,
+  options: ProbeOptions,
+  addresses: readonly string[],
+): readonly string[] => {
+  const extras = EXTRAS.filter((extra) => options[extra]);
+  const args = [extras.join() || '-', ...layoutArguments(peer)];
+  if (options.backups) args.push('--backups', salt);
+  for (const address of addresses) {
+    const { host, port } = parseHostPort(address, options.portOf?.(address));
+    args.push(address, host, options.ports ? String(port) : '-');
+  }
+  return args;
+};
+
 /**
  * Builds the probe: the command that reads everything about a host that weave doesn't report.
  * With `sudo: passwordless` the script uses `sudo -n` only where it needs root.
  * If sudo wants a password, the whole script runs by sudo once that is known.
- * `salt` is for the digests by which hosts are compared, and is the same for all hosts. Without it there are no digests.
- * With `options` it also reads what a change needs, and the environment file with its secrets, because the new file is made from it.
+ * `salt` is for the digests by which hosts are compared, and is the same for all hosts.
+ * Without it there are no digests.
+ * With `options` it also reads what a change needs, and the environment file with its secrets, because the new file
+ * is made from it.
  */
 export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOptions): Command<'reads'> => {
-  const ask = (options?.ask ?? []).filter(
+  const addresses = (options?.ask ?? []).filter(
     (address) => isWeaveAddress(address) || /^[0-9A-Fa-f:]{2,45}$/.test(address),
   );
   return {
@@ -135,20 +166,18 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
       peer.sudo === 'passwordless' ? 'sudo' : 'no-sudo',
       peer.stateDir,
       salt,
-      ...(options ? [EXTRAS.filter((one) => options[one]).join() || '-', ...layoutArguments(peer)] : []),
-      ...(options?.backups ? ['--backups', salt] : []),
-      ...ask.flatMap((address) => {
-        const { host, port } = parseHostPort(address, options?.portOf?.(address));
-        return [address, host, options?.ports ? String(port) : '-'];
-      }),
+      ...(options ? optionArguments(peer, salt, options, addresses) : []),
     ],
     effect: 'reads',
     measuresHost: true,
-    timeout: options ? 60_000 + Math.ceil(ask.length / 16) * 10_000 : 30_000,
+    timeout: options ? 60_000 + Math.ceil(addresses.length / 16) * 10_000 : 30_000,
     privileged: peer.sudo === 'prompt' && (options ? true : 'if-possible'),
   };
 };
 
-/** Builds the command that prints the last lines that weave's unit logged. Needs root, or a user who may read the journal. */
+/**
+ * Builds the command that prints the last lines that weave's unit logged.
+ * Needs root, or a user who may read the journal.
+ */
 export const readLogCommand = (peer: HostConfig, lines: number): Command<'reads'> =>
   reads('log', 'exec journalctl -u "$1" -n "$2" --no-pager -o short-iso', [peer.unit, String(lines)], 15_000);

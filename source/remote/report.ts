@@ -6,18 +6,23 @@ import { type Command, sudoModeFor } from './command.ts';
 import { scripts } from './scripts.ts';
 import { unitName } from './unit.ts';
 
-/** The part of `PROJECTION` with the flows of fast datapath. They are many, and matter only while a link uses sleeve. */
+/**
+ * The part of `PROJECTION` with the flows of fast datapath. They are many, and matter only while a link uses sleeve.
+ */
 const FLOWS = [
+  // $s: whether any link uses sleeve.
   `{{$s := false}}{{range .Router.Connections}}{{if ${IS_SLEEVE}}}{{$s = true}}{{end}}{{end}}`,
   '{{if $s}}{{with .Router.OverlayDiagnostics}}{{with .fastdp}}"OverlayDiagnostics":{"fastdp":{"Flows":[',
+  // The first flows, each with its Ethernet key and its actions.
   `{{range $i, $f := .Flows}}{{if lt $i ${MOST_FLOWS}}}{{if $i}},{{end}}{"FlowKeys":[""{{range .FlowKeys}}`,
-  '{{if eq (printf "%T" .) "odp.EthernetFlowKey"}},{{json (print .)}}{{end}}{{end}}],"Actions":[{{json (print .Actions)}}]}{{end}}{{end}}',
+  '{{if eq (printf "%T" .) "odp.EthernetFlowKey"}},{{json (print .)}}{{end}}{{end}}],',
+  '"Actions":[{{json (print .Actions)}}]}{{end}}{{end}}',
   ']}},{{end}}{{end}}{{end}}',
 ].join('');
 
 /**
- * A Go text/template for a small report as JSON. It leaves out Peers[].Connections, which grow with the square of the cluster, and
- * Peers[].UID. Tested with weave 2.8.1 on ports 6782 and 6784.
+ * A Go text/template for a small report as JSON. It leaves out Peers[].Connections, which grow with the square of
+ * the cluster, and Peers[].UID. Tested with weave 2.8.1 on ports 6782 and 6784.
  */
 export const PROJECTION: string = [
   '{"Ready":{{json .Ready}},"Version":{{json .Version}},"Router":{',
@@ -32,7 +37,8 @@ export const PROJECTION: string = [
   FLOWS,
   '"Targets":{{json .Router.Targets}},',
   '"Connections":{{json .Router.Connections}},',
-  '"Peers":[{{range $i, $p := .Router.Peers}}{{if $i}},{{end}}{"Name":{{json $p.Name}},"NickName":{{json $p.NickName}}}{{end}}',
+  '"Peers":[{{range $i, $p := .Router.Peers}}{{if $i}},{{end}}',
+  '{"Name":{{json $p.Name}},"NickName":{{json $p.NickName}}}{{end}}',
   ']},"IPAM":{{json .IPAM}}}',
 ].join('');
 

@@ -7,8 +7,8 @@ import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
 /**
- * Builds the command that exposes addresses and adds names to weaveDNS. They travel as input, because a person confirms the
- * command before the restart, and only afterwards is it known which addresses the containers have.
+ * Builds the command that exposes addresses and adds names to weaveDNS. They travel as input, because a person
+ * confirms the command before the restart, and only afterwards is it known which addresses the containers have.
  */
 export const restoreAdditions = (
   peer: HostConfig,

@@ -126,7 +126,10 @@ const includes = {
 
 const assemble = (text: string): string => assembleScript(text, includes);
 
-/** The shell scripts as they are sent to hosts. The header of each file describes its arguments, output and exit codes. */
+/**
+ * The shell scripts as they are sent to hosts.
+ * The header of each file describes its arguments, output and exit codes.
+ */
 export const scripts = {
   bridgeMtu: assemble(bridgeMtu),
   connection: assemble(connection),

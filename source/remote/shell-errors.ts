@@ -5,36 +5,36 @@ export const cshProbe = { line: 'echo is-csh-$?shell.', answer: /is-csh-[01]\./ 
 export const isPasswordExpired = (stderr: string): boolean =>
   /^Password change required but no TTY/m.test(stderr);
 
-/** Error messages of hosts on which our script didn't start: what they mean, and what helps. */
-const meanings = (user: string): readonly (readonly [message: RegExp, meaning: string])[] => [
-  [
-    /you must have a tty/,
-    `sudo there wants a terminal: put "Defaults:${user || 'USER'} !requiretty" into sudoers for this account`,
-  ],
-  [
-    /not in the sudoers|not allowed to (?:execute|run)|may not run sudo|I'm afraid I can't do that/,
-    'sudoers there does not let this account run commands as root: allow that, or log in as root',
-  ],
-  [/sudo'?: (?:(?:command )?not found|No such file)/i, 'the host has no sudo: log in as root'],
-  [
-    /password is expired|password expired/i,
-    'the password of this account has expired: log in with ssh and change it',
-  ],
-  [
-    /account (?:is|temporarily) locked/i,
-    'this account is locked after wrong passwords: wait, or have root run faillock --reset',
-  ],
-];
-
-/** Explains an error of sudo or login that no password would solve, as a clause without a full stop. Null if it is unknown. */
-export const explainAccountError = (stderr: string, user = ''): string | null =>
-  meanings(user).find(([message]) => message.test(stderr))?.[1] ?? null;
+/**
+ * Explains an error of sudo or login that no password would solve, as a clause without a full stop.
+ * Null if it is unknown.
+ */
+export const explainAccountError = (stderr: string, user = ''): string | null => {
+  if (/you must have a tty/.test(stderr))
+    return `sudo there wants a terminal: put "Defaults:${user || 'USER'} !requiretty" into sudoers for this account`;
+  if (
+    /not in the sudoers|not allowed to (?:execute|run)|may not run sudo|I'm afraid I can't do that/.test(
+      stderr,
+    )
+  )
+    return 'sudoers there does not let this account run commands as root: allow that, or log in as root';
+  if (/sudo'?: (?:(?:command )?not found|No such file)/i.test(stderr))
+    return 'the host has no sudo: log in as root';
+  if (/password is expired|password expired/i.test(stderr))
+    return 'the password of this account has expired: log in with ssh and change it';
+  if (/account (?:is|temporarily) locked/i.test(stderr))
+    return 'this account is locked after wrong passwords: wait, or have root run faillock --reset';
+  return null;
+};
 
 /** Whether `sudo -n` has failed for want of a password. */
 export const wantsPassword = (stderr: string): boolean =>
   /(?:terminal|password|authentication) is required/.test(stderr);
 
-/** Explains why a command that was sent without a password didn't start, as a clause without a full stop. Null if that is unknown. */
+/**
+ * Explains why a command that was sent without a password didn't start, as a clause without a full stop.
+ * Null if that is unknown.
+ */
 export const explainShellError = (stderr: string, user = ''): string | null =>
   wantsPassword(stderr)
     ? 'sudo there wants a password: type it when the console asks, or the account needs NOPASSWD in sudoers'

@@ -8,7 +8,10 @@ import { weaveSetupArguments } from './weave.ts';
 export type TakeOverOptions = {
   /** Whether to end Docker's own restarts of the container, since the unit launches it with `--no-restart`. */
   readonly endsDockerRestarts: boolean;
-  /** How to start the unit: `attached` to the container, or without a process (`remains`). Null if it is active already. */
+  /**
+   * How to start the unit: `attached` to the container, or without a process (`remains`).
+   * Null if it is active already.
+   */
   readonly start: 'attached' | 'remains' | null;
 };
 
@@ -16,17 +19,13 @@ export type TakeOverOptions = {
 export const unitTakeOver = (
   peer: HostConfig,
   { endsDockerRestarts, start }: TakeOverOptions,
-): Command<'changes'> =>
-  changes(
-    'unit-take-over',
-    scripts.unitTakeOver,
-    [...weaveSetupArguments(peer), start ?? '-', endsDockerRestarts ? 'no' : 'keep'],
-    120_000,
-    {
-      says: [
-        `systemctl enable ${unitName(peer.unit)}`,
-        ...(endsDockerRestarts ? ['docker update --restart=no weave'] : []),
-        ...(start === null ? [] : [`systemctl start ${unitName(peer.unit)} (without weave launch)`]),
-      ].join('; '),
-    },
-  );
+): Command<'changes'> => {
+  const unit = unitName(peer.unit);
+  const shownCommands = [`systemctl enable ${unit}`];
+  if (endsDockerRestarts) shownCommands.push('docker update --restart=no weave');
+  if (start !== null) shownCommands.push(`systemctl start ${unit} (without weave launch)`);
+
+  const restartPolicy = endsDockerRestarts ? 'no' : 'keep';
+  const args = [...weaveSetupArguments(peer), start ?? '-', restartPolicy];
+  return changes('unit-take-over', scripts.unitTakeOver, args, 120_000, { says: shownCommands.join('; ') });
+};

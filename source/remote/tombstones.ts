@@ -8,7 +8,10 @@ import { requireChangeId, requirePeerName, requireWeaveAddress, weaveSetupArgume
 /** The exit codes after which the tombstones are unchanged. */
 export const tombstonesUnchangedCodes: readonly number[] = [78];
 
-/** A tombstone to write. `executor` is the address of the peer that runs rmpeer. Unusual characters in `nickname` are dropped. */
+/**
+ * A tombstone to write. `executor` is the address of the peer that runs rmpeer.
+ * Unusual characters in `nickname` are dropped.
+ */
 type NewTombstone = Pick<Tombstone, 'name' | 'address' | 'nickname' | 'run'> & { readonly executor: string };
 
 const checkedNames = (names: readonly string[]): readonly string[] => {
@@ -33,7 +36,10 @@ export const addTombstone = (peer: HostConfig, given: NewTombstone): Command<'ch
   return changes('mark-reclaimed', scripts.tombstoneAdd, [peer.stateDir, ...fields], 20_000);
 };
 
-/** Builds the command that removes the tombstones of these peer names on `peer`: their hosts were reset, and may join again. */
+/**
+ * Builds the command that removes the tombstones of these peer names on `peer`: their hosts were reset, and may
+ * join again.
+ */
 export const removeTombstones = (peer: HostConfig, names: readonly string[]): Command<'changes'> =>
   changes('unmark-reclaimed', scripts.tombstoneRemove, [peer.stateDir, ...checkedNames(names)], 20_000);
 
@@ -52,8 +58,8 @@ export const thenRemoveTombstones = (
 export const rmpeerNotRunCodes: readonly number[] = [EXIT_FENCED, ...tombstonesUnchangedCodes];
 
 /**
- * Builds the command that takes over the addresses of a dead peer. It refuses if weave sees that peer, or without a tombstone
- * of this change that names this host.
+ * Builds the command that takes over the addresses of a dead peer.
+ * It refuses if weave sees that peer, or without a tombstone of this change that names this host.
  */
 export const weaveRmpeer = (
   peer: HostConfig,

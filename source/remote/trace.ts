@@ -7,12 +7,15 @@ import { scripts } from './scripts.ts';
 import { linesOfKind } from './traffic.ts';
 import { weaveSetupArguments } from './weave.ts';
 
-/** The packets that a host watches: pings and TCP to a port between `ends`, the lookups of `asker`, and weave's own to `peers`. */
+/** The packets that a trace follows through the firewall of a host. */
 export type Watched = {
+  /** The addresses between which pings, and TCP to `tcpPort`, are traced. */
   readonly ends: readonly string[];
   readonly tcpPort: number;
+  /** The address whose lookups to `dnsPort` are traced. */
   readonly asker: string | undefined;
   readonly dnsPort: number;
+  /** The hosts whose weave traffic on `weavePort` is traced. */
   readonly peers: readonly string[];
   readonly weavePort: number;
 };
@@ -29,45 +32,79 @@ export const traceCommand = (peer: HostConfig, watched: Watched): Command<'chang
 /** A rule that has dropped `count` packets since the last report. */
 export type CountedDrop = { readonly drop: Drop; readonly count: number };
 
-/** What the reader of a report must know. `isTarget`: the packets are for this host itself, and not for a container. */
-type Watcher = { readonly resolver?: Drop['resolver']; readonly isTarget?: boolean };
+/** The facts about the traced host that its report lacks. */
+type TracedHost = {
+  readonly resolver?: Drop['resolver'];
+  /** Whether the packets are for this host itself, and not for a container. */
+  readonly isTarget?: boolean;
+};
 
-/** Returns which packets a counter has counted. Those between containers only pass through a host, so its own are weave's. */
-const countedPackets = (sent: Drop['packets'], hook: string | undefined, { isTarget }: Watcher) =>
-  sent !== 'lookup' && !isTarget && (hook === 'input' || hook === 'output') ? 'link' : sent;
+/** Names the fields of a `drop` line of `scripts/traffic/trace.awk`. There, `-` stands for an empty field. */
+const readDropLine = (words: readonly string[]) => {
+  const [packets, count, tool, family, table, chain = '', entry, hook, ...rest] = words;
+  const [hints = '-', file = '-', ...ruleWords] = rest;
+  const rule = ruleWords.join(' ');
+  return {
+    packets,
+    seenBy: packets === '?' ? 'counter' : 'trace',
+    count: Number(count),
+    tool,
+    family,
+    table,
+    chain,
+    entry,
+    hook,
+    /** The zones of firewalld, or else signs of the programs that manage the rules. */
+    hints: hints.split(',').filter((hint) => hint !== '' && hint !== '-'),
+    file: file === '-' ? null : file.replaceAll('%20', ' '),
+    rule: rule === 'policy' ? null : clean(rule, 400),
+  };
+};
 
-/** Parses a report of the trace. A counter doesn't tell which packets it has counted, so they are taken to be those that were `sent`. */
+type DropLine = ReturnType<typeof readDropLine>;
+
+/** Returns which packets a rule has dropped. A counter doesn't tell, so they are inferred from what was `sent`. */
+const droppedPackets = (line: DropLine, sent: Drop['packets'], { isTarget }: TracedHost) => {
+  if (line.seenBy === 'trace') {
+    // The trace counts ARP among the pings, also when a connection needs it to find the host.
+    const isArpForHost = isTarget && line.family === 'bridge' && line.packets === 'ping';
+    return isArpForHost ? sent : line.packets;
+  }
+  if (sent === 'lookup' || isTarget) return sent;
+  // Packets between containers only pass through a host, so the host's own are those of weave's link.
+  const isHostTraffic = line.hook === 'input' || line.hook === 'output';
+  return isHostTraffic ? 'link' : sent;
+};
+
+/** Returns the drop that a line reports; undefined if the line is malformed. */
+const toDrop = (line: DropLine, sent: Drop['packets'], host: TracedHost): Drop | undefined => {
+  const { seenBy, tool, family, table, chain, rule, entry, hook, hints, file } = line;
+  const packets = droppedPackets(line, sent, host);
+  const fields: Record<string, unknown> = { packets, seenBy, tool, family, table, chain, rule, entry, hook };
+  if (table === 'firewalld') {
+    fields.owner = 'firewalld';
+    fields.zones = hints;
+  } else {
+    fields.owner = tool === 'nft' ? null : iptablesOwner(chain, rule, hints);
+    if (file !== null) fields.file = file;
+  }
+  if (packets === 'lookup') fields.resolver = host.resolver;
+  if (packets === 'link' && hints.includes('ipsec')) fields.hasIpsecRules = true;
+  return dropSchema.safeParse(fields).data;
+};
+
+/** Parses a report of the trace. `sent` is the kind of packets that the test has sent since the last report. */
 export const parseDrops = (
   lines: readonly string[],
   sent: Drop['packets'],
-  watcher: Watcher = {},
-): readonly CountedDrop[] =>
-  linesOfKind(lines, 'drop').flatMap(
-    ([seen, count, tool, family, table, chain = '', entry, hook, ...rest]) => {
-      // Weave's guard against unencrypted packets is no fault, and must get no exception.
-      if (chain === 'WEAVE-IPSEC-IN') return [];
-      const [list = '-', file = '-', ...words] = rest;
-      const signs = list.split(',').filter((one) => one !== '' && one !== '-');
-      const rule = words.join(' ') === 'policy' ? null : clean(words.join(' '), 400);
-      // The trace counts ARP among the pings, also when a connection needs it to find the host.
-      const isArpForHost = watcher.isTarget && family === 'bridge' && seen === 'ping';
-      const packets = seen === '?' || isArpForHost ? countedPackets(sent, hook, watcher) : seen;
-      const { data } = dropSchema.safeParse({
-        packets,
-        seenBy: seen === '?' ? 'counter' : 'trace',
-        tool,
-        family,
-        table,
-        chain,
-        rule,
-        entry,
-        hook,
-        owner: tool === 'nft' ? null : iptablesOwner(chain, rule, signs),
-        ...(table === 'firewalld' && { owner: table, zones: signs }),
-        ...(table !== 'firewalld' && file !== '-' && { file: file.replaceAll('%20', ' ') }),
-        ...(packets === 'lookup' && { resolver: watcher.resolver }),
-        ...(packets === 'link' && signs.includes('ipsec') && { hasIpsecRules: true }),
-      });
-      return data ? { drop: data, count: Number(count) } : [];
-    },
-  );
+  host: TracedHost = {},
+): readonly CountedDrop[] => {
+  const drops: CountedDrop[] = [];
+  for (const line of linesOfKind(lines, 'drop').map(readDropLine)) {
+    // Weave's guard against unencrypted packets is no fault, and must get no exception.
+    if (line.chain === 'WEAVE-IPSEC-IN') continue;
+    const drop = toDrop(line, sent, host);
+    if (drop) drops.push({ drop, count: line.count });
+  }
+  return drops;
+};

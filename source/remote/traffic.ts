@@ -6,20 +6,27 @@ import { pathWithFormat } from './report.ts';
 import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
-/** The TCP port on which the ends of a test answer. */
+/** The TCP port on which the endpoints of a traffic test answer. */
 export const TEST_PORT = 80;
 
 /** The Go template for weaveDNS's address and domain, followed by some of the names that it has. */
 const DNS_SERVER_TEMPLATE =
-  '{{with .DNS}}{{println .Address .Domain}}{{range $i, $e := .Entries}}{{if and (lt $i 20) (eq $e.Tombstone 0)}}{{println $e.Hostname}}{{end}}{{end}}{{end}}';
-
-/** Docker's format for the addresses that a container has, and for those that it asks Docker or weave for when it starts. */
-const USED_ADDRESSES_FORMAT =
-  'used {{range .NetworkSettings.Networks}}{{.IPAddress}} {{.IPAMConfig}} {{end}}{{range .Config.Env}}{{if eq (printf "%.11s" .) "WEAVE_CIDR="}}{{printf "%q" .}}{{end}}{{end}}';
+  '{{with .DNS}}{{println .Address .Domain}}{{range $i, $e := .Entries}}' +
+  '{{if and (lt $i 20) (eq $e.Tombstone 0)}}{{println $e.Hostname}}{{end}}' +
+  '{{end}}{{end}}';
 
 /**
- * Builds the command that runs a host's end of a traffic test: see `scripts/traffic/endpoint.sh`. It counts as changing, because
- * it adds links while it runs. They are named after the number of the test, so the kernel refuses a second test with that number.
+ * Docker's format for the addresses that a container has, and for those that it asks Docker or weave for when it
+ * starts.
+ */
+const USED_ADDRESSES_FORMAT =
+  'used {{range .NetworkSettings.Networks}}{{.IPAddress}} {{.IPAMConfig}} {{end}}' +
+  '{{range .Config.Env}}{{if eq (printf "%.11s" .) "WEAVE_CIDR="}}{{printf "%q" .}}{{end}}{{end}}';
+
+/**
+ * Builds the command that runs a host's end of a traffic test: see `scripts/traffic/endpoint.sh`.
+ * It counts as changing, because it adds links while it runs.
+ * They are named after the number of the test, so the kernel refuses a second test with that number.
  */
 export const trafficEndpointCommand = (peer: HostConfig, test: number): Command<'changes'> =>
   changes(
@@ -29,7 +36,10 @@ export const trafficEndpointCommand = (peer: HostConfig, test: number): Command<
     20_000,
   );
 
-/** Returns the words after the first of each line that begins with `kind`. Other text, such as a login's banner, has no kind. */
+/**
+ * Returns the words after the first of each line that begins with `kind`.
+ * Other text, such as a login's banner, has no kind.
+ */
 export const linesOfKind = (lines: readonly string[], kind: string): readonly (readonly string[])[] =>
   lines
     .map((line) => line.trimEnd().split(' '))
@@ -42,10 +52,11 @@ export const describeFailedProgram = (lines: readonly string[]): string | undefi
   const [program, ...words] = linesOfKind(lines, 'failed')[0] ?? [];
   if (!program) return undefined;
   const complaint = clean(words.join(' '), 120);
-  return `the program ${clean(program, 30)} failed${complaint && ` (${complaint})`}`;
+  const failure = `the program ${clean(program, 30)} failed`;
+  return complaint ? `${failure} (${complaint})` : failure;
 };
 
-/** What an end of a test tells about its host when it starts. */
+/** The facts that a test endpoint reports about its host when it starts. */
 export type EndpointFacts = {
   readonly hasTcp: boolean;
   /** The addresses that containers have or will get back, on weave and on Docker's bridge. */
@@ -58,7 +69,7 @@ export type EndpointFacts = {
   readonly dnsAddress: string | undefined;
 };
 
-/** Parses what an end of a test prints when it starts. */
+/** Parses what a test endpoint prints when it starts. */
 export const parseEndpointFacts = (lines: readonly string[]): EndpointFacts => {
   const word = (kind: string, form: RegExp) => linesOfKind(lines, kind)[0]?.find((one) => form.test(one));
   const gateway = word('docker', /^[\d.]{7,15}\/\d\d?$/);
@@ -72,7 +83,7 @@ export const parseEndpointFacts = (lines: readonly string[]): EndpointFacts => {
   };
 };
 
-/** What one end has found about another. `isPingOnly`: TCP has passed the same trial that the pings have failed. */
+/** The result of a test from one endpoint to another. `isPingOnly`: only the pings failed, and TCP passed. */
 export type Reach = {
   readonly result: PairResult;
   readonly rttMs: number | null;
@@ -82,13 +93,14 @@ export type Reach = {
 /** Parses the answer to `test`: the result for each address, and that of the lookup if there was one. */
 export const parseTestAnswer = (
   lines: readonly string[],
-): { readonly reach: ReadonlyMap<string, Reach>; readonly dns: DnsResult | undefined } => ({
-  reach: new Map(
-    linesOfKind(lines, 'to').flatMap(([address = '', word, rtt = '', more]) => {
-      const result = pairResults.find((one) => one === word);
-      const rttMs = /^\d{1,6}(?:\.\d{1,6})?$/.test(rtt) ? Number(rtt) : null;
-      return result ? [[address, { result, rttMs, isPingOnly: more === 'ping-only' }]] : [];
-    }),
-  ),
-  dns: dnsResults.find((one) => one === linesOfKind(lines, 'lookup')[0]?.[0]),
-});
+): { readonly reach: ReadonlyMap<string, Reach>; readonly dns: DnsResult | undefined } => {
+  const reach = new Map<string, Reach>();
+  for (const [address = '', word, rtt = '', remark] of linesOfKind(lines, 'to')) {
+    const result = pairResults.find((known) => known === word);
+    if (result === undefined) continue;
+    const rttMs = /^\d{1,6}(?:\.\d{1,6})?$/.test(rtt) ? Number(rtt) : null;
+    reach.set(address, { result, rttMs, isPingOnly: remark === 'ping-only' });
+  }
+  const [lookupWord] = linesOfKind(lines, 'lookup')[0] ?? [];
+  return { reach, dns: dnsResults.find((known) => known === lookupWord) };
+};

@@ -22,7 +22,10 @@ const senderCommand = (
   timeout = 90_000,
 ): Command<'reads'> => reads(name, script, args, timeout, { privileged: 'if-possible' });
 
-/** Builds the command that downloads a weave script and prints it. It stores nothing: it is for the checksum in the plan. */
+/**
+ * Builds the command that downloads a weave script and prints it.
+ * It stores nothing: it is for the checksum in the plan.
+ */
 export const previewDownload = (address: string): Command<'reads'> =>
   senderCommand('script-preview', scripts.scriptPreview, [address]);
 
@@ -46,13 +49,13 @@ export const placeScript = (
   { address = '', ...bytes }: ScriptSource,
 ): Command<'changes'> =>
   changes('script-place', scripts.scriptPlace, [scriptPath(peer, 'new'), digest, address], 90_000, {
-    says: `${address === '' ? 'cat' : `curl ${address}`} >weave.new`,
+    says: address === '' ? 'cat >weave.new' : `curl ${address} >weave.new`,
     ...bytes,
   });
 
 /**
- * Builds the command that installs weave's script at `path`: whole and with this sha256, or not at all. A file that is there
- * is kept as a backup of the change `run`.
+ * Builds the command that installs weave's script at `path`: whole and with this sha256, or not at all.
+ * A file that is there is kept as a backup of the change `run`.
  */
 export const installScript = (
   path: string,
@@ -61,16 +64,12 @@ export const installScript = (
   { address = '', ...bytes }: ScriptSource,
 ): Command<'changes'> => {
   const sender = bytes.feed ? `ssh ${bytes.feed.from} cat weave` : 'cat';
-  return changes(
-    'script-place',
-    scripts.scriptPlace,
-    [path, digest, address, `${path}.weave-console-${run}`],
-    90_000,
-    {
-      says: `${address === '' ? sender : `curl ${address}`} >weave`,
-      ...bytes,
-    },
-  );
+  const says = address === '' ? `${sender} >weave` : `curl ${address} >weave`;
+  const backup = `${path}.weave-console-${run}`;
+  return changes('script-place', scripts.scriptPlace, [path, digest, address, backup], 90_000, {
+    says,
+    ...bytes,
+  });
 };
 
 /** Builds the command that pulls images by `docker pull`. */
@@ -88,7 +87,8 @@ export const loadImages = (peer: HostConfig, feed: Feed): Command<'changes'> =>
   });
 
 /**
- * Builds the command that installs `weave.new` or `weave.old`, if it has this sha256, and keeps the present script as the other.
+ * Builds the command that installs `weave.new` or `weave.old`, if it has this sha256, and keeps the present script
+ * as the other.
  * It also removes weave's stopped container.
  */
 export const swapScript = (peer: HostConfig, from: 'new' | 'old', digest: string): Command<'changes'> => {

@@ -5,7 +5,10 @@ import { requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { unitName, unitStart, unitStop } from './unit.ts';
 
-/** A host name or an address, with or without a port. The weave script doesn't quote its arguments (`peer=$p`), so allow only these. */
+/**
+ * A host name or an address, with or without a port.
+ * The weave script doesn't quote its arguments (`peer=$p`), so allow only these.
+ */
 const ADDRESS = /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa-f:]{2,45}\])(?::\d{1,5})?$/;
 
 /** Whether a text is a host name or address that is safe to pass to the weave script. */
@@ -57,15 +60,20 @@ export const unitAndWeaveStop = (peer: HostConfig): Command<'changes'> =>
     says: `${unitStop(peer).says}; weave stop`,
   });
 
-/** Builds the command that restarts weave where `systemctl restart` would not: the unit has failed, or its stop leaves weave running. */
+/**
+ * Builds the command that restarts weave where `systemctl restart` would not: the unit has failed, or its stop
+ * leaves weave running.
+ */
 export const unitAndWeaveRestart = (peer: HostConfig): Command<'changes'> =>
   changes('weave-restart', scripts.weaveRestart, weaveSetupArguments(peer), 300_000, {
     says: `${unitAndWeaveStop(peer).says}; ${unitStart(peer).says}`,
   });
 
 /**
- * Builds `weave reset`, which gives the peer's addresses to the others, stops weave, and removes its containers, volume and bridge.
- * It takes 2 to 6 s, and 46 s more if weave hangs. Exit 0 doesn't mean that the others got the addresses: weave ignores these errors.
+ * Builds `weave reset`, which gives the peer's addresses to the others, stops weave, and removes its containers,
+ * volume and bridge.
+ * It takes 2 to 6 s, and 46 s more if weave hangs.
+ * Exit 0 doesn't mean that the others got the addresses: weave ignores these errors.
  */
 export const weaveReset = (peer: HostConfig): Command<'changes'> =>
   weaveCommand(peer, 'weave-reset', scripts.weaveReset, ['reset'], 120_000);
@@ -74,8 +82,9 @@ export const weaveReset = (peer: HostConfig): Command<'changes'> =>
 export const EXIT_WEAVE_MAY_RUN = 76;
 
 /**
- * Builds `weave reset --force` for a host where weave is stopped. It removes container, data and bridge, and gives no addresses
- * to the others. It refuses if weave runs, because a running weave would still give away its old addresses.
+ * Builds `weave reset --force` for a host where weave is stopped.
+ * It removes container, data and bridge, and gives no addresses to the others.
+ * It refuses if weave runs, because a running weave would still give away its old addresses.
  */
 export const weaveWipe = (peer: HostConfig): Command<'changes'> =>
   weaveCommand(peer, 'weave-wipe', scripts.weaveWipe, ['reset', '--force'], 120_000);
@@ -84,8 +93,8 @@ export const weaveWipe = (peer: HostConfig): Command<'changes'> =>
 export const primeNotStartedCodes: readonly number[] = [7, 70, 125, 126, 127];
 
 /**
- * Builds `weave prime`, which starts the first allocation of addresses. It ends with weave's result, or with 0 after 5 s while
- * weave keeps waiting on the host. It can be repeated safely.
+ * Builds `weave prime`, which starts the first allocation of addresses.
+ * It ends with weave's result, or with 0 after 5 s while weave keeps waiting on the host. It can be repeated safely.
  */
 export const weavePrime = (peer: HostConfig): Command<'changes'> =>
   changes('weave-prime', scripts.weavePrime, weaveSetupArguments(peer), 60_000, { says: 'weave prime' });

@@ -5,7 +5,9 @@ import type { HostPort } from '../host/inventory.ts';
 /** The error of opening a channel. If `reason` is a number, the server refused with that code (RFC 4254, 5.1). */
 export type ChannelError = Error & { readonly reason?: number | string };
 
-/** The reason code SSH_OPEN_ADMINISTRATIVELY_PROHIBITED. With any other code the server tried to connect, and failed. */
+/**
+ * The reason code SSH_OPEN_ADMINISTRATIVELY_PROHIBITED. With any other code the server tried to connect, and failed.
+ */
 export const administrativelyProhibited = 1;
 
 /** Wraps an SSH channel as the socket that ssh2 and Node's `http` expect. `destroy` doesn't wait for the server. */

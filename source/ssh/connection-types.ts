@@ -40,14 +40,15 @@ export interface Connection {
   /** `user@host:port` */
   readonly where: string;
   /**
-   * Returns the open client, and logs in if necessary. Until the next try is due, returns the last problem. Never rejects.
+   * Returns the open client, and logs in if necessary. Until the next try is due, returns the last problem.
+   * Never rejects.
    */
   open(): Promise<LoginResult>;
   /** Returns why the system's `ssh` holds the connection; undefined if it doesn't. */
   bySystemSsh(): string | undefined;
   /**
-   * Calls `late` after `timeout`, unless cancelled by the returned function. `isAlive`: the server still answers, so only the
-   * service behind it is late. A server that is silent twice in a row is disconnected.
+   * Calls `late` after `timeout`, unless cancelled by the returned function. `isAlive`: the server still answers,
+   * so only the service behind it is late. A server that is silent twice in a row is disconnected.
    */
   expectAnswer(
     client: SshClient,

@@ -20,15 +20,15 @@ import {
   timeoutProblem,
 } from './ssh-problems.ts';
 
-/**
- * The first and the longest wait after failed logins, and the factor by which it grows. fail2ban bans an address, with all
- * colleagues behind it, after 5 refused logins in 10 minutes. The first retry is soon, because a host that boots refuses, too.
- */
-const backoffByKind: Partial<
-  Record<ConnectionProblemKind, readonly [first: Millis, longest: Millis, factor: number]>
-> = {
-  auth: [60_000, 3_600_000, 20],
-  'host-key': [15_000, 60_000, 2],
+/** The first and the longest wait after failed logins, and the factor by which the wait grows. */
+type Backoff = { readonly first: Millis; readonly longest: Millis; readonly factor: number };
+
+const defaultBackoff: Backoff = { first: 500, longest: 10_000, factor: 2 };
+const backoffByKind: Partial<Record<ConnectionProblemKind, Backoff>> = {
+  // fail2ban bans an address, with all colleagues behind it, after 5 refused logins in 10 minutes.
+  // The first retry is soon, because a host that boots refuses, too.
+  auth: { first: 60_000, longest: 3_600_000, factor: 20 },
+  'host-key': { first: 15_000, longest: 60_000, factor: 2 },
 };
 
 /**
@@ -36,7 +36,7 @@ const backoffByKind: Partial<
  * takes off up to half, so that the hosts aren't all retried at the same moment.
  */
 export const backoff = (failures: number, kind: ConnectionProblemKind, random: number): Millis => {
-  const [first, longest, factor] = backoffByKind[kind] ?? [500, 10_000, 2];
+  const { first, longest, factor } = backoffByKind[kind] ?? defaultBackoff;
   return Math.round(Math.min(longest, first * factor ** (failures - 1)) * (1 - random / 2));
 };
 
@@ -57,7 +57,7 @@ type State =
 /** The dependencies of a connection. */
 export type ConnectionParts = Omit<LoginParts, 'ask' | 'fallbackReason'> & {
   /** Returns the queue that limits concurrent logins to one sshd, or through ProxyCommands. */
-  readonly logins: (way: string) => Queue;
+  readonly logins: (queueKey: string) => Queue;
   /** The queue of questions for the user. Without it nobody is asked. */
   readonly questions?: Questions;
   /** Called when a login is still under way after 10 s. */
@@ -66,7 +66,67 @@ export type ConnectionParts = Omit<LoginParts, 'ask' | 'fallbackReason'> & {
   readonly logIn?: typeof logIn;
 };
 
-/** Creates the connection to one host. It logs in on demand, backs off after failures, and asks the user if necessary. */
+/** Ends a connection in order, and hangs up if the server doesn't confirm that in time. */
+const disconnect = (client: SshClient, clock: LoginParts['clock']): Promise<void> =>
+  new Promise((done) => {
+    const cancel = clock.after(closeTimeout, () => {
+      client.hangUp();
+      done();
+    });
+    client.once('close', () => {
+      cancel();
+      done();
+    });
+    client.end();
+  });
+
+/** Asks the server for a sign of life. Every server answers this request, if only with "no": nothing was forwarded. */
+const ping = (client: SshClient): void => {
+  try {
+    client.unforwardIn('', 0, () => {});
+  } catch {
+    // The client is disconnected.
+  }
+};
+
+/** Creates `Connection.expectAnswer`. It calls `onDead` for a server that is silent twice in a row. */
+const createWatchdog = (
+  clock: LoginParts['clock'],
+  onDead: (client: SshClient, silence: Millis) => void,
+): Connection['expectAnswer'] => {
+  /** How many bytes each client had received when its server last ignored a ping. */
+  const bytesAtLastSilence = new WeakMap<SshClient, number>();
+
+  return (client, timeout, late, limits) => {
+    let cancel = () => {};
+    // A slow host gets several rounds. It is pinged in the middle of each, and must answer by the end.
+    const startRound = (waited: Millis): void => {
+      const roundTime = timeout * (limits?.silenceFactor() ?? 1);
+      cancel = clock.after(roundTime / 2, () => {
+        const bytesAtPing = client.bytesRead();
+        ping(client);
+        cancel = clock.after(roundTime / 2, () => endRound(waited + roundTime, roundTime, bytesAtPing));
+      });
+    };
+    const endRound = (waited: Millis, roundTime: Millis, bytesAtPing: number): void => {
+      const isAlive = client.bytesRead() !== bytesAtPing;
+      if (!isAlive) {
+        if (bytesAtLastSilence.get(client) === bytesAtPing) onDead(client, roundTime);
+        bytesAtLastSilence.set(client, bytesAtPing);
+        late(isAlive, roundTime);
+        return;
+      }
+      if (waited < timeout * (limits?.factor() ?? 1)) startRound(waited);
+      else late(isAlive, waited);
+    };
+    startRound(0);
+    return () => cancel();
+  };
+};
+
+/**
+ * Creates the connection to one host. It logs in on demand, backs off after failures, and asks the user if necessary.
+ */
 export const createConnection = (peer: HostConfig, parts: ConnectionParts): Connection => {
   const { clock, questions } = parts;
   const where = formatDestination(peer);
@@ -76,13 +136,16 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
   /** Refused logins since the last good one. Other failures in between don't count. */
   let refusals = 0;
   /**
-   * Whether the last login timed out. The host then counts as down or hung during the next try, not as "still logging in".
+   * Whether the last login timed out.
+   * The host then counts as down or hung during the next try, not as "still logging in".
    */
   let timedOut = false;
   let cancelLogin = () => {};
-  /** `cancelled`: the person did not answer, and the login is about to end. `again`: meanwhile somebody wants to be asked again. */
+  /**
+   * `cancelled`: the person did not answer, and the login is about to end.
+   * `again`: meanwhile somebody wants to be asked again.
+   */
   let asking: 'open' | 'cancelled' | 'again' = 'open';
-  const silentAtByte = new WeakMap<SshClient, number>();
 
   const problem = (why: ConnectionProblem): LoginResult => ({ kind: 'problem', why });
   const cancelled = problem(cancelledProblem(where));
@@ -104,74 +167,83 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     );
   };
 
-  const settle = (login: LoginResult, wasAsked: boolean): void => {
+  const adoptClient = (client: SshClient): void => {
+    failures = 0;
+    refusals = 0;
+    state = { kind: 'open', client };
+    client.on('error', (error: Error & { readonly level?: string }) => {
+      const isSilent = error.level === 'client-timeout';
+      drop(client, isSilent ? timeoutProblem(where, 'open', 45) : closedProblem(where, 'open'));
+    });
+    client.once('close', () => drop(client, closedProblem(where, 'open')));
+  };
+
+  /** Counts a failed login, and returns how long to wait before the next one. */
+  const countFailure = (why: ConnectionProblem): Millis => {
+    failures = why.waitsFor ? 1 : failures + 1;
+    // A jump host has waits of its own.
+    const isRefusedByJump = why.unasked && why.kind === 'auth';
+    if (isRefusedLogin(why) && !isRefusedByJump) {
+      refusals += 1;
+      return backoff(refusals, 'auth', clock.random());
+    }
+    return backoff(failures, why.unasked ? 'unreachable' : why.kind, clock.random());
+  };
+
+  /** Moves to the state that follows a login. */
+  const settle = (login: LoginResult, { wasInteractive }: { readonly wasInteractive: boolean }): void => {
     timedOut = login.kind === 'problem' && login.why.kind === 'timeout' && !login.why.waitsFor;
     if (login.kind === 'open') {
-      const { client } = login;
-      if (isClosed()) {
-        client.hangUp();
-        return;
-      }
-      failures = 0;
-      refusals = 0;
-      state = { kind: 'open', client };
-      client.on('error', (error: Error & { readonly level?: string }) => {
-        const isSilent = error.level === 'client-timeout';
-        drop(client, isSilent ? timeoutProblem(where, 'open', 45) : closedProblem(where, 'open'));
-      });
-      client.once('close', () => drop(client, closedProblem(where, 'open')));
-    } else if (!isClosed()) {
-      const { why } = login;
-      failures = why.waitsFor ? 1 : failures + 1;
-      // Nobody is asked the same again by itself. A jump host has waits of its own.
-      const isFinal = wasAsked && (why.kind === 'auth' || why.kind === 'host-key');
-      const isRefused = isRefusedLogin(why) && !(why.unasked && why.kind === 'auth');
-      if (isRefused) refusals += 1;
-      const wait = isRefused
-        ? backoff(refusals, 'auth', clock.random())
-        : backoff(failures, why.unasked ? 'unreachable' : why.kind, clock.random());
-      state = { kind: 'waiting', until: isFinal ? Infinity : clock.now() + wait, why };
+      if (isClosed()) login.client.hangUp();
+      else adoptClient(login.client);
+      return;
     }
+    if (isClosed()) return;
+    const { why } = login;
+    const wait = countFailure(why);
+    // The user gets the same question again only after asking for a retry.
+    const isFinal = wasInteractive && (why.kind === 'auth' || why.kind === 'host-key');
+    state = { kind: 'waiting', until: isFinal ? Infinity : clock.now() + wait, why };
   };
 
   /** Logs in with a person at hand, when it is this host's turn to ask. */
   const logInInteractively = async ({ turn }: Questions, fallbackReason?: string): Promise<void> => {
     const login = await turn(async (askPerson): Promise<LoginResult> => {
       while (!isClosed()) {
-        let reply: Promise<Reply | null> | null = null;
+        let pendingReply: Promise<Reply | null> | null = null;
         const ask: Ask = (question) => {
-          reply = askPerson(question)
+          pendingReply = askPerson(question)
             .then((given) => {
               if (given === null) asking = 'cancelled';
               return given;
             })
             .finally(() => {
-              reply = null;
+              pendingReply = null;
             });
-          return reply;
+          return pendingReply;
         };
         const login = await tryToLogIn({ ask, fallbackReason });
         // If the host hung up meanwhile, the answer holds for the next try.
-        if (login.kind === 'open' || reply === null) return login;
-        if ((await reply) === null) return problem(questionCancelledProblem(where));
+        if (login.kind === 'open' || pendingReply === null) return login;
+        if ((await pendingReply) === null) return problem(questionCancelledProblem(where));
       }
       return cancelled;
     });
-    settle(login, true);
+    settle(login, { wasInteractive: true });
     if (asking === 'again' && state.kind === 'waiting') state = { kind: 'idle' };
   };
 
   const start = async (): Promise<LoginResult> => {
     // Behind a jump host there may be another host with the same address. All commands may lead through one host.
-    const way = peer.ssh?.hasProxyCommand ? 'ProxyCommand' : formatDestination({ ...peer, user: '' });
-    const login = await parts.logins(way)(() => (isClosed() ? cancelled : tryToLogIn()));
+    const queueKey = peer.ssh?.hasProxyCommand ? 'ProxyCommand' : formatDestination({ ...peer, user: '' });
+    const login = await parts.logins(queueKey)(() => (isClosed() ? cancelled : tryToLogIn()));
     if (login.kind === 'problem' && login.needsPerson && questions !== undefined && !isClosed()) {
       state = { kind: 'asking' };
       asking = 'open';
       void logInInteractively(questions, login.fallbackReason);
       return problem(awaitingAnswerProblem(where));
     }
-    settle(login, false);
+    settle(login, { wasInteractive: false });
     return isClosed() ? cancelled : login;
   };
 
@@ -199,32 +271,9 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       return login;
     },
     bySystemSsh: () => (state.kind === 'open' ? state.client.bySystemSsh : undefined),
-    expectAnswer: (client, timeout, late, limits) => {
-      let cancel = () => {};
-      // A slow host gets several rounds, and must give a sign of life in each.
-      const round = (waited: Millis): void => {
-        const time = timeout * (limits?.silenceFactor() ?? 1);
-        cancel = clock.after(time / 2, () => {
-          const before = client.bytesRead();
-          try {
-            // Every server answers this, if only with "no": nothing was forwarded.
-            client.unforwardIn('', 0, () => {});
-          } catch {
-            // The client is disconnected.
-          }
-          cancel = clock.after(time / 2, () => {
-            const isAlive = client.bytesRead() !== before;
-            if (isAlive && waited + time < timeout * (limits?.factor() ?? 1)) return round(waited + time);
-            if (!isAlive && silentAtByte.get(client) === before)
-              drop(client, timeoutProblem(where, 'open', time / 1000));
-            if (!isAlive) silentAtByte.set(client, before);
-            late(isAlive, isAlive ? waited + time : time);
-          });
-        });
-      };
-      round(0);
-      return () => cancel();
-    },
+    expectAnswer: createWatchdog(clock, (client, silence) =>
+      drop(client, timeoutProblem(where, 'open', silence / 1000)),
+    ),
     drop,
     lostBecause: (client) => lost.get(client) ?? null,
     retryNow: () => {
@@ -240,17 +289,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       if (before.kind !== 'open') return;
       const { client } = before;
       lost.set(client, closedProblem(where, 'open'));
-      await new Promise<void>((done) => {
-        const cancel = clock.after(closeTimeout, () => {
-          client.hangUp();
-          done();
-        });
-        client.once('close', () => {
-          cancel();
-          done();
-        });
-        client.end();
-      });
+      await disconnect(client, clock);
     },
   };
 };

@@ -35,11 +35,11 @@ export const startExecSession = (
   let exit: ReturnType<ExecSession['exit']> = null;
   let channel: ClientChannel | null = null;
   let isKilled = false;
-  let room = maxBytes;
+  let bytesLeft = maxBytes;
   const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
   const keep = (stream: keyof typeof output) => (bytes: Buffer) => {
-    if (room > 0) output[stream].push(bytes.subarray(0, room));
-    room -= bytes.length;
+    if (bytesLeft > 0) output[stream].push(bytes.subarray(0, bytesLeft));
+    bytesLeft -= bytes.length;
   };
   const kill = () => {
     isKilled = true;
@@ -53,8 +53,9 @@ export const startExecSession = (
   const ended = new Promise<'no-session' | 'forbidden' | 'closed'>((resolve) => {
     client.exec(line, execOptionsWithSendHook(onSend), (error, opened) => {
       if (error) {
-        const isRefused = typeof (error as ChannelError).reason === 'number';
-        return resolve(isRefused ? 'no-session' : client.wasRefused() ? 'forbidden' : 'closed');
+        const isChannelRefused = typeof (error as ChannelError).reason === 'number';
+        if (isChannelRefused) return resolve('no-session');
+        return resolve(client.wasRefused() ? 'forbidden' : 'closed');
       }
       channel = opened;
       opened.once('close', () => resolve('closed'));

@@ -57,7 +57,7 @@ export const createFleet = (
     keyring: createKeyring(agent),
     logins: createQueues(loginsAtOnce),
   };
-  const reading = createQueue(readsAtOnce, { clock, gap: readsGap });
+  const readQueue = createQueue(readsAtOnce, { clock, gap: readsGap });
   const jumps = new Map<string, Connection>();
 
   /** Returns the connection to the last jump host before a host. All hosts behind that jump host share it. */
@@ -78,7 +78,7 @@ export const createFleet = (
     const spare = createConnection(peer, { ...parts, jump });
     const limits = createTimeLimits(peer, clock);
     const exec = createExec(connection, peer, { ...parts, questions, spare, limits });
-    const read: Exec = (...args) => reading(() => exec(...args));
+    const read: Exec = (...args) => readQueue(() => exec(...args));
     return {
       where: peer.unresolved ? null : connection.where,
       link: {
@@ -90,8 +90,8 @@ export const createFleet = (
       changing: createChangingShell(exec),
       logIn: () => connection.open().then((login) => (login.kind === 'open' ? null : login.why)),
       retryNow: () => {
-        for (let way = peer; way.jump.length > 0; way = { ...way, jump: way.jump.slice(0, -1) })
-          jumpTo(way)?.retryNow();
+        for (let hops = peer.jump.length; hops > 0; hops--)
+          jumpTo({ ...peer, jump: peer.jump.slice(0, hops) })?.retryNow();
         connection.retryNow();
         exec.retry();
       },
@@ -102,32 +102,35 @@ export const createFleet = (
     peer.routes && verify
       ? connectByRoutes(peer, peer.routes, { connectTo: connectDirectly, verify, clock })
       : connectDirectly(peer);
-  const first = inventory.hosts.map((peer) => [peer.address, connectTo(peer)] as const);
-  const hosts = new Map(first);
+  const initialHosts = inventory.hosts.map((peer) => ({ address: peer.address, access: connectTo(peer) }));
+  const hosts = new Map(initialHosts.map(({ address, access }) => [address, access]));
   const users = new Map(inventory.hosts.map(({ address, user }) => [address, user]));
 
-  const known = (id: HostAddress) => {
+  const requireHost = (id: HostAddress) => {
     const host = hosts.get(id);
     if (host === undefined) throw new Error(`${id} is not in the inventory of ${inventory.cluster}`);
     return host;
   };
   return {
-    peer: (id) => known(id).link,
+    peer: (id) => requireHost(id).link,
     reach: (peer) => {
-      if (hosts.get(peer.address)?.where === null) hosts.set(peer.address, connectTo(peer));
+      const isUnresolved = hosts.get(peer.address)?.where === null;
+      if (isUnresolved) hosts.set(peer.address, connectTo(peer));
       // A person may name a new host again, with another user.
-      if ((users.get(peer.address) ?? peer.user) !== peer.user) {
+      const previousUser = users.get(peer.address);
+      if (previousUser !== undefined && previousUser !== peer.user) {
         void hosts.get(peer.address)?.close();
         hosts.set(peer.address, connectTo(peer));
       }
       users.set(peer.address, peer.user);
       // A host that is found under another address keeps its connection.
-      const same = () => first.find(([, { where }]) => where === formatDestination(peer))?.[1];
-      const host = hosts.get(peer.address) ?? same() ?? connectTo(peer);
+      const sameDestination = () =>
+        initialHosts.find(({ access }) => access.where === formatDestination(peer));
+      const host = hosts.get(peer.address) ?? sameDestination()?.access ?? connectTo(peer);
       hosts.set(peer.address, host);
       return host.link;
     },
-    changing: (id) => known(id).changing,
+    changing: (id) => requireHost(id).changing,
     retryNow: (ids = [...hosts.keys()]) => {
       for (const id of ids) hosts.get(id)?.retryNow();
     },

@@ -36,8 +36,9 @@ const isOutOfReach = ({ kind, waitsFor, answered }: ConnectionProblem): boolean 
   ['refused', 'timeout', 'unreachable', 'dns'].includes(kind) && waitsFor === undefined && !answered;
 
 /**
- * Returns the access to a host that has several possible routes. They are tried in their order until one works, and that one
- * stays. Until then every request fails unsent, so no command or sudo password reaches a host that has not proved itself.
+ * Returns the access to a host that has several possible routes.
+ * They are tried in their order until one works, and that one stays.
+ * Until then every request fails unsent, so no command or sudo password reaches a host that has not proved itself.
  */
 export const connectByRoutes = (
   peer: HostConfig,
@@ -83,7 +84,8 @@ export const connectByRoutes = (
         break;
       } else if (!route.isUnlikely) failure ??= why;
     }
-    const text = [...rejected, ...(failure ? [failure] : [])].map((one) => one.text).join(' ');
+    const problems = failure ? [...rejected, failure] : rejected;
+    const text = problems.map((problem) => problem.text).join(' ');
     return failingWith({ ...(failure ?? untried), text });
   };
 

@@ -39,7 +39,7 @@ export const createShell = (exec: Exec): RemoteShell => ({
     exec(command, {
       maxBytes,
       onTimeout: 'kill',
-      ...(into && { takeOutput: (channel) => streamOutputTo(channel, into) }),
+      takeOutput: into && ((channel) => streamOutputTo(channel, into)),
       onStart: (channel) => void channel.end(revealInput(command)),
     }),
 });
@@ -77,10 +77,10 @@ const openLiveChannel = (
   let line = '';
   let channel: ClientChannel | null = null;
   /** What was written before the command started. */
-  let early = revealInput(command);
+  let bufferedInput = revealInput(command);
   let isOpen = true;
 
-  const take = (text: string): void => {
+  const appendToLine = (text: string): void => {
     line = `${line}${text}`.slice(0, maxLine);
   };
   const ended = exec(command, {
@@ -88,17 +88,17 @@ const openLiveChannel = (
     onTimeout: 'none',
     onStart: (started) => {
       channel = started;
-      if (early !== '') started.write(early);
+      if (bufferedInput !== '') started.write(bufferedInput);
       if (!isOpen) started.end();
     },
     takeOutput: (started) =>
       started.on('data', (bytes: Buffer) => {
         const [first = '', ...next] = decoder.write(bytes).split('\n');
-        take(first);
+        appendToLine(first);
         for (const text of next) {
           onLine(line);
           line = '';
-          take(text);
+          appendToLine(text);
         }
       }),
   }).then((outcome) => {
@@ -110,7 +110,7 @@ const openLiveChannel = (
   return {
     write: (text) => {
       if (!isOpen) return;
-      if (channel === null) early += text;
+      if (channel === null) bufferedInput += text;
       else channel.write(text);
     },
     end: () => {

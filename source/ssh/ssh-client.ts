@@ -2,7 +2,9 @@ import type { Duplex } from 'node:stream';
 import type { Client } from 'ssh2';
 import { watchRefusals } from './ssh2-internals.ts';
 
-/** An ssh2 client that has logged in. It can also count received bytes, detect a refused request, and hang up at once. */
+/**
+ * An ssh2 client that has logged in. It can also count received bytes, detect a refused request, and hang up at once.
+ */
 export type SshClient = Client & {
   /** Returns how many bytes have arrived since the login. */
   readonly bytesRead: () => number;

@@ -12,39 +12,38 @@ const pathOption = (path: string): string => (/\s/.test(path) ? `"${path}"` : pa
 export const sshCommand = (peer: HostConfig): readonly string[] => {
   const { host, port, user, jump, ssh } = peer;
   const { identity = [], knownHosts } = ssh?.given ?? peer;
-  const files = knownHosts?.map(pathOption).join(' ').replaceAll('%', '%%');
-  return [
-    'ssh',
-    ...(jump.length === 0 ? [] : ['-J', jump.map(formatJump).join(',')]),
-    '-p',
-    String(port),
-    ...identity.flatMap((path) =>
-      hasTokens(path) ? ['-o', `IdentityFile=${pathOption(path)}`] : ['-i', path],
-    ),
-    ...(files === undefined ? [] : ['-o', `UserKnownHostsFile=${files || '/dev/null'}`]),
-    `${user}@${ssh?.name ?? host}`,
-  ];
+  const words = ['ssh'];
+  if (jump.length > 0) words.push('-J', jump.map(formatJump).join(','));
+  words.push('-p', String(port));
+  for (const path of identity) {
+    if (hasTokens(path)) words.push('-o', `IdentityFile=${pathOption(path)}`);
+    else words.push('-i', path);
+  }
+  if (knownHosts !== undefined) {
+    const files = knownHosts.map(pathOption).join(' ').replaceAll('%', '%%');
+    words.push('-o', `UserKnownHostsFile=${files || '/dev/null'}`);
+  }
+  words.push(`${user}@${ssh?.name ?? host}`);
+  return words;
 };
 
 /** Returns `sshCommand` as one quoted line, for the user to copy. */
 export const sshCommandLine = (peer: HostConfig): string => sshCommand(peer).map(quote).join(' ');
 
 /**
- * Returns an `ssh` command that only logs in, and shares its connection at `socket`. `seconds` is its ConnectTimeout, and
- * `proxy` a ProxyCommand that stands in for the jump hosts.
+ * Returns an `ssh` command that only logs in, and shares its connection at `socket`.
+ * `seconds` is its ConnectTimeout, and `proxy` a ProxyCommand that stands in for the jump hosts.
  */
 export const masterCommand = (
   peer: HostConfig,
   { socket, seconds, proxy }: { readonly socket: string; readonly seconds: number; readonly proxy?: string },
-): readonly string[] => [
-  ...['ssh', '-MN', '-S', socket],
-  ...asOptions([
-    ...(proxy === undefined && peer.ssh?.hasProxyCommand
-      ? []
-      : [`ProxyCommand=${proxy ?? 'none'}`, 'ProxyUseFdpass=no']),
-    ...((peer.ssh?.given ?? peer).knownHosts
-      ? ['GlobalKnownHostsFile=/dev/null', 'VerifyHostKeyDNS=no']
-      : []),
+): readonly string[] => {
+  const options: string[] = [];
+  const keepsProxyCommand = proxy === undefined && peer.ssh?.hasProxyCommand;
+  if (!keepsProxyCommand) options.push(`ProxyCommand=${proxy ?? 'none'}`, 'ProxyUseFdpass=no');
+  const { knownHosts } = peer.ssh?.given ?? peer;
+  if (knownHosts) options.push('GlobalKnownHostsFile=/dev/null', 'VerifyHostKeyDNS=no');
+  options.push(
     `ConnectTimeout=${seconds}`,
     'UpdateHostKeys=no',
     'ClearAllForwardings=yes',
@@ -58,9 +57,10 @@ export const masterCommand = (
     'ServerAliveCountMax=8',
     // With ControlPersist, `ssh` discards what a ProxyCommand says.
     'ControlPersist=no',
-  ]),
-  // The first value of an option wins, so those of our own config come before these.
-  ...sshCommand({ ...peer, jump: [] })
-    .slice(1)
-    .toSpliced(-1, 0, ...asOptions(peer.ssh?.replaced ?? ['StrictHostKeyChecking=ask'])),
-];
+  );
+
+  const [, ...hostArguments] = sshCommand({ ...peer, jump: [] });
+  const overrides = asOptions(peer.ssh?.replaced ?? ['StrictHostKeyChecking=ask']);
+  // The first value of an option wins, so the overrides follow our own config, right before the destination.
+  return ['ssh', '-MN', '-S', socket, ...asOptions(options), ...hostArguments.toSpliced(-1, 0, ...overrides)];
+};

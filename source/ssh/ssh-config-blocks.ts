@@ -1,4 +1,5 @@
-// Finds the hosts for which `ssh -G` would print the same, apart from their HostName. It never interprets an option: ssh does.
+// Finds the hosts for which `ssh -G` would print the same, apart from their HostName.
+// It never interprets an option: ssh does.
 import { isIPv4 } from 'node:net';
 
 /** A line of ssh_config, with its keyword in lower case. */
@@ -57,8 +58,9 @@ const appliesTo = ({ patterns }: Block, name: string): boolean => {
 };
 
 /**
- * Returns the function that finds the profile of a host, given the texts of all files that ssh reads. The profile is null
- * whenever there is any doubt, as with `Match`, tokens or two HostNames. Then only `ssh -G` for that host can tell.
+ * Returns the function that finds the profile of a host, given the texts of all files that ssh reads.
+ * The profile is null whenever there is any doubt, as with `Match`, tokens or two HostNames.
+ * Then only `ssh -G` for that host can tell.
  */
 export const createProfileFinder = (texts: readonly string[]): ((name: string) => HostProfile | null) => {
   const files = texts.map(parseBlocks);

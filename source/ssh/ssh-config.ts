@@ -14,15 +14,15 @@ export type SshTarget = {
   readonly jump?: string;
 };
 
-/** Parses `[user@]host[:port],...`, nearest first. */
+/** Parses `[ssh://][user@]host[:port]`. */
+const parseJump = (text: string): SshTarget => {
+  const [, user, host = text, port] = /^(?:ssh:\/\/)?(?:(.*)@)?(\[.*\]|[^:]*)(?::(\d+))?$/.exec(text) ?? [];
+  return { host: host.replace(/^\[|\]$/g, ''), user, port: port === undefined ? undefined : Number(port) };
+};
+
+/** Parses the value of ProxyJump: the jump hosts, nearest first. */
 const parseJumps = (text: string): readonly SshTarget[] =>
-  text === 'none'
-    ? []
-    : text.split(',').map((one) => {
-        const [, user, host = one, port] =
-          /^(?:ssh:\/\/)?(?:(.*)@)?(\[.*\]|[^:]*)(?::(\d+))?$/.exec(one) ?? [];
-        return { host: host.replace(/^\[|\]$/g, ''), user, port: port === undefined ? port : Number(port) };
-      });
+  text === 'none' ? [] : text.split(',').map(parseJump);
 
 /** A cache of what ssh_config says about hosts. */
 export interface SshConfig {
@@ -38,62 +38,72 @@ const targetKey = ({ host, user, port }: SshTarget): string => JSON.stringify([h
 
 /** Creates an empty cache that reads ssh_config by `ssh -G`. */
 export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => {
-  const known = new Map<string, SshHostSettings | null>();
-  const asked = new Map<string, Promise<void>>();
+  const settingsByTarget = new Map<string, SshHostSettings | null>();
+  const queries = new Map<string, Promise<void>>();
   let defaults: ReturnType<SshQuery> | undefined;
   /** Limits the number of `ssh` processes, since there may be hundreds of hosts. */
   const queue = createQueue(8);
 
-  const way = (target: SshTarget): SshHostSettings | null => known.get(targetKey(target)) ?? null;
+  const settingsOf = (target: SshTarget): SshHostSettings | null =>
+    settingsByTarget.get(targetKey(target)) ?? null;
   const jumpsOf = (target: SshTarget): readonly SshTarget[] =>
-    parseJumps(target.jump ?? way(target)?.proxyJump ?? 'none');
+    parseJumps(target.jump ?? settingsOf(target)?.proxyJump ?? 'none');
 
   const read = async (target: SshTarget): Promise<void> => {
     const { host, user, port } = target;
-    const options = [...(user ? ['-l', user] : []), ...(port ? ['-p', String(port)] : [])];
+    const options: string[] = [];
+    if (user) options.push('-l', user);
+    if (port) options.push('-p', String(port));
     defaults ??= ask(['-F', '/dev/null', 'any']);
-    const [output, usual] = await Promise.all([ask([...options, '--', host]), defaults]);
-    known.set(targetKey(target), output === null ? null : readSshSettings(host, output, usual ?? ''));
+    const [output, defaultOutput] = await Promise.all([ask([...options, '--', host]), defaults]);
+    settingsByTarget.set(
+      targetKey(target),
+      output === null ? null : readSshSettings(host, output, defaultOutput ?? ''),
+    );
   };
 
-  const learn = async (targets: readonly SshTarget[], behind: readonly string[] = []): Promise<void> => {
+  const learn = async (targets: readonly SshTarget[], visited: readonly string[] = []): Promise<void> => {
     const learnOne = async (target: SshTarget): Promise<void> => {
       const key = targetKey(target);
-      if (behind.includes(key)) return;
+      if (visited.includes(key)) return;
       await queue(() => {
-        if (asked.has(key)) return;
-        asked.set(key, read(target));
-        return Promise.race([asked.get(key), pause(busyTime, undefined, { ref: false })]);
+        if (queries.has(key)) return;
+        queries.set(key, read(target));
+        // A slow query gives up its place in the queue, and goes on.
+        return Promise.race([queries.get(key), pause(busyTime, undefined, { ref: false })]);
       });
-      await asked.get(key);
-      await learn(jumpsOf(target), [...behind, key]);
+      await queries.get(key);
+      await learn(jumpsOf(target), [...visited, key]);
     };
     await Promise.all(targets.map(learnOne));
   };
 
-  const jumps = (target: SshTarget, behind: readonly string[] = []): readonly Jump[] => {
+  const jumps = (target: SshTarget, visited: readonly string[] = []): readonly Jump[] => {
     const hosts = jumpsOf(target);
     const [first] = hosts;
     if (first === undefined) return [];
-    const seen = [...behind, targetKey(target)];
+    const seen = [...visited, targetKey(target)];
     if (seen.includes(targetKey(first)))
       throw new UsageProblem(
         `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
       );
-    const me = localUserName();
+    const localUser = localUserName();
     // For a jump host from our own config, our `user` is the default; ssh_config wins.
-    const usual = (target.jump && target.user) || me;
+    const defaultUser = (target.jump && target.user) || localUser;
     // Only the nearest can have jump hosts of its own: ssh reaches the others through it.
     return [
       ...jumps(first, seen),
       ...hosts.map((jump): Jump => {
-        const { host, port = 22, user = usual } = jump;
-        const found = way(jump);
+        const { host, port = 22, user = defaultUser } = jump;
+        const found = settingsOf(jump);
         if (found === null) return { host, port, user };
         const { proxyJump: _, ...rest } = found;
-        return { ...rest, user: jump.user === undefined && found.user === me ? usual : found.user };
+        return {
+          ...rest,
+          user: jump.user === undefined && found.user === localUser ? defaultUser : found.user,
+        };
       }),
     ];
   };
-  return { learn, way, jumps: (target) => jumps(target) };
+  return { learn, way: settingsOf, jumps: (target) => jumps(target) };
 };

@@ -7,8 +7,8 @@ import { sshCommandLine } from './ssh-command.ts';
 const formatAccount = (to: Jump): string => `${to.user}@${formatHostPort(to)}`;
 
 /**
- * Returns `user@host:port`, followed by the last jump host if any. Messages name a host like this, and passwords are kept
- * under it.
+ * Returns `user@host:port`, followed by the last jump host if any.
+ * Messages name a host like this, and passwords are kept under it.
  */
 export const formatDestination = (peer: Jump & Pick<HostConfig, 'jump'>): string => {
   const last = peer.jump.at(-1);
@@ -58,14 +58,14 @@ const markRefusal = (why: ConnectionProblem, output: string): ConnectionProblem 
 
 type ErrorKind = Exclude<ConnectionProblemKind, 'host-key' | 'no-shell'>;
 
-/** Error codes of Node. */
-const socketKinds: readonly (readonly [RegExp, ErrorKind])[] = [
-  [/^ECONNREFUSED$/, 'refused'],
-  [/^ETIMEDOUT$/, 'timeout'],
-  [/^(ENOTFOUND|EAI_)/, 'dns'],
-  [/^(ECONN|EPIPE|ERR_)/, 'closed'],
-  [/^E/, 'unreachable'],
-];
+/** Classifies an error code of Node. */
+const classifySocketError = (code: string): ErrorKind => {
+  if (code === 'ECONNREFUSED') return 'refused';
+  if (code === 'ETIMEDOUT') return 'timeout';
+  if (/^(ENOTFOUND|EAI_)/.test(code)) return 'dns';
+  if (/^(ECONN|EPIPE|ERR_)/.test(code)) return 'closed';
+  return code.startsWith('E') ? 'unreachable' : 'closed';
+};
 
 /** Reason codes of SSH_MSG_DISCONNECT (RFC 4253, 11.1). */
 const disconnectKinds: Readonly<Record<number, ErrorKind>> = {
@@ -95,7 +95,7 @@ const advice: Readonly<Record<ErrorKind, (where: string, detail: string) => stri
 };
 
 const classifyError = ({ code, level }: SshError, phase: Phase): ErrorKind => {
-  if (typeof code === 'string') return socketKinds.find(([codes]) => codes.test(code))?.[1] ?? 'closed';
+  if (typeof code === 'string') return classifySocketError(code);
   // OpenSSH gives too many failed logins the code of a protocol error.
   if (typeof code === 'number') return disconnectKinds[code] ?? (phase === 'login' ? 'auth' : 'closed');
   if (level === 'client-timeout') return 'timeout';
@@ -149,7 +149,11 @@ export const passwordExpiredProblem = (peer: HostConfig): ConnectionProblem => (
 /** Returns the advice for a host key that has changed. `name` is the host's entry in these known_hosts files. */
 export const changedKeyAdvice = (name: string, files: readonly string[]): string => {
   const commands = [...new Set(files)].map((file) => `ssh-keygen -R ${quote(name)} -f ${quote(file)}`);
-  return `Nothing was sent. Somebody may be intercepting the connection, or the host was reinstalled. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ${commands.join(' && ')}`;
+  return (
+    'Nothing was sent. Somebody may be intercepting the connection, or the host was reinstalled. ' +
+    'Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. ' +
+    `If it is the same: ${commands.join(' && ')}`
+  );
 };
 
 /**
@@ -160,13 +164,16 @@ export const isTurnedAway = (greeting: string): boolean =>
   /^(?:$|Exceeded MaxStartups|Not allowed at this time)/.test(greeting);
 
 const whyTurnedAway =
-  'sshd turns connections away for a while if it is busy (MaxStartups), or after refused logins from this address (PerSourcePenalties).';
+  'sshd turns connections away for a while if it is busy (MaxStartups), ' +
+  'or after refused logins from this address (PerSourcePenalties).';
 
 /** Returns the problem of a host that closed the connection and didn't say why. */
 export const closedProblem = (where: string, phase: Phase): ConnectionProblem => {
   const texts = {
     connect: `${where} closed the connection at once.`,
-    handshake: `${where} closed the connection before its SSH greeting. ${whyTurnedAway} If it lasts, read the log of sshd there.`,
+    handshake:
+      `${where} closed the connection before its SSH greeting. ` +
+      `${whyTurnedAway} If it lasts, read the log of sshd there.`,
     login: `${where} closed the connection during the login. The log of its sshd says why.`,
     open: `The SSH connection to ${where} was closed.`,
   };
@@ -177,7 +184,9 @@ export const closedProblem = (where: string, phase: Phase): ConnectionProblem =>
 export const timeoutProblem = (where: string, phase: Phase, seconds: number): ConnectionProblem => {
   const texts = {
     connect: `${where} did not answer within ${seconds} s. Is the host up, and does a firewall drop the packets?`,
-    handshake: `${where} accepted the connection, then said nothing for ${seconds} s. Its sshd hangs or is overloaded, or the port is not sshd. ConnectTimeout in ssh_config allows more time.`,
+    handshake:
+      `${where} accepted the connection, then said nothing for ${seconds} s. ` +
+      'Its sshd hangs or is overloaded, or the port is not sshd. ConnectTimeout in ssh_config allows more time.',
     login: `${where} did not finish the login within ${seconds} s: its sshd hangs or is overloaded.`,
     open: `The SSH connection to ${where} gave no sign of life for ${seconds} s.`,
   };
@@ -188,31 +197,37 @@ export const timeoutProblem = (where: string, phase: Phase, seconds: number): Co
 export const bannerTimeoutPattern = /timed out during banner exchange|^Connection to \S+ port \d+ timed out/m;
 
 /**
- * The kind of problem for each message of `ssh`, and whether the host answered. `ssh` has one exit code for all problems,
- * and never translates its messages.
+ * The kind of problem for each message of `ssh`, and whether the host answered.
+ * `ssh` has one exit code for all problems, and never translates its messages.
  */
-const sshMessageKinds: readonly (readonly [RegExp, ConnectionProblemKind, isAnswer: boolean])[] = [
-  [/host key verification failed|revoked (?:by|keys) file/i, 'host-key', true],
-  [loginRefusal, 'auth', true],
-  [/unable to negotiate/i, 'protocol', true],
-  [bannerTimeoutPattern, 'timeout', true],
-  [/^ssh: connect to .*refused$(?!\n)/m, 'refused', false],
-  [/^ssh: connect to .*timed out$(?!\n)/m, 'timeout', false],
-  [/^ssh: connect to .*(?:No route to host|unreachable|is down)$(?!\n)/m, 'unreachable', false],
-  [/^ssh: Could not resolve/m, 'dns', false],
+const sshMessages: readonly { pattern: RegExp; kind: ConnectionProblemKind; isAnswer: boolean }[] = [
+  { pattern: /host key verification failed|revoked (?:by|keys) file/i, kind: 'host-key', isAnswer: true },
+  { pattern: loginRefusal, kind: 'auth', isAnswer: true },
+  { pattern: /unable to negotiate/i, kind: 'protocol', isAnswer: true },
+  { pattern: bannerTimeoutPattern, kind: 'timeout', isAnswer: true },
+  { pattern: /^ssh: connect to .*refused$(?!\n)/m, kind: 'refused', isAnswer: false },
+  { pattern: /^ssh: connect to .*timed out$(?!\n)/m, kind: 'timeout', isAnswer: false },
+  {
+    pattern: /^ssh: connect to .*(?:No route to host|unreachable|is down)$(?!\n)/m,
+    kind: 'unreachable',
+    isAnswer: false,
+  },
+  { pattern: /^ssh: Could not resolve/m, kind: 'dns', isAnswer: false },
 ];
+
+/** Matches the warning of `ssh` about a changed host key. It captures the fingerprint, the file and the host. */
+const changedKeyWarning =
+  /(SHA256:[\w+/]+)[\s\S]*^Offending \S+ key in (.+):\d+[\s\S]*ost key for (\S+) has changed.*\s+Host key verification failed.\s*$(?!\s)/m;
 
 /** Turns the standard error of a failed `ssh` into a problem. An unknown message never makes a host count as dead. */
 export const problemFromSshStderr = (peer: HostConfig, stderr: string): ConnectionProblem => {
   const where = formatDestination(peer);
-  const [, print, file, name] =
-    /(SHA256:[\w+/]+)[\s\S]*^Offending \S+ key in (.+):\d+[\s\S]*ost key for (\S+) has changed.*\s+Host key verification failed.\s*$(?!\s)/m.exec(
-      stderr,
-    ) ?? [];
+  const [, print, file, name] = changedKeyWarning.exec(stderr) ?? [];
   if (file !== undefined && name !== undefined) {
     const text = `The host key of ${name} has changed: it showed ${print}. ${changedKeyAdvice(name, [file])}`;
     return createProblem('host-key', clean(text, 1000));
   }
+
   // Lines with ** warn of a key exchange that is not post-quantum.
   const lines = stderr
     .split(/\r?\n/)
@@ -221,24 +236,26 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
   const problem = (kind: ConnectionProblemKind, text: string) =>
     markRefusal(createProblem(kind, text), output);
   const detail = `${output.replace(/[.:]$/, '') || 'it gave no reason'}. To try it: ${sshCommandLine(peer)}`;
-  // The banner of the host may stand before these.
-  const end = lines.slice(-2).join('\n');
-  const [, kind = 'closed', isAnswer] = sshMessageKinds.find(([known]) => known.test(end)) ?? [];
-  // What the command says may be about another host.
-  if (peer.ssh?.hasProxyCommand && (!isAnswer || /closed by UNKNOWN|banner exchange/.test(end)))
-    return {
-      ...problem(
-        'unreachable',
-        `${where} was not asked: its ProxyCommand ${bannerTimeoutPattern.test(stderr) ? 'hangs' : 'failed'}: ${detail}`,
-      ),
-      unasked: true,
-      help: 'Fix the ProxyCommand of your ssh_config.',
-    };
-  const cause =
-    /^kex_exchange_identification: /m.test(stderr) && !loginRefusal.test(stderr)
-      ? ` ${whyTurnedAway} It said`
-      : '';
-  const why = problem(kind, `The system's ssh did not log in to ${where}${cause && `.${cause}`}: ${detail}`);
-  if (isAnswer === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
-  return isAnswer ? markAnswered(why) : why;
+  // Only the last lines count, since the host's banner may come before them.
+  const lastLines = lines.slice(-2).join('\n');
+  const message = sshMessages.find(({ pattern }) => pattern.test(lastLines));
+
+  // What a ProxyCommand says may be about another host.
+  if (
+    peer.ssh?.hasProxyCommand &&
+    (!message?.isAnswer || /closed by UNKNOWN|banner exchange/.test(lastLines))
+  ) {
+    const verb = bannerTimeoutPattern.test(stderr) ? 'hangs' : 'failed';
+    const why = problem('unreachable', `${where} was not asked: its ProxyCommand ${verb}: ${detail}`);
+    return { ...why, unasked: true, help: 'Fix the ProxyCommand of your ssh_config.' };
+  }
+
+  const wasTurnedAway = /^kex_exchange_identification: /m.test(stderr) && !loginRefusal.test(stderr);
+  const cause = wasTurnedAway ? `. ${whyTurnedAway} It said` : '';
+  const why = problem(
+    message?.kind ?? 'closed',
+    `The system's ssh did not log in to ${where}${cause}: ${detail}`,
+  );
+  if (message === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
+  return message.isAnswer ? markAnswered(why) : why;
 };

@@ -14,7 +14,10 @@ export class SlowSshConfig extends UsageProblem {}
 /** How long one `ssh -G` holds up others, in ms. One that takes longer waits for something, such as `Match exec`. */
 export const busyTime = 250;
 
-/** The settings that `ssh -G` prints, and the paths of the config files that ssh read. `files` is empty unless ssh ran with `-v`. */
+/**
+ * The settings that `ssh -G` prints, and the paths of the config files that ssh read.
+ * `files` is empty unless ssh ran with `-v`.
+ */
 type SshAnswer = { readonly output: string; readonly files: readonly string[] };
 
 /** Runs `ssh -G` with these arguments; null if ssh isn't installed. */
@@ -42,11 +45,10 @@ export const createSshRunner =
           ? `it did not end within ${timeout / 1000} s (Match exec?)`
           : clean(complaints.join(' ').trim(), 300);
         const host = args.at(-1);
-        reject(
-          new (error.killed ? SlowSshConfig : UsageProblem)(
-            `ssh can't say how it reaches ${host}: ${why}\nNothing was changed. Fix your ssh_config; \`ssh -G ${host}\` shows the same.`,
-          ),
-        );
+        const text =
+          `ssh can't say how it reaches ${host}: ${why}\n` +
+          `Nothing was changed. Fix your ssh_config; \`ssh -G ${host}\` shows the same.`;
+        reject(error.killed ? new SlowSshConfig(text) : new UsageProblem(text));
       });
     });
 
@@ -70,8 +72,12 @@ const startBatch = (run: RunSsh, args: readonly string[], patience: number): Bat
 
 /** Answers a query from that of an earlier host with the same profile, or else by running ssh. */
 const askInBatch = async (run: RunSsh, { profileOf, answers, first }: Batch, args: readonly string[]) => {
-  const askSsh = async () => (await (args === first.args ? first.answer : run(args)))?.output ?? null;
-  const profile = (await profileOf)(args.at(-1) ?? '');
+  const askSsh = async () => {
+    const answer = await (args === first.args ? first.answer : run(args));
+    return answer?.output ?? null;
+  };
+  const findProfile = await profileOf;
+  const profile = findProfile(args.at(-1) ?? '');
   if (profile === null) return askSsh();
   const key = JSON.stringify([args.slice(0, -1), profile.key]);
   const shared = answers.get(key);
@@ -90,9 +96,9 @@ const askInBatch = async (run: RunSsh, { profileOf, answers, first }: Batch, arg
 };
 
 /**
- * Creates the function that asks ssh about hosts. Hosts that are asked for together share one `ssh -G` if ssh_config gives them
- * the same lines apart from HostName. Nothing is kept for later, since the files may change. The others wait for the first
- * host for `patience` ms at most.
+ * Creates the function that asks ssh about hosts. Hosts that are asked for together share one `ssh -G` if
+ * ssh_config gives them the same lines apart from HostName. Nothing is kept for later, since the files may change.
+ * The others wait for the first host for `patience` ms at most.
  */
 export const createSshQuery = (run: RunSsh = createSshRunner(), patience = busyTime): SshQuery => {
   let batch: Batch | null = null;
@@ -101,7 +107,8 @@ export const createSshQuery = (run: RunSsh = createSshRunner(), patience = busyT
     if (pending === 0) batch = null;
   };
   return async (args) => {
-    if (args.at(-2) !== '--') return (await run(args))?.output ?? null;
+    const namesHost = args.at(-2) === '--';
+    if (!namesHost) return (await run(args))?.output ?? null;
     batch ??= startBatch(run, args, patience);
     pending += 1;
     try {

@@ -72,23 +72,35 @@ const parseSettings = (output: string): Readonly<Record<string, string>> => {
   return settings;
 };
 
+/** Returns the options by which the console overrides ssh_config when it starts the system's `ssh`. */
+const overridesFor = (settings: Readonly<Record<string, string>>): readonly string[] => {
+  const { userknownhostsfile = 'none', stricthostkeychecking: checking } = settings;
+  const overrides: string[] = [];
+  // A host whose key has changed must not get commands for root.
+  if (checking === 'false') overrides.push('StrictHostKeyChecking=accept-new');
+  // Without any file `ssh` wouldn't ask.
+  if (checking === 'ask' && userknownhostsfile === 'none') overrides.push('UserKnownHostsFile=/dev/null');
+  if (settings.forkafterauthentication === 'yes') overrides.push('ForkAfterAuthentication=no');
+  return overrides;
+};
+
 /**
  * Parses the output of `ssh -G NAME` into the settings of that host. `defaults` is the same output without
  * any ssh_config. If an option that the built-in SSH can't follow differs from its default, `fallbackReason`
  * is set, so that `ssh` logs in instead.
  */
 export const readSshSettings = (name: string, output: string, defaults: string): SshHostSettings => {
-  const set = parseSettings(output);
-  const usual = parseSettings(defaults);
-  const foreign = Object.keys({ ...usual, ...set }).filter(
+  const settings = parseSettings(output);
+  const defaultSettings = parseSettings(defaults);
+  const unsupported = Object.keys({ ...defaultSettings, ...settings }).filter(
     (key) =>
-      set[key] !== usual[key] &&
+      settings[key] !== defaultSettings[key] &&
       !harmless.includes(key) &&
       !followed.includes(key) &&
-      !followedIf[key]?.(set[key] ?? ''),
+      !followedIf[key]?.(settings[key] ?? ''),
   );
-  const { port = '22', user = '', userknownhostsfile = 'none', stricthostkeychecking: checking } = set;
-  const host = (set.hostname ?? name).replace(/^\[(.*)\]$/, '$1');
+  const { port = '22', user = '', userknownhostsfile = 'none', stricthostkeychecking: checking } = settings;
+  const host = (settings.hostname ?? name).replace(/^\[(.*)\]$/, '$1');
   const jumpTokens: Readonly<Record<string, string>> = {
     '%%': '%',
     '%h': host,
@@ -100,33 +112,27 @@ export const readSshSettings = (name: string, output: string, defaults: string):
     host,
     port: Number(port),
     user,
-    ...(set.identityfile !== usual.identityfile && {
-      identity: set.identityfile?.split('\n').filter((file) => file !== 'none') ?? [],
+    ...(settings.identityfile !== defaultSettings.identityfile && {
+      identity: settings.identityfile?.split('\n').filter((file) => file !== 'none') ?? [],
     }),
-    knownHosts: [userknownhostsfile, set.globalknownhostsfile ?? 'none'].flatMap(splitFileList),
-    proxyJump: set.proxyjump?.replace(/%./g, (token) => jumpTokens[token] ?? token),
+    knownHosts: [userknownhostsfile, settings.globalknownhostsfile ?? 'none'].flatMap(splitFileList),
+    proxyJump: settings.proxyjump?.replace(/%./g, (token) => jumpTokens[token] ?? token),
     ssh: {
       name,
-      fallbackReason: foreign.length > 0 ? `ssh_config sets ${foreign.join(', ')}` : undefined,
+      fallbackReason: unsupported.length > 0 ? `ssh_config sets ${unsupported.join(', ')}` : undefined,
       given: {},
-      identitiesOnly: set.identitiesonly === 'yes',
-      hasProxyCommand: set.proxycommand !== undefined,
-      controlPath: set.controlpath,
-      algorithms: [set.kexalgorithms, set.ciphers, set.macs].join().split(','),
-      minRsaBits: Number(set.requiredrsasize ?? 0),
-      connectTimeout: Number(set.connecttimeout) * 1000 || undefined,
-      kerberos: set.gssapiauthentication === 'yes',
-      hashKnownHosts: set.hashknownhosts === 'yes',
+      identitiesOnly: settings.identitiesonly === 'yes',
+      hasProxyCommand: settings.proxycommand !== undefined,
+      controlPath: settings.controlpath,
+      algorithms: [settings.kexalgorithms, settings.ciphers, settings.macs].join().split(','),
+      minRsaBits: Number(settings.requiredrsasize ?? 0),
+      connectTimeout: Number(settings.connecttimeout) * 1000 || undefined,
+      kerberos: settings.gssapiauthentication === 'yes',
+      hashKnownHosts: settings.hashknownhosts === 'yes',
       refusesNewHostKeys: checking === 'true' || undefined,
       // The mark came with OpenSSH 8.5, this option with 8.7.
-      marksQuestions: 'sessiontype' in set,
-      replaced: [
-        // A host whose key has changed must not get commands for root.
-        ...(checking === 'false' ? ['StrictHostKeyChecking=accept-new'] : []),
-        // Without any file `ssh` wouldn't ask.
-        ...(checking === 'ask' && userknownhostsfile === 'none' ? ['UserKnownHostsFile=/dev/null'] : []),
-        ...(set.forkafterauthentication === 'yes' ? ['ForkAfterAuthentication=no'] : []),
-      ],
+      marksQuestions: 'sessiontype' in settings,
+      replaced: overridesFor(settings),
     },
   };
 };

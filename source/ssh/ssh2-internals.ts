@@ -23,8 +23,8 @@ const internalsOf = (client: Client): Internals => client as unknown as Internal
 
 /**
  * Returns a function that tells, inside the callback of a failed request, whether the server refused the request.
- * Gain: ssh2 has one error for a refused command, which did not run, and for a channel that closed without an answer, whose
- * command may have run. It also leaves the refused channel open, where it would count for MaxSessions.
+ * Gain: ssh2 has one error for a refused command, which did not run, and for a channel that closed without an
+ * answer, whose command may have run. It also leaves the refused channel open, where it would count for MaxSessions.
  */
 export const watchRefusals = (client: Client): (() => boolean) => {
   const { _protocol, _chanMgr } = internalsOf(client);

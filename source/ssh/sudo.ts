@@ -36,12 +36,12 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
   const problem = (text: string): ConnectionProblem =>
     createProblem('no-shell', `sudo on ${where} ${text} Nothing was run.`);
   const unusable = (stderr: string) => problem(`can't be used: ${explainAccountError(stderr)}.`);
-  const waits: ConnectionProblem = {
+  const awaitingPassword: ConnectionProblem = {
     ...problem('wants a password and waits for your answer.'),
     waitsForSudo: true,
   };
   let known: SudoAccess | null = null;
-  let finding: Promise<SudoAccess> | null = null;
+  let detection: Promise<SudoAccess> | null = null;
 
   const askPerson = ({ turn }: Questions): Promise<SudoAccess> =>
     turn(async (ask) => {
@@ -63,14 +63,14 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
       return problem('did not take the password. r asks again.');
     });
 
-  const find = async (): Promise<SudoAccess> => {
+  const detectAccess = async (): Promise<SudoAccess> => {
     const outcome = await run('env LC_ALL=C sudo -k -n true', '');
     if (outcome.kind === 'unsent' || outcome.kind === 'lost') return outcome.why;
     if (succeeded(outcome)) known = 'free';
     else if (explainAccountError(outcome.stderr)) known = unusable(outcome.stderr);
     else if (questions === undefined) known = problem('wants a password, which only the console asks for.');
     else {
-      known = waits;
+      known = awaitingPassword;
       void askPerson(questions).then((access) => {
         known = access;
       });
@@ -81,10 +81,10 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
   return {
     access: async () => {
       if (known !== null) return known;
-      finding ??= find().finally(() => {
-        finding = null;
+      detection ??= detectAccess().finally(() => {
+        detection = null;
       });
-      return finding;
+      return detection;
     },
     refused: (secret) => {
       if (known !== secret) return;
@@ -92,7 +92,8 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
       known = null;
     },
     retry: () => {
-      if (known !== waits && known !== 'free' && !(known instanceof Secret)) known = null;
+      const isFailure = known !== awaitingPassword && known !== 'free' && !(known instanceof Secret);
+      if (isFailure) known = null;
     },
   };
 };

@@ -10,18 +10,18 @@ export type TimeLimits = ReturnType<typeof createTimeLimits>;
 
 /** Creates the time limits of a host. Every probe measures the host; until the first one has, its login stands in. */
 export const createTimeLimits = (peer: HostConfig, clock: Clock) => {
-  let seen: { readonly at: Millis; readonly slowness: Slowness | undefined } | null = null;
-  let ofLogin = 1;
-  const needed = () => (seen ? (seen.slowness?.factor ?? 1) : ofLogin);
-  const factor = () => limitFactor(peer, needed());
+  let measured: { readonly at: Millis; readonly slowness: Slowness | undefined } | null = null;
+  let loginFactor = 1;
+  const neededFactor = () => (measured ? (measured.slowness?.factor ?? 1) : loginFactor);
+  const factor = () => limitFactor(peer, neededFactor());
   return {
     factor,
     /** The factor for how long sshd may be silent. It stays small, so that a slow host that dies is noticed soon. */
-    silenceFactor: () => limitFactor(peer, Math.min(3, needed())),
-    slowness: () => seen?.slowness,
+    silenceFactor: () => limitFactor(peer, Math.min(3, neededFactor())),
+    slowness: () => measured?.slowness,
     /** Notes how long a request had to wait for its login. */
     noteLogin: (took: Millis): void => {
-      ofLogin = Math.min(MAX_SLOWNESS, Math.max(ofLogin, Math.floor(took / 1_000)));
+      loginFactor = Math.min(MAX_SLOWNESS, Math.max(loginFactor, Math.floor(took / 1_000)));
     },
     /** Notes the output that a probe has printed within `delay`. Returns whether that had its first line. */
     noteProbe: (output: string, delay: Millis): boolean => {
@@ -29,13 +29,14 @@ export const createTimeLimits = (peer: HostConfig, clock: Clock) => {
       if (line === null) return false;
       const at = clock.now();
       const slowness = measureSlowness(line, delay);
-      const wasSlower = (seen?.slowness?.factor ?? 1) > (slowness?.factor ?? 1);
-      if (!seen || !wasSlower || at - seen.at > memoryTime) seen = { at, slowness };
+      const wasSlower = (measured?.slowness?.factor ?? 1) > (slowness?.factor ?? 1);
+      if (!measured || !wasSlower || at - measured.at > memoryTime) measured = { at, slowness };
       return true;
     },
     /** Like `Clock.after`, for `limit` times the factor. A factor that rises meanwhile still counts. */
     after: (limit: Millis, run: () => void): (() => void) => {
       let cancel = () => {};
+      // Waits one `limit` at a time, and reads the factor again after each. `done` counts the limits that have passed.
       const wait = (done: number): void => {
         const part = Math.min(1, factor() - done);
         if (part <= 0) run();

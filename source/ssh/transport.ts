@@ -36,13 +36,13 @@ export const connectByTcp = (
       resolve(result);
     };
     const cancel = () => settle(cancelledProblem(where));
-    const allow = (time: Millis) => {
+    const restartTimer = (time: Millis) => {
       cancelTimer();
       cancelTimer = clock.after(time, () => settle(timeoutProblem(where, 'connect', time / 1000)));
     };
     signal.addEventListener('abort', cancel);
-    allow(isIP(host) === 0 ? timeouts.handshake : timeouts.connect);
-    socket.once('lookup', () => allow(timeouts.connect));
+    restartTimer(isIP(host) === 0 ? timeouts.handshake : timeouts.connect);
+    socket.once('lookup', () => restartTimer(timeouts.connect));
     socket.once('error', (error) => settle(problemFromError(error, where, 'connect')));
     socket.once('connect', () => settle(socket.setNoDelay(true)));
     // If the host has several addresses, the default of 250 ms for each is too short for slow links.
@@ -80,17 +80,19 @@ export const connectThroughJump = async (
   });
   const found = await Promise.race([opened, late]);
   cancel();
-  if ('kind' in found)
+  if ('kind' in found) {
+    // The channel may still open, when nobody needs it any more.
     channel.then(
       (stream) => stream.destroy(),
       () => {},
     );
+  }
   return found;
 };
 
 /**
- * How sshd says that it tried to connect (strerror of glibc, musl and the BSDs). It gives the same reason code for a name that it
- * can't look up, and then nobody asked the host.
+ * How sshd says that it tried to connect (strerror of glibc, musl and the BSDs).
+ * It gives the same reason code for a name that it can't look up, and then nobody asked the host.
  */
 const triedToConnect =
   /: (?:connection refused|(?:connection|operation) timed out|no route to host|host is (?:unreachable|down))$/i;
@@ -104,5 +106,6 @@ const refusedProblem = (jump: string, peer: HostPort, reason: number, message: s
   }
   const text = `${jump} has no route to ${to} (${clean(message, 120)}). Is the host up, and does sshd run there?`;
   const wasAsked = isIP(peer.host) !== 0 || triedToConnect.test(message);
-  return { ...createProblem('unreachable', text), ...(!wasAsked && { unasked: true }) };
+  const problem = createProblem('unreachable', text);
+  return wasAsked ? problem : { ...problem, unasked: true };
 };

@@ -4,6 +4,7 @@ import { MAX_REPORT_BYTES } from '../base/limits.ts';
 import type { Clock } from '../base/time.ts';
 import type { ConnectionProblemKind } from '../host/connection-problem.ts';
 import { weaveProblem } from '../host/connection-problem.ts';
+import type { HostPort } from '../host/inventory.ts';
 import { formatHostPort } from '../host/inventory.ts';
 import type { Tunnel, TunnelAnswer } from '../ports.ts';
 import { administrativelyProhibited, type ChannelError, openChannel } from './channel-socket.ts';
@@ -27,14 +28,18 @@ const channelAgent = (): Agent =>
       ),
   });
 
-/** Creates the tunnel that sends HTTP GET requests to a host's local ports, by port forwarding over its SSH connection. */
+/**
+ * Creates the tunnel that sends HTTP GET requests to a host's local ports, by port forwarding over its SSH connection.
+ */
 export const createTunnel = (connection: Connection, limits: TimeLimits, clock: Clock): Tunnel => {
   const { where } = connection;
   const agent = channelAgent();
 
-  const ask = (
+  /** Sends one request. `stale`: the server had closed the channel that was kept open, so it must be sent again. */
+  const sendRequest = (
     client: SshClient,
-    ...[to, { path, headers = {}, timeout, maxBytes = MAX_REPORT_BYTES }]: Parameters<Tunnel['get']>
+    to: HostPort,
+    { path, headers = {}, timeout, maxBytes = MAX_REPORT_BYTES }: Parameters<Tunnel['get']>[1],
   ): Promise<TunnelAnswer | 'stale'> =>
     new Promise((resolve) => {
       const problem = (kind: ConnectionProblemKind, what: string) =>
@@ -65,10 +70,10 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
 
       const onResponse = (response: IncomingMessage) => {
         const pieces: Buffer[] = [];
-        let room = maxBytes;
+        let bytesLeft = maxBytes;
         response.on('data', (piece: Buffer) => {
-          room -= piece.length;
-          if (room >= 0) pieces.push(piece);
+          bytesLeft -= piece.length;
+          if (bytesLeft >= 0) pieces.push(piece);
           else notWeave(`its answer is longer than ${maxBytes} bytes`);
         });
         response.on('error', () => {});
@@ -97,7 +102,6 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
           settle({ kind: 'closed-port', prohibited: isProhibited, why });
         } else if (lost) settle({ kind: 'failed', why: lost });
         else if (error.code !== 'ECONNRESET') notWeave('what answers there is not an HTTP server');
-        // The server had closed the channel that was kept.
         else if (request.reusedSocket) settle('stale');
         else fail('closed', 'hung up without an answer.');
       });
@@ -110,7 +114,7 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
         const login = await connection.open();
         if (login.kind === 'problem') return { kind: 'failed', why: login.why };
         limits.noteLogin(clock.now() - began);
-        const answer = await ask(login.client, to, request);
+        const answer = await sendRequest(login.client, to, request);
         if (answer !== 'stale') return answer;
       }
     },

@@ -5,7 +5,10 @@ export const encodeSshString = (bytes: Buffer | string): Buffer => {
   return Buffer.concat([length, Buffer.from(bytes)]);
 };
 
-/** Returns a function that decodes the next SSH string at each call. It throws a RangeError if the bytes end too early. */
+/**
+ * Returns a function that decodes the next SSH string at each call.
+ * It throws a RangeError if the bytes end too early.
+ */
 export const sshStringReader = (bytes: Buffer, start = 0): (() => Buffer) => {
   let at = start;
   return () => {

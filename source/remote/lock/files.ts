@@ -15,8 +15,8 @@ export type LockFolders = { readonly runtimeDir: string; readonly stateDir: stri
 type LeasePlaces = { readonly folder: string; readonly others: readonly string[] };
 
 /**
- * Returns the folder for our lease. We close it to other users, so for a folder that other programs share, as in format 1,
- * it lies beside or in that one.
+ * Returns the folder for our lease. We close it to other users, so it can't be one that other programs share:
+ * /run/lock and /var/lock become /run/weave-console, and /run, /tmp and /dev/shm get a subfolder.
  */
 const privateFolder = (runtimeDir: string): string =>
   runtimeDir
@@ -26,14 +26,16 @@ const privateFolder = (runtimeDir: string): string =>
 /**
  * Returns the folder of our lease for this `runtimeDir`, and the `others`: lease files that other consoles may use, so
  * that all releases exclude each other. Format 1 has its lease in `RUNTIMEDIR/weave-console.lock`, by default in
- * /run/lock. Format 2 has it in `RUNTIMEDIR/lock`, by default in /run/weave-console. Another console may use our setting
- * or its default.
+ * /run/lock. Format 2 has it in `RUNTIMEDIR/lock`, by default in /run/weave-console.
+ * Another console may use our setting or its default.
  */
 export const leasePaths = (runtimeDir: string): LeasePlaces => {
   const given = runtimeDir.replace(/(?<=.)\/+$/, '');
   const folder = privateFolder(given);
+  const isDefault = folder.endsWith('/run/weave-console');
+  const format1Folder = isDefault ? folder.replace(/weave-console$/, 'lock') : given;
   const files = new Set([
-    `${folder.endsWith('/run/weave-console') ? folder.replace(/weave-console$/, 'lock') : given}/weave-console.lock`,
+    `${format1Folder}/weave-console.lock`,
     `${given}/weave-console.lock`,
     `${given}/lock`,
   ]);
@@ -41,7 +43,10 @@ export const leasePaths = (runtimeDir: string): LeasePlaces => {
   return { folder, others: [...files] };
 };
 
-/** The proof that a session holds a peer's lock: the `token` in the lease, and the `prefix` with which the record begins. */
+/**
+ * The proof that a session holds a peer's lock: the `token` in the lease, and the `prefix` with which the record
+ * begins.
+ */
 export type Claim = { readonly token: string; readonly prefix: string };
 
 /** The word that marks a line from the lease script, so that a login banner is never taken for an answer. */

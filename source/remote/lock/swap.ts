@@ -20,16 +20,11 @@ type Swap = Removal & { readonly token: string; readonly record: string };
  * Builds the command that replaces the lock record, if it is the expected one and our lease is alive. `note` is a line
  * for `lock.log`. The command prints `swapped`, or why nothing was changed: see `scripts/lib/lock-record.sh`.
  */
-export const swapRecord = ({ runtimeDir, stateDir }: LockFolders, swap: Swap): Command<'changes'> =>
-  changes(
-    'lock-record',
-    scripts.lockSwap,
-    [leasePaths(runtimeDir).folder, stateDir, swap.expected.kind],
-    20_000,
-    {
-      input: inputLines(swap.token, expectedValue(swap.expected), swap.note, swap.record),
-    },
-  );
+export const swapRecord = ({ runtimeDir, stateDir }: LockFolders, swap: Swap): Command<'changes'> => {
+  const args = [leasePaths(runtimeDir).folder, stateDir, swap.expected.kind];
+  const input = inputLines(swap.token, expectedValue(swap.expected), swap.note, swap.record);
+  return changes('lock-record', scripts.lockSwap, args, 20_000, { input });
+};
 
 /**
  * Builds the command that removes the lock record if it is the expected one. The command prints the same words as

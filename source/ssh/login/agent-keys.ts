@@ -34,8 +34,8 @@ const requestKeyList = (socketPath: string): Promise<Buffer> =>
   });
 
 /**
- * Lists all keys of the SSH agent. The list that ssh2 offers leaves out certificates and hardware keys, and so can't tell
- * whether the system's `ssh` is worth a try.
+ * Lists all keys of the SSH agent. The list that ssh2 offers leaves out certificates and hardware keys, and so
+ * can't tell whether the system's `ssh` is worth a try.
  */
 export const listAgentKeys = async (socketPath: string): Promise<readonly AgentKey[]> => {
   const answer = await requestKeyList(socketPath);

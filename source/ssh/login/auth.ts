@@ -27,7 +27,8 @@ type Parts = {
 /** The authentication methods of one login, one after the other. */
 type Auth = {
   /**
-   * Returns the next method; false if none is left. `partial`: the last one succeeded, and the server wants another, too.
+   * Returns the next method; false if none is left.
+   * `partial`: the last one succeeded, and the server wants another, too.
    */
   next(allowed: Allowed, partial: boolean): Promise<AnyAuthMethod | false>;
   /** Whether an answer from the user could help. */
@@ -76,9 +77,9 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
   const cancel = () => end(questionCancelledProblem(where), ask === undefined);
   let needsPerson = keys.needsPassphrase;
   let takesKerberos = false;
-  let wasRight = false;
+  let lastMethodSucceeded = false;
   /** The password that the server checks now. */
-  let tried: Secret | null = null;
+  let pendingPassword: Secret | null = null;
 
   /** Gets the answers to the server's prompts, from known passwords or from the user; null if one is missing. */
   const answer = async (prompts: readonly Prompt[], hint: string): Promise<string[] | null> => {
@@ -90,9 +91,9 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
       let secret: Secret | null;
       if (hidden && /passw/i.test(text)) {
         // The server asks again during one login.
-        if (tried !== null) passwords.refused(where, tried);
+        if (pendingPassword !== null) passwords.refused(where, pendingPassword);
         secret = await passwords.askFor({ where, text, about }, ask);
-        tried = secret;
+        pendingPassword = secret;
       } else {
         const reply = await ask?.({ kind: 'text', where, text, about, hidden, sharable: false });
         secret = reply?.secret ?? null;
@@ -103,6 +104,23 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
     return answers;
   };
 
+  /** Returns the keyboard-interactive method. A `retryNote` is shown in place of the server's instructions. */
+  const keyboardInteractive = (retryNote: string): AnyAuthMethod => ({
+    type: 'keyboard-interactive',
+    username,
+    prompt: (_name, instructions, _language, prompts, finish) => {
+      if (prompts.some(({ prompt }) => wantsNewPassword(prompt))) {
+        end(passwordExpiredProblem(peer), false);
+        return;
+      }
+      void answer(prompts, retryNote || instructions).then((answers) => {
+        if (answers === null) cancel();
+        else finish(answers);
+      });
+    },
+  });
+
+  /** Yields the methods to try. Each `yield` returns the methods that the server accepts after that try. */
   async function* methods(): AsyncGenerator<AnyAuthMethod, false, Allowed> {
     let allowed: Allowed = null;
     for await (const { name, key, sign } of keys.offers) {
@@ -128,41 +146,31 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
         note(`it accepts ${type}, which only the console asks for`);
         return false;
       }
-      const again = round > 1 ? notAccepted : '';
-      if (type === 'keyboard-interactive')
-        allowed = yield {
-          type,
-          username,
-          prompt: (_name, instructions, _language, prompts, finish) =>
-            prompts.some(({ prompt }) => wantsNewPassword(prompt))
-              ? end(passwordExpiredProblem(peer), false)
-              : void answer(prompts, again || instructions).then((answers) =>
-                  answers === null ? cancel() : finish(answers),
-                ),
-        };
+      const retryNote = round > 1 ? notAccepted : '';
+      if (type === 'keyboard-interactive') allowed = yield keyboardInteractive(retryNote);
       else {
-        const [password] = (await answer([{ prompt: 'Password', echo: false }], again)) ?? [];
+        const [password] = (await answer([{ prompt: 'Password', echo: false }], retryNote)) ?? [];
         if (password === undefined) {
           cancel();
           return false;
         }
         allowed = yield { type, username, password };
       }
-      if (tried !== null && !wasRight) {
-        passwords.refused(where, tried);
+      if (pendingPassword !== null && !lastMethodSucceeded) {
+        passwords.refused(where, pendingPassword);
         note('the password was refused');
       }
-      tried = null;
+      pendingPassword = null;
     }
     return false;
   }
-  const ways = methods();
+  const remainingMethods = methods();
 
   return {
     next: async (allowed, partial) => {
       takesKerberos ||= allowed?.includes('gssapi-with-mic') ?? false;
-      wasRight = partial;
-      return (await ways.next(allowed)).value;
+      lastMethodSucceeded = partial;
+      return (await remainingMethods.next(allowed)).value;
     },
     needsPerson: () => needsPerson,
     fallbackReason: () =>

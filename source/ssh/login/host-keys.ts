@@ -28,8 +28,8 @@ import {
 export type HostKeyProblem = {
   readonly why: ConnectionProblem;
   /**
-   * The host's name and the key's fingerprint, for asking a person to accept the key. Set only if no key of this host is
-   * known, and ssh_config doesn't refuse new keys.
+   * The host's name and the key's fingerprint, for asking a person to accept the key.
+   * Set only if no key of this host is known, and ssh_config doesn't refuse new keys.
    */
   readonly question: { readonly name: string; readonly print: string } | null;
   /** Why only the system's `ssh` can check the key. */
@@ -39,7 +39,8 @@ export type HostKeyProblem = {
 /** Verifies host keys against the known_hosts files. */
 export interface HostKeys {
   /**
-   * Returns the algorithms to offer. Those of known keys come first, so that a host with several keys shows one of these.
+   * Returns the algorithms to offer.
+   * Those of known keys come first, so that a host with several keys shows one of these.
    */
   algorithms(host: HostConfig): ServerHostKeyAlgorithm[];
   /** Returns why this public key is not accepted for the host; null if it is. */
@@ -64,6 +65,15 @@ const canStoreKeys = (path: string): boolean => {
   }
 };
 
+/** Returns the advice on how to accept a new host key, which `ssh` would add to `file`. */
+const acceptKeyAdvice = (host: HostConfig, file: string): string => {
+  if (!canStoreKeys(file))
+    return `accept it in the console. ${file} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
+  const program = host.ssh?.refusesNewHostKeys ? 'ssh -o StrictHostKeyChecking=ask' : 'ssh';
+  const command = sshCommandLine({ ...host, identity: [] }).replace('ssh', program);
+  return `log in once: ${command}`;
+};
+
 /** Returns the problem of a host that has no line in known_hosts. `print` is the type and fingerprint of its key. */
 export const unknownKeyProblem = (
   host: HostConfig,
@@ -73,13 +83,16 @@ export const unknownKeyProblem = (
 ): ConnectionProblem => {
   // Where `ssh` would add it, and where it could be already.
   const [first = '/dev/null', ...others] = host.knownHosts;
-  const advice = canStoreKeys(first)
-    ? `log in once: ${sshCommandLine({ ...host, identity: [] }).replace('ssh', host.ssh?.refusesNewHostKeys ? 'ssh -o StrictHostKeyChecking=ask' : 'ssh')}`
-    : `accept it in the console. ${first} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
-  return createProblem(
-    'host-key',
-    `The host key of ${name} is not known: it showed ${print}. There is no line for it in ${[first, ...others.filter(existsSync)].join(', ')}.${notes.length > 0 ? ` (${notes.join('; ')}.)` : ''} Nothing was sent. Compare the fingerprint on the host, then ${advice}`,
+  const files = [first, ...others.filter(existsSync)];
+  const sentences = [
+    `The host key of ${name} is not known: it showed ${print}.`,
+    `There is no line for it in ${files.join(', ')}.`,
+  ];
+  if (notes.length > 0) sentences.push(`(${notes.join('; ')}.)`);
+  sentences.push(
+    `Nothing was sent. Compare the fingerprint on the host, then ${acceptKeyAdvice(host, first)}`,
   );
+  return createProblem('host-key', sentences.join(' '));
 };
 
 /** Creates a reader of known_hosts files that parses a file again only when it has changed. */
@@ -100,6 +113,22 @@ const createReader = (): ((file: string) => KnownHosts & { readonly problem?: st
   };
 };
 
+/** Appends a host key to the first known_hosts file, if that can be written. */
+const storeKey = (host: HostConfig, key: Buffer): void => {
+  const [file] = host.knownHosts;
+  if (file === undefined) return;
+  const name = knownHostsName(host);
+  const names = host.ssh?.hashKnownHosts ? hashedName(name, randomBytes(20)) : name;
+  try {
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    const lacksFinalNewline = existsSync(file) && !/(^|\n)$/.test(readFileSync(file, 'utf8'));
+    const line = `${names} ${keyTypeOf(key)} ${key.toString('base64')}\n`;
+    appendFileSync(file, lacksFinalNewline ? `\n${line}` : line, { mode: 0o600 });
+  } catch {
+    // As with ssh: the key is accepted until the program ends.
+  }
+};
+
 /** Creates the host key verifier that all connections share. */
 export const createHostKeys = (): HostKeys => {
   const read = createReader();
@@ -107,6 +136,15 @@ export const createHostKeys = (): HostKeys => {
   const accepted = new Set<string>();
   const linesFor = (name: string, { knownHosts }: HostConfig): readonly KnownHost[] =>
     knownHosts.flatMap((file) => read(file).about(name));
+
+  /** Says which parts of a known_hosts file could not be read. A missing key may be there. */
+  const describeUnreadable = (file: string): readonly string[] => {
+    const { problem: code, malformed } = read(file);
+    if (code && code !== 'ENOENT') return [`${file} could not be read (${code})`];
+    return malformed()
+      .slice(0, 3)
+      .map((at) => `${at} is malformed`);
+  };
 
   return {
     algorithms: (host) => {
@@ -119,19 +157,8 @@ export const createHostKeys = (): HostKeys => {
     },
 
     accept: (host, key) => {
-      const name = knownHostsName(host);
-      accepted.add(`${name} ${key.toString('base64')}`);
-      const [file] = host.knownHosts;
-      if (file === undefined) return;
-      const names = host.ssh?.hashKnownHosts ? hashedName(name, randomBytes(20)) : name;
-      try {
-        mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-        const before = existsSync(file) && !/(^|\n)$/.test(readFileSync(file, 'utf8')) ? '\n' : '';
-        const line = `${before}${names} ${keyTypeOf(key)} ${key.toString('base64')}\n`;
-        appendFileSync(file, line, { mode: 0o600 });
-      } catch {
-        // As with ssh: the key is accepted until the program ends.
-      }
+      accepted.add(`${knownHostsName(host)} ${key.toString('base64')}`);
+      storeKey(host, key);
     },
 
     check: (host, key) => {
@@ -142,10 +169,10 @@ export const createHostKeys = (): HostKeys => {
       const forPort22 = host.port === 22 ? [] : linesFor(knownHostsEntryName(host.host, 22), host);
       const authority = lines.find(({ marker }) => marker === 'cert-authority');
       const known = lines.filter(({ marker }) => marker === undefined);
-      const foreign = known.filter(({ type }) => !isBuiltInType(type));
+      const unsupported = known.filter(({ type }) => !isBuiltInType(type));
       const fallbackReason = authority
         ? 'its host key is a certificate'
-        : foreign[0] && `its host key has the type ${foreign[0].type}`;
+        : unsupported[0] && `its host key has the type ${unsupported[0].type}`;
       const problem = (text: string): HostKeyProblem => ({
         why: createProblem('host-key', text),
         question: null,
@@ -155,41 +182,36 @@ export const createHostKeys = (): HostKeys => {
       // The type, the exponent and the lengths take about 22 bytes.
       if (keyTypeOf(key) === 'ssh-rsa' && (key.length - 20) * 8 < (host.ssh?.minRsaBits ?? 0))
         return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
-      const same = [...lines, ...forPort22].filter((line) => line.key.equals(key));
-      const revoked = same.find(({ marker }) => marker === 'revoked');
+      const linesWithKey = [...lines, ...forPort22].filter((line) => line.key.equals(key));
+      const revoked = linesWithKey.find(({ marker }) => marker === 'revoked');
       if (revoked)
         return problem(
-          `${name} showed a host key that ${revoked.at} marks as revoked (${print()}). Nothing was sent. Do not connect before its owner has explained this.`,
+          `${name} showed a host key that ${revoked.at} marks as revoked (${print()}). Nothing was sent. ` +
+            'Do not connect before its owner has explained this.',
         );
       if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
-      if (known.some((line) => same.includes(line))) return null;
-      if (foreign[0] && foreign.length === known.length)
+      if (known.some((line) => linesWithKey.includes(line))) return null;
+      if (unsupported[0] && unsupported.length === known.length)
         return problem(
-          `The host key of ${name} could not be verified: ${foreign[0].at} has a key of the type ${foreign[0].type}, which only ssh can check. Nothing was sent. To see why ssh fails: ${sshCommandLine(host)}`,
+          `The host key of ${name} could not be verified: ` +
+            `${unsupported[0].at} has a key of the type ${unsupported[0].type}, which only ssh can check. ` +
+            `Nothing was sent. To see why ssh fails: ${sshCommandLine(host)}`,
         );
       if (known.length > 0) {
         const others = known.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);
         const files = known.map(({ at }) => at.replace(/:\d+$/, ''));
         return problem(
-          `The host key of ${name} has changed: it showed ${print()}, but ${others.join('; ')}. ${changedKeyAdvice(name, files)}`,
+          `The host key of ${name} has changed: it showed ${print()}, but ${others.join('; ')}. ` +
+            `${changedKeyAdvice(name, files)}`,
         );
       }
-      if (same.some(({ marker }) => marker === undefined)) return null;
+      if (linesWithKey.some(({ marker }) => marker === undefined)) return null;
 
-      const notes = [
-        ...host.knownHosts.flatMap((file) => {
-          const { problem: code, malformed } = read(file);
-          return [
-            ...(code && code !== 'ENOENT' ? [`${file} could not be read (${code})`] : []),
-            ...malformed()
-              .slice(0, 3)
-              .map((at) => `${at} is malformed`),
-          ];
-        }),
-        ...(authority
-          ? [`${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`]
-          : []),
-      ];
+      const notes = host.knownHosts.flatMap(describeUnreadable);
+      if (authority)
+        notes.push(
+          `${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`,
+        );
       const question = host.ssh?.refusesNewHostKeys ? null : { name, print: print() };
       return { why: unknownKeyProblem(host, name, print(), notes), question, fallbackReason };
     },

@@ -25,32 +25,35 @@ const LINE = /^\s*(?:@(revoked|cert-authority)\s+)?([^@\s]\S*)\s+(\S+)\s+(\S+)/;
 /** Parses the text of a known_hosts file. `file` is its path, for messages. */
 export const parseKnownHosts = (text: string, file: string): KnownHosts => {
   const lines = text.split('\n');
-  const used = [...lines.keys()].filter((index) => !/^\s*(#|$)/.test(lines[index] ?? ''));
+  const entryIndexes = [...lines.keys()].filter((index) => !/^\s*(#|$)/.test(lines[index] ?? ''));
   const placeOf = (index: number): string => `${file}:${index + 1}`;
   const namesAt = (index: number): string => LINE.exec(lines[index] ?? '')?.[2] ?? '';
-  const decoded = (index: number): KnownHost[] => {
+  const decodeLine = (index: number): KnownHost[] => {
     const [, marker, names = '', type = '', encoded = ''] = LINE.exec(lines[index] ?? '') ?? [];
     const key = Buffer.from(encoded, 'base64');
     return keyTypeOf(key) === type
       ? [{ at: placeOf(index), marker: marker as KnownHost['marker'], names, type, key }]
       : [];
   };
-  const byName = Map.groupBy(used, (index) => {
+  // Lines with one plain name are indexed by it.
+  // Patterns, lists and hashes are under null, and are tried for each host.
+  const byName = Map.groupBy(entryIndexes, (index) => {
     const names = namesAt(index);
     return /[,*?!|]/.test(names) ? null : names.toLowerCase();
   });
   // Each hashed line costs an HMAC, so a host is looked up once.
-  const found = new Map<string, readonly KnownHost[]>();
+  const cache = new Map<string, readonly KnownHost[]>();
   let malformed: readonly string[] | undefined;
   return {
     about: (name) => {
       const candidates = [...(byName.get(name) ?? []), ...(byName.get(null) ?? [])];
-      const own =
-        found.get(name) ?? candidates.filter((index) => namesMatch(namesAt(index), name)).flatMap(decoded);
-      found.set(name, own);
-      return own;
+      const entries =
+        cache.get(name) ?? candidates.filter((index) => namesMatch(namesAt(index), name)).flatMap(decodeLine);
+      cache.set(name, entries);
+      return entries;
     },
-    malformed: () => (malformed ??= used.filter((index) => decoded(index).length === 0).map(placeOf)),
+    malformed: () =>
+      (malformed ??= entryIndexes.filter((index) => decodeLine(index).length === 0).map(placeOf)),
   };
 };
 

@@ -49,33 +49,36 @@ export const logIn: LogIn = async (peer, parts, signal) => {
 
 /** Logs in on a new connection: by ssh2, and by the system's `ssh` if there is a reason to fall back to it. */
 const logInAnew: LogIn = async (peer, parts, signal) => {
-  const known = parts.fallbackReason ?? peer.ssh?.fallbackReason;
-  if (known !== undefined) return logInBySystemSsh(peer, known, parts, signal);
+  const knownReason = parts.fallbackReason ?? peer.ssh?.fallbackReason;
+  if (knownReason !== undefined) return logInBySystemSsh(peer, knownReason, parts, signal);
   const first = await logInBySsh2(peer, parts, signal);
   if (first.kind === 'open' || first.fallbackReason === undefined || parts.ask !== undefined) return first;
-  const { fallbackReason, ...ours } = first;
-  const theirs = await logInBySystemSsh(peer, fallbackReason, parts, signal);
-  if (theirs.kind === 'open') return theirs;
-  const { kind, text } = theirs.why;
+  const { fallbackReason, ...bySsh2 } = first;
+  const bySystemSsh = await logInBySystemSsh(peer, fallbackReason, parts, signal);
+  if (bySystemSsh.kind === 'open') return bySystemSsh;
+  const { kind, text } = bySystemSsh.why;
   if (kind === 'closed')
-    return { ...ours, why: { ...ours.why, text: `${ours.why.text} ${text}`, sharedText: undefined } };
-  // The question of `ssh` may be about a key that ssh2 can't use, or follow such a key, as a one-time code does. Kerberos
-  // doesn't count: distributions turn it on, and logins by password must not cost a process for each host.
+    return { ...bySsh2, why: { ...bySsh2.why, text: `${bySsh2.why.text} ${text}`, sharedText: undefined } };
+  // The question of `ssh` may be about a key that ssh2 can't use, or follow such a key, as a one-time code does.
+  // Kerberos doesn't count: distributions turn it on, and logins by password must not cost a process for each host.
   const onlySshCanAsk =
-    kind === 'auth' && theirs.needsPerson && (fallbackReason !== wantsKerberos || !ours.needsPerson);
+    kind === 'auth' && bySystemSsh.needsPerson && (fallbackReason !== wantsKerberos || !bySsh2.needsPerson);
   // If both fail in the same way, ssh2's problem has the better text.
-  return kind !== ours.why.kind || onlySshCanAsk ? theirs : ours;
+  return kind !== bySsh2.why.kind || onlySshCanAsk ? bySystemSsh : bySsh2;
 };
 
 const logInBySsh2: LogIn = async (peer, parts, signal) => {
-  const way = await (parts.jump
+  const streamOrProblem = await (parts.jump
     ? connectThroughJump(parts.jump, peer, signal)
     : connectByTcp(peer, parts.clock, signal));
-  return 'kind' in way ? { kind: 'problem', why: way } : logInOver(way, peer, parts, signal);
+  return 'kind' in streamOrProblem
+    ? { kind: 'problem', why: streamOrProblem }
+    : logInOver(streamOrProblem, peer, parts, signal);
 };
 
 /**
- * Makes a stream send all that is written in one turn of the event loop at once. ssh2 writes each packet in three pieces.
+ * Makes a stream send all that is written in one turn of the event loop at once. ssh2 writes each packet in three
+ * pieces.
  */
 const joinWrites = (stream: Duplex): Duplex => {
   const write = stream.write.bind(stream) as (...args: unknown[]) => boolean;
@@ -89,6 +92,21 @@ const joinWrites = (stream: Duplex): Duplex => {
   return stream;
 };
 
+/** Returns the algorithms to offer to a host: those of ssh2 that ssh_config allows. */
+const offeredAlgorithms = (peer: HostConfig, hostKeys: LoginParts['hostKeys']): ssh2.Algorithms => {
+  const allowedNames = peer.ssh?.algorithms?.join('|') ?? '.*';
+  const forbidden = new RegExp(`^(?!(?:${allowedNames})$)`);
+  // The types of ssh2 lack its patterns.
+  const withoutForbidden = { remove: [forbidden] } as never;
+  return {
+    kex: withoutForbidden,
+    hmac: withoutForbidden,
+    cipher: ciphers.filter((name) => !forbidden.test(name)),
+    serverHostKey: hostKeys.algorithms(peer),
+    compress: ['none'],
+  };
+};
+
 /** Runs the handshake, the host key check and the authentication of ssh2 on an open stream. */
 const logInOver = (
   stream: Duplex,
@@ -97,7 +115,7 @@ const logInOver = (
   signal: AbortSignal,
 ): Promise<LoginResult> =>
   new Promise((resolve) => {
-    const { clock, hostKeys, passwords, ask: person } = parts;
+    const { clock, hostKeys, passwords, ask: askPerson } = parts;
     const where = formatDestination(peer);
     const client = new ssh2.Client();
     const timeouts = loginTimeouts(peer);
@@ -106,10 +124,10 @@ const logInOver = (
     /** The beginning of what the server has sent. */
     let greeting = '';
     let cancelTimer = () => {};
-    let hostKey: HostKeyProblem | null = null;
+    let hostKeyProblem: HostKeyProblem | null = null;
     let firstKey: Buffer | null = null;
     const notes: string[] = [];
-    const nobodyAsked = person === undefined;
+    const nobodyAsked = askPerson === undefined;
 
     const settle = (result: LoginResult) => {
       if (isOver) return;
@@ -120,8 +138,8 @@ const logInOver = (
     };
     const fail = (why: ConnectionProblem, fallbackReason?: string) => {
       const keys = `Keys: ${notes.join('; ')}.`;
-      if (hostKey !== null) {
-        const { question, ...problem } = hostKey;
+      if (hostKeyProblem !== null) {
+        const { question, ...problem } = hostKeyProblem;
         settle({ kind: 'problem', ...problem, needsPerson: nobodyAsked && question !== null });
       } else if (why.kind === 'auth')
         settle({
@@ -132,7 +150,7 @@ const logInOver = (
         });
       else settle({ kind: 'problem', why, fallbackReason });
     };
-    const allow = (time: Millis) => {
+    const restartTimer = (time: Millis) => {
       cancelTimer();
       cancelTimer = clock.after(time, () => fail(timeoutProblem(where, phase, time / 1000)));
     };
@@ -142,11 +160,11 @@ const logInOver = (
       try {
         return await work;
       } finally {
-        if (!isOver) allow(timeouts.login);
+        if (!isOver) restartTimer(timeouts.login);
       }
     };
 
-    const ask: Ask | undefined = person && ((question) => withoutTimeout(person(question)));
+    const ask: Ask | undefined = askPerson && ((question) => withoutTimeout(askPerson(question)));
     const note = (text: string) => void notes.push(text);
     const auth = createAuth(peer, {
       where,
@@ -163,20 +181,20 @@ const logInOver = (
       });
     };
     const verify = async (key: Buffer): Promise<boolean> => {
-      hostKey = hostKeys.check(peer, key);
-      const question = hostKey?.question;
+      hostKeyProblem = hostKeys.check(peer, key);
+      const question = hostKeyProblem?.question;
       if (question && (await ask?.({ kind: 'host-key', where, ...question }))) {
         hostKeys.accept(peer, key);
-        hostKey = null;
+        hostKeyProblem = null;
       }
-      return hostKey === null;
+      return hostKeyProblem === null;
     };
 
     signal.addEventListener('abort', () => fail(cancelledProblem(where)));
-    allow(timeouts.handshake);
+    restartTimer(timeouts.handshake);
     client.once('handshake', () => {
       phase = 'login';
-      allow(timeouts.login);
+      restartTimer(timeouts.login);
     });
     client.once('change password', () => settle({ kind: 'problem', why: passwordExpiredProblem(peer) }));
     client.once('ready', () => {
@@ -195,22 +213,13 @@ const logInOver = (
           error.level === 'handshake' ? 'it wants algorithms that the console lacks' : undefined,
         );
     });
-    const forbidden = new RegExp(`^(?!(?:${peer.ssh?.algorithms?.join('|') ?? '.*'})$)`);
-    // The types of ssh2 lack its patterns.
-    const allowed = { remove: [forbidden] } as never;
     client.connect({
       sock: joinWrites(stream),
       username: peer.user,
       readyTimeout: 0,
       keepaliveInterval: 15_000,
       keepaliveCountMax: 3,
-      algorithms: {
-        kex: allowed,
-        hmac: allowed,
-        cipher: ciphers.filter((name) => !forbidden.test(name)),
-        serverHostKey: hostKeys.algorithms(peer),
-        compress: ['none'],
-      },
+      algorithms: offeredAlgorithms(peer, hostKeys),
       hostVerifier: (key: Buffer, permit: (permitted: boolean) => void) => {
         // When sshd renews the session keys, ssh2 breaks the connection unless it has the answer at once.
         if (firstKey !== null) return permit(firstKey.equals(key));

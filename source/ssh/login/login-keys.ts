@@ -40,23 +40,31 @@ const fallbackReasonOfKey = (publicKey: Buffer): string | undefined => {
     : `its key has the type ${type}`;
 };
 
+/** Returns one note for each reason why key files were skipped. */
+const describeSkipped = (files: readonly { readonly path: string; readonly why: string }[]): string[] =>
+  [...Map.groupBy(files, (file) => file.why)].map(([why, group]) => {
+    const paths = group.map(({ path }) => path).join(', ');
+    return `${paths} ${group.length === 1 ? 'was' : 'were'} skipped: ${why}`;
+  });
+
 /**
- * Creates the function that collects the keys for a login, from files and from the agent at this socket. It remembers the
- * keys that a passphrase has opened.
+ * Creates the function that collects the keys for a login, from files and from the agent at this socket.
+ * It remembers the keys that a passphrase has opened.
  */
 export const createKeyring = (agent?: string) => {
   /** Keys that a passphrase opened, by path. */
-  const opened = new Map<string, ParsedKey>();
+  const unlocked = new Map<string, ParsedKey>();
 
-  const open = async (path: string, locked: string, where: string, ask: Ask): Promise<ParsedKey> => {
+  /** Asks for the passphrase of a key file until it is right. Throws if the user cancels. */
+  const unlock = async (path: string, locked: string, where: string, ask: Ask): Promise<ParsedKey> => {
     for (let about = ''; ; about = 'That was not the right passphrase.') {
-      const known = opened.get(path);
+      const known = unlocked.get(path);
       if (known !== undefined) return known;
       const text = `Passphrase for ${path}`;
       const reply = await ask({ kind: 'text', where, text, about, hidden: true, sharable: false });
       if (reply === null) throw new Error(`${path} was not opened`);
       const key = parsePrivateKey(locked, reply.secret.reveal());
-      if (key !== null) opened.set(path, key);
+      if (key !== null) unlocked.set(path, key);
     }
   };
 
@@ -65,21 +73,18 @@ export const createKeyring = (agent?: string) => {
     { where, ask, note }: Parts,
   ): LoginKeys => {
     const files = identity.map((path) => {
-      const key = opened.get(path);
+      const key = unlocked.get(path);
       return { path, file: key === undefined ? readKeyFile(path) : { key } };
     });
     const unusable = files.flatMap(({ path, file }) => (file.key === null ? [{ path, ...file }] : []));
     const skipped = unusable.filter(({ locked }) => ask === undefined || locked === undefined);
-    for (const why of new Set(skipped.map((file) => file.why))) {
-      const paths = skipped.filter((file) => file.why === why).map(({ path }) => path);
-      note(`${paths.join(', ')} ${paths.length === 1 ? 'was' : 'were'} skipped: ${why}`);
-    }
+    for (const text of describeSkipped(skipped)) note(text);
 
     const certificates = identity.map((path) => readPublicKey(`${path}-cert.pub`));
     let fallbackReason = [...unusable.map(({ publicKey }) => publicKey), ...certificates]
       .map((publicKey) => publicKey && fallbackReasonOfKey(publicKey))
       .find(Boolean);
-    const unsigned = (error: Error): never => {
+    const onAgentRefusal = (error: Error): never => {
       // As for a key of `ssh-add -h`. Only `ssh` tells the agent which host it is for.
       fallbackReason = 'the agent signs only for ssh';
       throw error;
@@ -94,7 +99,7 @@ export const createKeyring = (agent?: string) => {
             fallbackReason ??= fallbackReasonOfKey(publicKey);
             return [];
           }
-          const sign: Sign = (data, options) => signByAgent(agent, key, data, options).catch(unsigned);
+          const sign: Sign = (data, options) => signByAgent(agent, key, data, options).catch(onAgentRefusal);
           return [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
         });
       } catch (error) {
@@ -102,15 +107,17 @@ export const createKeyring = (agent?: string) => {
         return [];
       }
     };
-    const isNamed = ({ key }: LoginKey) =>
+    /** Whether a key of the agent is that of an identity file which can't be used itself. */
+    const standsInForFile = ({ key }: LoginKey) =>
       unusable.some(({ publicKey }) => publicKey?.equals(key.getPublicSSH()));
 
     // Servers hang up after a few keys (MaxAuthTries, 6 by default), so the likely ones come first.
     async function* offers(): AsyncGenerator<LoginKey> {
-      const early = unusable.some(({ publicKey }) => publicKey) ? await keysOfAgent() : null;
-      if (early !== null) yield* early.filter(isNamed);
+      const agentKeys = unusable.some(({ publicKey }) => publicKey) ? await keysOfAgent() : null;
+      if (agentKeys !== null) yield* agentKeys.filter(standsInForFile);
       for (const { path, file } of files) if (file.key !== null) yield { name: path, key: file.key };
-      if (!ssh.identitiesOnly) yield* (early ?? (await keysOfAgent())).filter((key) => !isNamed(key));
+      if (!ssh.identitiesOnly)
+        yield* (agentKeys ?? (await keysOfAgent())).filter((key) => !standsInForFile(key));
       if (ask === undefined) return;
       for (const { path, locked, publicKey } of unusable) {
         const key = publicKey && parsePublicKey(publicKey);
@@ -119,7 +126,7 @@ export const createKeyring = (agent?: string) => {
             name: path,
             key,
             sign: async (data, { hash }) => {
-              const signature: Buffer | Error = (await open(path, locked, where, ask)).sign(data, hash);
+              const signature: Buffer | Error = (await unlock(path, locked, where, ask)).sign(data, hash);
               if (signature instanceof Error) throw signature;
               return signature;
             },

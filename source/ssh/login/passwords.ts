@@ -25,12 +25,12 @@ export interface Passwords {
 
 /** Creates an empty store of passwords. */
 export const createPasswords = (): Passwords => {
-  const own = new Map<string, Reply>();
-  const wrong = new Map<string, Secret>();
+  const repliesByHost = new Map<string, Reply>();
+  const refusedByHost = new Map<string, Secret>();
   let shared: Secret | null = null;
   const of = (where: string): Secret | null => {
-    const secret = own.get(where)?.secret ?? shared;
-    return secret !== null && wrong.get(where)?.same(secret) ? null : secret;
+    const secret = repliesByHost.get(where)?.secret ?? shared;
+    return secret !== null && refusedByHost.get(where)?.same(secret) ? null : secret;
   };
   return {
     of,
@@ -40,15 +40,15 @@ export const createPasswords = (): Passwords => {
       if (known !== null) return known;
       const reply = await ask?.({ kind: 'text', hidden: true, sharable: true, ...question });
       if (!reply) return null;
-      own.set(question.where, reply);
+      repliesByHost.set(question.where, reply);
       return reply.secret;
     },
     refused: (where, secret) => {
-      wrong.set(where, secret);
-      own.delete(where);
+      refusedByHost.set(where, secret);
+      repliesByHost.delete(where);
     },
     accepted: (where) => {
-      const reply = own.get(where);
+      const reply = repliesByHost.get(where);
       if (reply?.forAll) shared = reply.secret;
     },
   };

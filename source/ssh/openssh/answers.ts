@@ -8,7 +8,9 @@ import { formatDestination } from '../ssh-problems.ts';
 /** Whether this prompt of `ssh` waits for a touch on a hardware key, and so takes no answer. */
 export const isTouchPrompt = (question: string): boolean => question.startsWith('Confirm user presence');
 
-/** Whether a prompt belongs to the change of an expired password. sshd runs PAM without a locale, so it asks in English. */
+/**
+ * Whether a prompt belongs to the change of an expired password. sshd runs PAM without a locale, so it asks in English.
+ */
 export const wantsNewPassword = (question: string): boolean =>
   /(?:^|\s)\(?(?:current|old|new)\)? (?:\w+ )?password:\s*$/i.test(question);
 
@@ -21,45 +23,50 @@ export const parseHostKeyPrompt = (question: string) => {
   return print === undefined ? null : { name: clean(host, 120), print: clean(`${type} ${print}`, 120) };
 };
 
+/** Returns the note to show above a prompt. */
+const noteFor = (question: string, { wasWrong }: { readonly wasWrong: boolean }): string => {
+  if (isTouchPrompt(question)) return 'Touch your hardware key.';
+  return wasWrong ? notAccepted : '';
+};
+
+/** Whether a prompt is about this host. A ProxyCommand may log in to another, which must not get its password. */
+const isAboutHost = (question: string, peer: HostConfig): boolean => {
+  if (!peer.ssh?.hasProxyCommand) return true;
+  // The prompt begins with `(user@host) ` or with `user@host's `.
+  const account = /^\(?(\S+?)(?:\)|'s) /.exec(question)?.[1];
+  return account === `${peer.user}@${peer.host}`;
+};
+
 /**
- * Creates the function that answers the prompts of `ssh` during one login, from memory or by asking the user. It resolves
- * with null if there is no answer. `ssh` never translates its prompts.
+ * Creates the function that answers the prompts of `ssh` during one login, from memory or by asking the user.
+ * It resolves with null if there is no answer. `ssh` never translates its prompts.
  */
 export const createPromptAnswerer = (peer: HostConfig, passwords: Passwords, ask?: Ask) => {
   const where = formatDestination(peer);
   let last: { readonly question: string; readonly secret: Secret } | null = null;
   return async (question: string): Promise<string | null> => {
-    const key = parseHostKeyPrompt(question);
+    const hostKey = parseHostKeyPrompt(question);
     const wasWrong = last?.question === question;
     const text = clean(question, 200).replace(/^\(\S+\) |:\s*$/g, '');
-    const about = isTouchPrompt(question) ? 'Touch your hardware key.' : wasWrong ? notAccepted : '';
+    const about = noteFor(question, { wasWrong });
     const isPassphrase = question.startsWith('Enter passphrase for ');
-    // A ProxyCommand may log in to another host, which must not get the password of this one.
-    const isOwn =
-      !peer.ssh?.hasProxyCommand ||
-      /^\(?(\S+?)(?:\)|'s) /.exec(question)?.[1] === `${peer.user}@${peer.host}`;
+    const isOwn = isAboutHost(question, peer);
     let secret: Secret | null | undefined;
-    if (isOwn && !key && !isPassphrase && /passw/i.test(text)) {
+    if (isOwn && !hostKey && !isPassphrase && /passw/i.test(text)) {
       if (last !== null && wasWrong) passwords.refused(where, last.secret);
       secret = await passwords.askFor({ where, text, about }, ask);
     } else {
       if (wasWrong) passwords.forSsh.delete(question);
-      const asked: Question = key
-        ? { kind: 'host-key', where, ...key }
-        : {
-            kind: 'text',
-            where,
-            text: isOwn ? text : clean(question, 200).replace(/:\s*$/, ''),
-            about,
-            hidden: true,
-            sharable: false,
-          };
+      const shownText = isOwn ? text : clean(question, 200).replace(/:\s*$/, '');
+      const asked: Question = hostKey
+        ? { kind: 'host-key', where, ...hostKey }
+        : { kind: 'text', where, text: shownText, about, hidden: true, sharable: false };
       secret = passwords.forSsh.get(question) ?? (await ask?.(asked))?.secret;
-      if (secret && (key || (isPassphrase && peer.ssh?.marksQuestions)))
-        passwords.forSsh.set(question, secret);
+      const isReusable = hostKey !== null || (isPassphrase && peer.ssh?.marksQuestions);
+      if (secret && isReusable) passwords.forSsh.set(question, secret);
     }
     if (!secret) return null;
     last = { question, secret };
-    return key ? 'yes' : secret.reveal();
+    return hostKey ? 'yes' : secret.reveal();
   };
 };

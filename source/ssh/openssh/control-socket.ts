@@ -21,18 +21,24 @@ const channelOpenFailure = 92;
 const probeId = 0x7fffffff;
 const probeKind = 'probe@weave-console';
 
-/** After so many refused channels an idle connection is dropped: `ssh` remembers each one, and fails at the 16,384th. */
+/**
+ * After so many refused channels an idle connection is dropped: `ssh` remembers each one, and fails at the 16,384th.
+ */
 const maxRefused = 10_000;
 
 /** Encodes each value in 4 bytes. */
-const numbers = (...values: readonly number[]): Buffer => {
+const encodeUint32s = (...values: readonly number[]): Buffer => {
   const bytes = Buffer.alloc(4 * values.length);
   for (const [index, value] of values.entries()) bytes.writeUInt32BE(value, 4 * index);
   return bytes;
 };
-const muxMessage = (...values: readonly number[]): Buffer => encodeSshString(numbers(...values));
+const muxMessage = (...values: readonly number[]): Buffer => encodeSshString(encodeUint32s(...values));
 
-const probe = Buffer.concat([Buffer.of(channelOpen), encodeSshString(probeKind), numbers(probeId, 0, 0)]);
+const probe = Buffer.concat([
+  Buffer.of(channelOpen),
+  encodeSshString(probeKind),
+  encodeUint32s(probeId, 0, 0),
+]);
 
 /**
  * Opens an ssh2 client on the connection that an `ssh` ControlMaster shares at the socket `path`. `ssh` passes on plain
@@ -48,27 +54,37 @@ export const joinConnection = (path: string, why: string): Promise<LoginResult> 
     client.connect({ sock: socket, username: '-', readyTimeout: 0 });
     let refused = 0;
 
-    const onPacket = (packet: Buffer): void => {
-      if (packet[0] === 0 && packet[1] !== 0) {
-        const isRefusal = packet[1] === channelOpenFailure;
-        const isProbe = isRefusal && packet.readUInt32BE(2) === probeId;
-        if (isRefusal) refused += 1;
-        transport.deliver(isProbe ? Buffer.from([requestFailure]) : packet.subarray(1));
-        // A caller that asks again at once has opened its channel by then.
-        if (refused > maxRefused) setImmediate(() => !transport.hasOpenChannels() && socket.destroy());
-      } else if (packet.readUInt32BE(0) === proxyStarted) {
+    const closeIfIdle = (): void => {
+      if (!transport.hasOpenChannels()) socket.destroy();
+    };
+    const onSshMessage = (message: Buffer): void => {
+      const isRefusal = message[0] === channelOpenFailure;
+      const isProbe = isRefusal && message.readUInt32BE(1) === probeId;
+      if (isRefusal) refused += 1;
+      transport.deliver(isProbe ? Buffer.from([requestFailure]) : message);
+      // A caller that asks again at once has opened its channel by then.
+      if (refused > maxRefused) setImmediate(closeIfIdle);
+    };
+    const onMuxMessage = (type: number): void => {
+      if (type === proxyStarted)
         resolve({ kind: 'open', client: extendClient(client, socket.setTimeout(0), why) });
-      } else if (packet.readUInt32BE(0) !== hello) socket.destroy(new Error('ssh refused to share'));
+      else if (type !== hello) socket.destroy(new Error('ssh refused to share'));
+    };
+    const onPacket = (packet: Buffer): void => {
+      // An SSH packet begins with the length of its padding, which is 0 here, and with its type, which never is.
+      const isSshPacket = packet[0] === 0 && packet[1] !== 0;
+      if (isSshPacket) onSshMessage(packet.subarray(1));
+      else onMuxMessage(packet.readUInt32BE(0));
     };
 
-    let rest = Buffer.alloc(0);
+    let unread = Buffer.alloc(0);
     const transport = replaceTransport(client, {
       start: () => socket.write(Buffer.concat([muxMessage(hello, version), muxMessage(startProxy, 0)])),
       receive: (bytes) => {
-        rest = Buffer.concat([rest, bytes]);
-        while (rest.length >= 4 && rest.length >= 4 + rest.readUInt32BE(0)) {
-          const packet = rest.subarray(4, 4 + rest.readUInt32BE(0));
-          rest = rest.subarray(4 + packet.length);
+        unread = Buffer.concat([unread, bytes]);
+        while (unread.length >= 4 && unread.length >= 4 + unread.readUInt32BE(0)) {
+          const packet = unread.subarray(4, 4 + unread.readUInt32BE(0));
+          unread = unread.subarray(4 + packet.length);
           onPacket(packet);
         }
       },

@@ -38,31 +38,34 @@ export const makeLoginFolder = async (): Promise<string> => {
 };
 
 /**
- * Opens the named pipes `path.out` and `path.in`. A pipe that is opened to read and write doesn't wait for its other end.
+ * Opens the named pipes `path.out` and `path.in`.
+ * A pipe that is opened to read and write doesn't wait for its other end.
  */
 const openPipes = (path: string) => {
-  const open = (name: string, readable: boolean) =>
-    new Socket({
-      fd: openSync(name, constants.O_RDWR | constants.O_NONBLOCK),
-      readable,
-      writable: !readable,
-    });
-  const from = open(`${path}.out`, true);
-  const to = open(`${path}.in`, false);
-  return { from, to, stop: () => void [from.destroy(), to.destroy()] };
+  const open = (name: string) => openSync(name, constants.O_RDWR | constants.O_NONBLOCK);
+  const from = new Socket({ fd: open(`${path}.out`), readable: true, writable: false });
+  const to = new Socket({ fd: open(`${path}.in`), readable: false, writable: true });
+  const stop = () => {
+    from.destroy();
+    to.destroy();
+  };
+  return { from, to, stop };
 };
 
 /**
- * Passes the prompts of `ssh` to `answer`, and returns the environment in which `ssh` asks there instead of on a terminal.
+ * Passes the prompts of `ssh` to `answer`, and returns the environment in which `ssh` asks there instead of on a
+ * terminal.
  * Answers are never on disk or on a command line.
  */
 export const listenForQuestions = (folder: string, answer: (question: string) => Promise<string | null>) => {
   const { from, to, stop } = openPipes(`${folder}/ask`);
   let text = '';
   from.setEncoding('utf8').on('data', async (piece: string) => {
+    // A NUL ends each question.
     const [question = '', rest] = `${text}${piece}`.split('\0');
     text = rest ?? question;
-    const reply = rest === undefined ? null : await answer(question);
+    if (rest === undefined) return;
+    const reply = await answer(question);
     if (reply !== null && to.writable) to.write(`${reply}\n`);
   });
   // Before 8.4 `ssh` used such a program only if there was a display.

@@ -47,7 +47,7 @@ export const logInBySystemSsh = async (
   fallbackReason: string,
   parts: Pick<LoginParts, 'clock' | 'passwords' | 'ask' | 'jump'>,
   signal: AbortSignal,
-  isUp = false,
+  { isUp = false } = {},
 ): Promise<LoginResult> => {
   const { clock, passwords, ask, jump } = parts;
   const where = formatDestination(peer);
@@ -55,7 +55,10 @@ export const logInBySystemSsh = async (
   if (channel && 'kind' in channel) return { kind: 'problem', why: channel };
   const timeouts = loginTimeouts(peer);
   // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
-  const limit = timeouts[ask ? 'login' : isUp || jump || peer.ssh?.hasProxyCommand ? 'handshake' : 'connect'];
+  let limit = timeouts.connect;
+  if (ask) limit = timeouts.login;
+  else if (isUp || jump || peer.ssh?.hasProxyCommand) limit = timeouts.handshake;
+
   const { promise: ended, resolve: end } = Promise.withResolvers<LoginResult>();
   const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, fallbackReason, ...more });
   const crash = ({ message }: Error) => fail(problemFromSshStderr(peer, message));
@@ -122,9 +125,9 @@ export const logInBySystemSsh = async (
   }
   child.stdin.destroy();
   const tried = passwords.of(where);
-  // With NumberOfPasswordPrompts 1 no second question tells that.
+  // With NumberOfPasswordPrompts 1, `ssh` doesn't ask again, so only its message tells that the password was wrong.
   if (tried && /Permission denied \(.*(?:password|interactive)/.test(stderr)) passwords.refused(where, tried);
-  return limit < timeouts.handshake && bannerTimeoutPattern.test(stderr)
-    ? logInBySystemSsh(peer, fallbackReason, parts, signal, true)
-    : result;
+  const needsMoreTime = limit < timeouts.handshake && bannerTimeoutPattern.test(stderr);
+  if (needsMoreTime) return logInBySystemSsh(peer, fallbackReason, parts, signal, { isUp: true });
+  return result;
 };
