@@ -44,7 +44,8 @@ export class Lab {
       const host = new Host(this, spec);
       const hosts = hostsFile(specs, spec.networks.at(-1) ?? 'login');
       const hostKey = await host.createDisk({ hosts, 'ssh/authorized_keys': userKey });
-      appendFileSync(`${this.home}/.ssh/known_hosts`, `${host.name},${host.address} ${hostKey}`);
+      const names = [spec.name, ...spec.networks.map((network) => addressOn(network, spec.number))];
+      appendFileSync(`${this.home}/.ssh/known_hosts`, `${names.join(',')} ${hostKey}`);
       return host;
     });
   }
