@@ -43,7 +43,8 @@ export const startup: Trait = {
         ExecStartPre: `${launch} --no-dns --metrics-addr=0.0.0.0:9782 --ipalloc-range $RANGE $PEERS`,
       }),
     },
-    { hasDns: false },
+    // Containers that bypass the proxy are given the address of weaveDNS on every site.
+    { hasDns: false, trueFindings: ['name-server-missing'] },
   ),
   oneshot: way(
     {
