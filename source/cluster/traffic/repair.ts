@@ -84,14 +84,18 @@ const repairNftables = (drop: Drop, exceptions: readonly Exception[]): Repair =>
   lasting: `To keep that over a reboot, make it the first rule of chain ${drop.entry} in ${drop.file ?? 'the file that defines this table'}.`,
 });
 
-const savedRules = ({ owner, entry }: Drop): string => {
-  if (owner !== 'ufw') return 'the saved rules, such as /etc/iptables/rules.v4 or /etc/sysconfig/iptables';
-  return entry === 'DOCKER-USER' ? '/etc/ufw/after.rules' : '/etc/ufw/before.rules';
+/** Says where a rule of iptables is saved. The files of ufw fill chains of its own, and not the built-in ones. */
+const savedChain = ({ owner, table, entry, hook }: Drop): string => {
+  if (owner !== 'ufw')
+    return 'that chain in the saved rules, such as /etc/iptables/rules.v4 or /etc/sysconfig/iptables';
+  if (entry === 'DOCKER-USER') return 'that chain in /etc/ufw/after.rules';
+  const chain = table === 'filter' ? `the chain ufw-before-${hook}` : 'that chain';
+  return `${chain} in /etc/ufw/before.rules`;
 };
 
 const repairIptables = (drop: Drop, exceptions: readonly Exception[]): Repair => ({
   commands: iptablesInsertions(drop, exceptions).map((insertion) => `${drop.tool} ${insertion}`),
-  lasting: `To keep that over a reboot, put it before the other rules of that chain in ${savedRules(drop)}.`,
+  lasting: `To keep that over a reboot, put it before the other rules of ${savedChain(drop)}.`,
 });
 
 const repairByHand = ({ packets }: Drop, { port }: Routers): Repair => ({

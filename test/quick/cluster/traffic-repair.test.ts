@@ -183,3 +183,8 @@ it.each<[string, Partial<Drop>, string[]]>([
     commands,
   );
 });
+
+it("names the chain that ufw's file has, for a rule that ufw can't write", () => {
+  const { lasting } = repairFor(view, address(0), dropOf({ owner: 'ufw', chain: 'ufw-before-forward' }));
+  expect(lasting).toContain('of the chain ufw-before-forward in /etc/ufw/before.rules.');
+});
