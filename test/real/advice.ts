@@ -52,11 +52,8 @@ export const bringPeersBack = async (site: Site): Promise<void> => {
   if (change) await runChange(site.operator, change);
 };
 
-/** Does what a blocked plan tells a person to do. Throws if that is nothing that this site should need. */
-export const followAdvice = async (site: Site, args: readonly string[]): Promise<void> => {
-  const { checks } = await site.operator.json<{ checks: Check[] }>('plan', ...args);
-  const blocking = checks.filter(({ level }) => level === 'block' || level === 'unknown');
-  const advice = blocking.flatMap(({ text, details }) => [text, ...details]).join('\n');
+/** Works on the site as the advice says. Throws if that is nothing that this site should need. */
+const repairSite = async (site: Site, blocking: readonly Check[], advice: string): Promise<void> => {
   const change = advisedChange(advice);
   if (change) return runChange(site.operator, change);
   if (site.peersDown.length > 0 && blocking.some(({ id }) => id === 'majority')) return bringPeersBack(site);
@@ -66,4 +63,16 @@ export const followAdvice = async (site: Site, args: readonly string[]): Promise
   throw new Error(
     `The plan is blocked by ${blocking.map(({ id }) => id).join(', ')}, for no reason that the site gives:\n${advice}`,
   );
+};
+
+/** Does what a blocked plan tells a person to do. Returns the arguments with which to plan again. */
+export const followAdvice = async (site: Site, args: readonly string[]): Promise<readonly string[]> => {
+  const { checks } = await site.operator.json<{ checks: Check[] }>('plan', ...args);
+  const blocking = checks.filter(({ level }) => level === 'block' || level === 'unknown');
+  const advice = blocking.flatMap(({ text, details }) => [text, ...details]).join('\n');
+  // Only a single peer can leave open which network is meant.
+  if (site.peers.length === 1 && advice.includes('--address IP'))
+    return [...args, '--address', site.peerAddress(site.newHost)];
+  await repairSite(site, blocking, advice);
+  return args;
 };

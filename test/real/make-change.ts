@@ -16,18 +16,19 @@ type Effects = {
   readonly reboots?: Host;
 };
 
-/** Plans a change, and follows the advice of blocked plans. Returns the text of the plan that passes. */
-const planUntilItPasses = async (site: Site, args: readonly string[]): Promise<string> => {
+/** Plans a change, and follows the advice of blocked plans. Returns the arguments and the text of the plan that passes. */
+const planUntilItPasses = async (site: Site, request: readonly string[]) => {
+  let args = request;
   const followed = new Set<string>();
   for (;;) {
     const before = await fingerprint(site);
     const { code, stdout } = await site.operator.ask('plan', ...args);
     expect(await fingerprint(site), 'the hosts after a plan').toEqual(before);
-    if (code === 0) return stdout;
+    if (code === 0) return { args, plan: stdout };
     ok(code === 3, `The plan ended with ${code}.`);
     ok(!followed.has(stdout) && followed.size < 4, "Following the plan's advice did not unblock it.");
     followed.add(stdout);
-    await followAdvice(site, args);
+    args = await followAdvice(site, args);
   }
 };
 
@@ -51,9 +52,9 @@ const reboot = async (site: Site, host: Host, plan: string): Promise<void> => {
 };
 
 /** Makes one change as a person does, and holds its result against the hosts and their containers. */
-export const makeChange = async (site: Site, args: readonly string[], effects: Effects): Promise<void> => {
+export const makeChange = async (site: Site, request: readonly string[], effects: Effects): Promise<void> => {
   const { adds, removes, reboots, restarts = [] } = effects;
-  const plan = await planUntilItPasses(site, args);
+  const { args, plan } = await planUntilItPasses(site, request);
   const lost = unavoidableLosses(site, effects);
   for (const { name } of lost) ok(plan.includes(name), `The plan doesn't name the loss of ${name}.`);
   // They are moved away first, as the plan advises. Those of a removed peer stay, to be in the way of its reset.

@@ -44,6 +44,8 @@ export const entriesForJoining = (
 ): DescribedEntries => {
   const newIds = hostAddresses(hosts);
   const givenAddress = (id: HostAddress) => addresses?.[newIds.indexOf(id)];
+  const memberEntry = (view: ClusterView, id: HostAddress) =>
+    listEntryFor(view, id, network ? [network] : (addresses ?? newIds));
   const addressOf = (view: ClusterView, host: HostConfig, members?: readonly HostFacts[]): ClusterAddress =>
     network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, members);
   const possible = (view: ClusterView, host: HostConfig): readonly string[] => {
@@ -62,7 +64,7 @@ export const entriesForJoining = (
     (context: CheckContext) => new Map(hosts.map((host) => [host.address, choose(context, host)])),
   );
   const chosen: PeerEntries['chosen'] = (context, id) =>
-    newEntries(context).get(id) ?? listEntryFor(context.view, id);
+    newEntries(context).get(id) ?? memberEntry(context.view, id);
   return {
     chosen,
     issue: (context, id) => {
@@ -77,7 +79,7 @@ export const entriesForJoining = (
       );
     },
     candidates: (on, view) => {
-      const ofPeers = new Map(ids.map((id) => [view ? listEntryFor(view, id) : id, findWeavePort(view, id)]));
+      const ofPeers = new Map(ids.map((id) => [view ? memberEntry(view, id) : id, findWeavePort(view, id)]));
       const asked = [
         ...(newIds.includes(on) ? ofPeers.keys() : []),
         ...(view ? hosts.flatMap((host) => possible(view, host)) : newIds),

@@ -35,6 +35,14 @@ export const findAddressIn = (network: string, view: ClusterView, id: HostAddres
   return onlyOneOf(ips.includes(id) ? [id] : ips, [network]);
 };
 
+/** Finds the address of a new host where PEERS is empty, as on a single peer. Nothing then says which shared network is meant. */
+const findAddressWithoutList = (view: ClusterView, id: HostAddress): ClusterAddress => {
+  const { otherSubnets } = findPeerNetwork(view);
+  const shared = ownAddressesOf(view, id)?.filter(({ subnet }) => otherSubnets.includes(subnet)) ?? [];
+  const hasChoice = view.peers.length === 1 && new Set(shared.map(({ subnet }) => subnet)).size > 1;
+  return hasChoice ? { kind: 'several', ips: shared.map(({ ip }) => ip) } : { kind: 'as-named' };
+};
+
 /** Finds the address of a new host on the peers' network. `members` may have resolved the name by which it was named. */
 export const findClusterAddress = (
   view: ClusterView,
@@ -44,7 +52,9 @@ export const findClusterAddress = (
   const network = findPeerNetwork(view);
   const isConfigured = isIp(host.address) && loginName(host) !== host.address;
   const isReinstalled = view.peers.some(({ id }) => id === host.address);
-  if (isConfigured || isReinstalled || network.subnets.length === 0) return { kind: 'as-named' };
+  if (isConfigured || isReinstalled) return { kind: 'as-named' };
+  if (network.listed.length === 0) return findAddressWithoutList(view, host.address);
+  if (network.subnets.length === 0) return { kind: 'as-named' };
 
   const logsInElsewhere = view.peers.some(({ host: { peer } }) =>
     isIpv4(peer.host) ? !network.listed.includes(peer.host) : network.otherSubnets.length > 0,

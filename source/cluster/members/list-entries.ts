@@ -1,12 +1,21 @@
 import { mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
-import { hostPart, isIp, isIpv4, isLoopback, portSuffix, shortName } from '../../host/address.ts';
+import {
+  hostPart,
+  isIp,
+  isIpv4,
+  isLoopback,
+  portSuffix,
+  rangesOverlap,
+  shortName,
+} from '../../host/address.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { type ClusterAddress, possibleIps } from './cluster-address.ts';
 import { createEntryResolver } from './entry-resolver.ts';
+import { findPeerNetwork } from './peer-network.ts';
 
 /** Returns the entry that PEERS has for each host. */
 const entriesByHost = memoize(({ peers, outside }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
@@ -15,11 +24,31 @@ const entriesByHost = memoize(({ peers, outside }: ClusterView): ReadonlyMap<Hos
   return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
 });
 
+/** Returns the one address that a peer with several networks has in a subnet with these neighbours; otherwise undefined. */
+const addressBeside = (
+  view: ClusterView,
+  id: HostAddress,
+  neighbours: readonly string[],
+): string | undefined => {
+  const own = view.peers.find((peer) => peer.id === id)?.host.lastReading?.facts.addresses ?? [];
+  const adjacent = own.filter(({ subnet }) => neighbours.some((one) => rangesOverlap(subnet, one)));
+  return own.length > 1 && adjacent.length === 1 ? adjacent[0]?.ip : undefined;
+};
+
 /**
- * Returns the entry that PEERS has for a host, or its address if there is none. The config may call the host by another
- * name, which only this machine knows.
+ * Returns the entry that PEERS has for a host, which the config may call by a name that only this machine knows. A peer
+ * that no list has gets its address on the peers' network, or on that of the `newcomers` (addresses or subnets).
  */
-export const listEntryFor = (view: ClusterView, id: HostAddress): string => entriesByHost(view).get(id) ?? id;
+export const listEntryFor = (
+  view: ClusterView,
+  id: HostAddress,
+  newcomers: readonly string[] = [],
+): string => {
+  const listed = entriesByHost(view).get(id);
+  if (listed !== undefined) return listed;
+  const ip = addressBeside(view, id, findPeerNetwork(view).listed) ?? addressBeside(view, id, newcomers);
+  return ip === undefined ? id : ip + portSuffix(id);
+};
 
 /** Returns an address with the port that most entries of PEERS have, if they have one. */
 export const withListPort = (view: ClusterView, address: string): string =>

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { buildView } from '../../../../source/cluster/build-view.ts';
 import { findAddressIn, findClusterAddress } from '../../../../source/cluster/members/cluster-address.ts';
 import { createEntryResolver } from '../../../../source/cluster/members/entry-resolver.ts';
-import { chooseNewEntry } from '../../../../source/cluster/members/list-entries.ts';
+import { chooseNewEntry, listEntryFor } from '../../../../source/cluster/members/list-entries.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
 import { withNewPeer } from '../../../../source/host/inventory.ts';
 import { readOwnAddresses } from '../../../../source/host/own-addresses.ts';
@@ -124,6 +124,32 @@ describe('the address of a new host in the cluster', () => {
     const { view, peer } = withNewHost('two networks', 'new', '192.168.0.9/24 10.0.0.9/24');
     const members = [hostFacts({ file: file(all(3), { resolved: { new: resolvedTo } }) })];
     expect(chooseNewEntry(view, peer, null, members, findClusterAddress(view, peer, members))).toBe(entry);
+  });
+});
+
+describe('a peer with two networks that no list has', () => {
+  const withList = (list: string[], count: number) =>
+    peersOf('two networks')
+      .slice(0, count)
+      .map((host, at): HostState => {
+        const reading = { ...host.lastReading, facts: { ...host.lastReading?.facts, file: file(list) } };
+        const peer = inventoryPeer({ address: `192.168.0.${at + 1}` });
+        return { ...host, peer, reading, lastReading: reading } as HostState;
+      });
+
+  it("is listed on the peers' network", () => {
+    const view = buildView('prod', withList(['10.0.0.1'], 3), { now: 1000 });
+    expect(listEntryFor(view, '192.168.0.2')).toBe('10.0.0.2');
+  });
+
+  it('leaves the choice of the network to a person if it is alone, and follows that choice', () => {
+    const spare = withNewHost('two networks', '192.168.0.9', '192.168.0.9/24 10.0.0.9/24');
+    const view = buildView('prod', [...withList([], 1), ...spare.view.outside], { now: 1000 });
+    expect(findClusterAddress(view, spare.peer)).toEqual({
+      kind: 'several',
+      ips: ['192.168.0.9', '10.0.0.9'],
+    });
+    expect(listEntryFor(view, '192.168.0.1', ['10.0.0.9'])).toBe('10.0.0.1');
   });
 });
 
