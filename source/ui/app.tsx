@@ -80,23 +80,33 @@ const drawOnce = memoize(draw);
 
 const changeSnapshot = ({ change }: ChangeUiState) => change?.snapshot() ?? null;
 
-/** The root component of the console. It reads the models, draws the current screen and handles the keys. */
-export function App(props: AppProps) {
-  const { session, options, faults, service, shownFrame, questions, testTraffic, wall } = props;
-  const { columns: terminalColumns, rows } = useWindowSize();
-  const { state, current, set } = useLatest(initialStateAt(props.opening));
-  const { at } = state;
-  const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
-  const maintenance = useChange(props, baseScreen === 'lock');
-  const suspend = useSuspend();
-  const columns = useIsScreenReaderEnabled()
-    ? Math.min(terminalColumns, screenReaderColumns)
-    : terminalColumns;
-  const hasClusters = Boolean(props.onClusters);
-  const height = Math.max(1, rows - 1);
-  const [canSave, setCanSave] = useState(props.save !== null);
+/** Returns the panel that the change screen shows; null if there is no change. */
+function changePanel(
+  context: Omit<ScreenContext, 'panel'>,
+  planned: ChangeUiState['planned'],
+): ScreenContext['panel'] {
+  const { change, state, lock, model, columns, height } = context;
+  if (change === null) return null;
+  const isTypingTicket = state.at.screen === 'dialog' && state.at.dialog.purpose === 'ticket';
+  return describeChange(change.run, change.steps, change.now, {
+    ticket: isTypingTicket ? null : (planned?.reason ?? ''),
+    log: change.log,
+    evidence: () => watchedEvidence({ lock, model }),
+    keepsLog: !model.inventory.copy,
+    starting: planned === null ? null : lock.busy,
+    likelyCause: (blocks) => describeLikelyCause(model.view, change.run.procedure, blocks),
+    fits: fitsOnScreen(columns, height),
+  });
+}
 
-  const buildContext = useMemo(() => {
+/** Returns a memoized function that builds the `ScreenContext` for the terminal's current size. */
+function useContextBuilder({ service, faults, testTraffic, wall, onClusters }: AppProps, canSave: boolean) {
+  const size = useWindowSize();
+  const columns = useIsScreenReaderEnabled() ? Math.min(size.columns, screenReaderColumns) : size.columns;
+  const height = Math.max(1, size.rows - 1);
+  const hasClusters = Boolean(onClusters);
+
+  return useMemo(() => {
     const can = {
       change: service !== null,
       testTraffic: testTraffic !== null,
@@ -107,22 +117,24 @@ export function App(props: AppProps) {
     return memoize(
       (model: Model, changes: ChangeUiState, change: ScreenContext['change'], state: UiState) => {
         const { planned, lock, earlier } = changes;
-        const isTyped = state.at.screen === 'dialog' && state.at.dialog.purpose === 'ticket';
-        const panel =
-          change &&
-          describeChange(change.run, change.steps, change.now, {
-            ticket: isTyped ? null : (planned?.reason ?? ''),
-            log: change.log,
-            evidence: () => watchedEvidence({ lock, model }),
-            keepsLog: !model.inventory.copy,
-            starting: planned === null ? null : lock.busy,
-            likelyCause: (blocks) => describeLikelyCause(model.view, change.run.procedure, blocks),
-            fits: fitsOnScreen(columns, height),
-          });
-        return { model, wall: wall(), columns, height, can, change, panel, lock, earlier, state };
+        const context = { model, wall: wall(), columns, height, can, change, lock, earlier, state };
+        return { ...context, panel: changePanel(context, planned) };
       },
     );
   }, [columns, height, service, faults, canSave, hasClusters, testTraffic, wall]);
+}
+
+/** The root component of the console. It reads the models, draws the current screen and handles the keys. */
+export function App(props: AppProps) {
+  const { session, options, faults, shownFrame, questions, testTraffic } = props;
+  const { state, current, set } = useLatest(initialStateAt(props.opening));
+  const { at } = state;
+  const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
+  const maintenance = useChange(props, baseScreen === 'lock');
+  const suspend = useSuspend();
+  const [canSave, setCanSave] = useState(props.save !== null);
+  const buildContext = useContextBuilder(props, canSave);
+
   /** Returns the context that would be drawn now. Keys act on this, not on the last rendered frame. */
   const currentContext = () =>
     buildContext(session.snapshot(), maintenance.current(), changeSnapshot(maintenance.current()), current());
@@ -138,7 +150,7 @@ export function App(props: AppProps) {
     update,
     testTraffic,
     testConnection: props.testConnection,
-    say: (text, stays) => {
+    say: (text, { stays } = {}) => {
       const { model, change } = currentContext();
       update((state) => ({
         ...state,

@@ -1,15 +1,21 @@
 import { clean } from '../base/text/clean.ts';
 import type { Millis } from '../base/time.ts';
 import type { ScreenContext } from './screen-context.ts';
+import { isChangeOpen } from './screen-context.ts';
 
-/** Whether the console needs a person: `wait` while it works, a text for the window title once it does, or null if idle. */
+/**
+ * Whether the console needs a person: `wait` while it works, a text for the window title once it does, or
+ * null if idle.
+ */
 export type Attention = 'wait' | `${string}: ${string}` | null;
 
 /** Returns the attention that the change, or the prime screen, needs now. */
 export const neededAttention = ({ panel, change, state, model: { view } }: ScreenContext): Attention => {
-  const watchesPrime = change?.run.ended !== null && state.at.screen === 'prime';
-  if (watchesPrime && view.quorum.ipam.phase === 'awaiting-consensus') return 'wait';
-  if (watchesPrime) return view.space.rings.length > 0 ? 'prime: done' : 'prime: not done';
+  const isWatchingPrime = !isChangeOpen(change) && state.at.screen === 'prime';
+  if (isWatchingPrime) {
+    if (view.quorum.ipam.phase === 'awaiting-consensus') return 'wait';
+    return view.space.rings.length > 0 ? 'prime: done' : 'prime: not done';
+  }
   // A person who has paused the change is at the terminal already.
   if (panel === null || (change?.run.ended?.how === 'paused' && !change.run.pausing)) return null;
   if (panel.kind === 'busy') return 'wait';
@@ -21,6 +27,7 @@ export const neededAttention = ({ panel, change, state, model: { view } }: Scree
 /** After a wait of this length, a person is probably looking at something else. */
 const longWait: Millis = 30_000;
 
+const ringBell = '\u0007';
 const saveTitle = '\u001B[22;2t';
 const restoreTitle = '\u001B[23;2t';
 const setTitle = (text: string): string => `\u001B]2;${clean(text, 120)}\u001B\\`;
@@ -36,8 +43,13 @@ export const createAttentionSignal = (write: (text: string) => void, now: () => 
     // A terminal that can't restore a title gets an empty one.
     if (hasTitle) write(`${setTitle('')}${restoreTitle}`);
     const isLate = waitsSince !== null && now() - waitsSince > longWait;
-    hasTitle = need !== 'wait' && need !== null && (isLate || hasTitle);
-    if (hasTitle) write(`${saveTitle}${setTitle(`weave-console: ${need}`)}${bell && isLate ? '\u0007' : ''}`);
+    const needsPerson = need !== 'wait' && need !== null;
+    hasTitle = needsPerson && (isLate || hasTitle);
+    if (hasTitle) {
+      const title = setTitle(`weave-console: ${need}`);
+      const sound = bell && isLate ? ringBell : '';
+      write(saveTitle + title + sound);
+    }
     waitsSince = need === 'wait' ? (waitsSince ?? now()) : null;
   };
 };

@@ -41,14 +41,16 @@ export const confirmWordField = (word: string, purpose: string) =>
   ({ prompt: `Type ${word} to ${purpose}`, word, decides: true }) as const;
 
 /** Returns the error message if a dialog doesn't accept this text, or null if it does. */
-export const validateAnswer = ({ word, refuse }: Dialog, text: string): string | null =>
-  word !== undefined && text !== word ? `That is not ${word}. Nothing was done.` : (refuse?.(text) ?? null);
+export function validateAnswer({ word, refuse }: Dialog, text: string): string | null {
+  if (word !== undefined && text !== word) return `That is not ${word}. Nothing was done.`;
+  return refuse?.(text) ?? null;
+}
 
 /** Builds the dialog for a question of an SSH login: a password, a code, or whether to trust a host key. */
 export const loginDialog = (
   login: Question,
   reply: (question: Question, reply: Reply | null) => void,
-  forAll = false,
+  { forAll = false } = {},
 ): Dialog => {
   const { where } = login;
   const common = {
@@ -56,33 +58,33 @@ export const loginDialog = (
     onAnswer: (text: string) => reply(login, { secret: new Secret(text), forAll }),
     onCancel: () => reply(login, null),
   };
-  if (login.kind === 'host-key')
+  if (login.kind === 'host-key') {
+    const keyType = /ed25519|ecdsa|rsa/.exec(login.print)?.[0];
     return {
       ...common,
       about: [
         `Trust the host key of ${where}?`,
         `${login.name} is new here. Its key: ${login.print}`,
-        `Compare it on the host: ssh-keygen -lf /etc/ssh/ssh_host_${/ed25519|ecdsa|rsa/.exec(login.print)?.[0]}_key.pub`,
+        `Compare it on the host: ssh-keygen -lf /etc/ssh/ssh_host_${keyType}_key.pub`,
       ],
       prompt: 'trust it, as ssh would',
       yes: true,
       decides: true,
     };
-  const shared = forAll ? 'For all hosts that ask.' : 'For this host only. Tab: for all hosts that ask.';
+  }
+
+  const about = [`${where} asks for this:`];
+  if (login.about !== '') about.push(login.about);
+  const dialog: Dialog = { ...common, about, prompt: login.text, hidden: login.hidden };
+  if (!login.sharable) return dialog;
+
+  const scope = forAll ? 'For all hosts that ask.' : 'For this host only. Tab: for all hosts that ask.';
   return {
-    ...common,
-    about: [
-      `${where} asks for this:`,
-      ...(login.about === '' ? [] : [login.about]),
-      ...(login.sharable ? [shared] : []),
-    ],
-    prompt: login.text,
-    hidden: login.hidden,
-    ...(login.sharable && {
-      tab: {
-        label: forAll ? 'only this host' : 'for all hosts',
-        dialog: () => loginDialog(login, reply, !forAll),
-      },
-    }),
+    ...dialog,
+    about: [...about, scope],
+    tab: {
+      label: forAll ? 'only this host' : 'for all hosts',
+      dialog: () => loginDialog(login, reply, { forAll: !forAll }),
+    },
   };
 };

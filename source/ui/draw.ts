@@ -92,7 +92,8 @@ function dialogScreen(context: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
     return commandScreen(insidePage(context), below, question);
   const isLogin = at.dialog.login !== undefined;
   const pane = mainPane(columns, isLogin ? 'log in' : 'your decision', 'plain', question);
-  const [room, keys] = [bodyHeight(context), keyHints(context)];
+  const room = bodyHeight(context);
+  const keys = keyHints(context);
   // A login question interrupts the person, so the peers stay visible below it.
   if (isLogin && question.length + frameHeight + roomForPeers < room)
     return createDrawing(dashboardScreen(context, pane).body, keys);
@@ -100,7 +101,7 @@ function dialogScreen(context: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
   return createDrawing(body, keys, { cut });
 }
 
-/** The columns beside a long filter below which no keys are shown. */
+/** The least width that the key hints need beside a filter. With less, they are hidden. */
 const minKeysWidth = 12;
 
 /** Adds the header and the notice to a drawing, and keeps the keys that fit on the bar. */

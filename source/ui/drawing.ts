@@ -36,8 +36,8 @@ const noticeRoom = ({ state: { at }, height }: ScreenContext): number =>
   at.screen === 'change' || at.screen === 'dialog' ? 1 : Math.floor(height / 5);
 
 /**
- * Returns the lines of the notice; none if none is shown. It disappears after a while, or as soon as the change has another
- * state, because it could mislead then.
+ * Returns the lines of the notice; none if none is shown. It disappears after a while, or as soon as the
+ * change has another state, because it could mislead then.
  */
 export const noticeLines = (context: ScreenContext): readonly string[] => {
   const { state, model, change, columns } = context;

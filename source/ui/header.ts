@@ -6,13 +6,16 @@ import { describeLastTest, describeTraffic, testAge } from '../cluster/traffic/d
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { describeHealth } from '../findings/index.ts';
 import { formatLockOwner, hasKnownOwner, type LockView } from '../session/change/lock-view.ts';
-import { isReleasingOwnLock, type ScreenContext } from './screen-context.ts';
+import { atLevel, drawParts, type Part, partsFit, shortenToFit, shortestLevel } from './header-layout.ts';
+import { isChangeOpen, isReleasingOwnLock, type ScreenContext } from './screen-context.ts';
 import { severityGlyph } from './text/glyphs.ts';
-import { badgeTone, type Tone } from './text/palette.ts';
+import { badgeTone } from './text/palette.ts';
 import { fitText, type Line, lineWidth, span, withRight } from './text/spans.ts';
 
-/** A part of the header. `texts` has its full text first, then ever shorter ones for narrow terminals. */
-type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };
+/** The widest that the name of the cluster, or of the lock's owner, may be. */
+const maxNameWidth = 24;
+
+const truncateName = (name: string): string => fitText(name, Math.min(width(name), maxNameWidth));
 
 /** Returns the part that says who may change the cluster now: this console, another one, or nobody. */
 function lockPart(context: ScreenContext): Part {
@@ -25,21 +28,21 @@ function lockPart(context: ScreenContext): Part {
   }
   const part = holderPart(isReleasingOwnLock(context) ? null : lock.view);
   if (can.change) return part;
+  // The SNAPSHOT badge implies READ-ONLY, so that word may be dropped.
+  const isSnapshot = model.inventory.copy?.kind === 'snapshot';
+  if (part.tone === 'plain') return { tone: 'strong', texts: isSnapshot ? ['READ-ONLY', ''] : ['READ-ONLY'] };
   const [long, short = long] = part.texts;
-  // The SNAPSHOT badge implies READ-ONLY, so that word may go.
-  const shortest = model.inventory.copy?.kind === 'snapshot' ? [part.tone === 'plain' ? '' : short] : [];
-  return part.tone === 'plain'
-    ? { tone: 'strong', texts: ['READ-ONLY', ...shortest] }
-    : { tone: part.tone, texts: [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`, ...shortest] };
+  const texts: Part['texts'] = [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`];
+  return { tone: part.tone, texts: isSnapshot ? [...texts, short] : texts };
 }
 
 /** Returns the part for a lock that no open change of this console holds. */
 function holderPart(view: LockView | null): Part {
   const who = hasKnownOwner(view) ? formatLockOwner(view) : '';
-  const by = who === '' ? '' : ` by ${fitText(who, Math.min(width(who), 24))}`;
+  const by = who === '' ? '' : ` by ${truncateName(who)}`;
   switch (view?.kind) {
     case 'held':
-      // Without a record somebody is just taking or releasing it. So is this console, as its change is over.
+      // A lock without a record is being taken or released. So is our own, because our change is over.
       if (view.record === null || view.whose === 'this-console')
         return { tone: 'plain', texts: ['lock busy', 'lock busy', ''] };
       return { tone: 'badge-yellow', texts: [`LOCKED${by}`, 'LOCKED'] };
@@ -76,89 +79,105 @@ function dataAge({ model: { view, now, inventory } }: ScreenContext) {
   if (polls.length < view.peers.length)
     return span(`checked ${polls.length} of ${view.peers.length}`, 'info');
   const oldest = now - Math.min(now, ...polls);
-  const late = oldest > inventory.interval * 2 + 1000;
-  return span(
-    oldest < liveAge && !late ? 'live' : `updated ${formatTimeAgo(oldest)}`,
-    late ? 'critical' : 'dim',
-  );
+  const isLate = oldest > inventory.interval * 2 + 1000;
+  if (oldest < liveAge && !isLate) return span('live', 'dim');
+  return span(`updated ${formatTimeAgo(oldest)}`, isLate ? 'critical' : 'dim');
 }
 
-/** Returns the health. Right after a change, a warning may come from files that were read before it, so it waits for new readings. */
+/**
+ * Returns the health. Right after a change, a warning may come from files that were read before it, so it
+ * waits for new readings.
+ */
 function currentHealth({ model: { view }, change, lock }: ScreenContext): StatusText {
   const health = describeHealth(view);
-  const isOthers = hasKnownOwner(lock.view) && lock.view.whose !== 'this-console';
-  const isReadAgain = change?.run.ended?.how === 'finished' && view.change && !isOthers;
-  return isReadAgain && health.tone === 'warning' ? { tone: 'plain', text: 'checking' } : health;
+  const isLockedByOthers = hasKnownOwner(lock.view) && lock.view.whose !== 'this-console';
+  const awaitsNewReadings = change?.run.ended?.how === 'finished' && view.change && !isLockedByOthers;
+  return awaitsNewReadings && health.tone === 'warning' ? { tone: 'plain', text: 'checking' } : health;
+}
+
+function healthPart({ model: { view } }: ScreenContext, health: StatusText): Part {
+  const tone = shownSeverity(view, health.tone);
+  const sign = severityGlyph[tone];
+  const long = `${sign} ${health.text}`;
+  const short = `${sign} ${health.short ?? health.text}`;
+  if (!health.nameless) return { tone, texts: [long, short] };
+  return { tone, texts: [long, `${sign} ${health.nameless}`, short] };
+}
+
+function quorumPart({ model: { view, inventory } }: ScreenContext): Part {
+  const { tone, text, short = text, shortest = short } = describeQuorum(view);
+  const texts: Part['texts'] = [text, short, shortest];
+  const mayBeHidden = tone === 'good' || inventory.copy?.kind === 'snapshot';
+  return { tone, texts: mayBeHidden ? [...texts, ''] : texts, isQuorum: true };
+}
+
+/** Returns the health, the quorum and the lock, shortened to fit into `room` columns if they can. */
+function statusParts(context: ScreenContext, room: number): readonly Part[] {
+  const lock = lockPart(context);
+  const quorum = quorumPart(context);
+  // During a change the health is left out, because it would report the change's own effects.
+  if (isChangeOpen(context.change)) return shortenToFit([lock, quorum], room);
+
+  const health = currentHealth(context);
+  const repeatsHealth = quorum.texts[0].toLowerCase() === health.text.toLowerCase();
+  const first = healthPart(context, health);
+  const parts = repeatsHealth ? [first, lock] : [first, quorum, lock];
+  // The health is shortened last: the name of a finding says more than the long form of the quorum.
+  const withFullHealth = shortenToFit(parts, room, { fromIndex: 1, maxLevel: shortestLevel });
+  return shortenToFit(withFullHealth, room);
+}
+
+/**
+ * Appends the traffic part if it fits. To make room for a running or finished test, the quorum is shortened, and
+ * hidden if it is fine.
+ */
+function withTraffic(context: ScreenContext, parts: readonly Part[], room: number): readonly Part[] {
+  const { model } = context;
+  const { tone, texts } = trafficPart(context);
+  const hasTest = model.view.traffic !== undefined || model.traffic.isRunning;
+
+  const maxQuorumLevel = hasTest ? shortestLevel : 0;
+  for (const text of texts) {
+    for (let level = 0; level <= maxQuorumLevel; level += 1) {
+      const shortened = parts.map((part) => (part.isQuorum ? atLevel(part, level) : part));
+      const candidate: Part[] = [...shortened, { tone, texts: [text] }];
+      if (partsFit(candidate, room)) return candidate;
+    }
+  }
+
+  if (!hasTest) return parts;
+  const withoutGoodQuorum = parts.filter((part) => !(part.isQuorum && part.tone === 'good'));
+  for (const text of texts) {
+    const candidate: Part[] = [...withoutGoodQuorum, { tone, texts: [text] }];
+    if (partsFit(candidate, room)) return candidate;
+  }
+  return parts;
+}
+
+/** Returns the cluster's name in its colour. A copy of a cluster says what it is, such as SNAPSHOT. */
+function nameBadge({ model: { inventory, view } }: ScreenContext) {
+  const copyKind = inventory.copy ? ` ${inventory.copy.kind.toUpperCase()}` : '';
+  return span(`${copyKind} ${truncateName(view.cluster)} `, badgeTone(inventory.color));
 }
 
 /** The terminal width below which the age of fresh data makes way for the health. */
 const minColumnsForAge = 50;
 
-/** Draws the first line of every screen: the cluster's name, health and quorum, the lock, the last traffic test, and the age of the data. */
+/**
+ * Draws the first line of every screen: the cluster's name, health and quorum, the lock, the last traffic
+ * test, and the age of the data.
+ */
 export function header(context: ScreenContext): Line {
-  const { inventory, view } = context.model;
-  const isSnapshot = inventory.copy?.kind === 'snapshot';
-  const health = currentHealth(context);
-  const quorum = describeQuorum(view);
-  const tone = shownSeverity(view, health.tone);
-  const sign = severityGlyph[tone];
-  const healthPart: Part = {
-    tone,
-    texts: [
-      `${sign} ${health.text}`,
-      ...(health.nameless ? [`${sign} ${health.nameless}`] : []),
-      `${sign} ${health.short ?? health.text}`,
-    ],
-  };
-  const short = quorum.short ?? quorum.text;
-  const isOptional = quorum.tone === 'good' || isSnapshot;
-  const quorumPart: Part = {
-    tone: quorum.tone,
-    texts: [quorum.text, short, quorum.shortest ?? short, ...(isOptional ? [''] : [])],
-  };
-  // During a change the health is left out, because it would report the change's own effects.
-  const isSame = quorum.text.toLowerCase() === health.text.toLowerCase();
-  const parts =
-    context.change?.run.ended === null
-      ? [lockPart(context), quorumPart]
-      : [healthPart, ...(isSame ? [] : [quorumPart]), lockPart(context)];
-  const copy = inventory.copy ? ` ${inventory.copy.kind.toUpperCase()}` : '';
-  const name = span(
-    `${copy} ${fitText(view.cluster, Math.min(width(view.cluster), 24))} `,
-    badgeTone(inventory.color),
-  );
+  const { copy } = context.model.inventory;
+  const name = nameBadge(context);
   let age = dataAge(context);
   const room = context.columns - lineWidth([name, age]) - 3;
-  const shorter = parts.map(() => 0);
-  const left = (levels: readonly number[] = shorter, more: Line = []): Line =>
-    parts
-      .map(({ tone, texts }, at) => span(texts[Math.min(levels[at] ?? 0, texts.length - 1)] ?? '', tone))
-      .concat(more)
-      .filter(({ text }) => text !== '')
-      .flatMap((part, at) => [span(at === 0 ? ' ' : '   '), part]);
-  const shorten = (from: number, rounds: readonly number[]): void => {
-    for (const round of rounds)
-      for (let at = parts.length - 1; at >= from && lineWidth(left()) > room; at -= 1)
-        shorter[at] = Math.max(shorter[at] ?? 0, round);
-  };
-  // The name of a finding says more than the long form of the quorum.
-  if (parts[0] === healthPart) shorten(1, [1, 2]);
-  shorten(0, [1, 2, 3]);
-  if (inventory.copy?.kind === 'snapshot' && lineWidth(left()) > room)
-    age = span(inventory.copy.takenOn, 'strong');
-  // Traffic gets the room that is left. For a test, the quorum gets shorter, and goes only if it is fine.
-  const [last, { isRunning }] = [context.model.view.traffic ?? null, context.model.traffic];
-  const traffic = trafficPart(context);
-  const quorumLevels =
-    last === null && !isRunning ? [[0]] : quorum.tone === 'good' ? [[0, 1, 2], [3]] : [[0, 1, 2]];
-  const withTraffic = (text: string, level: number): Line =>
-    left(
-      shorter.map((own, at) => (parts[at] === quorumPart ? Math.max(own, level) : own)),
-      [span(text, traffic.tone)],
-    );
-  const fitting = (context.change?.run.ended === null ? [] : quorumLevels)
-    .flatMap((levels) => traffic.texts.flatMap((text) => levels.map((level) => withTraffic(text, level))))
-    .find((candidate) => lineWidth(candidate) <= room);
-  const isAgeLeftOut = context.columns < minColumnsForAge && age.tone === 'dim';
-  return withRight([name, ...(fitting ?? left())], isAgeLeftOut ? '' : age.text, age.tone);
+
+  const status = statusParts(context, room);
+  // A snapshot makes room by showing only its date.
+  if (copy?.kind === 'snapshot' && !partsFit(status, room)) age = span(copy.takenOn, 'strong');
+  const parts = isChangeOpen(context.change) ? status : withTraffic(context, status, room);
+
+  const hidesAge = context.columns < minColumnsForAge && age.tone === 'dim';
+  return withRight([name, ...drawParts(parts)], hidesAge ? '' : age.text, age.tone);
 }

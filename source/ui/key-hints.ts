@@ -4,6 +4,7 @@ import type { KeyHint } from './body.ts';
 import { bindingLabel, keyBindings, worksOn } from './keys/index.ts';
 import { type KeyName, keyLabel } from './keys/key-names.ts';
 import type { ScreenContext } from './screen-context.ts';
+import { isChangeOpen } from './screen-context.ts';
 import { type Line, span } from './text/spans.ts';
 import type { ScreenName } from './ui-state.ts';
 
@@ -14,10 +15,12 @@ const essentialOnDashboard: readonly KeyName[] = ['q', 't', '/', 'C', 'p'];
 export function keyHints(context: ScreenContext, target: HostAddress | null = null): readonly KeyHint[] {
   const on = context.state.at.screen;
   const lacksLinks = context.model.view.missingLinks.length > 0;
-  const isEssential = (key: KeyName) =>
-    essentialKeys.includes(key) ||
-    (key === 'w' && context.change?.run.ended === null) ||
-    (on === 'dashboard' && (essentialOnDashboard.includes(key) || (key === 'm' && lacksLinks)));
+  const isEssential = (key: KeyName): boolean => {
+    if (essentialKeys.includes(key)) return true;
+    if (key === 'w') return isChangeOpen(context.change);
+    if (on !== 'dashboard') return false;
+    return essentialOnDashboard.includes(key) || (key === 'm' && lacksLinks);
+  };
   const hints = new Map<string, KeyHint>();
   for (const binding of keyBindings) {
     const label = binding.on.includes(on) ? bindingLabel(binding, { context, on, target }) : null;
@@ -37,7 +40,7 @@ export function keyHints(context: ScreenContext, target: HostAddress | null = nu
 /** The columns between two keys of the bar. */
 export const hintGap = 2;
 
-/** The columns that a name may take from other keys, with its space. A longer name gives way instead. */
+/** The columns that a host's name in a label may take from other hints, with its space. A longer name is dropped. */
 const roomForName = 3;
 
 const barWidth = (hints: readonly KeyHint[], labelWidth = ({ label }: KeyHint) => width(label)): number =>
@@ -51,23 +54,28 @@ function withFewerNames(hints: readonly KeyHint[], columns: number): readonly Ke
   return withFewerNames(hints.with(at, { ...hint, label: hint.nameless }), columns);
 }
 
-/** Returns the hints that fit into `columns`. They are dropped from the end: the essential ones later, and help and quit last. */
+function indexToDrop(hints: readonly KeyHint[]): number {
+  const optional = hints.findLastIndex(({ isEssential }) => !isEssential);
+  if (optional >= 0) return optional;
+  const essential = hints.findLastIndex(({ key }) => key !== '?' && key !== 'q');
+  // The first hint always stays.
+  return essential > 0 ? essential : hints.length - 1;
+}
+
+/**
+ * Returns the hints that fit into `columns`. They are dropped from the end: the essential ones later, and
+ * help and quit last.
+ */
 export function fittingHints(hints: readonly KeyHint[], columns: number): readonly KeyHint[] {
   const needed = barWidth(hints, ({ label, nameless = label }) =>
     Math.min(width(label), width(nameless) + roomForName),
   );
   if (needed <= columns || hints.length <= 1) return withFewerNames(hints, columns);
-  const dropped = [
-    hints.findLastIndex(({ isEssential }) => !isEssential),
-    hints.findLastIndex(({ key }, at) => at > 0 && key !== '?' && key !== 'q'),
-  ].find((at) => at >= 0);
-  return fittingHints(hints.toSpliced(dropped ?? -1, 1), columns);
+  return fittingHints(hints.toSpliced(indexToDrop(hints), 1), columns);
 }
 
 /** Draws one line for each key that has an `offer` and works now, for the pane of a screen. */
 export const offeredKeys = (context: ScreenContext, on: ScreenName): readonly Line[] =>
-  keyBindings.flatMap((command) =>
-    command.offer !== undefined && worksOn(command, { context, on, target: null })
-      ? [[span(command.keys.map(keyLabel).join(' '), 'key'), span(`  ${command.offer}`)]]
-      : [],
-  );
+  keyBindings
+    .filter((binding) => binding.offer !== undefined && worksOn(binding, { context, on, target: null }))
+    .map(({ keys, offer }) => [span(keys.map(keyLabel).join(' '), 'key'), span(`  ${offer}`)]);

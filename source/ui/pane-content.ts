@@ -7,7 +7,10 @@ import { blank, type Line, line, lineWidth } from './text/spans.ts';
  */
 export type PaneContent = {
   readonly title: string;
-  /** `heavy` is for the one thing on a screen that needs a person; `none` is for a terminal without room for a frame. */
+  /**
+   * `heavy` is for the one thing on a screen that needs a person; `none` is for a terminal without room for a
+   * frame.
+   */
   readonly frame: 'heavy' | 'thin' | 'none';
   /** The colour of a heavy frame. */
   readonly tone?: FrameTone;
@@ -71,10 +74,11 @@ export const framedIfRoom = (pane: PaneContent, room: number): PaneContent =>
     : { ...pane, frame: 'none', lines: [line(pane.title, 'inverse'), ...pane.lines] };
 
 /** Returns the first `count` lines. If there are more, the last of them says how many, and which key shows them. */
-export const firstLines = (lines: readonly Line[], count: number, key: string): readonly Line[] =>
-  lines.length <= count || count < 2
-    ? lines.slice(0, Math.max(0, count))
-    : [...lines.slice(0, count - 1), line(`${lines.length - count + 1} more lines (${key})`, 'dim')];
+export function firstLines(lines: readonly Line[], count: number, key: string): readonly Line[] {
+  if (lines.length <= count || count < 2) return lines.slice(0, Math.max(0, count));
+  const shown = lines.slice(0, count - 1);
+  return [...shown, line(`${lines.length - shown.length} more lines (${key})`, 'dim')];
+}
 
 /** Joins groups of lines with a blank line between them. Empty groups are left out. */
 export const separated = (...groups: readonly (readonly Line[])[]): readonly Line[] =>

@@ -1,5 +1,6 @@
 /**
- * The escape codes that set the terminal modes that the console relies on. Another program may have changed any of them.
+ * The escape codes that set the terminal modes that the console relies on. Another program may have changed
+ * any of them.
  */
 export const consoleModes = [
   '\u001B[?1049h', // the alternate screen
@@ -18,7 +19,10 @@ export const restoreRawMode = (keyboard: NodeJS.ReadStream): void => {
   keyboard.setRawMode(true);
 };
 
-const [pasteStart, pasteEnd] = ['\u001B[200~', '\u001B[201~'];
+const pasteStart = '\u001B[200~';
+const pasteEnd = '\u001B[201~';
+const ctrlC = '\u0003';
+const ctrlL = '\f';
 
 /**
  * Lets Ctrl-C and Ctrl-L end a paste whose end mark was lost. Ink would take every later key as a part of that paste.
@@ -32,9 +36,10 @@ export const guardPastes = (keyboard: NodeJS.ReadStream): (() => void) => {
   keyboard.read = (size) => {
     const chunk: unknown = read.call(keyboard, size);
     if (typeof chunk !== 'string') return chunk;
-    const text = isPasting && (chunk === '\u0003' || chunk === '\f') ? `${pasteEnd}${chunk}` : chunk;
+    const text = isPasting && (chunk === ctrlC || chunk === ctrlL) ? `${pasteEnd}${chunk}` : chunk;
     const recent = tail + text;
-    const [start, end] = [recent.lastIndexOf(pasteStart), recent.lastIndexOf(pasteEnd)];
+    const start = recent.lastIndexOf(pasteStart);
+    const end = recent.lastIndexOf(pasteEnd);
     if (start !== end) isPasting = start > end;
     tail = recent.slice(1 - pasteStart.length);
     return text;

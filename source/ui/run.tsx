@@ -45,6 +45,56 @@ export type Display = Pick<AppProps, 'suspend' | 'repair' | 'onQuit'> & {
 export const runConsole = (props: ClusterProps & TerminalProps): Promise<void> =>
   runInTerminal(props, (display) => display.consoleFor(props, null));
 
+/** Returns the controls that draw the whole screen again, after a resize or after another program had the terminal. */
+function createRepainter({
+  terminal,
+  keyboard,
+  hasScreenReader,
+  clearFrame,
+}: {
+  readonly terminal: NodeJS.WriteStream;
+  readonly keyboard: NodeJS.ReadStream;
+  readonly hasScreenReader: boolean;
+  /** Makes Ink forget its last frame. */
+  readonly clearFrame: () => void;
+}) {
+  let isSuspended = false;
+  let pending: NodeJS.Immediate | undefined;
+
+  /**
+   * Draws the whole screen. Ink writes only lines that differ from its last frame. But a terminal that shrinks moves
+   * what it showed, also when it has its old size again at once (a tmux zoom and back), so each SIGWINCH needs this.
+   */
+  const paintAll = (): void => {
+    if (hasScreenReader || isSuspended) return;
+    terminal.write(beginFrame);
+    clearFrame();
+    terminal.write(emptyScreen);
+    terminal.emit('resize');
+  };
+  /** Schedules `paintAll`: after React has taken the new size, and once for all signals that came together. */
+  const redraw = (): void => {
+    clearImmediate(pending);
+    pending = setImmediate(paintAll);
+  };
+  /** Sets the terminal's modes again, and redraws. */
+  const repair = (): void => {
+    if (isSuspended) return;
+    restoreRawMode(keyboard);
+    if (!hasScreenReader) terminal.write(consoleModes);
+    redraw();
+  };
+  /** Lets another program have the terminal. */
+  const whileSuspended = <T,>(work: () => Promise<T>): Promise<T> => {
+    isSuspended = true;
+    return work().finally(() => {
+      isSuspended = false;
+      redraw();
+    });
+  };
+  return { redraw, repair, whileSuspended, cancelRedraw: () => clearImmediate(pending) };
+}
+
 /**
  * Shows the screen that `first` returns until somebody quits or `leave` is aborted. The terminal is restored however it
  * ends. Rejects after an error in a screen.
@@ -58,17 +108,15 @@ export async function runInTerminal(
   /** These belong to the console that was opened last. A new console gets its own, so no confirmation carries over. */
   let shownFrame: ShownFrame | undefined;
   let onNeed: AppProps['onNeed'] | undefined;
-  let away = false;
-  /** Lets another program have the terminal. */
-  const whileAway = <T,>(work: () => Promise<T>): Promise<T> => {
-    away = true;
-    return work().finally(() => {
-      away = false;
-      redraw();
-    });
-  };
-  // The first frame would begin where the cursor is: behind keys that were echoed before the console read them.
   const keyboard = stdin ?? process.stdin;
+  const { redraw, repair, whileSuspended, cancelRedraw } = createRepainter({
+    terminal,
+    keyboard,
+    hasScreenReader,
+    clearFrame: () => instance.clear(),
+  });
+
+  // Raw mode stops the echo. The first frame would otherwise begin behind keys that were typed ahead.
   keyboard.setRawMode(true);
   const unguard = guardPastes(keyboard);
   const inTerminal = (screen: ReactNode) => (
@@ -78,8 +126,8 @@ export async function runInTerminal(
     </>
   );
   const display: Display = {
-    suspend: () => whileAway(suspend ?? stopThisJob),
-    repair: () => repair(),
+    suspend: () => whileSuspended(suspend ?? stopThisJob),
+    repair,
     onQuit: () => instance.unmount(),
     show: (screen) => {
       onNeed?.(null);
@@ -95,7 +143,7 @@ export async function runInTerminal(
           onNeed={onNeed}
           shownFrame={shownFrame}
           suspend={display.suspend}
-          shell={(peer) => whileAway(() => props.shell(peer))}
+          shell={(peer) => whileSuspended(() => props.shell(peer))}
           repair={display.repair}
           onQuit={display.onQuit}
         />
@@ -115,43 +163,21 @@ export async function runInTerminal(
     maxFps,
     onRender: () => shownFrame?.written(),
   });
-  /**
-   * Draws the whole screen. Ink writes only lines that differ from its last frame. But a terminal that shrinks moves
-   * what it showed, also when it has its old size again at once (a tmux zoom and back), so each SIGWINCH needs this.
-   */
-  const paintAll = (): void => {
-    if (hasScreenReader || away) return;
-    terminal.write(beginFrame);
-    instance.clear();
-    terminal.write(emptyScreen);
-    terminal.emit('resize');
-  };
-  let pending: NodeJS.Immediate | undefined;
-  // After React has taken the new size, and once for all signals that came together.
-  const redraw = (): void => {
-    clearImmediate(pending);
-    pending = setImmediate(paintAll);
-  };
-  const repair = (): void => {
-    if (away) return;
-    restoreRawMode(keyboard);
-    if (!hasScreenReader) terminal.write(consoleModes);
-    redraw();
-  };
+
   process.on('SIGWINCH', redraw);
   // After `kill -STOP` the shell had the terminal.
   process.on('SIGCONT', repair);
-  const left = (): void => instance.unmount();
-  leave?.addEventListener('abort', left);
-  if (leave?.aborted === true) left();
+  const unmount = (): void => instance.unmount();
+  leave?.addEventListener('abort', unmount);
+  if (leave?.aborted === true) unmount();
   try {
     await instance.waitUntilExit();
   } finally {
     process.removeListener('SIGWINCH', redraw);
     process.removeListener('SIGCONT', repair);
     unguard();
-    leave?.removeEventListener('abort', left);
-    clearImmediate(pending);
+    leave?.removeEventListener('abort', unmount);
+    cancelRedraw();
     onNeed?.(null);
     instance.cleanup();
   }
@@ -169,9 +195,9 @@ function EmptyScreen(): null {
 }
 
 /**
- * Handles Ctrl-Z: stops the whole job, wrappers such as npm included, as the terminal does outside raw mode. Where no
- * shell could continue it, the kernel ignores that and this simply returns. The SIGWINCH makes Node read the size of the
- * terminal, which may have changed meanwhile.
+ * Handles Ctrl-Z: stops the whole job, wrappers such as npm included, as the terminal does outside raw mode.
+ * Where no shell could continue it, the kernel ignores that and this simply returns. The SIGWINCH makes Node
+ * read the size of the terminal, which may have changed meanwhile.
  */
 async function stopThisJob(): Promise<void> {
   process.kill(0, 'SIGTSTP');

@@ -17,7 +17,10 @@ export type ScreenContext = {
   readonly columns: number;
   /** The lines to draw: one less than the terminal has, because a frame as tall as the screen flickers. */
   readonly height: number;
-  /** Whether this console may change the cluster, may test its traffic, has a demo to break, a cluster to save, and other clusters. */
+  /**
+   * Whether this console may change the cluster, may test its traffic, has a demo to break, a cluster to
+   * save, and other clusters.
+   */
   readonly can: {
     readonly change: boolean;
     readonly testTraffic: boolean;
@@ -40,8 +43,8 @@ export const currentDialog = ({ state: { at } }: ScreenContext): Dialog | null =
   at.screen === 'dialog' ? at.dialog : null;
 
 /**
- * Whether this console's change has ended, but the peers still show the lock as held. Releasing it takes a moment, during
- * which the lock may have no record that names its owner.
+ * Whether this console's change has ended, but the peers still show the lock as held. Releasing it takes a
+ * moment, during which the lock may have no record that names its owner.
  */
 export const isReleasingOwnLock = ({ change, lock: { view } }: ScreenContext): boolean =>
   change !== null &&
@@ -64,3 +67,6 @@ export const changeRecords = (context: ScreenContext): readonly ChangeRecord[] =
     reconcileRecord(record, { ...evidence, isWatched: record.opened.run === change?.run.id }),
   );
 };
+
+/** Whether there is a plan or a change that has not ended. */
+export const isChangeOpen = (change: ScreenContext['change']): boolean => change?.run.ended === null;

@@ -8,7 +8,10 @@ import type { ScreenContext } from './screen-context.ts';
 import { severityGlyph } from './text/glyphs.ts';
 import { type Line, span } from './text/spans.ts';
 
-/** Lists all that the timeline depends on. The view and the lock are new objects all the time, so only their parts count. */
+/**
+ * Lists all that the timeline depends on. The view and the lock are new objects all the time, so only their
+ * parts count.
+ */
 function timelineInputs({
   model: { view, events, found },
   earlier,
@@ -17,8 +20,15 @@ function timelineInputs({
 }: ScreenContext): readonly unknown[] {
   const record = lock.view && 'record' in lock.view ? lock.view.record : null;
   return [
-    ...[view.labels, events, earlier, change?.log.length, view.change?.kind, lock.view?.kind],
-    ...[record?.id, record?.epoch, record?.step?.id],
+    view.labels,
+    events,
+    earlier,
+    change?.log.length,
+    view.change?.kind,
+    lock.view?.kind,
+    record?.id,
+    record?.epoch,
+    record?.step?.id,
     ...found.keys(),
     ...view.peers.flatMap(({ name, nickname, host }) => [name, nickname, host.history]),
     ...view.outside.map(({ lastReading }) => lastReading?.facts.hostname),
@@ -67,14 +77,16 @@ export function eventLine({ wall: at, severity, text }: EventLine, wall: number)
 }
 
 /**
- * Formats the age of a finding: `for 4 min` if the hosts prove when it began, otherwise `seen for 3s`, or nothing if it has
- * just appeared. A peer is seen as down since it fell silent, which is before weave notices.
+ * Formats the age of a finding: `for 4 min` if the hosts prove when it began, otherwise `seen for 3s`, or
+ * nothing if it has just appeared. A peer is seen as down since it fell silent, which is before weave
+ * notices.
  */
 export function findingAge(finding: Finding, { model: { view, now, found }, wall }: ScreenContext): string {
   const { id, peers, key } = finding;
   const host = view.peers.find((peer) => peer.id === peers[0])?.host;
   const isDown = id === 'owner-unreachable' && peers.length === 1 && host?.poll?.kind === 'silent';
-  const seenFor = now - ((isDown ? host.since : found.get(key)) ?? now);
+  const firstSeen = isDown ? host.since : found.get(key);
+  const seenFor = now - (firstSeen ?? now);
   const onset = provenOnset(view, finding, wall - seenFor);
   if (onset !== null) return `for ${formatDuration(wall - onset)}`;
   return seenFor > 0 ? `seen for ${formatDuration(seenFor)}` : '';

@@ -135,10 +135,11 @@ export const toEnd: Update = move(() => lastPage);
 /** Scrolls the table of links sideways by this many columns. */
 export const scrollColumnsBy =
   (by: number): Update =>
-  (state, { maxLeft }) =>
-    state.at.screen === 'links'
-      ? { ...state, at: { ...state.at, left: clamp(Math.min(state.at.left ?? 0, maxLeft) + by, 0, maxLeft) } }
-      : state;
+  (state, { maxLeft }) => {
+    if (state.at.screen !== 'links') return state;
+    const left = Math.min(state.at.left ?? 0, maxLeft);
+    return { ...state, at: { ...state.at, left: clamp(left + by, 0, maxLeft) } };
+  };
 
 /** Opens a screen, and remembers the current one for the way back. Does nothing if that screen is open already. */
 export const showScreen =
@@ -146,7 +147,10 @@ export const showScreen =
   (state) =>
     state.at.screen === at.screen ? state : { ...state, at, back: [...state.back, state.at] };
 
-/** Goes back by one screen; on the dashboard it clears the filter. On the change screen it first closes the list of checks. */
+/**
+ * Goes back by one screen; on the dashboard it clears the filter. On the change screen it first closes the
+ * list of checks.
+ */
 export const goBack: Update = (before) => {
   if (before.at.screen === 'change' && before.at.open !== undefined)
     return { ...before, at: { screen: 'change' } };
@@ -169,8 +173,8 @@ export const goHomeAfterChange: Update = (state, viewport) => ({
 });
 
 /**
- * Opens the screen of the current change or plan, with the dashboard as the only way back. Does nothing while help that was
- * opened from the change screen is shown.
+ * Opens the screen of the current change or plan, with the dashboard as the only way back. Does nothing while
+ * help that was opened from the change screen is shown.
  */
 export const showChange: Update = (state, viewport) =>
   state.at.screen === 'help' && state.back.at(-1)?.screen === 'change'
@@ -195,8 +199,11 @@ export const updateDialog =
 export const fieldLength = { filter: 80, dialog: 400 } as const;
 
 /** Returns the text in the open field: a filter, or the answer of a dialog. */
-export const fieldText = ({ at, filter }: UiState): string =>
-  at.screen === 'dialog' ? at.text : at.screen === 'filter' ? filter : ('filter' in at && at.filter) || '';
+export function fieldText({ at, filter }: UiState): string {
+  if (at.screen === 'dialog') return at.text;
+  if (at.screen === 'filter') return filter;
+  return 'filter' in at ? (at.filter ?? '') : '';
+}
 
 /** Whether a text has all words of a typed filter, in any case. */
 export const hasAllWords = (text: string, filter: string): boolean =>
@@ -213,7 +220,10 @@ export const editField =
     return updateDialog(() => ({ text, wrong: undefined }))(state, viewport);
   };
 
-/** The screen on which the console opens. With `request`, it opens the plan of that change; with `resumes`, the unfinished one. */
+/**
+ * The screen on which the console opens. With `request`, it opens the plan of that change; with `resumes`,
+ * the unfinished one.
+ */
 export type Opening = Screen & { readonly request?: ChangeRequest; readonly resumes?: boolean };
 
 /** Returns the initial state with this screen open on top of the dashboard; without one, the dashboard itself. */

@@ -10,12 +10,19 @@ const Painted = memo(function Painted({ text }: { readonly text: string }) {
 
 type TextLineProps = { readonly line: Line; readonly width: number };
 
-/** One line of at most `width` columns. If its last span belongs at the right edge, the rest is cut to leave it room. */
+/**
+ * One line of at most `width` columns. If its last span belongs at the right edge, the rest is cut to leave
+ * it room.
+ */
 export const TextLine = memo(function TextLine({ line, width }: TextLineProps) {
   const { paint } = useTheme();
   const hasScreenReader = useIsScreenReaderEnabled();
-  const right = line.at(-1)?.isRight ? cutLine(line.slice(-1), width >> 1) : null;
-  if (right === null) return <Painted text={paint(cutLine(line, width)) || (hasScreenReader ? '' : ' ')} />;
+  if (!line.at(-1)?.isRight) {
+    // Ink gives an empty text no height.
+    const blank = hasScreenReader ? '' : ' ';
+    return <Painted text={paint(cutLine(line, width)) || blank} />;
+  }
+  const right = cutLine(line.slice(-1), Math.floor(width / 2));
   return (
     <Box width={width} justifyContent="space-between">
       <Box>

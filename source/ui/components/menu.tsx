@@ -15,7 +15,10 @@ type MenuProps = {
   readonly singleKey: SingleKey;
   /** Called with the index of the item on which Enter was pressed. */
   readonly onSelect: (index: number) => void;
-  /** Called if Enter came together with other keys. The cursor may not have been seen where it is, so nothing is chosen. */
+  /**
+   * Called if Enter came together with other keys. The cursor may not have been seen where it is, so nothing
+   * is chosen.
+   */
   readonly onRefused: () => void;
 };
 
@@ -29,13 +32,13 @@ function Item({ label, isSelected }: ItemProps) {
 
 const NoIndicator = () => null;
 
-/** The keys that `SelectInput` follows, if one comes alone. */
-const steps: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
+/** The keys that `SelectInput` handles itself if they arrive one at a time, and how far each moves the cursor. */
+const arrowMoves: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
 
 /**
- * Makes the `useInput` hooks that mount with this `key` listen before another key is read. They subscribe in an effect,
- * which React may run only after the frame is on the terminal, so that a key pressed on sight of it would be lost. React
- * runs all waiting effects before it renders the state that a layout effect has set.
+ * Makes the `useInput` hooks that mount with this `key` listen before another key is read. They subscribe in
+ * an effect, which React may run only after the frame is on the terminal, so that a key pressed on sight of
+ * it would be lost. React runs all waiting effects before it renders the state that a layout effect has set.
  */
 function useListenFromFirstFrame(key: string): void {
   const [, setMounted] = useState<string | null>(null);
@@ -43,8 +46,8 @@ function useListenFromFirstFrame(key: string): void {
 }
 
 /**
- * A list from which a person chooses one item. `SelectInput` moves the cursor and chooses. This adds Home, End and pages,
- * and the moves that a slow link delivers at once, of which `SelectInput` follows only one.
+ * A list from which a person chooses one item. `SelectInput` moves the cursor and chooses. This adds Home,
+ * End and pages, and the moves that a slow link delivers at once, of which `SelectInput` follows only one.
  */
 export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: MenuProps) {
   // `SelectInput` can't be told where its cursor is, so after a jump it starts anew there.
@@ -57,7 +60,13 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
   useInput((input, key) => {
     isEnter.current = key.return;
     const count = labels.length;
-    const moves: typeof steps = { ...steps, home: -count, end: count, 'page-up': -room, 'page-down': room };
+    const moves: typeof arrowMoves = {
+      ...arrowMoves,
+      home: -count,
+      end: count,
+      'page-up': -room,
+      'page-down': room,
+    };
     const names = parseKeys(input, key);
     if (names.length === 0 || names.some((name) => moves[name] === undefined)) return;
     const jump = () => {
@@ -68,7 +77,8 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
     const follow = () => {
       cursor.current = highlighted.current;
     };
-    if (names.join() in steps) singleKey.whenAlone(follow, jump);
+    const isSingleArrow = names.join() in arrowMoves;
+    if (isSingleArrow) singleKey.whenAlone(follow, jump);
     else jump();
   });
   // `SelectInput` also chooses by a digit, which no item shows.

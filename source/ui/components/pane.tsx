@@ -6,17 +6,19 @@ import { line, type Span } from '../text/spans.ts';
 import { Lines, TextLine } from './lines.tsx';
 import { useTheme } from './theme.tsx';
 
-const [across, down] = ['=', '|'];
 const heavyAscii: BoxProps['borderStyle'] = {
-  topLeft: across,
-  top: across,
-  topRight: across,
-  right: down,
-  bottomRight: across,
-  bottom: across,
-  bottomLeft: across,
-  left: down,
+  topLeft: '=',
+  top: '=',
+  topRight: '=',
+  right: '|',
+  bottomRight: '=',
+  bottom: '=',
+  bottomLeft: '=',
+  left: '|',
 };
+
+const asciiBorders = { heavy: heavyAscii, thin: 'classic' } as const;
+const unicodeBorders = { heavy: 'bold', thin: 'round' } as const;
 
 /** The props of a pane. */
 type PaneProps = PaneContent & {
@@ -48,7 +50,8 @@ export function Pane({
   const isHeavy = frame === 'heavy';
   const isFramed = frame !== 'none';
   const style = frameStyles[tone];
-  // In the frame, behind its corner and one more of its characters.
+  const borders = ascii ? asciiBorders : unicodeBorders;
+  // The title and the footer are drawn over the border, after its corner and one more character.
   const inFrame = { position: 'absolute', left: 1 } as const;
   return (
     <Box
@@ -58,7 +61,7 @@ export function Pane({
       flexShrink={0}
       paddingLeft={isFramed && !isFlush ? 1 : 0}
       {...(isFramed && {
-        borderStyle: isHeavy ? (ascii ? heavyAscii : 'bold') : ascii ? 'classic' : 'round',
+        borderStyle: isHeavy ? borders.heavy : borders.thin,
         borderColor: color && isHeavy ? style.color : undefined,
         borderDimColor: color && !isHeavy,
       })}

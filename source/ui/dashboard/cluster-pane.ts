@@ -12,7 +12,7 @@ import { describeLastTest } from '../../cluster/traffic/describe.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';
 import { type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
-import { changeRecords, type ScreenContext } from '../screen-context.ts';
+import { changeRecords, isChangeOpen, type ScreenContext } from '../screen-context.ts';
 import { type Field, fieldLines } from '../screens/peer.ts';
 import { severityGlyph } from '../text/glyphs.ts';
 import { type Line, span } from '../text/spans.ts';
@@ -21,14 +21,20 @@ import { smallClusterSize } from './peer-list.ts';
 const distinct = (texts: readonly string[]): readonly string[] =>
   [...new Set(texts)].filter((text) => text !== '-');
 
+/** Says whether the peers encrypt their traffic; empty if none of them reports it. */
+function describeEncryption(reports: ClusterView['reports']): string {
+  const settings = new Set(reports.flatMap(({ report }) => report.encryption ?? []));
+  if (settings.size === 0) return '';
+  if (settings.size > 1) return 'encrypted in part';
+  return settings.has(true) ? 'encrypted' : 'not encrypted';
+}
+
 /** Returns the versions, datapaths and encryption of the peers that answer: `2.8.1, sleeve, encrypted`. */
 function describeWeave({ reports }: ClusterView): string {
   const all = reports.map(({ report }) => report);
-  const [isEncrypted, ...others] = new Set(all.flatMap(({ encryption }) => encryption ?? []));
-  const encryption = others.length > 0 ? 'encrypted in part' : isEncrypted ? 'encrypted' : 'not encrypted';
   const versions = listNames(distinct(all.map(({ version }) => version)));
   const datapaths = distinct(all.map(describeDatapath)).join(' and ');
-  const parts = [versions, datapaths, isEncrypted === undefined ? '' : encryption];
+  const parts = [versions, datapaths, describeEncryption(reports)];
   return parts.filter((text) => text !== '').join(', ') || 'no peer answers';
 }
 
@@ -43,7 +49,8 @@ function describeContainers({ peers }: ClusterView): string {
 function describeAddresses(view: ClusterView): string {
   const use = addressUse(view);
   if (use === null) return view.space.range ?? 'not known';
-  return `${use.isComplete ? '' : 'at least '}${formatCount(use.used)} of ${formatCount(use.usable)} used in ${use.range}`;
+  const usage = `${formatCount(use.used)} of ${formatCount(use.usable)} used in ${use.range}`;
+  return use.isComplete ? usage : `at least ${usage}`;
 }
 
 function routeFields(view: ClusterView): readonly Field[] {
@@ -60,7 +67,7 @@ const clusterFields = memoize((view: ClusterView): readonly Field[] => [
 
 /** Returns the field with the last change that was made from this machine; none while a change is open. */
 function lastChangeField(context: ScreenContext): readonly Field[] {
-  if (context.change?.run.ended === null) return [];
+  if (isChangeOpen(context.change)) return [];
   const last = changeRecords(context)
     .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
     .at(-1);

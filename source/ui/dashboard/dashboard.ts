@@ -5,7 +5,7 @@ import type { DashboardBody } from '../body.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
 import { frameHeight, type PaneContent, paneHeight, usableWidth, wideColumns } from '../pane-content.ts';
-import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
+import { isChangeOpen, isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import { searchPane } from '../screens/containers.ts';
 import { type Line, lineWidth, span, withRight } from '../text/spans.ts';
 import { clusterPane } from './cluster-pane.ts';
@@ -28,8 +28,8 @@ const minTableHeight = 9;
 /** The lines that the dashboard needs to show both a finding and the result of a search. */
 const roomForProblemAndSearch = 30;
 
-/** What all parts of the dashboard are chosen from. `width` and `height` are those of the column with the peers. */
-type Space = {
+/** The input of the dashboard's layout. `width` and `height` are those of the column with the peers. */
+type Layout = {
   readonly context: ScreenContext;
   readonly list: PeerList;
   readonly width: number;
@@ -42,36 +42,41 @@ const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...pane
 /** Draws the line that says who holds the lock or left a change unfinished; null if nobody else does. */
 function lockBanner(context: ScreenContext): Line | null {
   const { lock, change, model } = context;
-  if (change?.run.ended === null || isReleasingOwnLock(context) || !hasKnownOwner(lock.view)) return null;
+  if (isChangeOpen(change) || isReleasingOwnLock(context) || !hasKnownOwner(lock.view)) return null;
   const { view: held } = lock;
   const key = held.kind === 'left-behind' && context.can.change ? 'u resume' : '';
   const names = viewNames(model.view);
   const banner = (host: typeof names.host) =>
     withRight([span('▲ ', 'warning'), span(lockLine(held, { ...names, host }), 'strong')], key, 'key');
-  const [named, nameless] = [banner(names.host), banner(() => 'a host')];
-  // A long name gives way to the step.
-  return lineWidth(named) < usableWidth(context.columns) || lineWidth(named) <= lineWidth(nameless)
-    ? named
-    : nameless;
+  const named = banner(names.host);
+  if (lineWidth(named) < usableWidth(context.columns)) return named;
+  // A long host name is dropped, so that the step stays visible.
+  const nameless = banner(() => 'a host');
+  return lineWidth(nameless) < lineWidth(named) ? nameless : named;
 }
 
 /** Returns how many panes of links and traffic stand beside the first pane. */
-const networkPaneCount = ({ context: { columns, model }, width }: Space): number => {
+const networkPaneCount = ({ context: { columns, model }, width }: Layout): number => {
   if (columns < wideColumns || width < usableWidth(columns) || model.view.peers.length < 2) return 0;
   return columns < veryWideColumns ? 1 : 2;
 };
 
-/** Returns the row above the peers: `first` and, where the terminal is wide, links and traffic in at most `room` lines of text. */
-function topRow(space: Space, first: PaneContent, room: number): readonly PaneContent[] {
-  const { context, width } = space;
-  const count = Math.min(networkPaneCount(space), Math.floor((width - first.width) / (networkWidth - 3)));
-  const panes = [[], [linksOrTraffic], [linksPane, trafficPane]][count] ?? [];
-  const each = Math.floor((width - first.width) / count);
-  return [first, ...panes.map((pane) => pane(context, each, room))];
+/**
+ * Returns the row above the peers: `first` and, where the terminal is wide, links and traffic in at most
+ * `room` lines of text.
+ */
+function topRow(layout: Layout, first: PaneContent, room: number): readonly PaneContent[] {
+  const { context, width } = layout;
+  const freeWidth = width - first.width;
+  const count = Math.min(networkPaneCount(layout), Math.floor(freeWidth / (networkWidth - 3)));
+  if (count <= 0) return [first];
+  if (count === 1) return [first, linksOrTraffic(context, freeWidth, room)];
+  const half = Math.floor(freeWidth / 2);
+  return [first, linksPane(context, half, room), trafficPane(context, half, room)];
 }
 
 /** Returns the row below the peers in `height` lines: what a search found, or the selected peer and the timeline. */
-function bottomRow({ context, list, width, hasSide }: Space, height: number): readonly PaneContent[] {
+function bottomRow({ context, list, width, hasSide }: Layout, height: number): readonly PaneContent[] {
   const room = height - frameHeight;
   const peer = list.peers[list.cursor];
   if (room < 1) return [];
@@ -90,11 +95,14 @@ function bottomRow({ context, list, width, hasSide }: Space, height: number): re
   ];
 }
 
-/** Returns the column beside the peers of a large cluster: the cluster, its links, and the selected peer in what is left. */
-function sideColumn({ context, list, height }: Space): readonly PaneContent[] {
+/**
+ * Returns the column beside the peers of a large cluster: the cluster, its links, and the selected peer in
+ * what is left.
+ */
+function sideColumn({ context, list, height }: Layout): readonly PaneContent[] {
   const peer = list.peers[list.cursor];
   const cluster = clusterPane(context, sideWidth);
-  const fixed = [cluster, linksOrTraffic(context, sideWidth, Math.max(1, height >> 3))];
+  const fixed = [cluster, linksOrTraffic(context, sideWidth, Math.max(1, Math.floor(height / 8)))];
   const left = height - fixed.reduce((sum, pane) => sum + paneHeight(pane), 0);
   if (left < 0) return [{ ...cluster, lines: cluster.lines.slice(0, height - frameHeight) }];
   return peer && left >= minPaneHeight
@@ -102,10 +110,37 @@ function sideColumn({ context, list, height }: Space): readonly PaneContent[] {
     : fixed;
 }
 
-/** Returns the lines of the `left` ones that the bottom row gets although the table could use them. */
-function reservedBelow({ context, list }: Space, left: number): number {
-  if (list.search !== null) return Math.min(left - 4, Math.ceil(left / 2));
-  return context.columns >= wideColumns && left >= 22 ? Math.floor(left / 4) + 1 : 0;
+/** Returns how many of the free lines are reserved for the bottom row, even if the table could use them. */
+function reservedBelow({ context, list }: Layout, freeLines: number): number {
+  if (list.search !== null) return Math.min(freeLines - 4, Math.ceil(freeLines / 2));
+  if (context.columns < wideColumns || freeLines < 22) return 0;
+  return Math.floor(freeLines / 4) + 1;
+}
+
+/**
+ * Chooses the panes above the peers: the question, or else the first finding, or else the cluster's summary if it fits.
+ * `offeredKey` is the key that the finding's pane shows, which the key bar needn't repeat.
+ */
+function chooseTopRow(
+  layout: Layout,
+  question: PaneContent | null,
+  neededByTable: number,
+): { readonly panes: readonly PaneContent[]; readonly offeredKey?: string | null } {
+  if (question !== null) return { panes: topRow(layout, question, question.lines.length) };
+
+  const { context, list, width, height, hasSide } = layout;
+  const room = height - Math.min(neededByTable, minTableHeight) - frameHeight;
+  const firstWidth = width - networkPaneCount(layout) * networkWidth;
+  // Search results take priority over the finding, which the header still names.
+  const hasRoom = room >= 2 && (list.search === null || height >= roomForProblemAndSearch);
+  const target = list.peers[list.cursor]?.id ?? null;
+  const problem = hasRoom ? findProblem(context, firstWidth, room, target) : null;
+  if (problem !== null) return { panes: topRow(layout, problem.pane, room), offeredKey: problem.key };
+
+  if (hasSide || list.search !== null) return { panes: [] };
+  const summary = topRow(layout, clusterPane(context, firstWidth), room);
+  const fits = rowHeight(summary) + neededByTable + minPaneHeight <= height;
+  return { panes: fits ? summary : [] };
 }
 
 /**
@@ -122,35 +157,25 @@ export function dashboardScreen(context: ScreenContext, question: PaneContent | 
   const hasSide =
     columns >= veryWideColumns && model.view.peers.length > smallClusterSize && height > minTableHeight;
   const width = usableWidth(columns) - (hasSide ? sideWidth : 0);
-  const space: Space = { context, list, height, width, hasSide };
+  const layout: Layout = { context, list, height, width, hasSide };
 
-  const needed = fullTableHeight(context, list, width);
-  const topRoom = height - Math.min(needed, minTableHeight) - frameHeight;
-  const firstWidth = width - networkPaneCount(space) * networkWidth;
-  // What a person looks for goes before the finding, which the header still names.
-  const hasRoom = topRoom >= 2 && (list.search === null || height >= roomForProblemAndSearch);
-  const problem = question === null && hasRoom ? findProblem(context, firstWidth, topRoom, target) : null;
-  const urgent = question ?? problem?.pane ?? null;
-  const summaryRow = () => {
-    const row = topRow(space, clusterPane(context, firstWidth), topRoom);
-    return hasSide || list.search !== null || rowHeight(row) + needed + minPaneHeight > height ? [] : row;
-  };
-  const top = urgent === null ? summaryRow() : topRow(space, urgent, question?.lines.length ?? topRoom);
-
-  const left = height - rowHeight(top);
-  const tableHeight = Math.min(needed, left - Math.max(0, reservedBelow(space, left)));
+  const neededByTable = fullTableHeight(context, list, width);
+  const { panes: top, offeredKey } = chooseTopRow(layout, question, neededByTable);
+  const freeLines = height - rowHeight(top);
+  const tableHeight = Math.min(neededByTable, freeLines - Math.max(0, reservedBelow(layout, freeLines)));
   const peers = peerTable(context, list, width, tableHeight);
   const body: DashboardBody = {
     kind: 'dashboard',
     banner,
     top,
     peers,
-    bottom: bottomRow(space, left - tableHeight),
-    side: hasSide ? sideColumn(space) : [],
+    bottom: bottomRow(layout, freeLines - tableHeight),
+    side: hasSide ? sideColumn(layout) : [],
   };
-  const keys = keyHints(context, target).filter(({ key }) => key !== problem?.key);
+
+  const keys = keyHints(context, target).filter(({ key }) => key !== offeredKey);
   const row = peers.rows.find(({ id }) => id === target)?.line ?? [];
-  const text = () => clipboardText([row]).slice(2);
+  const text = () => clipboardText([row]).slice('▸ '.length);
   return createDrawing(body, keys, {
     page: Math.max(1, peers.rows.length),
     ids: list.peers.map(({ id }) => id),

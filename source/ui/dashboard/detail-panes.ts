@@ -28,9 +28,10 @@ function containerLines({ host }: PeerView, columns: number): readonly Line[] {
 
 function factLines({ model, wall }: ScreenContext, peer: PeerView, columns: number): readonly Line[] {
   const uptime = hostUptime(peer, wall);
-  const booted: readonly Field[] =
-    uptime === null ? [] : [['host up', uptime < 60_000 ? 'under a minute' : formatDuration(uptime)]];
-  return fieldLines([...weaveFields(peer, model), ...booted, ...hostFields(peer.host)], columns);
+  const fields: Field[] = [...weaveFields(peer, model)];
+  if (uptime !== null) fields.push(['host up', uptime < 60_000 ? 'under a minute' : formatDuration(uptime)]);
+  fields.push(...hostFields(peer.host));
+  return fieldLines(fields, columns);
 }
 
 /** Returns the pane with the containers of the selected peer, in at most `room` lines of text. */
@@ -54,12 +55,16 @@ export const factsPane = (context: ScreenContext, peer: PeerView, width: number,
     firstLines(factLines(context, peer, textWidth(width)), room, 'Enter'),
   );
 
-/** Returns one pane for both. The containers of a peer that answers come first, in at most half of the lines. */
+/**
+ * Returns one pane with a peer's containers and facts. The containers come first, and share the lines with
+ * the facts.
+ */
 export function peerPane(context: ScreenContext, peer: PeerView, width: number, room: number): PaneContent {
   const columns = textWidth(width);
   const facts = factLines(context, peer, columns);
+  const containerRoom = Math.max(Math.floor(room / 2), room - facts.length - 1, 3);
   const containers = currentContainers(peer.host).known
-    ? firstLines(containerLines(peer, columns), Math.max(room >> 1, room - facts.length - 1, 3), 'Enter')
+    ? firstLines(containerLines(peer, columns), containerRoom, 'Enter')
     : [];
   const lines = firstLines(separated(containers, facts), room, 'Enter');
   return thinPane(peerTitle(context, peer, width), width, lines);

@@ -55,7 +55,8 @@ const trafficSigns = memoize(({ pairs }: TrafficTest) => {
   const results = new Map(pairs.map(({ from, to, result }) => [`${from} ${to}`, result]));
   return (from: PeerView, to: HostAddress): Span => {
     const result = results.get(`${from.id} ${to}`) ?? 'unknown';
-    return result === 'ok' ? linkSign.established : isFailure(result) ? linkSign.none : linkSign.unknown;
+    if (result === 'ok') return linkSign.established;
+    return isFailure(result) ? linkSign.none : linkSign.unknown;
   };
 });
 
@@ -74,24 +75,27 @@ export function trafficPane({ model, wall, can }: ScreenContext, width: number, 
   const { text, tone, isStale } = describeLastTest(model.view, wall);
   // A matrix in which all works must not stand below a test that has failed, or that is stale.
   const isMisleading = tone !== 'plain' && last.pairs.every(({ result }) => result === 'ok');
-  const says = isStale
-    ? 'The test no longer counts: firewall rules have changed, or a new fault has appeared. t tests again.'
-    : isMisleading
-      ? `${upperFirst(describeTraffic(last).text)}.`
-      : summaryOf(last);
-  if (isMisleading || !hasRoomForMatrix(model, width, room))
-    return thinPane(
-      fitsTitle(text, width) ? text : 'traffic',
-      width,
-      paragraph(says, columns).slice(0, room),
+  if (!isMisleading && hasRoomForMatrix(model, width, room))
+    return matrixPane(text, width, peerMatrix(model, columns, trafficSigns(last)), trafficLegend);
+
+  const title = fitsTitle(text, width) ? text : 'traffic';
+  const textPane = (summary: string) => thinPane(title, width, paragraph(summary, columns).slice(0, room));
+  if (isStale)
+    return textPane(
+      'The test no longer counts: firewall rules have changed, or a new fault has appeared. t tests again.',
     );
-  return matrixPane(text, width, peerMatrix(model, columns, trafficSigns(last)), trafficLegend);
+  if (isMisleading) return textPane(`${upperFirst(describeTraffic(last).text)}.`);
+  return textPane(summaryOf(last));
 }
 
-/** Returns the pane of traffic if the last test found a fault that the links don't show; otherwise that of the links. */
+/**
+ * Returns the pane of traffic if the last test found a fault that the links don't show; otherwise that of the
+ * links.
+ */
 export function linksOrTraffic(context: ScreenContext, width: number, room: number): PaneContent {
   const { view } = context.model;
   const isLinked = view.peers.every(({ links }) => links.established >= links.expected);
   const hasFailed = view.traffic?.pairs.some(({ result }) => isFailure(result));
-  return (isLinked && hasFailed ? trafficPane : linksPane)(context, width, room);
+  if (isLinked && hasFailed) return trafficPane(context, width, room);
+  return linksPane(context, width, room);
 }

@@ -21,19 +21,23 @@ type Row = PeerRow & {
   readonly containers: string;
 };
 
+function formatUptime(uptime: number | null): string {
+  if (uptime === null) return '-';
+  return uptime < 60_000 ? '<1 min' : formatDuration(uptime);
+}
+
 const allRows = (view: ClusterView, wall: number): ReadonlyMap<PeerView, Row> => {
   const largest = Math.max(0, ...view.peers.map(({ ipam }) => ipam.share ?? 0));
   return new Map(
     view.peers.map((peer) => {
       const report = currentReport(peer.host);
-      const uptime = weaveUptime(peer, wall);
       const row: Row = {
         ...describeRow(view, peer),
         bar: largest === 0 ? 0 : (peer.ipam.share ?? 0) / largest,
         isFullyLinked: peer.links.established >= peer.links.expected,
         path: report ? describeDatapath(report) : '-',
         version: peer.version ?? '?',
-        uptime: uptime === null ? '-' : uptime < 60_000 ? '<1 min' : formatDuration(uptime),
+        uptime: formatUptime(weaveUptime(peer, wall)),
         containers: formatKnownCount(currentContainerCount(peer.host)),
       };
       return [peer, row];
@@ -47,7 +51,7 @@ const dimIfEmpty = (text: string): Span => span(text, text === '?' || text === '
 const barWidth = 10;
 
 /**
- * The columns of the table. Where they don't all fit, those with the highest `rank` go first. A column without a title
+ * The columns of the table. If they don't all fit, the highest `rank` is dropped first. A column without a title
  * belongs to the one before it.
  */
 const peerColumns: readonly (Column<Row> & { readonly rank: number })[] = [
@@ -88,25 +92,37 @@ const cursorColumn: Column<Row> = {
 };
 
 /** The narrowest and the widest gap between two columns. */
-const [minGap, maxGap] = [2, 8];
+const minGap = 2;
+const maxGap = 8;
+/** The width of `cursorColumn` with its padding. */
+const cursorWidth = 2;
+
+function tableWidth(columns: readonly { readonly width: number }[], gap: number): number {
+  const cells = columns.reduce((sum, { width }) => sum + width, 0);
+  return cursorWidth + cells + gap * (columns.length - 1);
+}
 
 /** Returns the columns that fit into `room`, spread over it. */
 function fittingColumns(rows: readonly Row[], room: number): readonly Column<Row>[] {
-  const sized = peerColumns.map((column) => ({
+  let kept = peerColumns.map((column) => ({
     ...column,
     width: Math.max(column.title?.length ?? 0, columnWidth(column, rows)),
   }));
-  const spare = (columns: typeof sized, gap: number) =>
-    room - columns.reduce((sum, { width }) => sum + width + gap, 2 - gap);
-  const upTo = (rank: number) => sized.filter((column) => column.rank <= rank);
-  const ranks = sized.map(({ rank }) => rank).sort((a, b) => b - a);
-  const kept = upTo(ranks.find((rank) => spare(upTo(rank), minGap) >= 0) ?? 0);
-  const gap = Math.max(minGap, Math.min(maxGap, Math.floor(spare(kept, 0) / (kept.length - 1))));
-  return kept.map((column, at) => ({
-    ...column,
-    title: column.title && fitText(column.title, column.width, column.align),
-    padding: [at === 0 ? 0 : column.title ? gap : 1, 0],
-  }));
+  const highestRank = Math.max(...kept.map(({ rank }) => rank));
+  for (let rank = highestRank; rank > 0 && tableWidth(kept, minGap) > room; rank -= 1) {
+    kept = kept.filter((column) => column.rank < rank);
+  }
+
+  const freeWidth = room - tableWidth(kept, 0);
+  const gap = Math.max(minGap, Math.min(maxGap, Math.floor(freeWidth / (kept.length - 1))));
+  return kept.map((column, index) => {
+    const gapBefore = column.title ? gap : 1;
+    return {
+      ...column,
+      title: column.title && fitText(column.title, column.width, column.align),
+      padding: [index === 0 ? 0 : gapBefore, 0],
+    };
+  });
 }
 
 /** The tones that a cell keeps in the highlighted row, so that a fault still shows there. */

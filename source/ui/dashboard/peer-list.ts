@@ -7,7 +7,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { cursorIndex, hasAllWords } from '../ui-state.ts';
 
-/** The most peers that keep their order, and whose links are shown as a matrix. */
+/** The size up to which a cluster's peers are listed in config order, and its links are shown as a matrix. */
 export const smallClusterSize = 12;
 
 /** The peers that the dashboard lists, and the one under the cursor. */
@@ -18,16 +18,17 @@ export type PeerList = {
   readonly search: ContainerSearch | null;
 };
 
-const troubleRank = { critical: 0, warning: 1, info: 3, plain: 3, good: 4 } as const;
-
 /** Returns the peers with the worst state first, then those that a finding names, then the rest. */
 export const troubleFirst = memoize((view: ClusterView): readonly PeerView[] => {
   const named = new Set(
     collectFindings(view).flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)),
   );
-  const rank = memoize((peer: PeerView) =>
-    Math.min(troubleRank[describePeer(peer, view).tone], named.has(peer.id) ? 2 : 3),
-  );
+  const rank = memoize((peer: PeerView) => {
+    const { tone } = describePeer(peer, view);
+    if (tone === 'critical') return 0;
+    if (tone === 'warning') return 1;
+    return named.has(peer.id) ? 2 : 3;
+  });
   return view.peers.toSorted((a, b) => rank(a) - rank(b));
 });
 
@@ -46,7 +47,10 @@ function matchesFilter(view: ClusterView, peer: PeerView, filter: string): boole
   return hasAllWords(text, filter);
 }
 
-/** Returns the peer on which the cursor is until a key is pressed: that with the worst problem and, of several, the fewest links. */
+/**
+ * Returns the peer on which the cursor is until a key is pressed: that with the worst problem and, of
+ * several, the fewest links.
+ */
 function defaultCursor(
   { model: { view }, change }: ScreenContext,
   ids: readonly HostAddress[],

@@ -19,33 +19,42 @@ import { type PeerList, troubleFirst } from './peer-list.ts';
 function tableTitle({ model: { view }, state: { filter } }: ScreenContext): string {
   const states = Map.groupBy(troubleFirst(view), (peer) => describePeer(peer, view).text);
   const counts = [...states].map(([state, peers]) => `${peers.length} ${state}`).join(', ');
-  return `peers${counts && `: ${counts}`}${filter && `; filtered by "${filter}"`}`;
+  let title = 'peers';
+  if (counts !== '') title += `: ${counts}`;
+  if (filter !== '') title += `; filtered by "${filter}"`;
+  return title;
 }
 
 /** Returns the text that lists the hosts that could be added. */
 function describeSpares(view: ClusterView, room: number): string {
   const ids = spareHosts(view);
   if (ids.length === 0) return '';
-  const forms = [
-    ids.map((id) => [...new Set([hostDisplayName(view, id), id])].join(' ')).join(', '),
-    formatHosts(view, ids),
-  ].map((names) => `spare hosts: ${names}`);
-  return forms.find((text) => width(text) <= room) ?? plural(ids.length, 'spare host');
+  const nameAndAddress = (id: string) => {
+    const name = hostDisplayName(view, id);
+    return name === id ? id : `${name} ${id}`;
+  };
+  const long = `spare hosts: ${ids.map(nameAndAddress).join(', ')}`;
+  if (width(long) <= room) return long;
+  const short = `spare hosts: ${formatHosts(view, ids)}`;
+  if (width(short) <= room) return short;
+  return plural(ids.length, 'spare host');
+}
+
+function describeEmptyList(filter: string, search: PeerList['search']): string {
+  if (filter === '') return 'No peers are configured.';
+  const container = search?.unknown.length ? 'known container' : 'container';
+  return `No peer matches "${filter}". No ${container} does either.`;
 }
 
 /** Draws what stands under the rows: that there are none, a host that is being added, and what is not checked. */
 function noteLines(context: ScreenContext, { peers, search }: PeerList, room: number): readonly Line[] {
   const { filter } = context.state;
   const joining = describeJoining(context.model.view);
-  const none =
-    filter === ''
-      ? 'No peers are configured.'
-      : `No peer matches "${filter}". No ${search?.unknown.length ? 'known ' : ''}container does either.`;
-  return [
-    ...(peers.length === 0 ? paragraph(none, room) : []),
-    ...(joining === null ? [] : [line(`  ${severityGlyph.info} ${joining}`, 'info')]),
-    ...(search === null ? uncheckedLines(context, room).slice(0, 2) : []),
-  ];
+  const lines: Line[] = [];
+  if (peers.length === 0) lines.push(...paragraph(describeEmptyList(filter, search), room));
+  if (joining !== null) lines.push(line(`  ${severityGlyph.info} ${joining}`, 'info'));
+  if (search === null) lines.push(...uncheckedLines(context, room).slice(0, 2));
+  return lines;
 }
 
 /** Returns the lines that the table needs to show all its peers. */

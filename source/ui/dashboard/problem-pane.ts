@@ -26,24 +26,30 @@ export function findProblem(
   const [first, ...others] = findingsInWorkOrder(view).filter(({ severity }) => severity !== 'info');
   const [mostSevere] = collectFindings(view);
   if (first === undefined || mostSevere === undefined) return null;
-  const draw = (isSpaced: boolean) => findingLines(context, first, textWidth(width), target, isSpaced);
-  const spaced = draw(true);
-  const whole = spaced.length <= room ? spaced : draw(false);
-  const next = others
-    .slice(0, Math.max(0, Math.min(3, room - whole.length - 1)))
-    .map(({ severity, peers, title }) => {
-      const shown = shownSeverity(view, severity, peers);
-      return [span(`${severityGlyph[shown]} `, shown), span(title)];
-    });
+
+  const draw = (options: { isSpaced: boolean }) =>
+    findingLines(context, first, textWidth(width), target, options);
+  const spaced = draw({ isSpaced: true });
+  const details = spaced.length <= room ? spaced : draw({ isSpaced: false });
+  const lines = [...firstLines(details, room, 'f')];
+
+  const roomForOthers = Math.max(0, Math.min(3, room - details.length - 1));
+  const otherTitles = others.slice(0, roomForOthers).map(({ severity, peers, title }) => {
+    const shown = shownSeverity(view, severity, peers);
+    return [span(`${severityGlyph[shown]} `, shown), span(title)];
+  });
+  if (otherTitles.length > 0) lines.push(line('Also:', 'dim'), ...otherTitles);
+
   const fix = findFixKey(context, first);
+  const offersFix = fix !== null && details.length <= room && (fix.target ?? target) === target;
   return {
     pane: {
       title: others.length === 0 ? '1 finding' : `1 of ${others.length + 1} findings (f)`,
       frame: 'heavy',
       tone: shownSeverity(view, mostSevere.severity, mostSevere.peers),
       width,
-      lines: [...firstLines(whole, room, 'f'), ...(next.length > 0 ? [line('Also:', 'dim'), ...next] : [])],
+      lines,
     },
-    key: fix !== null && whole.length <= room && (fix.target ?? target) === target ? fix.key : null,
+    key: offersFix ? fix.key : null,
   };
 }

@@ -61,7 +61,10 @@ export type ChangeControls = {
   readonly state: ChangeUiState;
   /** Returns the newest state, even before React has rendered it. */
   readonly current: () => ChangeUiState;
-  /** Checks a change and makes it the current plan. Resolves with the reason if that isn't possible, otherwise with null. */
+  /**
+   * Checks a change and makes it the current plan. Resolves with the reason if that isn't possible, otherwise
+   * with null.
+   */
   readonly plan: (request: ChangeRequest) => Promise<string | null>;
   /** Runs `read` once the login questions of the hosts are answered. */
   readonly afterLogins: <T>(read: () => Promise<T>) => Promise<T>;
@@ -71,18 +74,6 @@ export type ChangeControls = {
   readonly withLock: (busy: string, work: LockOperation) => Promise<'started' | 'removed' | 'refused'>;
   /** Reads the lock from the peers again, unless a lock operation is in progress. */
   readonly checkLock: () => Promise<void>;
-};
-
-/**
- * Returns how old the shown lock may get before it is read again, which costs a sudo on every peer. `hasNews`: the cluster
- * has changed since the last reading.
- */
-const maxLockAge = (view: LockView | null, peers: number, hasNews: boolean): Millis => {
-  // Somebody is just taking or releasing it.
-  if (view?.kind === 'held' && (view.record === null || view.whose === 'this-console')) return 1_000;
-  if (hasNews) return 2_000;
-  if (view?.kind === 'unknown') return 30_000;
-  return Math.min(Math.max(5_000, peers * 1_000), view?.kind === 'free' ? 30_000 : 10_000);
 };
 
 /** Returns a request with `HOST` for each `USER@HOST`. */
@@ -106,14 +97,133 @@ export type ChangeSources = {
   readonly readLastRecord?: () => ChangeRecord | null;
 };
 
-/**
- * Holds the current plan or change and the state of the lock, and returns the controls for them. It also reads the lock
- * periodically, so that everybody sees who is changing the cluster, and when the lock is free again.
- */
-export function useChange(
-  { service, session, readLock, lastRecord, readLastRecord, questions }: ChangeSources,
-  onLockScreen: boolean,
-): ChangeControls {
+/** The `ChangeUiState` as it is now, and the ways to update it. */
+type Store = {
+  readonly current: () => ChangeUiState;
+  /** Updates some fields. A change that is replaced moves to `earlier`. */
+  readonly update: (next: Partial<ChangeUiState>) => void;
+  readonly updateLock: (next: Partial<LockInfo>) => void;
+  readonly setEarlier: (earlier: readonly ChangeRecord[]) => void;
+};
+
+function createStore(current: Store['current'], set: (state: ChangeUiState) => void): Store {
+  const update = (next: Partial<ChangeUiState>): void => {
+    const { earlier, change } = current();
+    const replaced = 'change' in next ? change?.snapshot().log : undefined;
+    set({ ...current(), ...next, earlier: withRecord(earlier, replaced ?? []) });
+  };
+  return {
+    current,
+    update,
+    updateLock: (next) => update({ lock: { ...current().lock, ...next } }),
+    setEarlier: (earlier) => set({ ...current(), earlier }),
+  };
+}
+
+/** Returns the controls that open, edit and discard a plan. */
+function planControls(
+  { service, session, questions }: Pick<ChangeSources, 'service' | 'session' | 'questions'>,
+  { current, update }: Store,
+) {
+  /** Discards the current plan. `next`: the hosts of the plan that replaces it, which stay watched. */
+  const cancelPlan = (next: readonly HostAddress[] = []): void => {
+    const { planned, change } = current();
+    if (planned === null) return;
+    change?.send({ kind: 'pause' });
+    for (const host of changedHosts(planned)) if (!next.includes(host)) service?.forget(host);
+    update({ change: null, planned: null });
+  };
+
+  const whenLoggedIn = <T>(read: () => Promise<T>): Promise<T> =>
+    questions === null ? read() : afterLogins(session, questions.answered, read);
+
+  return {
+    afterLogins: whenLoggedIn,
+    cancelPlan: () => cancelPlan(),
+    plan: async (typed: ChangeRequest) => {
+      const asked = withoutUsers(typed);
+      let request = asked;
+      if (service === null) return 'This console is read-only.';
+      questions?.allowSudo();
+      const { change } = current();
+      if (change !== null && isOnlyWatching(change.snapshot().run)) change.send({ kind: 'pause' });
+      // The change before may still be releasing its lock, which would keep the new one from starting.
+      if (change !== null && change.snapshot().run.ended !== null) await change.ended;
+
+      const refused = (why: string): string => {
+        for (const host of changedHosts(asked)) service.forget(host);
+        return why;
+      };
+      try {
+        for (const host of [typed.target, ...(typed.newHosts ?? [])]) await service.prepare(host);
+        request = { ...asked, kind: chooseKind(asked.kind, asked, session.snapshot().view) };
+        const { kind, args } = request;
+        if (procedures[kind].params)
+          request = { ...request, params: await whenLoggedIn(() => service.resolveParams(kind, args)) };
+      } catch (error) {
+        return refused(errorMessage(error));
+      }
+
+      const planned = service.plan(request);
+      if (!planned.ok) return refused(planned.why);
+      cancelPlan(changedHosts(request));
+      update({ change: planned.maintenance, planned: request });
+      return null;
+    },
+    setTicket: (reason: string) => {
+      const { planned } = current();
+      if (planned !== null) update({ planned: { ...planned, reason } });
+    },
+  };
+}
+
+/** Returns the controls that take and read the lock. */
+function lockControls(
+  { service, readLock, readLastRecord }: Pick<ChangeSources, 'service' | 'readLock' | 'readLastRecord'>,
+  { current, update, updateLock, setEarlier }: Store,
+) {
+  /** Adds the change that held this lock to `earlier`, if another console on this machine has logged it. */
+  const loadRecordOf = (lockId: string): void => {
+    const newest = readLastRecord?.();
+    if (newest?.opened.lock !== lockId) return;
+    const { earlier, change, planned } = current();
+    const shown = change?.snapshot().run;
+    const isChangeRunning = shown?.ended === null && planned === null;
+    if (shown?.id === newest.opened.run || isChangeRunning) return;
+    const others = earlier.filter(({ opened }) => opened.run !== newest.opened.run);
+    setEarlier([...others, newest]);
+  };
+
+  return {
+    withLock: async (busy: string, work: LockOperation) => {
+      if (service === null) return 'refused';
+      updateLock({ busy, refused: null });
+      const answer = await work(service).catch((error: unknown) => refuse(errorMessage(error)));
+      if (!answer.ok) {
+        updateLock({ busy: null, refused: { ...answer, busy, retry: work }, view: answer.lock });
+        return 'refused';
+      }
+      const { planned, change } = current();
+      if (planned !== null) change?.send({ kind: 'pause' });
+      update({ change: answer.maintenance ?? null, planned: null, lock: unknownLock });
+      return answer.maintenance === undefined ? 'removed' : 'started';
+    },
+    dropRefusal: () => updateLock({ refused: null }),
+    checkLock: async () => {
+      const before = current().lock;
+      if (before.busy !== null) return;
+      const view = await readLock().catch(unreadLock);
+      // Whatever happened to the lock meanwhile is newer.
+      if (current().lock !== before) return;
+      updateLock({ view });
+      if (hasKnownOwner(before.view) && !hasKnownOwner(view)) loadRecordOf(before.view.record.id);
+    },
+  };
+}
+
+/** Holds the current plan or change and the state of the lock, and returns the controls for them. */
+export function useChange(sources: ChangeSources, onLockScreen: boolean): ChangeControls {
+  const { service, session, readLock, lastRecord, readLastRecord, questions } = sources;
   const { state, current, set } = useLatest<ChangeUiState>({
     change: null,
     planned: null,
@@ -121,124 +231,74 @@ export function useChange(
     earlier: lastRecord === null ? [] : [lastRecord],
   });
   const controls = useMemo(() => {
-    const update = (next: Partial<ChangeUiState>): void => {
-      const { earlier, change } = current();
-      const replaced = 'change' in next ? change?.snapshot().log : undefined;
-      set({ ...current(), ...next, earlier: withRecord(earlier, replaced ?? []) });
-    };
-    const updateLock = (next: Partial<LockInfo>): void => update({ lock: { ...current().lock, ...next } });
-
-    /** Discards the current plan. `next`: the hosts of the plan that replaces it, which stay watched. */
-    const cancelPlan = (next: readonly HostAddress[] = []): void => {
-      const { planned, change } = current();
-      if (planned === null) return;
-      change?.send({ kind: 'pause' });
-      for (const host of changedHosts(planned)) if (!next.includes(host)) service?.forget(host);
-      update({ change: null, planned: null });
-    };
-
-    const whenLoggedIn = <T>(read: () => Promise<T>): Promise<T> =>
-      questions === null ? read() : afterLogins(session, questions.answered, read);
-
+    const store = createStore(current, set);
     return {
-      afterLogins: whenLoggedIn,
-      cancelPlan: () => cancelPlan(),
-      plan: async (typed: ChangeRequest) => {
-        const asked = withoutUsers(typed);
-        let request = asked;
-        if (service === null) return 'This console is read-only.';
-        questions?.allowSudo();
-        const { change } = current();
-        if (change !== null && isOnlyWatching(change.snapshot().run)) change.send({ kind: 'pause' });
-        // The change before may still be releasing its lock, which would keep the new one from starting.
-        if (change !== null && change.snapshot().run.ended !== null) await change.ended;
-        const refused = (why: string): string => {
-          for (const host of changedHosts(asked)) service.forget(host);
-          return why;
-        };
-        try {
-          for (const host of [typed.target, ...(typed.newHosts ?? [])]) await service.prepare(host);
-          request = { ...asked, kind: chooseKind(asked.kind, asked, session.snapshot().view) };
-          const { kind, args } = request;
-          if (procedures[kind].params)
-            request = { ...request, params: await whenLoggedIn(() => service.resolveParams(kind, args)) };
-        } catch (error) {
-          return refused(errorMessage(error));
-        }
-        const planned = service.plan(request);
-        if (!planned.ok) return refused(planned.why);
-        cancelPlan(changedHosts(request));
-        update({ change: planned.maintenance, planned: request });
-        return null;
-      },
-      setTicket: (reason: string) => {
-        const { planned } = current();
-        if (planned !== null) update({ planned: { ...planned, reason } });
-      },
-      withLock: async (busy: string, work: LockOperation) => {
-        if (service === null) return 'refused';
-        updateLock({ busy, refused: null });
-        const answer = await work(service).catch((error: unknown) => refuse(errorMessage(error)));
-        if (!answer.ok) {
-          updateLock({ busy: null, refused: { ...answer, busy, retry: work }, view: answer.lock });
-          return 'refused';
-        }
-        const { planned, change } = current();
-        if (planned !== null) change?.send({ kind: 'pause' });
-        update({ change: answer.maintenance ?? null, planned: null, lock: unknownLock });
-        return answer.maintenance === undefined ? 'removed' : 'started';
-      },
-      dropRefusal: () => updateLock({ refused: null }),
-      checkLock: async () => {
-        const before = current().lock;
-        if (before.busy !== null) return;
-        const view = await readLock().catch(unreadLock);
-        // Whatever happened to the lock meanwhile is newer.
-        if (current().lock !== before) return;
-        updateLock({ view });
-        if (!hasKnownOwner(before.view) || hasKnownOwner(view)) return;
-        const newest = readLastRecord?.();
-        if (newest?.opened.lock !== before.view.record.id) return;
-        const { earlier, change, planned } = current();
-        const shown = change?.snapshot().run;
-        if (shown?.id === newest.opened.run || (shown?.ended === null && planned === null)) return;
-        const others = earlier.filter(({ opened }) => opened.run !== newest.opened.run);
-        set({ ...current(), earlier: [...others, newest] });
-      },
+      current,
+      ...planControls({ service, session, questions }, store),
+      ...lockControls({ service, readLock, readLastRecord }, store),
     };
   }, [service, session, questions, readLock, readLastRecord, current, set]);
 
+  useLockPolling(sources, controls, onLockScreen);
+  return { state, ...controls };
+}
+
+/** Returns how old the shown lock may get before it is read again, which costs a sudo on every peer. */
+function maxLockAge(view: LockView | null, cluster: { peerCount: number; hasNewEvents: boolean }): Millis {
+  // Somebody is just taking or releasing it.
+  if (view?.kind === 'held' && (view.record === null || view.whose === 'this-console')) return 1_000;
+  if (cluster.hasNewEvents) return 2_000;
+  if (view?.kind === 'unknown') return 30_000;
+  const forClusterSize = Math.max(5_000, cluster.peerCount * 1_000);
+  return Math.min(forClusterSize, view?.kind === 'free' ? 30_000 : 10_000);
+}
+
+/** Whether the lock may be read now although its screen isn't open. */
+function mayPollInBackground(
+  { service, session }: Pick<ChangeSources, 'service' | 'session'>,
+  { lock, change, planned }: ChangeUiState,
+): boolean {
+  const { peers } = session.snapshot().view;
+  // A read-only console doesn't ask for a sudo password until the lock screen is opened.
+  const wouldAsk = service === null && peers.some(({ host }) => sudoModeFor(host.peer) === 'password');
+  if (wouldAsk && (lock.view === null || lock.view.kind === 'unknown')) return false;
+  if (planned !== null) return true;
+  // The hosts are read first. While a change runs here, it watches the lock itself.
+  const isReadingHosts = peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');
+  const isChangeRunning = change?.snapshot().run.ended === null;
+  return !isReadingHosts && !isChangeRunning;
+}
+
+/** Reads the lock periodically, so that everybody sees who is changing the cluster, and when the lock is free again. */
+function useLockPolling(
+  { service, session, questions }: ChangeSources,
+  controls: ReturnType<typeof lockControls> & Pick<Store, 'current'>,
+  onLockScreen: boolean,
+): void {
   useEffect(() => {
     if (onLockScreen) questions?.allowSudo();
-    let checked = Number.NEGATIVE_INFINITY;
+    let checkedAt = Number.NEGATIVE_INFINITY;
     let isChecking = false;
-    const check = () => {
+    const checkIfDue = () => {
       if (isChecking) return;
       const { now, view, events } = session.snapshot();
-      const { lock, change, planned } = current();
-      const hasNews = events.some(({ at }) => at > checked);
-      const maxAge = maxLockAge(lock.view, view.peers.length, hasNews);
-      if (now - checked < (onLockScreen ? Math.min(maxAge, 5_000) : maxAge)) return;
-      // A read-only console doesn't ask for a sudo password until the lock screen is opened.
-      const wouldAsk =
-        service === null && view.peers.some(({ host }) => sudoModeFor(host.peer) === 'password');
-      if (wouldAsk && !onLockScreen && (lock.view === null || lock.view.kind === 'unknown')) return;
-      // The hosts are read first. While a change runs here, it watches the lock itself.
-      const isReading = view.peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');
-      if (!onLockScreen && planned === null && (isReading || change?.snapshot().run.ended === null)) return;
-      checked = now;
+      const state = controls.current();
+      const hasNewEvents = events.some(({ at }) => at > checkedAt);
+      const maxAge = maxLockAge(state.lock.view, { peerCount: view.peers.length, hasNewEvents });
+      if (now - checkedAt < (onLockScreen ? Math.min(maxAge, 5_000) : maxAge)) return;
+      if (!onLockScreen && !mayPollInBackground({ service, session }, state)) return;
+      checkedAt = now;
       isChecking = true;
       void controls.checkLock().then(() => {
         isChecking = false;
       });
     };
-    check();
-    const end = session.subscribe(check);
+    checkIfDue();
+    const unsubscribe = session.subscribe(checkIfDue);
     return () => {
-      end();
+      unsubscribe();
       // Whoever leaves the lock screen has read why a change could not start.
       if (onLockScreen) controls.dropRefusal();
     };
-  }, [service, session, questions, current, controls, onLockScreen]);
-  return { state, current, ...controls };
+  }, [service, session, questions, controls, onLockScreen]);
 }

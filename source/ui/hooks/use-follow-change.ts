@@ -4,11 +4,12 @@ import { changeStateKey } from '../drawing.ts';
 import type { Ui } from '../keys/key-binding.ts';
 import { closePlanForLock, isLockedOut } from '../keys/lock.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { isChangeOpen } from '../screen-context.ts';
 import { goBack, type Screen, toTop } from '../ui-state.ts';
 
 /**
- * Keeps the screen in step with the change. It closes a plan when somebody else has the lock, scrolls to the top at each
- * new step, phase, warning or width, and closes the quit dialog once the change has ended.
+ * Keeps the screen in step with the change. It closes a plan when somebody else has the lock, scrolls to the
+ * top at each new step, phase, warning or width, and closes the quit dialog once the change has ended.
  */
 export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['change']): void {
   const { maintenance, update } = ui;
@@ -26,8 +27,7 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
     if (now.screen === 'change' && now.scroll) update(toTop);
   }, [question]);
 
-  const isQuitDialogObsolete =
-    at.screen === 'dialog' && at.dialog.leaves === true && change?.run.ended !== null;
+  const isQuitDialogObsolete = at.screen === 'dialog' && at.dialog.leaves === true && !isChangeOpen(change);
   // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
   useEffect(() => {
     if (isQuitDialogObsolete) update(goBack);

@@ -30,15 +30,15 @@ export function useFrame(
   change: ActiveChange | null,
   render: (model: Model) => Frame,
 ): Frame {
-  const last = useRef<{ readonly from: readonly unknown[]; readonly frame: Frame } | null>(null);
+  const last = useRef<{ readonly inputs: readonly unknown[]; readonly frame: Frame } | null>(null);
   const snapshot = useCallback(() => {
     const model = session.snapshot();
-    const from = [model, change?.snapshot(), render];
+    const inputs = [model, change?.snapshot(), render];
     const before = last.current;
-    if (before?.from.every((one, index) => one === from[index])) return before.frame;
+    if (before?.inputs.every((input, index) => input === inputs[index])) return before.frame;
     const drawn = render(model);
     const frame = before !== null && isSameFrame(before.frame, drawn) ? before.frame : drawn;
-    last.current = { from, frame };
+    last.current = { inputs, frame };
     return frame;
   }, [session, change, render]);
   const subscribe = useCallback(
@@ -49,10 +49,12 @@ export function useFrame(
         clearImmediate(pending);
         pending = setImmediate(listener);
       };
-      const ends = [session.subscribe(afterInput), change?.subscribe(listener)];
+      const unsubscribeSession = session.subscribe(afterInput);
+      const unsubscribeChange = change?.subscribe(listener);
       return () => {
         clearImmediate(pending);
-        for (const end of ends) end?.();
+        unsubscribeSession();
+        unsubscribeChange?.();
       };
     },
     [session, change],

@@ -5,30 +5,34 @@ import { pendingConfirmationId } from '../keys/change.ts';
 import { type Ui, watchScreens } from '../keys/key-binding.ts';
 import { goBack, type Screen } from '../ui-state.ts';
 
-const noChanges = () => () => {};
+const subscribeToNothing = () => () => {};
+
+/** Whether a login dialog may open over this screen without interrupting a decision. */
+function mayInterrupt(ui: Ui, { screen }: Screen): boolean {
+  const { change, lock } = ui.context();
+  if (screen === 'change') return change === null || pendingConfirmationId(change) === null;
+  // Reading or taking the lock may wait for this very login.
+  if (screen === 'lock') return lock.busy !== null || lock.view === null || lock.view.kind === 'unknown';
+  return watchScreens.includes(screen);
+}
 
 /**
- * Opens a dialog for the pending question of an SSH login, and closes it when the question is gone. While a person types
- * or decides something, it shows only a notice.
+ * Opens a dialog for the pending question of an SSH login, and closes it when the question is gone. While a
+ * person types or decides something, it shows only a notice.
  */
 export function useLoginQuestions(ui: Ui, at: Screen, questions: Questions | null): void {
-  const { change, lock } = ui.context();
   const question = useSyncExternalStore(
-    questions?.subscribe ?? noChanges,
+    questions?.subscribe ?? subscribeToNothing,
     () => questions?.current() ?? null,
   );
   const asked = at.screen === 'dialog' ? (at.dialog.login ?? null) : null;
-  const isFree =
-    watchScreens.includes(at.screen) ||
-    (at.screen === 'change' && (change === null || pendingConfirmationId(change) === null)) ||
-    // Reading or taking the lock may wait for this very login.
-    (at.screen === 'lock' && (lock.busy !== null || (lock.view?.kind ?? 'unknown') === 'unknown'));
+  const mayOpenDialog = mayInterrupt(ui, at);
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new question or another screen counts.
   useEffect(() => {
     if (asked !== null && asked !== question) ui.update(goBack);
     else if (asked === null && question !== null && questions !== null) {
-      if (isFree) ui.ask(loginDialog(question, questions.reply));
+      if (mayOpenDialog) ui.ask(loginDialog(question, questions.reply));
       else ui.say(`${question.where} waits for a login: go back to the dashboard to answer.`);
     }
-  }, [question, asked, at.screen, isFree]);
+  }, [question, asked, at.screen, mayOpenDialog]);
 }

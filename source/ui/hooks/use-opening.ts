@@ -20,14 +20,18 @@ type OpeningSources = Pick<ChangeSources, 'service' | 'questions'> & {
 const isLoggingIn = ({ poll }: HostState): boolean =>
   ['host', 'ssh_config'].includes(loginWaitsFor(poll) ?? '');
 
-/** Tries to open the plan of a change whose hosts may be named by any word. Resolves with why that failed, or with null. */
+/**
+ * Tries to open the plan of a change whose hosts may be named by any word. Resolves with why that failed, or
+ * with null.
+ */
 const tryToOpen = async (ui: Ui, { service, findTarget }: OpeningSources, request: ChangeRequest) => {
   const { kind, target, newHosts = [] } = request;
   let why: string | null = null;
   try {
     const [host = null, ...more] = await ui.maintenance.afterLogins(async () => {
       await service?.prepare(null);
-      return [target ?? [], newHosts].flat().map((word) => findTarget?.(kind, word) ?? word);
+      const words = target === null ? newHosts : [target, ...newHosts];
+      return words.map((word) => findTarget?.(kind, word) ?? word);
     });
     await openChangePlan(ui, { ...request, target: host, newHosts: more }, (text) => {
       why = text;
@@ -38,25 +42,55 @@ const tryToOpen = async (ui: Ui, { service, findTarget }: OpeningSources, reques
   return why;
 };
 
+const hostsWhere = ({ session }: Ui, matches: (host: HostState) => boolean) =>
+  allHosts(session.snapshot().view)
+    .filter(matches)
+    .map((host) => host.peer.address);
+
+const unreadHosts = (ui: Ui) => hostsWhere(ui, ({ lastReading }) => lastReading === null);
+
+const loggingInNotice = (ids: readonly string[]) =>
+  `Still logging in to ${listNames(ids)}. The plan opens after that.`;
+
+/** Waits until the logins to the hosts that a change names have ended. */
+async function waitForTargets(ui: Ui, request: ChangeRequest): Promise<void> {
+  const pending = () => hostsWhere(ui, isLoggingIn).filter((id) => changedHosts(request).includes(id));
+  if (pending().length > 0) ui.say(loggingInNotice(pending()), { stays: true });
+  await waitUntil(ui.session, () => pending().length === 0 || null);
+}
+
+/** Waits after a refusal. Resolves with true if more is known than `before`, and with false if a key dismisses it. */
+function waitForRetry(
+  ui: Ui,
+  { questions }: OpeningSources,
+  before: { readonly unread: readonly string[]; readonly loggingIn: readonly string[] },
+) {
+  const { notice } = ui.state();
+  return waitUntil(ui.session, () => {
+    const hasLoginEnded = hostsWhere(ui, isLoggingIn).length < before.loggingIn.length;
+    if (questions?.current() || hasLoginEnded) return true;
+    // A key dismisses a refusal, but doesn't end the wait for a login.
+    if (before.loggingIn.length === 0 && ui.state().notice !== notice) return false;
+    if (unreadHosts(ui).length < before.unread.length) return true;
+    return null;
+  });
+}
+
 /**
- * Opens the plan of the change that the command line names. It waits for the hosts that the change names. If it is refused
- * while other hosts were not read, it is tried again with each that answers. A refusal stays on the screen until a key is pressed.
+ * Opens the plan of the change that the command line names. It waits for the hosts that the change names. If
+ * it is refused while other hosts were not read, it is tried again with each that answers. A refusal stays on
+ * the screen until a key is pressed.
  */
 const openRequest = async (ui: Ui, sources: OpeningSources, request: ChangeRequest): Promise<void> => {
-  const { session, maintenance } = ui;
-  const hostsThat = (holds: (host: HostState) => boolean) =>
-    allHosts(session.snapshot().view).flatMap((host) => (holds(host) ? host.peer.address : []));
-  const unread = () => hostsThat(({ lastReading }) => lastReading === null);
-  const waitingFor = (ids: readonly string[]) =>
-    `Still logging in to ${listNames(ids)}. The plan opens after that.`;
-  const slowTargets = () => hostsThat(isLoggingIn).filter((id) => changedHosts(request).includes(id));
+  const { maintenance } = ui;
   ui.say('Checking the hosts.');
   await sources.service?.prepare(null);
-  if (slowTargets().length > 0) ui.say(waitingFor(slowTargets()), true);
-  await waitUntil(session, () => slowTargets().length === 0 || null);
+  await waitForTargets(ui, request);
+
   // A person may have opened another plan meanwhile.
   while (maintenance.current().change === null) {
-    const [missing, slow] = [unread(), hostsThat(isLoggingIn)];
+    const unread = unreadHosts(ui);
+    const loggingIn = hostsWhere(ui, isLoggingIn);
     const why = await tryToOpen(ui, sources, request);
     if (why === null) {
       // A question about the arguments is open, and there is no plan to go back to.
@@ -67,17 +101,13 @@ const openRequest = async (ui: Ui, sources: OpeningSources, request: ChangeReque
     // Half of another change may make this one look impossible.
     await maintenance.checkLock();
     if (isLockedOut(maintenance.current().lock.view)) return closePlanForLock(ui);
-    const retry = missing.length === 0 ? '' : ` It is tried again if ${listNames(missing)} can be read.`;
+
     if (ui.state().at.screen === 'change') ui.update(goHome);
-    ui.say(slow.length > 0 ? waitingFor(slow) : `Not started: ${why}${retry}`, true);
-    const { notice } = ui.state();
-    const isAgain = await waitUntil(session, () => {
-      if (sources.questions?.current() || hostsThat(isLoggingIn).length < slow.length) return true;
-      // A key dismisses a refusal, but doesn't end the wait for a login.
-      if (slow.length === 0 && ui.state().notice !== notice) return false;
-      return unread().length < missing.length || null;
-    });
-    if (!isAgain) return;
+    const retry = unread.length === 0 ? '' : ` It is tried again if ${listNames(unread)} can be read.`;
+    const notice = loggingIn.length > 0 ? loggingInNotice(loggingIn) : `Not started: ${why}${retry}`;
+    ui.say(notice, { stays: true });
+    const shouldRetry = await waitForRetry(ui, sources, { unread, loggingIn });
+    if (!shouldRetry) return;
   }
 };
 
@@ -86,7 +116,8 @@ export function useOpening(ui: Ui, sources: OpeningSources): void {
   const { request, resumes = false } = sources.opening ?? {};
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {
-    if (request) openRequest(ui, sources, request).catch((error) => ui.say(errorMessage(error), true));
+    if (request)
+      openRequest(ui, sources, request).catch((error) => ui.say(errorMessage(error), { stays: true }));
   }, []);
 
   // Only the first answer counts. A change that a colleague pauses later must not be taken from them without a key.

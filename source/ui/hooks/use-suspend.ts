@@ -2,17 +2,17 @@ import { useApp } from 'ink';
 import { useRef } from 'react';
 
 /**
- * Returns a function that hands the terminal to `work`. It does nothing while the terminal is away: Ink would throw then,
- * and it hands out all keys of one read, also those after the key that has suspended.
+ * Returns a function that hands the terminal to `work`. While suspended it does nothing, because Ink would throw.
+ * That can happen: Ink delivers all keys of one read, also those after the key that suspends.
  */
 export const useSuspend = (): ((work: () => void | Promise<void>) => void) => {
   const { suspendTerminal } = useApp();
-  const isAway = useRef(false);
+  const isSuspended = useRef(false);
   return (work) => {
-    if (isAway.current) return;
-    isAway.current = true;
+    if (isSuspended.current) return;
+    isSuspended.current = true;
     void suspendTerminal(work).finally(() => {
-      isAway.current = false;
+      isSuspended.current = false;
     });
   };
 };

@@ -7,8 +7,10 @@ import type { Ui } from './key-binding.ts';
 
 /** Returns the prompt for the arguments of a change, or undefined if it can start without any. */
 export const argumentsPrompt = ({ params, description }: ProcedureSpec): Prompt | undefined => {
+  if (params?.prompt) return params.prompt;
+  // The syntax of a required argument is `<NAME>`.
   const required = positionalSpecs(params?.args).filter(([, { syntax }]) => syntax.startsWith('<'));
-  if (params?.prompt || required.length === 0) return params?.prompt;
+  if (required.length === 0) return undefined;
   const forms = required.map(([, { syntax }]) => syntax.slice(1, -1));
   return {
     about: () => [
@@ -25,7 +27,10 @@ export const argumentsPrompt = ({ params, description }: ProcedureSpec): Prompt 
   };
 };
 
-/** Opens a dialog that asks for arguments of a change until they are valid. `target` is the host that the change is about. */
+/**
+ * Opens a dialog that asks for arguments of a change until they are valid. `target` is the host that the
+ * change is about.
+ */
 export const askArguments = (
   ui: Ui,
   { params }: ProcedureSpec,
@@ -34,8 +39,10 @@ export const askArguments = (
   target: HostAddress | null = null,
 ): void => {
   const { view } = ui.session.snapshot();
+  const paragraphs = [...about(view)];
+  if (target !== null) paragraphs.push(`This is for ${displayName(view, target)}.`);
   ui.ask({
-    about: [...about(view), ...(target === null ? [] : [`This is for ${displayName(view, target)}.`])],
+    about: paragraphs,
     prompt: label,
     hidden: isHidden,
     refuse: (answer) => {

@@ -47,14 +47,14 @@ type StepKeyContext = {
 };
 
 /** Wraps a handler so that it runs only if the current question was on the screen, in full and for long enough. */
-const ifRead = (decide: (now: StepKeyContext) => void) => (now: StepKeyContext) => {
-  const { ui, model } = now;
+const ifRead = (decide: (current: StepKeyContext) => void) => (current: StepKeyContext) => {
+  const { ui, model } = current;
   const answerable = pendingQuestionKey(model, ui.context().panel);
   if (ui.shownFrame.tooSoon) ui.say(tooSoonNotice);
   else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
   else if (answerable === null || answerable !== ui.shownFrame.shown.confirmationId)
     ui.say(screenChangedNotice);
-  else decide(now);
+  else decide(current);
 };
 
 /** Sends a decision about a step, unless that step is over or `holds` is false for the newest state. */
@@ -72,21 +72,24 @@ const sendIfStillCurrent = (
     ui.say('The hosts are checked once more. Press the key again in a moment.');
 };
 
-/** Confirms the current step, all steps of its question, or those and the later turns. Asks for the typed word if the step needs one. */
-const confirm = (now: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
-  const { ui, model, step } = now;
+/**
+ * Confirms the current step, all steps of its question, or those and the later turns. Asks for the typed word
+ * if the step needs one.
+ */
+const confirm = (current: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
+  const { ui, model, step } = current;
   const confirmationId = pendingConfirmationId(model);
   if (confirmationId === null) return;
   const event = { kind: 'confirmed', confirmationId, ...(scope !== 'step' && { [scope]: true }) } as const;
-  if (step.confirmWord === undefined) return sendIfStillCurrent(now, event);
+  if (step.confirmWord === undefined) return sendIfStillCurrent(current, event);
   const isStillAsked = (newest: ChangeState) => pendingConfirmationId(newest) === confirmationId;
-  const onAnswer = (typed: string) => sendIfStillCurrent(now, { ...event, typed }, isStillAsked);
+  const onAnswer = (typed: string) => sendIfStillCurrent(current, { ...event, typed }, isStillAsked);
   ui.ask({ about: [], ...confirmWordField(step.confirmWord, 'confirm'), onAnswer });
 };
 
 /** Asks for a reason and the cluster's name, then overrides the first blocking check that may be overridden. */
-const override = (now: StepKeyContext) => {
-  const { ui, model } = now;
+const override = (current: StepKeyContext) => {
+  const { ui, model } = current;
   const first = currentUnresolvedChecks(model.run).find(
     ({ level, mandatory }) => level !== 'warn' && !mandatory,
   );
@@ -104,17 +107,18 @@ const override = (now: StepKeyContext) => {
       about: [question],
       quotes,
       ...confirmWordField(cluster, 'override it'),
-      onAnswer: (typed) => sendIfStillCurrent(now, { kind: 'overridden', check, reason, typed }, isStillOpen),
+      onAnswer: (typed) =>
+        sendIfStillCurrent(current, { kind: 'overridden', check, reason, typed }, isStillOpen),
     });
   ui.ask({ about: [question, 'The log keeps your reason.'], quotes, ...reasonField, onAnswer: askName });
 };
 
-const skip = (now: StepKeyContext) => {
-  const { run } = now.model;
-  const skipped = stepsSkippedTogether(run, now.step);
-  const reason = skipReason(run, now.step) ?? '';
+const skip = (current: StepKeyContext) => {
+  const { run } = current.model;
+  const skipped = stepsSkippedTogether(run, current.step);
+  const reason = skipReason(run, current.step) ?? '';
   const why = renderForRun(withFullNames(run), reason);
-  now.ui.ask({
+  current.ui.ask({
     about: [
       `Skip this step: ${renderForRun(run, stepsTitle(run, skipped))}?`,
       renderForRun(run, endSentence(upperFirst(reason))),
@@ -122,14 +126,14 @@ const skip = (now: StepKeyContext) => {
     prompt: 'skip it',
     yes: true,
     decides: true,
-    onAnswer: () => sendIfStillCurrent(now, { kind: 'skip', reason: why }),
+    onAnswer: () => sendIfStillCurrent(current, { kind: 'skip', reason: why }),
   });
 };
 
-const toggleChecks: Update = (state) =>
-  state.at.screen === 'change'
-    ? { ...state, at: { screen: 'change', open: state.at.open ? undefined : 'checks' } }
-    : state;
+const toggleChecks: Update = (state) => {
+  if (state.at.screen !== 'change') return state;
+  return { ...state, at: { screen: 'change', open: state.at.open ? undefined : 'checks' } };
+};
 
 /** Closes the open details or, if there are none, discards the plan. */
 const cancelPlan = ({ state, maintenance, update }: Ui) => {
@@ -162,7 +166,7 @@ const panelActionKey = (
 });
 
 /** Builds a `panelActionKey` whose handler gets the current change and step. It doesn't run if there are none. */
-const stepKey = (action: ChangeAction, key: KeyName, help: string, run: (now: StepKeyContext) => void) =>
+const stepKey = (action: ChangeAction, key: KeyName, help: string, run: (current: StepKeyContext) => void) =>
   panelActionKey(action, key, help, (ui) => {
     const { change } = ui.maintenance.current();
     const model = change?.snapshot();
@@ -180,11 +184,11 @@ const labelUntilEnded =
     isShownChangeOver(where) ? null : label;
 
 /** Starts the plan that is shown, or confirms the question of a started change. */
-const confirmOrStart = (now: StepKeyContext) => {
-  const { planned } = now.ui.maintenance.current();
-  if (planned === null) return confirm(now, 'group');
-  runLockOperation(now.ui, 'Taking the lock on the peers', (service, consent) =>
-    service.begin(planned, consent, now.change.snapshot().run),
+const confirmOrStart = (current: StepKeyContext) => {
+  const { planned } = current.ui.maintenance.current();
+  if (planned === null) return confirm(current, 'group');
+  runLockOperation(current.ui, 'Taking the lock on the peers', (service, consent) =>
+    service.begin(planned, consent, current.change.snapshot().run),
   );
 };
 
@@ -218,7 +222,10 @@ const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
   });
 };
 
-/** Switches a change to its rollback. An upgrade has none: it ends, and the plan to roll back the current peer opens. */
+/**
+ * Switches a change to its rollback. An upgrade has none: it ends, and the plan to roll back the current peer
+ * opens.
+ */
 const rollBack = ({ ui, change, step: { on }, model: { reason, run } }: StepKeyContext) => {
   if (run.procedure.rollback) return change.send({ kind: 'roll-back' });
   change.send({ kind: 'give-up' });
@@ -228,7 +235,10 @@ const rollBack = ({ ui, change, step: { on }, model: { reason, run } }: StepKeyC
   );
 };
 
-/** The key that rolls a change back. The first question already mentions it, so before any change it says why it does nothing. */
+/**
+ * The key that rolls a change back. The first question already mentions it, so before any change it says why
+ * it does nothing.
+ */
 const rollBackKey: KeyBinding = {
   ...stepKey('back', 'b', 'roll back a setting, a password, or the upgrade of a peer', rollBack),
   label: (where) => {
@@ -249,13 +259,13 @@ export const changeKeys: readonly KeyBinding[] = [
     'first',
     '1',
     'only the first host, then ask again',
-    ifRead((now) => confirm(now, 'step')),
+    ifRead((current) => confirm(current, 'step')),
   ),
   stepKey(
     'rest',
     'A',
     'this peer and the rest without asking',
-    ifRead((now) => confirm(now, 'rest')),
+    ifRead((current) => confirm(current, 'rest')),
   ),
   stepKey('choice', 'm', 'modify the plan, as the box offers', modifyPlan),
   stepKey('accept', 'a', 'accept the warnings in the box', ifRead(accept)),

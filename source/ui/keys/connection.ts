@@ -40,6 +40,7 @@ const askFor = <T>(
 
 /** Shows that the test runs, and then its answer, also if another screen has been opened on top meanwhile. */
 const start = async (ui: Ui, given: ConnectionRequest) => {
+  // The copy identifies this test, so that a late answer can't land on the screen of a repeated one.
   const request = { ...given };
   const running: Screen = { screen: 'connection', request };
   ui.update((state, viewport) => ({ ...showScreen(running)(state, viewport), at: running }));
@@ -60,11 +61,9 @@ const askForTarget = (ui: Ui, from: ContainerMatch) => {
 };
 
 /** Returns the containers that the screen lists: those of its peer, or those that the filter finds. */
-const shownContainers = ({
-  model: { view },
-  state: { at, filter },
-}: ScreenContext): readonly ContainerMatch[] => {
-  const peer = view.peers.find(({ id }) => at.screen === 'peer' && id === at.id);
+const shownContainers = ({ model: { view }, state }: ScreenContext): readonly ContainerMatch[] => {
+  const { at, filter } = state;
+  const peer = at.screen === 'peer' ? view.peers.find(({ id }) => id === at.id) : undefined;
   if (peer === undefined) return findContainers(view, filter).matches;
   const containers = currentContainers(peer.host);
   return containers.known
@@ -74,7 +73,9 @@ const shownContainers = ({
 
 /** Asks for both ends. The source needs no question if the screen shows only one container. */
 const askForEnds = (ui: Ui) => {
-  const [{ view }, { at }, shown] = [ui.context().model, ui.state(), shownContainers(ui.context())];
+  const { view } = ui.context().model;
+  const { at } = ui.state();
+  const shown = shownContainers(ui.context());
   if (shown[0] && shown.length === 1) return askForTarget(ui, shown[0]);
   const examples = shown.length > 0 ? `: ${listNames(shown.map(({ container }) => container.name))}` : '';
   const about = ['Test a connection from which container?', `Type its name, address or id${examples}.`];

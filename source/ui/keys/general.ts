@@ -3,7 +3,7 @@ import { hostName } from '../../change/describe/titles.ts';
 import { needsNoResume } from '../../change/engine/run-steps.ts';
 import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { validateAnswer } from '../dialogs.ts';
-import { currentDialog } from '../screen-context.ts';
+import { currentDialog, isChangeOpen, type ScreenContext } from '../screen-context.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
 import {
   editField,
@@ -52,21 +52,45 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
 };
 
 /** The changes in which q was pressed while the lock was being released. A second q then leaves without waiting. */
-const awaited = new WeakSet<object>();
+const quitRequested = new WeakSet<object>();
 
 /** Quits without a question, once this console has released the cluster's lock. An unfinished change keeps its lock. */
 const quitNow = ({ maintenance, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
-  if (change === null || planned !== null || awaited.has(change)) return quit();
+  if (change === null || planned !== null || quitRequested.has(change)) return quit();
   const { run } = change.snapshot();
   if (run.ended === null && !needsNoResume(run)) return quit();
   if (run.ended === null) change.send({ kind: 'pause' });
-  awaited.add(change);
+  quitRequested.add(change);
   // The shown lock can't tell whether the release is over, because it isn't read during the console's own change.
   const isReleased = run.ended?.how === 'finished' || needsNoResume(run);
   say(`${isReleased ? 'Releasing the lock' : 'Ending the change'}; q again leaves at once.`);
   void change.ended.then(quit);
 };
+
+/** Returns the paragraphs of the dialog that asks whether to quit during a change. */
+function quitQuestion(
+  { run, steps }: NonNullable<ScreenContext['change']>,
+  view: ScreenContext['model']['view'],
+): readonly string[] {
+  const runningOn = run.phases[run.at]?.phase === 'running' ? steps[run.at]?.on : null;
+  const paragraphs = runningOn
+    ? [
+        `Leave while a command runs on ${hostName(run, runningOn)}?`,
+        'It goes on there. Whoever resumes checks first what came of it.',
+      ]
+    : ['Leave with a change in progress?'];
+  if (needsNoResume(run)) return [...paragraphs, 'Nothing is half done: the lock is released.'];
+
+  // Weave is meant to stay stopped on a peer that is being removed.
+  const leaving = view.change?.effect === 'removes' ? view.change.target : null;
+  const stopped = stoppedPeers(view).filter((id) => id !== leaving);
+  if (stopped.length > 0) {
+    const names = listNames(stopped.map((id) => displayName(view, id)));
+    paragraphs.push(`Weave is stopped on ${names}. Containers there have no network until it starts again.`);
+  }
+  return [...paragraphs, 'Anyone can resume it. Until then nobody can start another change.'];
+}
 
 /** Quits, but asks first while a change is in progress. */
 const askToQuit = (ui: Ui) => {
@@ -75,27 +99,8 @@ const askToQuit = (ui: Ui) => {
   const model = change?.snapshot();
   const isOpen = model?.run.ended === null && planned === null;
   if (!isOpen || (at.screen === 'dialog' && at.dialog.leaves)) return quitNow(ui);
-  const { run, steps } = model;
-  const running = run.phases[run.at]?.phase === 'running' ? (steps[run.at]?.on ?? null) : null;
-  const { view } = ui.session.snapshot();
-  // Weave is meant to stay stopped on a peer that is being removed.
-  const leaving = view.change?.effect === 'removes' ? view.change.target : null;
-  const stopped = needsNoResume(run)
-    ? []
-    : stoppedPeers(view).flatMap((id) => (id === leaving ? [] : displayName(view, id)));
-  const whileRunning = running && [
-    `Leave while a command runs on ${hostName(run, running)}?`,
-    'It goes on there. Whoever resumes checks first what came of it.',
-  ];
-  const outage = `Weave is stopped on ${listNames(stopped)}. Containers there have no network until it starts again.`;
   ui.ask({
-    about: [
-      ...(whileRunning || ['Leave with a change in progress?']),
-      ...(stopped.length > 0 ? [outage] : []),
-      needsNoResume(run)
-        ? 'Nothing is half done: the lock is released.'
-        : 'Anyone can resume it. Until then nobody can start another change.',
-    ],
+    about: quitQuestion(model, ui.session.snapshot().view),
     prompt: 'leave',
     yes: true,
     leaves: true,
@@ -109,7 +114,10 @@ export const typingKeys: readonly KeyBinding[] = [
     keys: ['y'],
     on: ['dialog'],
     help: 'yes',
-    label: ({ context }) => (currentDialog(context)?.yes ? (currentDialog(context)?.prompt ?? '') : null),
+    label: ({ context }) => {
+      const dialog = currentDialog(context);
+      return dialog?.yes ? dialog.prompt : null;
+    },
     decides: true,
     run: submitAnswer,
   },
@@ -117,7 +125,10 @@ export const typingKeys: readonly KeyBinding[] = [
     keys: ['enter'],
     on: inputScreens,
     help: 'take what was typed',
-    label: ({ context, on }) => (currentDialog(context)?.yes ? null : on === 'filter' ? 'keep' : 'done'),
+    label: ({ context, on }) => {
+      if (currentDialog(context)?.yes) return null;
+      return on === 'filter' ? 'keep' : 'done';
+    },
     decides: true,
     run: submitAnswer,
   },
@@ -175,8 +186,7 @@ export const generalKeys: readonly KeyBinding[] = [
     requires: 'clusters',
     label: ({ context: { can, change }, on }) => {
       if (!can.clusters) return null;
-      if (change?.run.ended === null)
-        return { no: 'A change is open here. Finish, pause or cancel it first: w.' };
+      if (isChangeOpen(change)) return { no: 'A change is open here. Finish, pause or cancel it first: w.' };
       return on === 'dashboard' ? 'clusters' : '';
     },
     run: ({ showClusters }) => showClusters?.(),

@@ -44,13 +44,14 @@ export const worksOn = (binding: KeyBinding, where: KeyContext): boolean =>
 export function findBindings(keys: readonly KeyName[], where: KeyContext): readonly KeyBinding[] {
   const here = keyBindings.filter(({ on }) => on.includes(where.on));
   const found = keys.map((key) =>
-    here.find((command) => command.keys.includes(key) && bindingLabel(command, where) !== null),
+    here.find((binding) => binding.keys.includes(key) && bindingLabel(binding, where) !== null),
   );
-  const together = found.every((command) => command?.moves) || keys.every((key) => key === 'esc');
+  const together = found.every((binding) => binding?.moves) || keys.every((key) => key === 'esc');
   if (keys.length > 1 && !together) return [];
   // Several moves at once would scroll past lines of a question that were never on the screen.
   const isReading = where.on === 'change' && found[0]?.moves;
-  return found.slice(0, isReading ? 1 : undefined).flatMap((command) => command ?? []);
+  const taken = isReading ? found.slice(0, 1) : found;
+  return taken.filter((binding) => binding !== undefined);
 }
 
 /** Returns the bindings that the list of actions offers now. Those for one peer are about the peer under the cursor. */
@@ -73,9 +74,9 @@ export function findFixKey(
 ): { readonly key: string; readonly does: string; readonly target: HostAddress | null } | null {
   if (fix === undefined || whyChangeCannotStart(context) !== null) return null;
   const target = fix.target ?? peers[0] ?? null;
-  const command = keyBindings.find(({ starts }) => starts === fix.kind);
-  const [key] = command?.keys ?? [];
-  const label = command && bindingLabel(command, { context, on: command.on[0] ?? 'dashboard', target });
+  const binding = keyBindings.find(({ starts }) => starts === fix.kind);
+  const [key] = binding?.keys ?? [];
+  const label = binding && bindingLabel(binding, { context, on: binding.on[0] ?? 'dashboard', target });
   if (key === undefined || typeof label !== 'string') return null;
   const only = fix.kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
   // These two keys first open a page.

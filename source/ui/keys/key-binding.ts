@@ -29,7 +29,7 @@ export type Ui = {
   /** Changes the UI state, and clears the notice. */
   readonly update: (update: Update) => void;
   /** Shows a notice above the key bar for some seconds; with `stays`, until a key is pressed. */
-  readonly say: (text: string, stays?: boolean) => void;
+  readonly say: (text: string, options?: { readonly stays?: boolean }) => void;
   /** Opens a dialog. */
   readonly ask: (dialog: Dialog) => void;
   /** Copies a text to the clipboard and returns a message about the result. */
@@ -46,7 +46,10 @@ export type Ui = {
   readonly quit: () => void;
 };
 
-/** The situation in which a key is pressed. `on` is the screen; `target` is the peer that it shows or its cursor is on. */
+/**
+ * The situation in which a key is pressed. `on` is the screen; `target` is the peer that it shows or its
+ * cursor is on.
+ */
 export type KeyContext = {
   readonly context: ScreenContext;
   readonly on: ScreenName;
@@ -69,7 +72,10 @@ export type KeyBinding = {
   readonly on: readonly ScreenName[];
   /** One line for the help screen and the list of actions. */
   readonly help: string;
-  /** Its label, or a function that returns the current one. Without a label the key always works, and is not on the bar. */
+  /**
+   * Its label, or a function that returns the current one. Without a label the key always works, and is not
+   * on the bar.
+   */
   readonly label?: string | ((where: KeyContext) => Label);
   /** The text beside the key in the box of its screen, while it works. */
   readonly offer?: string;
@@ -86,7 +92,10 @@ export type KeyBinding = {
   readonly action?: ChangeAction;
 };
 
-/** The screens that only display information, such as the dashboard or the help: no dialog, menu, change or lock screen. */
+/**
+ * The screens that only display information, such as the dashboard or the help: no dialog, menu, change or
+ * lock screen.
+ */
 export const watchScreens: readonly ScreenName[] = [
   'dashboard',
   'peer',

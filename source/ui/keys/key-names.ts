@@ -6,20 +6,21 @@ export type KeyName = string;
 /** The most characters in one input event that count as fast typing over a slow link. More are a paste. */
 export const maxTypedAtOnce = 8;
 
-const specialKeys: readonly (readonly [flag: keyof Key, name: KeyName, label: string])[] = [
-  ['upArrow', 'up', 'Up'],
-  ['downArrow', 'down', 'Down'],
-  ['leftArrow', 'left', 'Left'],
-  ['rightArrow', 'right', 'Right'],
-  ['pageUp', 'page-up', 'PgUp'],
-  ['pageDown', 'page-down', 'PgDn'],
-  ['home', 'home', 'Home'],
-  ['end', 'end', 'End'],
-  ['return', 'enter', 'Enter'],
-  ['escape', 'esc', 'Esc'],
-  ['backspace', 'backspace', 'Backspace'],
-  ['delete', 'backspace', 'Backspace'],
-  ['tab', 'tab', 'Tab'],
+/** The keys that aren't characters: Ink's flag for each, our name, and the label that people read. */
+const specialKeys: readonly { flag: keyof Key; name: KeyName; label: string }[] = [
+  { flag: 'upArrow', name: 'up', label: 'Up' },
+  { flag: 'downArrow', name: 'down', label: 'Down' },
+  { flag: 'leftArrow', name: 'left', label: 'Left' },
+  { flag: 'rightArrow', name: 'right', label: 'Right' },
+  { flag: 'pageUp', name: 'page-up', label: 'PgUp' },
+  { flag: 'pageDown', name: 'page-down', label: 'PgDn' },
+  { flag: 'home', name: 'home', label: 'Home' },
+  { flag: 'end', name: 'end', label: 'End' },
+  { flag: 'return', name: 'enter', label: 'Enter' },
+  { flag: 'escape', name: 'esc', label: 'Esc' },
+  { flag: 'backspace', name: 'backspace', label: 'Backspace' },
+  { flag: 'delete', name: 'backspace', label: 'Backspace' },
+  { flag: 'tab', name: 'tab', label: 'Tab' },
 ];
 
 /** Formats a key as people read it: `Enter`, `Ctrl-C`, `a`. */
@@ -27,7 +28,7 @@ export const keyLabel = (name: KeyName): string => {
   if (name === ' ') return 'Space';
   const control = /^ctrl-(.)$/.exec(name)?.[1];
   if (control !== undefined) return `Ctrl-${control.toUpperCase()}`;
-  return specialKeys.find((one) => one[1] === name)?.[2] ?? name;
+  return specialKeys.find((special) => special.name === name)?.label ?? name;
 };
 
 /**
@@ -38,8 +39,8 @@ export function parseKeys(input: string, key: Key): readonly KeyName[] {
   if (key.eventType === 'release') return [];
   // No key is bound to Alt: what looks like it is Esc and the next key, joined by a slow link.
   if (key.meta) return ['esc', ...parseKeys(input, { ...key, meta: false })];
-  const name = specialKeys.find(([flag]) => key[flag] === true)?.[1];
-  if (name !== undefined) return [name];
+  const special = specialKeys.find(({ flag }) => key[flag] === true);
+  if (special !== undefined) return [special.name];
   if (key.ctrl) return input.length === 1 ? [`ctrl-${input}`] : [];
   // Ctrl-L repeats when held down, and a terminal that has left raw mode sends it only with Enter.
   if (/^\f+[\r\n]?$/.test(input)) return ['ctrl-l'];

@@ -2,6 +2,7 @@ import { TYPED_ID_LENGTH } from '../../lock/consent.ts';
 import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
 import { confirmWordField, reasonField } from '../dialogs.ts';
 import type { LockOperation } from '../hooks/use-change.ts';
+import { isChangeOpen } from '../screen-context.ts';
 import { goHome, showChange, showScreen } from '../ui-state.ts';
 import { goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
 import { whyReadOnly } from './refusals.ts';
@@ -56,7 +57,8 @@ const askToUnlock = (ui: Ui) => {
   const about = [
     "Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster or it can't finish.",
   ];
-  const prompt = `Type ${word}${view.kind === 'broken' ? '' : ", the start of the lock's id,"} to unlock`;
+  const prompt =
+    view.kind === 'broken' ? `Type ${word} to unlock` : `Type ${word}, the start of the lock's id, to unlock`;
   const onAnswer = () =>
     ui.ask({ about: ['Force unlock: the log keeps your reason.'], ...reasonField, onAnswer: remove });
   ui.ask({ about, prompt, word, decides: true, onAnswer });
@@ -96,7 +98,7 @@ export const lockKeys: readonly KeyBinding[] = [
     on: [...watchScreens, 'change'],
     help: 'show the unfinished change; there u resumes it',
     label: ({ context }) =>
-      context.lock.view?.kind === 'free' || context.change?.run.ended === null ? nothingToResume : '',
+      context.lock.view?.kind === 'free' || isChangeOpen(context.change) ? nothingToResume : '',
     run: goTo({ screen: 'lock' }),
   },
   {
@@ -117,8 +119,10 @@ export const lockKeys: readonly KeyBinding[] = [
     on: ['lock'],
     help: 'force unlock',
     offer: "force unlock: only after a repair by hand, or if it can't finish",
-    label: ({ context: { can, lock, model } }) =>
-      !can.change ? { no: whyReadOnly(model) } : canUnlock(lock.view) ? 'force unlock' : null,
+    label: ({ context: { can, lock, model } }) => {
+      if (!can.change) return { no: whyReadOnly(model) };
+      return canUnlock(lock.view) ? 'force unlock' : null;
+    },
     decides: true,
     run: askToUnlock,
   },

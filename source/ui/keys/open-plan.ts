@@ -19,8 +19,9 @@ import { askArguments } from './ask-arguments.ts';
 import type { Ui } from './key-binding.ts';
 
 /**
- * Opens the plan of a change once the hosts were read, or shows a notice that says why the change isn't possible.
- * Nothing is locked or changed yet. `target` is ignored for a change of the whole cluster. `onRefused` replaces that notice.
+ * Opens the plan of a change once the hosts were read, or shows a notice that says why the change isn't
+ * possible. Nothing is locked or changed yet. `target` is ignored for a change of the whole cluster.
+ * `onRefused` replaces that notice.
  */
 export const openChangePlan = async (
   ui: Ui,
@@ -61,8 +62,8 @@ const refuseHosts = (hosts: readonly string[]): string | null => {
 };
 
 /**
- * Returns why a change can't apply to these hosts, so that the prompt stays open with the reason. Null leaves it to the plan,
- * which first reads the hosts and takes in those that the config lacks.
+ * Returns why a change can't apply to these hosts, so that the prompt stays open with the reason. Null leaves
+ * it to the plan, which first reads the hosts and takes in those that the config lacks.
  */
 const refuseChange = ({ session }: Ui, kind: ChangeKind, hosts: readonly HostAddress[]): string | null => {
   const known = session.snapshot();

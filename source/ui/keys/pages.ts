@@ -6,7 +6,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { recordSubject } from '../drawing.ts';
-import { watchedEvidence } from '../screen-context.ts';
+import { isChangeOpen, watchedEvidence } from '../screen-context.ts';
 import { goHome, showChange, showScreen, toEnd } from '../ui-state.ts';
 import { connectionKey } from './connection.ts';
 import { browseScreens, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
@@ -30,7 +30,7 @@ export const copyShown = ({ drawing, copy, say, state, maintenance, context }: U
 
 /** Whether the latest change belongs to another console. Only its lock is known here. */
 const isOtherConsolesChange = (change: ChangeState | null, lock: LockView | null): boolean =>
-  change?.run.ended !== null && hasKnownOwner(lock) && lock.whose !== 'this-console';
+  !isChangeOpen(change) && hasKnownOwner(lock) && lock.whose !== 'this-console';
 
 const showLastChange = ({ maintenance, update }: Ui) => {
   const { change, lock } = maintenance.current();
@@ -39,7 +39,10 @@ const showLastChange = ({ maintenance, update }: Ui) => {
   else update((state, viewport) => showChange(goHome(state, viewport), viewport));
 };
 
-/** The key bindings that change nothing in the cluster by themselves: open a screen, test traffic, poll, copy, filter, open a shell. */
+/**
+ * The key bindings that change nothing in the cluster by themselves: open a screen, test traffic, poll, copy,
+ * filter, open a shell.
+ */
 export const pageKeys: readonly KeyBinding[] = [
   {
     keys: ['P'],
@@ -67,7 +70,7 @@ export const pageKeys: readonly KeyBinding[] = [
     help: 'the change in progress, or the last one',
     label: ({ context: { change, earlier, lock }, on }) => {
       if (isOtherConsolesChange(change, lock.view) || on === 'record' || on === 'command') return '';
-      if (change?.run.ended === null) return 'back to change';
+      if (isChangeOpen(change)) return 'back to change';
       return change !== null || earlier.length > 0
         ? 'last change'
         : { no: 'No change of this cluster was made from this machine yet.' };
@@ -121,7 +124,10 @@ export const pageKeys: readonly KeyBinding[] = [
     keys: ['s'],
     on: ['dashboard', 'peer'],
     help: 'open an ssh shell on the peer',
-    label: ({ on, target }) => (target === null ? null : on === 'peer' ? 'shell' : ''),
+    label: ({ on, target }) => {
+      if (target === null) return null;
+      return on === 'peer' ? 'shell' : '';
+    },
     run: withPeer(({ shell }, id) => shell(id)),
   },
   {
@@ -147,7 +153,10 @@ export const pageKeys: readonly KeyBinding[] = [
     on: [...watchScreens, 'change'],
     help: 'demo: break or repair something',
     requires: 'faults',
-    label: ({ context, on }) => (!context.can.faults ? null : on === 'dashboard' ? 'break something' : ''),
+    label: ({ context, on }) => {
+      if (!context.can.faults) return null;
+      return on === 'dashboard' ? 'break something' : '';
+    },
     run: goTo({ screen: 'faults' }),
   },
 ];

@@ -80,9 +80,10 @@ export const peerChangeLabel =
     const peer = view.peers.find(({ id }) => id === target);
     if (peer === undefined) return null;
     const status = peerStatus(peer, view);
-    const no =
-      whyChangeCannotStart(context) ?? (typeof refuse === 'function' ? refuse(peer, status) : refuse[status]);
-    if (no !== undefined) return { no };
+    const whyNot = whyChangeCannotStart(context);
+    if (whyNot !== null) return { no: whyNot };
+    const refusal = typeof refuse === 'function' ? refuse(peer, status) : refuse[status];
+    if (refusal !== undefined) return { no: refusal };
     return isNameless ? verb : `${verb} ${displayName(view, peer.id)}`;
   };
 

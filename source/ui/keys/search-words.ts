@@ -3,7 +3,7 @@ import type { KeyBinding } from './key-binding.ts';
 
 const removal = 'delete drop decommission retire evict leave node host';
 
-const ofChanges: Readonly<Partial<Record<ChangeKind, string>>> = {
+const synonymsByChange: Readonly<Partial<Record<ChangeKind, string>>> = {
   'add-peer': 'new join grow scale node host',
   'remove-peer': `${removal} shrink`,
   'reclaim-peer': `${removal} rmpeer reclaim lost`,
@@ -22,7 +22,7 @@ const ofChanges: Readonly<Partial<Record<ChangeKind, string>>> = {
   bootstrap: 'bootstrap install init',
 };
 
-const ofKeys: Readonly<Record<string, string>> = {
+const synonymsByKey: Readonly<Record<string, string>> = {
   t: 'traffic firewall iptables nftables ping connectivity network dns blocked',
   f: 'problems errors warnings alerts issues',
   m: 'mesh connections topology matrix fastdp sleeve',
@@ -39,4 +39,4 @@ const ofKeys: Readonly<Record<string, string>> = {
 
 /** Returns the words by which the list of actions finds a binding, apart from those of its help text. */
 export const searchWords = ({ starts, keys: [key = ''] }: KeyBinding): string =>
-  (starts ? ofChanges[starts] : ofKeys[key]) ?? '';
+  (starts ? synonymsByChange[starts] : synonymsByKey[key]) ?? '';

@@ -1,4 +1,4 @@
-import { assignWords, type Prompt } from '../../change/params.ts';
+import { type Arguments, assignWords, type Prompt } from '../../change/params.ts';
 import { addPeer } from '../../change/procedures/add.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
 import { createCluster } from '../../change/procedures/create.ts';
@@ -34,9 +34,15 @@ import {
 /** Whether there is no cluster yet. */
 const hasNoClusterYet = ({ context }: KeyContext): boolean => context.model.view.isFresh;
 
-const procedureKeys = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
+function procedureKeys(kind: ChangeKind): readonly KeyName[] {
+  const { key } = procedures[kind];
+  return key ? [key.name] : [];
+}
 
-/** Returns the fields of a key binding that opens the plan of `kind` for the host under the cursor, or for what `targetOf` prefers. */
+/**
+ * Returns the fields of a key binding that opens the plan of `kind` for the host under the cursor, or for
+ * what `targetOf` prefers.
+ */
 const planKeyFields = (
   kind: ChangeKind,
   targetOf = (_: ClusterView, cursor: HostAddress | null) => cursor,
@@ -60,11 +66,17 @@ const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress |
   return stale.find((id) => id === target) ?? stale[0] ?? null;
 };
 
-/** Returns the old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
+/**
+ * Returns the old peer name that a finding offers to remove. All peers are alive then, so the key can mean
+ * nothing else.
+ */
 const removableOldName = (view: ClusterView): string | null =>
   collectFindings(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target))?.fix?.target ?? null;
 
-/** The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before removing it. */
+/**
+ * The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before
+ * removing it.
+ */
 const specialKeys: readonly KeyBinding[] = [
   {
     on: ['dashboard', 'peer', 'findings', 'traffic'],
@@ -72,9 +84,10 @@ const specialKeys: readonly KeyBinding[] = [
     label: (where) => {
       const { view } = where.context.model;
       const stale = staleHost(view, where.target);
-      return stale === null || (where.on === 'peer' && stale !== where.target)
-        ? null
-        : clusterChangeLabel(where.isNameless ? 'reset' : `reset ${hostDisplayName(view, stale)}`)(where);
+      if (stale === null) return null;
+      if (where.on === 'peer' && stale !== where.target) return null;
+      const label = where.isNameless ? 'reset' : `reset ${hostDisplayName(view, stale)}`;
+      return clusterChangeLabel(label)(where);
     },
     ...planKeyFields(resetPeer.kind, staleHost),
   },
@@ -101,8 +114,7 @@ const specialKeys: readonly KeyBinding[] = [
       if (removableOldName(where.context.model.view) !== null)
         return clusterChangeLabel('remove old name')(where);
       const label = peerChangeLabel('remove dead', aliveRefusal)(where);
-      // A stopped peer should more likely be started, so the bar doesn't offer this key. It still works.
-      // Nor for one that has probably moved.
+      // The bar doesn't offer this key for a peer that is only stopped, or has probably moved. It still works.
       const isAlive =
         selectedPeer(where)?.state === 'stopped' ||
         findMoves(where.context.model.view).some(({ host }) => host === where.target);
@@ -172,33 +184,25 @@ const specialKeys: readonly KeyBinding[] = [
   },
 ];
 
+/** Opens the plan of a change that takes arguments. It asks for them, unless a finding suggests them. */
+function openPlanWithArguments(ui: Ui, kind: ChangeKind, prompt: Prompt) {
+  const spec = procedures[kind];
+  const { cursor } = ui.drawing();
+  const { view } = ui.session.snapshot();
+  const open = (args?: Arguments): void => void openChangePlan(ui, { kind, target: cursor, args });
+
+  const suggested = suggestions(view, kind)[0]?.args;
+  if (suggested) return open(assignWords(spec.params?.args, suggested).args);
+  if (prompt.isNeeded?.(view) === false) return open();
+  askArguments(ui, spec, prompt, open, spec.scope === 'cluster' ? null : cursor);
+}
+
 /** Builds the key binding of a procedure from its spec alone. */
 const declaredKey = (kind: ChangeKind): KeyBinding => {
   const spec = procedures[kind];
   const { key, scope, description, variant } = spec;
-  const command = [spec.command, variant?.flag ?? []].flat().join(' ');
-  const prompt = argumentsPrompt(spec);
-  const askThenStart = (ui: Ui, question: Prompt) => {
-    const { cursor } = ui.drawing();
-    const { view } = ui.session.snapshot();
-    const words = suggestions(view, kind)[0]?.args;
-    if (words)
-      return void openChangePlan(ui, {
-        kind,
-        target: cursor,
-        args: assignWords(spec.params?.args, words).args,
-      });
-    if (question.isNeeded?.(view) === false) return void openChangePlan(ui, { kind, target: cursor });
-    const target = scope === 'cluster' ? null : cursor;
-    askArguments(
-      ui,
-      spec,
-      question,
-      (args) => void openChangePlan(ui, { kind, target: cursor, args }),
-      target,
-    );
-  };
-  return {
+  const command = variant?.flag ? `${spec.command} ${variant.flag}` : spec.command;
+  const binding: KeyBinding = {
     ...planKeyFields(kind),
     on: key ? ['dashboard', 'findings', 'traffic'] : ['dashboard'],
     help: description,
@@ -206,8 +210,10 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
       if (scope !== 'cluster') return peerChangeLabel(command, unreachable)(where);
       return clusterChangeLabel(key?.isOffered?.(where.context.model.view) ? command : '')(where);
     },
-    ...(prompt && { decides: undefined, run: (ui: Ui) => askThenStart(ui, prompt) }),
   };
+  const prompt = argumentsPrompt(spec);
+  if (!prompt) return binding;
+  return { ...binding, decides: undefined, run: (ui) => openPlanWithArguments(ui, kind, prompt) };
 };
 
 /** The keys that start changes: one for every procedure. Adding a peer starts from a menu of hosts. */

@@ -1,5 +1,6 @@
 import { isBeingChecked } from '../../host/peer-state.ts';
 import type { ScreenContext } from '../screen-context.ts';
+import { isChangeOpen } from '../screen-context.ts';
 import { showScreen } from '../ui-state.ts';
 import { type KeyBinding, watchScreens } from './key-binding.ts';
 
@@ -8,7 +9,7 @@ export const whyNoTrafficTest = ({ can, change, model }: ScreenContext): string 
   if (model.inventory.copy?.kind === 'snapshot') return 'A snapshot has no hosts to test.';
   if (!can.testTraffic) return "This console is read-only, so it can't test: a test adds links on the hosts.";
   if (model.traffic.isRunning) return 'A test is running already.';
-  if (change?.run.ended === null) return 'No test now: the change in progress tests traffic itself.';
+  if (isChangeOpen(change)) return 'No test now: the change in progress tests traffic itself.';
   // A peer that has not answered yet would be left out of the test.
   return model.view.peers.some(isBeingChecked)
     ? 'Still checking the peers. Press t again in a moment.'
@@ -23,10 +24,9 @@ export const trafficKey: KeyBinding = {
   label: ({ context, on }) => {
     const canTest = whyNoTrafficTest(context) === null;
     const hasResult = context.model.view.traffic !== undefined;
-    if (on === 'traffic') return !canTest ? '' : hasResult ? 'test again' : 'test';
-    return (on === 'dashboard' || on === 'findings') && (context.can.testTraffic || hasResult)
-      ? 'traffic'
-      : '';
+    if (on === 'traffic' && canTest) return hasResult ? 'test again' : 'test';
+    if (on !== 'dashboard' && on !== 'findings') return '';
+    return context.can.testTraffic || hasResult ? 'traffic' : '';
   },
   run: ({ context, update, say, testTraffic }) => {
     const why = whyNoTrafficTest(context());

@@ -21,7 +21,10 @@ import { badgeTone } from '../text/palette.ts';
 import { fitText, type Line, line, plainText, type Span, span, wrap, wrapWithLabel } from '../text/spans.ts';
 import { type Column, columnWidth, drawTable, layOutTable } from '../text/table.ts';
 
-/** The text by which the overview filters its clusters. While it is typed, `former` is the text that Esc brings back. */
+/**
+ * The text by which the overview filters its clusters. While it is typed, `former` is the text that Esc
+ * brings back.
+ */
 export type OverviewFilter = { readonly text: string; readonly former: string | null };
 
 /** The filter that lets every cluster through. */
@@ -42,13 +45,15 @@ const countStates = (rows: readonly OverviewRow[]): readonly SummaryText[] => {
     rows.filter(({ headline }) => tones.includes(headline.tone)).length;
   const troubled = count('critical', 'warning');
   const severity = count('critical') > 0 ? 'critical' : 'warning';
-  const counts: readonly (readonly [number, SummaryText['tone'], string])[] = [
-    [troubled, severity, `${troubled === 1 ? 'needs' : 'need'} attention`],
-    [count('unknown'), 'unknown', 'not known'],
-    [count('plain', 'info'), 'plain', 'checking'],
-    [count('good'), 'good', 'healthy'],
-  ];
-  return counts.flatMap(([number, tone, words]) => (number > 0 ? { tone, text: `${number} ${words}` } : []));
+  const states = [
+    { clusters: troubled, tone: severity, words: troubled === 1 ? 'needs attention' : 'need attention' },
+    { clusters: count('unknown'), tone: 'unknown', words: 'not known' },
+    { clusters: count('plain', 'info'), tone: 'plain', words: 'checking' },
+    { clusters: count('good'), tone: 'good', words: 'healthy' },
+  ] as const;
+  return states
+    .filter(({ clusters }) => clusters > 0)
+    .map(({ clusters, tone, words }) => ({ tone, text: `${clusters} ${words}` }));
 };
 
 const lockText = ({ lock, isReadOnly }: OverviewRow, unknown = '?'): string =>
@@ -70,11 +75,11 @@ const clusterColumns = (rows: readonly OverviewRow[], width: number): readonly C
     { title: 'READY', cell: ({ ready }) => ready ?? '?', minWidth: 6, padding: [2, 2] },
     { title: 'LOCK', cell: (row) => span(lockText(row), row.lock?.tone), minWidth: 4, maxWidth, padding },
   ];
-  const used = before.reduce(
-    (sum, column) =>
-      sum + columnWidth(column, rows) + (column.padding?.[0] ?? 0) + (column.padding?.[1] ?? 0),
-    0,
-  );
+  let used = 0;
+  for (const column of before) {
+    const [left, right] = column.padding ?? [0, 0];
+    used += left + columnWidth(column, rows) + right;
+  }
   return [
     ...before,
     { title: 'STATE', cell: ({ headline }) => withSign(headline), width: Math.max(1, width - used) },
@@ -92,7 +97,7 @@ const tablePane = (
   filter: string,
 ): PaneContent => {
   const { header, drawRow } = layOutTable(clusterColumns(rows, textWidth(width)), rows);
-  const top = Math.max(0, Math.min(selected - (page >> 1), rows.length - page));
+  const top = Math.max(0, Math.min(selected - Math.floor(page / 2), rows.length - page));
   const shown = rows.slice(top, top + page);
   const lines = shown.map((row, at) =>
     top + at === selected
@@ -100,12 +105,10 @@ const tablePane = (
       : drawRow(row),
   );
   const position = line(` ${top + 1} to ${top + shown.length} of ${rows.length} `, 'dim');
+  const title = filter === '' ? 'clusters, worst first' : `clusters, worst first; filtered by "${filter}"`;
+  const content = rows.length === 0 && filter ? [line('No cluster matches.')] : [header, ...lines];
   return {
-    ...thinPane(
-      `clusters, worst first${filter && `; filtered by "${filter}"`}`,
-      width,
-      rows.length === 0 && filter ? [line('No cluster matches.')] : [header, ...lines],
-    ),
+    ...thinPane(title, width, content),
     footer: shown.length < rows.length ? position : [],
   };
 };
@@ -127,8 +130,8 @@ const peerColumns: readonly Column<PeerRow>[] = [
 ];
 
 /** Returns the panes about one cluster, in `room` lines. A narrow screen has its peers in the same pane. */
-const detailPanes = (row: OverviewRow, columns: number, room: number): readonly PaneContent[] => {
-  if (room <= frameHeight) return [];
+const detailPanes = (row: OverviewRow | undefined, columns: number, room: number): readonly PaneContent[] => {
+  if (row === undefined || room <= frameHeight) return [];
   const peers = row.peers.length > 0 ? drawTable(peerColumns, row.peers) : [];
   const sideWidth = columns >= wideColumns && peers.length > 0 ? Math.floor(usableWidth(columns) * 0.45) : 0;
   const width = usableWidth(columns) - sideWidth;
@@ -161,13 +164,14 @@ const helpPanes = (columns: number, room: number): readonly PaneContent[] => {
 };
 
 const keysFor = (row: OverviewRow | undefined, filter = noFilter, columns = 200): readonly KeyHint[] => {
-  const hint = (key: string, label: string, isEssential = false): KeyHint => ({ key, label, isEssential });
-  if (filter.former !== null) return [hint('Enter', 'keep', true), hint('Esc', 'cancel', true)];
+  const hint = (key: string, label: string): KeyHint => ({ key, label, isEssential: false });
+  const essential = (key: string, label: string): KeyHint => ({ key, label, isEssential: true });
+  if (filter.former !== null) return [essential('Enter', 'keep'), essential('Esc', 'cancel')];
   const filtering = filter.text === '' ? hint('/', 'filter') : hint('Esc', 'clear filter');
-  const always = [hint('Up Down', 'select'), filtering, hint('?', 'help'), hint('q', 'quit', true)];
+  const always = [hint('Up Down', 'select'), filtering, hint('?', 'help'), essential('q', 'quit')];
   if (!row?.canOpen) return always;
   const name = truncate(printableName(row), Math.max(4, columns - 21));
-  return [hint('Enter', `open ${name}`, true), hint('r', 'check again'), ...always];
+  return [essential('Enter', `open ${name}`), hint('r', 'check again'), ...always];
 };
 
 /** The clusters of the overview, those of them that pass its filter, and the index of the selected one among these. */
@@ -179,13 +183,17 @@ type OverviewState = {
   readonly filter: OverviewFilter;
 };
 
-/** Returns what the overview shows on a screen of this size: its first line, the clusters, the selected one, and the keys. */
+/**
+ * Returns what the overview shows on a screen of this size: its first line, the clusters, the selected one,
+ * and the keys.
+ */
 export const overviewContent = (
   { all, rows, selected, showsHelp, filter }: OverviewState,
   columns: number,
   height: number,
 ) => {
   const field = filter.former === null ? [] : [span(`Filter: ${filter.text}`), span('_', 'strong')];
+  const fieldWidth = field.length === 0 ? 0 : widthOf(plainText(field)) + 2;
   const row = rows[selected];
   const table = tablePane(rows, selected, usableWidth(columns), pageSize(height), filter.text);
   const room = height - table.lines.length - frameHeight - 2;
@@ -195,16 +203,22 @@ export const overviewContent = (
       ...countStates(all).flatMap((count, at) => [span(at === 0 ? ' ' : '   '), withSign(count)]),
     ],
     table,
-    panes: showsHelp ? helpPanes(columns, room) : row === undefined ? [] : detailPanes(row, columns, room),
+    panes: showsHelp ? helpPanes(columns, room) : detailPanes(row, columns, room),
     field,
-    keys: fittingHints(
-      keysFor(row, filter, columns),
-      columns - 2 - (field.length && widthOf(plainText(field)) + 2),
-    ),
+    keys: fittingHints(keysFor(row, filter, columns), columns - 2 - fieldWidth),
   };
 };
 
-/** Returns the overview as sentences for a screen reader: every cluster, then the details of the selected one, and the keys. */
+function spokenRow(row: OverviewRow): string {
+  const ready = row.ready ?? 'not known';
+  const lock = lockText(row, 'not known');
+  return `${printableName(row)}: ${row.headline.text}. Peers ready: ${ready}. Lock: ${lock}.`;
+}
+
+/**
+ * Returns the overview as sentences for a screen reader: every cluster, then the details of the selected one,
+ * and the keys.
+ */
 export const spokenOverview = (
   rows: readonly OverviewRow[],
   selected: number,
@@ -213,14 +227,9 @@ export const spokenOverview = (
   const row = rows[selected];
   const states = countStates(rows).map(({ text }) => text);
   const keys = keysFor(row, filter).map(({ key, label }) => `${key} ${label}`);
-  return [
-    `${plural(rows.length, 'cluster')}: ${states.join(', ')}.`,
-    ...rows.map(
-      (one) =>
-        `${printableName(one)}: ${one.headline.text}. Peers ready: ${one.ready ?? 'not known'}. Lock: ${lockText(one, 'not known')}.`,
-    ),
-    ...(row ? [`Selected: ${printableName(row)}.`, ...row.details.map(({ text }) => text)] : []),
-    ...(filter.text !== '' || filter.former !== null ? [`Filter: ${filter.text}`] : []),
-    `Keys: ${keys.join(', ')}.`,
-  ];
+  const sentences = [`${plural(rows.length, 'cluster')}: ${states.join(', ')}.`, ...rows.map(spokenRow)];
+  if (row) sentences.push(`Selected: ${printableName(row)}.`, ...row.details.map(({ text }) => text));
+  if (filter.text !== '' || filter.former !== null) sentences.push(`Filter: ${filter.text}`);
+  sentences.push(`Keys: ${keys.join(', ')}.`);
+  return sentences;
 };

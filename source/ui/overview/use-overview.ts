@@ -41,9 +41,32 @@ const matching = (rows: readonly OverviewRow[], { text }: OverviewFilter): reado
     return hasAllWords(words.join(' '), text);
   });
 
+const withTypedText = ({ text, former }: OverviewFilter, added: string): OverviewFilter => ({
+  text: (text + printable(added)).slice(0, fieldLength.filter),
+  former,
+});
+
+/** Returns the filter after a key was pressed; null if the key is not meant for the filter. */
+function filterAfterKey(filter: OverviewFilter, name: KeyName): OverviewFilter | null {
+  const { text, former } = filter;
+  const isTyping = former !== null;
+  if (!isTyping) {
+    if (name === '/') return { text, former: text };
+    if (name === 'esc' && text !== '') return noFilter;
+    return null;
+  }
+  if (name === 'esc') return { text: former, former: null };
+  if (name === 'enter') return { text, former: null };
+  if (name === 'backspace') return { text: [...text].slice(0, -1).join(''), former };
+  if (name === 'ctrl-u') return { text: '', former };
+  const isCharacter = [...name].length === 1;
+  return isCharacter ? withTypedText(filter, name) : null;
+}
+
 /**
- * Returns the rows of the overview and the index of the selected one, and handles the keys. The cursor belongs to a cluster,
- * not to a line. Only at the start it stays on top, until all clusters were checked or a key is pressed.
+ * Returns the rows of the overview and the index of the selected one, and handles the keys. The cursor
+ * belongs to a cluster, not to a line. Only at the start it stays on top, until all clusters were checked or
+ * a key is pressed.
  */
 export function useOverview(controls: OverviewControls, page: number) {
   const { overview, onOpen, onQuit } = controls;
@@ -59,28 +82,20 @@ export function useOverview(controls: OverviewControls, page: number) {
   }, [settledOn, cursor.current, cursor.set]);
 
   const type = (added: string): void => {
-    const { text, former } = filter.current();
-    if (former !== null) filter.set({ text: (text + printable(added)).slice(0, fieldLength.filter), former });
-  };
-  /** Applies a key to the filter, and returns whether the key was meant for it. */
-  const editFilter = (name: KeyName): boolean => {
-    const { text, former } = filter.current();
-    if (former === null && name === '/') filter.set({ text, former: text });
-    else if (name === 'esc' && (former !== null || text !== ''))
-      filter.set({ text: former ?? '', former: null });
-    else if (former === null) return false;
-    else if (name === 'enter') filter.set({ text, former: null });
-    else if (name === 'backspace') filter.set({ text: [...text].slice(0, -1).join(''), former });
-    else if (name === 'ctrl-u') filter.set({ text: '', former });
-    else if ([...name].length === 1) type(name);
-    else return false;
-    return true;
+    if (filter.current().former !== null) filter.set(withTypedText(filter.current(), added));
   };
   const onKey = (name: KeyName): void => {
+    const edited = filterAfterKey(filter.current(), name);
+    if (edited !== null) {
+      filter.set(edited);
+      setShowsHelp(false);
+      return;
+    }
+
     const rows = matching(all, filter.current());
     const at = indexOf(rows, cursor.current());
     const step = moves(page)[name] ?? 0;
-    // The arrows go round, as in every menu.
+    // The arrows wrap around, as in every menu.
     const next =
       Math.abs(step) === 1 ? (at + step) % rows.length : Math.min(Math.max(0, at + step), rows.length - 1);
     const row = rows.at(next);
@@ -97,9 +112,7 @@ export function useOverview(controls: OverviewControls, page: number) {
     singleKey.count();
     const names = parseKeys(input, key);
     if (names.length === 0 && !key.ctrl) type(input);
-    for (const name of names)
-      if (editFilter(name)) setShowsHelp(false);
-      else onKey(name);
+    for (const name of names) onKey(name);
   });
   usePaste(type);
   const rows = matching(all, filter.state);

@@ -62,20 +62,16 @@ export function addressesScreen(context: ScreenContext): Drawing {
     rings.length === 1
       ? [line(` All ${ring.observers.length} peers that answer agree.`, 'good')]
       : wrapWithLabel(' ', `${holders(ring)} say:`, columns - 1, 'critical');
+  const title = `ADDRESSES ${range ?? ''}`;
+  const lines: Line[] = [];
+  if (rings.length === 0) lines.push(line(' No addresses are allocated yet: run weave prime first.'));
+  else lines.push(...describeAddressUse(model.view).flatMap((text) => wrapWithLabel(' ', text, columns - 1)));
+  for (const ring of rings) {
+    lines.push(...heading(ring), blank, ...shareLines(model.view, ring.shares, columns), blank);
+  }
   return drawPage(context, {
-    title: `ADDRESSES ${range ?? ''}${rangeSize === null ? '' : `, ${formatCount(rangeSize)} in all`}`,
-    lines:
-      rings.length === 0
-        ? [line(' No addresses are allocated yet: run weave prime first.')]
-        : [
-            ...describeAddressUse(model.view).flatMap((text) => wrapWithLabel(' ', text, columns - 1)),
-            ...rings.flatMap((ring) => [
-              ...heading(ring),
-              blank,
-              ...shareLines(model.view, ring.shares, columns),
-              blank,
-            ]),
-          ],
+    title: rangeSize === null ? title : `${title}, ${formatCount(rangeSize)} in all`,
+    lines,
     name: 'the addresses',
   });
 }

@@ -17,62 +17,71 @@ import {
   wideColumns,
 } from '../pane-content.ts';
 import { currentDialog, type ScreenContext } from '../screen-context.ts';
-import type { Tone } from '../text/palette.ts';
 import { blank, type Line, line, span, wrapCommand, wrapWithLabel } from '../text/spans.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { progressBelow, progressBeside, stageLine, titleBeside } from './checklist.ts';
 import { placeholderBody, scrollPane, showQuestion } from './focus.ts';
 import { panelPane } from './panel-pane.ts';
 
+const checkSigns = {
+  pass: span(' ✔ ', 'good'),
+  warn: span(' ▲ ', 'warning'),
+  block: span(' ✖ ', 'critical'),
+  unknown: span(' ? ', 'unknown'),
+};
+
 /** Draws all checks of the current step. Those that don't pass come first. */
 function checkLines(model: ChangeState, columns: number): readonly Line[] {
   const phase = model.run.phases[model.run.at];
   const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
   const open = checks.filter(({ level }) => level !== 'pass');
-  const tones = { pass: 'good', warn: 'warning', block: 'critical', unknown: 'unknown' } as const;
-  const marks = { pass: ' ✔ ', warn: ' ▲ ', block: ' ✖ ', unknown: ' ? ' };
-  return [
-    line(' CHECKS', 'strong'),
-    ...[...open, ...checks.filter((one) => !open.includes(one))].flatMap(({ level, title, because }) => {
-      const text = renderForRun(model.run, level === 'pass' ? title : because);
-      return wrapWithLabel(span(marks[level], tones[level]), text, columns);
-    }),
-    ...(checks.length === 0 ? [line('   none now')] : []),
-  ];
+  const passed = checks.filter(({ level }) => level === 'pass');
+  const lines = [line(' CHECKS', 'strong')];
+  for (const { level, title, because } of [...open, ...passed]) {
+    const text = renderForRun(model.run, level === 'pass' ? title : because);
+    lines.push(...wrapWithLabel(checkSigns[level], text, columns));
+  }
+  if (checks.length === 0) lines.push(line('   none now'));
+  return lines;
+}
+
+/** Describes the finding that endangers the change, with its remedy; null if there is none. */
+function describeDanger({ model: { view } }: ScreenContext, run: Run): string | null {
+  const danger = dangerDuringChange(view);
+  if (!danger) return null;
+  const isResetLockedOut =
+    danger.id === 'removed-came-back' && danger.suggestedChange && run.ended?.how !== 'finished';
+  const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger.remedy;
+  return `✖ ${danger.title}. ${danger.because} ${renderForView(view, remedy)}`;
+}
+
+/** Counts the checks that have just passed for the step that waits for a decision. */
+function countPassedChecks(run: Run): number {
+  // Checks don't run again while the lock is suspended.
+  if (run.ended !== null || run.lock.kind === 'suspended') return 0;
+  const phase = run.phases[run.at];
+  if (phase?.phase !== 'ready' && phase?.phase !== 'blocked') return 0;
+  return phase.checks.filter(({ level }) => level === 'pass').length;
 }
 
 /** Draws the lines under the pane: what is dangerous now, how many checks passed, and how to undo the step. */
-function linesBelowPane(
-  { model: { view }, columns }: ScreenContext,
-  run: Run,
-  panel: Panel,
-): readonly Line[] {
-  const danger = dangerDuringChange(view);
-  const isResetLockedOut =
-    danger?.id === 'removed-came-back' && danger.suggestedChange && run.ended?.how !== 'finished';
-  const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger?.remedy;
-  const phase = run.phases[run.at];
-  const isAsked = run.ended === null && (phase?.phase === 'ready' || phase?.phase === 'blocked');
-  // Checks don't run again while the lock is suspended.
-  const passed =
-    isAsked && run.lock.kind !== 'suspended'
-      ? phase.checks.filter(({ level }) => level === 'pass').length
-      : 0;
-  const say = (text: string, tone?: Tone) => wrapWithLabel(' ', text, mainPaneWidth(columns), tone);
-  return [
-    ...(danger
-      ? say(`✖ ${danger.title}. ${danger.because} ${renderForView(view, remedy ?? '')}`, 'critical')
-      : []),
-    ...(passed > 0 ? [[span(' ✔ ', 'good'), span(`${plural(passed, 'check')} passed just now (v)`)]] : []),
-    ...panel.below.flatMap(({ text, keep }) =>
-      keep ? wrapCommand(text, mainPaneWidth(columns) - 1).map((part) => line(` ${part}`)) : say(text),
-    ),
-  ];
+function linesBelowPane(context: ScreenContext, run: Run, panel: Panel): readonly Line[] {
+  const width = mainPaneWidth(context.columns);
+  const lines: Line[] = [];
+  const danger = describeDanger(context, run);
+  if (danger !== null) lines.push(...wrapWithLabel(' ', danger, width, 'critical'));
+  const passed = countPassedChecks(run);
+  if (passed > 0) lines.push([checkSigns.pass, span(`${plural(passed, 'check')} passed just now (v)`)]);
+  for (const { text, keep } of panel.below) {
+    if (keep) lines.push(...wrapCommand(text, width - 1).map((part) => line(` ${part}`)));
+    else lines.push(...wrapWithLabel(' ', text, width));
+  }
+  return lines;
 }
 
 /**
- * Returns a function that tells whether a panel is wholly on a screen of this size. It leaves room for the header, the line
- * above the pane, a notice and the key bar.
+ * Returns a function that tells whether a panel is wholly on a screen of this size. It leaves room for the
+ * header, the line above the pane, a notice and the key bar.
  */
 export const fitsOnScreen =
   (columns: number, height: number) =>
@@ -82,41 +91,62 @@ export const fitsOnScreen =
 /** The fewest lines below the pane in which the list of checks is of use. */
 const roomForChecks = 6;
 
-/**
- * Returns the keys of the bar. What isn't on the screen can't be confirmed, so the bar doesn't offer it then. Of the keys
- * that the pane shows, the bar repeats only those that go on.
- */
+const confirmingActions = ['yes', 'first', 'rest', 'accept'];
+/** The actions that the key bar shows even if the pane does. */
+const repeatedActions = ['yes', 'accept', 'close'];
+
+/** Returns the keys of the bar. A question that is `cut` off can't be confirmed, so the bar doesn't offer that. */
 function changeKeyHints(
   context: ScreenContext,
   panel: Panel,
-  cut: boolean,
-  isScrolled: boolean,
+  { cut, isScrolled }: { readonly cut: boolean; readonly isScrolled: boolean },
 ): readonly KeyHint[] {
-  const actions = panel.actions.filter(
-    ({ action }) => !cut || !['yes', 'first', 'rest', 'accept'].includes(action),
-  );
-  const inPane = panel.actions.flatMap(({ action, does }) =>
-    cut || isScrolled || does === '' || ['yes', 'accept', 'close'].includes(action)
-      ? []
-      : keyLabelForAction(action),
-  );
-  return keyHints({ ...context, panel: { ...panel, actions } }).filter(
-    ({ key }) => !inPane.includes(key) || key === 'Esc',
-  );
+  const actions = cut
+    ? panel.actions.filter(({ action }) => !confirmingActions.includes(action))
+    : panel.actions;
+  const hints = keyHints({ ...context, panel: { ...panel, actions } });
+  if (cut || isScrolled) return hints;
+
+  const onlyInPane = panel.actions
+    .filter(({ action, does }) => does !== '' && !repeatedActions.includes(action))
+    .map(({ action }) => keyLabelForAction(action));
+  return hints.filter(({ key }) => !onlyInPane.includes(key) || key === 'Esc');
 }
 
 /** Returns the pane of a change. The question of an open dialog takes the place of a line that it quotes. */
 function changePane(context: ScreenContext, panel: Panel, field: readonly Line[] | null): PaneContent {
   const quoted = currentDialog(context)?.quotes;
-  const lines = panel.lines
-    .filter(({ text, indent }) => !indent || text === '' || text !== quoted)
-    .filter(({ text }, index, all) => text !== '' || all[index - 1]?.text !== '');
+  const unquoted = panel.lines.filter(({ text, indent }) => !indent || text === '' || text !== quoted);
+  // That may leave two blank lines in a row.
+  const lines = unquoted.filter(({ text }, index) => text !== '' || unquoted[index - 1]?.text !== '');
   return panelPane({ ...panel, lines }, context.columns, field);
 }
 
 /**
- * Draws the screen of a change or plan: a pane with what to decide or wait for, the checklist beside or below it, and the checks
- * below it if they were opened. `field`: the lines of an open dialog, which are drawn inside the pane.
+ * Lays out the progress of a change. Returns the lines left for the pane, and a function that adds the
+ * progress to it.
+ */
+function layOutProgress(context: ScreenContext, change: ChangeState) {
+  const { columns } = context;
+  const height = bodyHeight(context);
+  const isPlan = change.run.lock.kind === 'none';
+  const isWide = columns >= wideColumns && height >= minFramedHeight;
+  const hasTitleBeside = isWide && titleBeside(change, columns) !== null;
+  const above = isPlan || hasTitleBeside || height <= minFramedHeight ? null : stageLine(change, columns);
+  const room = height - (above === null ? 0 : 1);
+  const withProgress = (body: FocusBody): FocusBody => {
+    if (isPlan) return body;
+    if (isWide) return { ...body, above, aside: progressBeside(context, change, room) };
+    const free = room - (body.pane ? paneHeight(body.pane) : 0) - body.below.length;
+    return { ...body, above, bottom: progressBelow(context, change, free) };
+  };
+  return { room, withProgress };
+}
+
+/**
+ * Draws the screen of a change or plan: a pane with what to decide or wait for, the checklist beside or below
+ * it, and the checks below it if they were opened. `field`: the lines of an open dialog, which are drawn
+ * inside the pane.
  */
 export function changeScreen(
   context: ScreenContext,
@@ -126,18 +156,9 @@ export function changeScreen(
   const { change: model, panel, columns } = context;
   if (model === null || panel === null)
     return createDrawing(placeholderBody('Checking the hosts…'), keyHints(context));
-  const height = bodyHeight(context);
+
+  const { room, withProgress } = layOutProgress(context, model);
   const isPlan = model.run.lock.kind === 'none';
-  const isWide = columns >= wideColumns && height >= minFramedHeight;
-  const hasTitleBeside = isWide && titleBeside(model, columns) !== null;
-  const above = isPlan || hasTitleBeside || height <= minFramedHeight ? null : stageLine(model, columns);
-  const room = height - (above === null ? 0 : 1);
-  const withProgress = (body: FocusBody): FocusBody => {
-    if (isPlan) return body;
-    if (isWide) return { ...body, above, aside: progressBeside(context, model, room) };
-    const free = room - (body.pane ? paneHeight(body.pane) : 0) - body.below.length;
-    return { ...body, above, bottom: progressBelow(context, model, free) };
-  };
   const pane = changePane(context, panel, field);
   const below = isPlan ? [] : linesBelowPane(context, model.run, panel);
   const subject = {
@@ -158,15 +179,17 @@ export function changeScreen(
     lines: [line(' v: back to the question ', 'inverse')],
   };
   const isOpen = model.run.ended === null;
+  const belowWithChecks = checks.length > 0 ? [...below, blank, ...checks] : below;
   const { body, page, maxScroll, isUnread } = scrollPane(
     isReplaced ? wayBack : pane,
-    isReplaced ? checks : [...below, ...(checks.length > 0 ? [blank, ...checks] : [])],
+    isReplaced ? checks : belowWithChecks,
     room,
     at.scroll ?? 0,
     isOpen ? 'read to the end to decide' : 'more lines',
   );
   const cut = isReplaced || (isOpen && isUnread);
   const readOn = isUnread ? [{ key: 'Space', label: 'read on', isEssential: true }] : [];
-  const keys = [...readOn, ...changeKeyHints(context, panel, cut, isUnread || body.pane === null)];
+  const isScrolled = isUnread || body.pane === null;
+  const keys = [...readOn, ...changeKeyHints(context, panel, { cut, isScrolled })];
   return createDrawing(withProgress(body), keys, { page, maxScroll, cut, subject });
 }

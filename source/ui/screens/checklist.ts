@@ -29,21 +29,21 @@ import {
 import type { ScreenContext } from '../screen-context.ts';
 import { severityGlyph } from '../text/glyphs.ts';
 import type { Tone } from '../text/palette.ts';
-import { type Line, line, lineWidth, span, withRight, wrapWithLabel } from '../text/spans.ts';
+import { type Line, line, lineWidth, type Span, span, withRight, wrapWithLabel } from '../text/spans.ts';
 import { drawRows } from '../text/table.ts';
 import { windowTop } from '../ui-state.ts';
 
-const phaseSigns: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
-  waiting: ['·', 'dim'],
-  checking: ['▸', 'key'],
-  blocked: ['▲', 'warning'],
-  ready: ['▸', 'key'],
-  running: ['▸', 'key'],
-  verifying: ['▸', 'key'],
-  uncertain: ['?', 'unknown'],
-  failed: ['✖', 'critical'],
-  done: ['✔', 'good'],
-  skipped: ['–', 'dim'],
+const phaseSigns: Readonly<Record<Stage['phase'], Span>> = {
+  waiting: span('· ', 'dim'),
+  checking: span('▸ ', 'key'),
+  blocked: span('▲ ', 'warning'),
+  ready: span('▸ ', 'key'),
+  running: span('▸ ', 'key'),
+  verifying: span('▸ ', 'key'),
+  uncertain: span('? ', 'unknown'),
+  failed: span('✖ ', 'critical'),
+  done: span('✔ ', 'good'),
+  skipped: span('– ', 'dim'),
 };
 
 /** Draws a stage with its sign, its number and its note. A long title is wrapped. */
@@ -51,23 +51,23 @@ function stageLines(
   run: Run,
   stages: readonly Stage[],
   stage: Stage,
-  isCurrent: boolean,
+  tone: Tone,
   columns: number,
 ): readonly Line[] {
-  const [sign, tone] = phaseSigns[stage.phase];
   const room = columns - 2 - (stage.note === '' ? 0 : stage.note.length + 1);
   const title = renderForRun(run, stage.title);
-  return wrapWithLabel(
-    `${stageNumber(stages, stage) ?? ' '} `,
-    title,
-    room,
-    isCurrent ? 'strong' : 'plain',
-  ).map((parts, at) =>
-    at === 0 ? withRight([span(`${sign} `, tone), ...parts], stage.note) : [span('  '), ...parts],
-  );
+  const number = stageNumber(stages, stage) ?? ' ';
+  const [first = [], ...rest] = wrapWithLabel(`${number} `, title, room, tone);
+  return [
+    withRight([phaseSigns[stage.phase], ...first], stage.note),
+    ...rest.map((parts) => [span('  '), ...parts]),
+  ];
 }
 
-/** Returns the checklist of a change in at most `height` lines. If it is longer, it shows the part around the current stage. */
+/**
+ * Returns the checklist of a change in at most `height` lines. If it is longer, it shows the part around the
+ * current stage.
+ */
 function checklistPane(
   { run: given, reason }: ChangeState,
   title: string,
@@ -77,18 +77,24 @@ function checklistPane(
   const run = withPlannedState(given);
   const stages = buildStages(run);
   const open = stages.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
-  const drawn = stages.map((stage, at) => stageLines(run, stages, stage, at === open, textWidth(width)));
+  const drawn = stages.map((stage, index) =>
+    stageLines(run, stages, stage, index === open ? 'strong' : 'plain', textWidth(width)),
+  );
   const page = Math.max(1, height - frameHeight);
   const lines = drawn.flat();
   const current = open < 0 ? lines.length - 1 : drawn.slice(0, open).flat().length;
-  const top = windowTop(current - Math.min(2, page >> 2), current, page, lines.length);
+  const linesAbove = Math.min(2, Math.floor(page / 4));
+  const top = windowTop(current - linesAbove, current, page, lines.length);
   return {
     ...thinPane(title, width, lines.slice(top, top + page)),
     footer: reason === '' ? [] : line(` ${reason} `, 'dim'),
   };
 }
 
-/** Returns the live states of the peers in at most `height` lines. If there are too many for a line each, those in one state share it. */
+/**
+ * Returns the live states of the peers in at most `height` lines. If there are too many for a line each,
+ * those in one state share it.
+ */
 function peersPane(view: ClusterView, width: number, height: number): PaneContent {
   const room = height - frameHeight;
   const isOneByOne = view.peers.length <= room;
@@ -158,13 +164,14 @@ export function stageLine(model: ChangeState, columns: number): Line {
   const where = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
   const withTitle = (title: string): Line => [
     span(title, 'strong'),
-    span(`${where && '   '}${where}   `),
-    ...stagesToConfirm(stages).map(({ phase }) => span(`${phaseSigns[phase][0]} `, phaseSigns[phase][1])),
+    span(where === '' ? '   ' : `   ${where}   `),
+    ...stagesToConfirm(stages).map(({ phase }) => phaseSigns[phase]),
   ];
-  // If the line is too long, first the addresses and then the full names give way, so that the current step stays visible.
+  // To keep the current step visible, a long line drops first the addresses and then the full names.
+  const withAddresses = withTitle(fullTitle(run));
+  if (lineWidth(withAddresses) <= mainPaneWidth(columns)) return withAddresses;
   const title = titleOfChange(run);
-  const longer = [fullTitle(run), renderForRun(withFullNames(run), title)].map(withTitle);
-  return (
-    longer.find((one) => lineWidth(one) <= mainPaneWidth(columns)) ?? withTitle(renderForRun(run, title))
-  );
+  const withNames = withTitle(renderForRun(withFullNames(run), title));
+  if (lineWidth(withNames) <= mainPaneWidth(columns)) return withNames;
+  return withTitle(renderForRun(run, title));
 }

@@ -31,13 +31,16 @@ export function commandScreen(
       lines.push(blank);
       add(section.title, wrap(section.title, columns - 2), 0, 'strong');
     }
-    for (const { text, keep, tone, indent = 0 } of section.lines)
-      add(text, (keep ? exactWrap : wrap)(text, columns - indent - 2), indent, tone);
+    for (const { text, keep, tone, indent = 0 } of section.lines) {
+      const room = columns - indent - 2;
+      add(text, keep ? exactWrap(text, room) : wrap(text, room), indent, tone);
+    }
   }
   const found =
     matches.length === 0 ? 'not found' : `${Math.min(match + 1, matches.length)} of ${matches.length}`;
+  const title = search === '' ? 'WHAT WILL HAPPEN' : `WHAT WILL HAPPEN   "${search}": ${found}`;
   const drawn = drawPage(context, {
-    title: field?.map(plainText).join(' ') ?? `WHAT WILL HAPPEN${search && `   "${search}": ${found}`}`,
+    title: field === null ? title : field.map(plainText).join(' '),
     lines,
     scroll,
     name: 'the command',

@@ -15,23 +15,27 @@ const labelWidth = 17;
 
 const isFaulty = ({ differences, mayDiffer }: ConfigRow): boolean => differences.length > 0 && !mayDiffer;
 
+const isUnknown = ({ value, differences }: ConfigRow): boolean => value === null && differences.length === 0;
+
+function rowSign(row: ConfigRow) {
+  if (isFaulty(row)) return span(' ▲ ', 'warning');
+  if (isUnknown(row)) return span(' ? ', 'info');
+  return span(' ✔ ', 'good');
+}
+
 /** Draws a setting: its usual value, and below it each other value with the peers that have it. */
 function rowLines(view: ClusterView, row: ConfigRow, columns: number): readonly Line[] {
   const { label, value, differences } = row;
-  const isUnknown = value === null && differences.length === 0;
-  const sign = isFaulty(row) ? span(' ▲ ', 'warning') : isUnknown ? span(' ? ', 'info') : span(' ✔ ', 'good');
   const others = differences.map(({ peers, text }) => `${formatHostRange(view, peers)}: ${text}`);
-  const texts = isUnknown ? ['not known'] : [value ?? [], others].flat();
-  return texts
-    .flatMap((text, at) =>
-      wrapWithLabel(
-        span(fitText(at === 0 ? label : '', labelWidth), 'dim'),
-        text,
-        Math.max(labelWidth + 10, columns - 4),
-        isFaulty(row) && others.includes(text) ? 'strong' : 'plain',
-      ),
-    )
-    .map((parts, at) => [at === 0 ? sign : span('   '), ...parts]);
+  const usual = isUnknown(row) ? 'not known' : value;
+  const texts = usual === null ? others : [usual, ...others];
+  const room = Math.max(labelWidth + 10, columns - 4);
+  const lines = texts.flatMap((text, index) => {
+    const heading = span(fitText(index === 0 ? label : '', labelWidth), 'dim');
+    const tone = isFaulty(row) && others.includes(text) ? 'strong' : 'plain';
+    return wrapWithLabel(heading, text, room, tone);
+  });
+  return lines.map((parts, index) => [index === 0 ? rowSign(row) : span('   '), ...parts]);
 }
 
 /** Draws a sentence for each group of peers that could not be compared in the same settings. */
@@ -52,7 +56,10 @@ function unknownLines(view: ClusterView, rows: readonly ConfigRow[], columns: nu
   });
 }
 
-/** Draws the screen with the settings of the cluster: each value once, and the peers that differ. Differences come first. */
+/**
+ * Draws the screen with the settings of the cluster: each value once, and the peers that differ. Differences
+ * come first.
+ */
 export function configScreen(context: ScreenContext): Drawing {
   const { model, columns } = context;
   const { view } = model;

@@ -43,31 +43,27 @@ const containerTable = memoize((containers: HostContainers, columns: number): re
     [...containerColumns(3, Math.max(20, columns - 52)), dnsColumn],
     rows,
   );
-  return [
-    header,
-    ...rows.flatMap((row) =>
-      lineWidth(drawRow(row)) <= columns
-        ? [drawRow(row)]
-        : [
-            drawRow({ ...row, dnsNames: '' }),
-            ...wrapWithLabel('     ', row.container.dnsNames?.join(' ') || row.dnsNames, columns),
-          ],
-    ),
-  ];
+  const rowLines = (row: Row): readonly Line[] => {
+    const whole = drawRow(row);
+    if (lineWidth(whole) <= columns) return [whole];
+    const names = row.container.dnsNames?.join(' ') || row.dnsNames;
+    return [drawRow({ ...row, dnsNames: '' }), ...wrapWithLabel('     ', names, columns)];
+  };
+  return [header, ...rows.flatMap(rowLines)];
 });
 
 /** Draws the containers of a host under their title. If they are not known now, it shows those of the last reading. */
 export function containerSection(host: HostState, columns: number): readonly Line[] {
   const now = currentContainers(host);
-  if (now.known)
-    return [
-      line(` CONTAINERS: ${formatCount(countContainers(now.value))}`, 'strong'),
-      ...containerTable(now.value, columns),
-      ...listUnstarted(host).flatMap(({ name, unstarted }) =>
-        unstarted ? wrapWithLabel('   ', describeUnstarted(name, unstarted), columns) : [],
-      ),
-      ...(now.value.unlisted ? [line(`   ${formatCount(now.value.unlisted)} more are not listed.`)] : []),
-    ];
+  if (now.known) {
+    const title = line(` CONTAINERS: ${formatCount(countContainers(now.value))}`, 'strong');
+    const lines = [title, ...containerTable(now.value, columns)];
+    for (const { name, unstarted } of listUnstarted(host)) {
+      if (unstarted) lines.push(...wrapWithLabel('   ', describeUnstarted(name, unstarted), columns));
+    }
+    if (now.value.unlisted) lines.push(line(`   ${formatCount(now.value.unlisted)} more are not listed.`));
+    return lines;
+  }
   const last = host.lastReading?.facts.containers;
   const former = last?.known ? containerTable(last.value, columns) : [];
   return [
@@ -81,11 +77,15 @@ export function containerSection(host: HostState, columns: number): readonly Lin
 export const containerRows = memoize((containers: HostContainers, columns: number): readonly Line[] => {
   const rows = listContainers(containers).map(toRow);
   const showsAttached = columns > 70 || rows.some(({ container }) => container.isCutOff);
-  const wanted = containerColumns(0, Math.max(12, columns >> 1)).slice(0, showsAttached ? 3 : 2);
+  const maxName = Math.max(12, Math.floor(columns / 2));
+  const wanted = containerColumns(0, maxName).filter(({ title }) => showsAttached || title !== 'ATTACHED');
   return drawTable([...wanted, dnsColumn], rows);
 });
 
-/** Returns the pane with the result of a search, of at most `room` lines of text. Only the matches that fit are laid out. */
+/**
+ * Returns the pane with the result of a search, of at most `room` lines of text. Only the matches that fit
+ * are laid out.
+ */
 export function searchPane(
   view: ClusterView,
   search: ContainerSearch,
@@ -105,7 +105,10 @@ export function searchPane(
     padding: [0, 2],
   };
   const table = drawTable([hostColumn, ...containerColumns(0, 28), dnsColumn], rows);
-  const count = plural(matches.length, 'container matches', 'containers match');
-  const title = `${count}${isExact ? '' : ' in part'}${shown.length < matches.length ? `, ${shown.length} shown` : ''}`;
-  return thinPane(title, width, [...table.slice(room > 1 ? 0 : 1), ...gaps].slice(0, room));
+  let title = plural(matches.length, 'container matches', 'containers match');
+  if (!isExact) title += ' in part';
+  if (shown.length < matches.length) title += `, ${shown.length} shown`;
+  // A single line shows a match, not the header.
+  const tableLines = room > 1 ? table : table.slice(1);
+  return thinPane(title, width, [...tableLines, ...gaps].slice(0, room));
 }

@@ -10,7 +10,8 @@ import { blank, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
 import { timeline, timeOfDay } from '../timeline.ts';
 import { drawPage } from './page.ts';
 
-const [minute, hour] = [60_000, 3_600_000];
+const minute = 60_000;
+const hour = 3_600_000;
 
 /** Draws one event with its whole text, on as many lines as that takes. */
 const wrappedEvent = ({ wall, severity, text }: EventLine, columns: number): readonly Line[] =>

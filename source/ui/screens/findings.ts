@@ -39,6 +39,52 @@ const offerLines = (key: Line, does: string, columns: number): readonly Line[] =
     at === 0 ? [...key, ...parts.slice(1)] : parts,
   );
 
+/** Draws the title of a finding with its sign, and its age at the right edge. */
+function titleLines(context: ScreenContext, finding: Finding, columns: number): readonly Line[] {
+  const severity = shownSeverity(context.model.view, finding.severity, finding.peers);
+  const tone = severity === 'critical' ? severity : 'strong';
+  // The age gets a fixed width, so that the title doesn't wrap anew whenever the age grows.
+  const roomForAge = Math.min(Math.floor(columns / 4), ageWidth);
+  const [first = '', ...rest] = wrap(finding.title, columns - 2 - roomForAge);
+  const sign = span(`${severityGlyph[severity]} `, severity);
+  return [
+    withRight([sign, span(first, tone)], findingAge(finding, context)),
+    ...rest.map((text) => line(`  ${text}`, tone)),
+  ];
+}
+
+/** Draws what to do about a finding, and what blocks that now. */
+function remedyLines(context: ScreenContext, finding: Finding, columns: number): readonly Line[] {
+  const resume = context.can.change ? 'u' : consoleCommand('resume');
+  const remedy = adviceGivenLock(context.lock.view, finding, { see: 'l', resume });
+  const lines = renderLines(remedy, viewNames(context.model.view)).flatMap(({ text, isCommand }) =>
+    isCommand ? wrapCommand(text, columns).map((part) => line(part)) : paragraph(text, columns),
+  );
+  if (finding.blocked && whyChangeCannotStart(context) === null)
+    lines.push(...paragraph(`Blocked now: ${finding.blocked}`, columns));
+  return lines;
+}
+
+/** Draws the keys that fix a finding. If they must act on another peer than `target`, it says which to select. */
+function fixKeyLines(
+  context: ScreenContext,
+  finding: Finding,
+  columns: number,
+  target: HostAddress | null,
+): readonly Line[] {
+  const fix = findFixKey(context, finding);
+  if (fix === null) return [];
+  const selectFirst =
+    fix.target === null || fix.target === target
+      ? ''
+      : `Select ${displayName(context.model.view, fix.target)}, then `;
+  const replace = findReplaceKey(context, finding);
+  const offers = replace === null ? [fix] : [fix, replace];
+  return offers.flatMap(({ key, does }) =>
+    offerLines([span(selectFirst), span(key, 'key'), span('  ')], does, columns),
+  );
+}
+
 /**
  * Draws a finding: what is wrong, why, what to do, and the key that fixes it. `target`: the peer that keys act on now.
  * `isSpaced`: with blank lines between these parts.
@@ -48,38 +94,16 @@ export function findingLines(
   finding: Finding,
   columns: number,
   target: HostAddress | null,
-  isSpaced = false,
+  { isSpaced = false } = {},
 ): readonly Line[] {
-  const severity = shownSeverity(context.model.view, finding.severity, finding.peers);
-  const tone = severity === 'critical' ? severity : 'strong';
-  const age = findingAge(finding, context);
-  // The title doesn't wrap anew whenever the age grows.
-  const [title = '', ...rest] = wrap(finding.title, columns - 2 - Math.min(columns >> 2, ageWidth));
-  const fix = findFixKey(context, finding);
-  const resume = context.can.change ? 'u' : consoleCommand('resume');
-  const remedy = adviceGivenLock(context.lock.view, finding, { see: 'l', resume });
-  const elsewhere =
-    fix === null || fix.target === null || fix.target === target
-      ? ''
-      : `Select ${displayName(context.model.view, fix.target)}, then `;
   const between = isSpaced ? [blank] : [];
   return [
-    withRight([span(`${severityGlyph[severity]} `, severity), span(title, tone)], age),
-    ...rest.map((text) => line(`  ${text}`, tone)),
+    ...titleLines(context, finding, columns),
     ...between,
     ...wrapWithLabel('  ', finding.because, columns),
     ...between,
-    ...renderLines(remedy, viewNames(context.model.view)).flatMap(({ text, isCommand }) =>
-      isCommand ? wrapCommand(text, columns).map((part) => line(part)) : paragraph(text, columns),
-    ),
-    ...(finding.blocked && whyChangeCannotStart(context) === null
-      ? paragraph(`Blocked now: ${finding.blocked}`, columns)
-      : []),
-    ...[fix, findReplaceKey(context, finding)].flatMap((offer) =>
-      offer === null
-        ? []
-        : offerLines([span(elsewhere), span(offer.key, 'key'), span('  ')], offer.does, columns),
-    ),
+    ...remedyLines(context, finding, columns),
+    ...fixKeyLines(context, finding, columns, target),
   ];
 }
 

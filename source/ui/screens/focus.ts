@@ -36,42 +36,47 @@ const focus = (pane: PaneContent | null, below: readonly Line[]): FocusBody => (
 /** Draws a screen that has nothing to show but one sentence. */
 export const placeholderBody = (text: string): FocusBody => focus(null, [blank, line(text)]);
 
+const moreLinesHint = (count: number): Line => line(` ${plural(count, 'more line')} (Space) `, 'inverse');
+
 /**
- * Fits a pane and the lines below it into `room` lines. Where there is room, the pane stays and the rest scrolls;
- * otherwise all scrolls together. `unreadHint` stands in the frame until the end of the pane is reached, where it hides no
- * line.
+ * Fits a pane and the lines below it into `room` lines. Where there is room, the pane stays and the rest
+ * scrolls; otherwise all scrolls together. `unreadHint` stands in the frame until the end of the pane is
+ * reached, where it hides no line.
  */
 export function scrollPane(
   whole: PaneContent,
   below: readonly Line[],
   room: number,
-  wanted: number,
+  wantedScroll: number,
   unreadHint: string,
 ): ScrolledPane {
   const pane = framedIfRoom(whole, room);
-  const left = room - paneHeight(pane);
-  const stays = left >= Math.min(minRoomBelow, below.length);
-  const scrolling = stays ? [] : pane.lines;
-  const page = stays ? left : room - (pane.frame === 'none' ? 0 : frameHeight);
-  const maxScroll = Math.max(0, scrolling.length + below.length - page);
-  const scroll = Math.min(wanted, maxScroll);
-  const end = scroll + page;
-  const isUnread = end < scrolling.length;
-  const lines = stays ? pane.lines : scrolling.slice(scroll, end);
-  const rest = below.slice(Math.max(0, scroll - scrolling.length), Math.max(0, end - scrolling.length));
-  const more = (count: number) => line(` ${plural(count, 'more line')} (Space) `, 'inverse');
-  const hidden = maxScroll - scroll;
-  const footer = isUnread ? line(` ${unreadHint} (Space) `, 'inverse') : more(hidden);
-  const hasFooter = isUnread || (hidden > 0 && rest.length < 2);
-  return {
-    body: focus(
-      lines.length === 0 ? null : { ...pane, lines, ...(hasFooter && { footer }) },
-      hidden > 0 && !hasFooter ? rest.with(-1, more(hidden + 1)) : rest,
-    ),
-    page: Math.max(1, page),
-    maxScroll,
-    isUnread,
-  };
+  const roomBelow = room - paneHeight(pane);
+  const roomInPane = room - (pane.frame === 'none' ? 0 : frameHeight);
+  const isPaneFixed = roomBelow >= Math.min(minRoomBelow, below.length);
+  const page = isPaneFixed ? roomBelow : roomInPane;
+
+  // What scrolls is the pane's lines, unless it is fixed, followed by the lines below.
+  const belowStart = isPaneFixed ? 0 : pane.lines.length;
+  const maxScroll = Math.max(0, belowStart + below.length - page);
+  const start = Math.min(wantedScroll, maxScroll);
+  const end = start + page;
+  let shownPane = isPaneFixed ? pane : { ...pane, lines: pane.lines.slice(start, end) };
+  let shownBelow = below.slice(Math.max(0, start - belowStart), Math.max(0, end - belowStart));
+
+  const isUnread = end < belowStart;
+  const hiddenLines = maxScroll - start;
+  if (isUnread) {
+    shownPane = { ...shownPane, footer: line(` ${unreadHint} (Space) `, 'inverse') };
+  } else if (hiddenLines > 0 && shownBelow.length < 2) {
+    shownPane = { ...shownPane, footer: moreLinesHint(hiddenLines) };
+  } else if (hiddenLines > 0) {
+    // The hint replaces the last line, and so hides one more.
+    shownBelow = shownBelow.with(-1, moreLinesHint(hiddenLines + 1));
+  }
+
+  const body = focus(shownPane.lines.length === 0 ? null : shownPane, shownBelow);
+  return { body, page: Math.max(1, page), maxScroll, isUnread };
 }
 
 /**
@@ -94,8 +99,8 @@ export function showQuestion(
 }
 
 /**
- * Places the details of a pane: in a pane beside it if the terminal is wide and they fit into `room` lines, otherwise below
- * it. `draw` returns their lines for a width.
+ * Places the details of a pane: in a pane beside it if the terminal is wide and they fit into `room` lines,
+ * otherwise below it. `draw` returns their lines for a width.
  */
 export function detailsOf(
   title: string,
@@ -108,5 +113,6 @@ export function detailsOf(
   if (beside !== null && beside.lines.length > 0 && paneHeight(beside) <= room)
     return { below: [], aside: [beside] };
   const lines = draw(mainPaneWidth(columns) - 1);
-  return { below: lines.length === 0 ? [] : [blank, ...[line(title, 'strong'), ...lines].map(indented)] };
+  if (lines.length === 0) return { below: [] };
+  return { below: [blank, indented(line(title, 'strong')), ...lines.map(indented)] };
 }

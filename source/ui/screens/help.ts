@@ -12,7 +12,9 @@ import { fitText, type Line, line, span, wrapWithLabel } from '../text/spans.ts'
 import type { ScreenName } from '../ui-state.ts';
 import { drawPage } from './page.ts';
 
-const peerStateLegend: readonly (readonly [string, string])[] = [
+type Definition = readonly [word: string, meaning: string];
+
+const peerStateLegend: readonly Definition[] = [
   ['ready', 'running, with no fault of its own'],
   ['degraded', 'running, but it lacks links or addresses: see its finding'],
   ['not primed', 'running; weave prime was not run yet'],
@@ -72,11 +74,7 @@ const groupOf = (binding: KeyBinding): (typeof groups)[number] => {
 };
 
 /** Draws rows of a word and what it means, with the words in one column. */
-function definitionLines(
-  rows: readonly (readonly [string, string])[],
-  columns: number,
-  tone: Tone,
-): readonly Line[] {
+function definitionLines(rows: readonly Definition[], columns: number, tone: Tone): readonly Line[] {
   const label = Math.max(...rows.map(([word]) => width(word)));
   return rows.flatMap(([word, text]) =>
     wrapWithLabel(span(` ${fitText(word, label)}  `, tone), text, Math.max(label + 11, columns)),
@@ -109,8 +107,9 @@ export function helpScreen(context: ScreenContext): Drawing {
       ? []
       : [line(` ${group.toUpperCase()}`, 'strong'), ...definitionLines(rows, columns, 'key')];
   };
+  const screenTitle = titles[from] ?? `the ${from} screen`;
   return drawPage(context, {
-    title: `HELP: ${titles[from] ?? `the ${from} screen`}`,
+    title: `HELP: ${screenTitle}`,
     lines: separated(
       from === 'dashboard' && can.change ? wrapWithLabel(' ', EXAMPLES, columns) : [],
       ...groups.map(section),

@@ -16,7 +16,8 @@ import { type Column, drawTable } from '../text/table.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { drawPage } from './page.ts';
 
-const [pending, broken] = [span('◐', 'warning'), span('✖', 'critical')];
+const pending = span('◐', 'warning');
+const broken = span('✖', 'critical');
 
 /** The symbol for each state of one direction of a link. */
 export const linkSign: Readonly<Record<LinkState, Span>> = {

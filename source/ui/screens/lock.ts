@@ -42,7 +42,8 @@ function describeRunningCommand(
   const unknown = evidence.flatMap(({ peer, lease }) => (lease === null ? peer : []));
   unknown.push(...changedHosts(record).filter((id) => !evidence.some(({ peer }) => peer === id)));
   if (unknown.length === 0) return 'no command is running on any peer';
-  return `not known whether a command still runs on ${unknown.map((id) => hostDisplayName(view, id)).join(' ')}`;
+  const names = unknown.map((id) => hostDisplayName(view, id)).join(' ');
+  return `not known whether a command still runs on ${names}`;
 }
 
 /** The state of the lock in words, with the title and the tone of its pane. */
@@ -119,56 +120,66 @@ function describeLock(context: ScreenContext, view: LockView): LockText {
   }
 }
 
+function describeLockFile(record: LockEvidence['record']): string {
+  if (record === null) return 'not known';
+  if (record === 'none') return 'no lock file';
+  if (record === 'broken') return 'lock file unreadable';
+  return `${record.who}, ${record.id.slice(0, 6)}`;
+}
+
+/** Says what one peer shows of the lock: its file, whether the holder is active, and what runs. */
+function describeEvidence({ record, lease, running, problem }: LockEvidence): string {
+  const parts = [describeLockFile(record)];
+  if (lease !== null && record !== 'none') parts.push(lease.kind === 'busy' ? 'active' : 'not active');
+  if (running !== null) parts.push(`runs ${running}`);
+  if (problem !== null) parts.push(problem);
+  return parts.join(', ');
+}
+
 /** Draws what each peer shows of the lock. Peers that show the same share a line. */
 function evidenceLines(
   { model }: ScreenContext,
   evidence: readonly LockEvidence[],
   columns: number,
 ): readonly Line[] {
-  const files = { none: 'no lock file', broken: 'lock file unreadable' };
-  const shown = evidence.map(({ peer, record, lease, running, problem }) => {
-    const file =
-      record && (typeof record === 'string' ? files[record] : `${record.who}, ${record.id.slice(0, 6)}`);
-    const words = [
-      file ?? 'not known',
-      ...(lease === null || record === 'none' ? [] : [lease.kind === 'busy' ? 'active' : 'not active']),
-      ...(running === null ? [] : [`runs ${running}`]),
-      ...(problem === null ? [] : [problem]),
-    ].join(', ');
-    return [peer, words] as const;
-  });
+  const shown = evidence.map((onPeer) => [onPeer.peer, describeEvidence(onPeer)] as const);
   return groupMessagesByText(shown, (ids) => formatHosts(model.view, ids)).flatMap((words) =>
     paragraph(words, columns),
   );
 }
 
+/** Draws why the last lock operation was refused; nothing if it wasn't. */
+function refusalLines({ lock: { refused }, columns }: ScreenContext): readonly Line[] {
+  if (refused === null) return [];
+  const room = mainTextWidth(columns);
+  const lines = [
+    ...paragraph('✖ Not started: nothing was changed.', room, 'critical'),
+    ...paragraph(refused.why, room),
+  ];
+  for (const difference of refused.differences ?? []) {
+    const indent = difference.startsWith(' ') ? '    ' : '  ';
+    lines.push(...wrapWithLabel(indent, difference.trimStart(), room));
+  }
+  return lines;
+}
+
 /**
- * Draws the lock screen: who changes the cluster or what was left unfinished, and the keys to deal with it. `field`: the
- * lines of an open dialog, which replace the keys.
+ * Draws the lock screen: who changes the cluster or what was left unfinished, and the keys to deal with it.
+ * `field`: the lines of an open dialog, which replace the keys.
  */
 export function lockScreen(context: ScreenContext, field: readonly Line[] | null = null): Drawing {
   const { columns } = context;
   const { busy, refused, view } = context.lock;
-  const text = (words: string, tone?: 'critical') => paragraph(words, mainTextWidth(columns), tone);
+  const progress = busy ?? 'Checking the lock on each peer';
   const { title, tone, lines }: LockText =
     view === null
-      ? { title: 'lock', tone: 'info', lines: text(`${busy ?? 'Checking the lock on each peer'}.`) }
+      ? { title: 'lock', tone: 'info', lines: paragraph(`${progress}.`, mainTextWidth(columns)) }
       : describeLock(context, view);
-  const refusal =
-    refused === null
-      ? []
-      : [
-          ...text('✖ Not started: nothing was changed.', 'critical'),
-          ...text(refused.why),
-          ...(refused.differences ?? []).flatMap((line) =>
-            wrapWithLabel(line.startsWith(' ') ? '    ' : '  ', line.trimStart(), mainTextWidth(columns)),
-          ),
-        ];
   const pane = mainPane(
     columns,
     title,
     refused === null ? tone : 'critical',
-    separated(refusal, lines, field ?? offeredKeys(context, 'lock')),
+    separated(refusalLines(context), lines, field ?? offeredKeys(context, 'lock')),
   );
   const room = bodyHeight(context);
   const { below, aside } = detailsOf('LOCK ON THE PEERS', columns, room, (width) =>

@@ -32,22 +32,25 @@ export type MenuItem = {
   readonly host?: HostAddress;
 };
 
-/** Returns the items of the menu that adds hosts. Hosts that are gone come last, so that Enter never means one of them. */
+/** Joins the parts of a label. A host's name may be its address, which is then shown once. */
+const joinDistinct = (...parts: readonly string[]): string => [...new Set(parts)].join('  ');
+
+/**
+ * Returns the items of the menu that adds hosts. Hosts that are gone come last, so that Enter never means one
+ * of them.
+ */
 const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
   const ids = view.outside.map(({ peer }) => peer.address);
   const tombstone = (id: HostAddress) => view.removed.find(({ address }) => address === id);
   const isDead = (id: HostAddress) => tombstone(id) !== undefined;
   // A dead peer that owned no addresses leaves no tombstone.
-  const away = view.outside.flatMap((host) =>
-    !isDead(host.peer.address) &&
-    currentReading(host)?.kind === 'none' &&
-    polledLiveness(host, []).state === 'dead'
-      ? host.peer.address
-      : [],
-  );
-  const spares = ids.filter((id) => !isDead(id) && !away.includes(id));
+  const silent = view.outside
+    .filter((host) => currentReading(host)?.kind === 'none' && polledLiveness(host, []).state === 'dead')
+    .map((host) => host.peer.address)
+    .filter((id) => !isDead(id));
+  const spares = ids.filter((id) => !isDead(id) && !silent.includes(id));
   const item = (id: HostAddress, ...notes: readonly string[]): MenuItem => ({
-    label: [...new Set([tombstone(id)?.nickname || hostDisplayName(view, id), id, ...notes])].join('  '),
+    label: joinDistinct(tombstone(id)?.nickname || hostDisplayName(view, id), id, ...notes),
     run: (ui) => openPlanToAdd(ui, [id]),
   });
   const all: MenuItem = {
@@ -58,15 +61,21 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
     ...spares.map((id) => item(id)),
     ...(spares.length > 1 ? [all] : []),
     { label: 'other hosts: type one address or several', run: askAddressToAdd },
-    ...away.map((id) => item(id, "doesn't answer")),
+    ...silent.map((id) => item(id, "doesn't answer")),
     ...ids.filter(isDead).map((id) => item(id, 'removed as dead')),
   ];
 };
 
-/** Orders the faults of the demo: the repairs, then the faults of the selected peer and of the network, then the rest. */
+/**
+ * Orders the faults of the demo: the repairs, then the faults of the selected peer and of the network, then
+ * the rest.
+ */
 const repairsFirst = (items: ReturnType<Faults['items']>, selected: HostAddress | null) => {
-  const rank = ({ isRepair, host }: (typeof items)[number]) =>
-    isRepair ? 0 : host === undefined ? 2 : host === selected ? 1 : 3;
+  const rank = ({ isRepair, host }: (typeof items)[number]) => {
+    if (isRepair) return 0;
+    if (host === selected) return 1;
+    return host === undefined ? 2 : 3;
+  };
   return items.toSorted((a, b) => rank(a) - rank(b));
 };
 
@@ -90,9 +99,7 @@ export function menuItems(
       return hostsToAdd(view);
     case 'sync':
       return syncSources(view).map(({ id, differences }) => ({
-        label: [...new Set([hostDisplayName(view, id), id]), differences.join(', ') || 'looks right'].join(
-          '  ',
-        ),
+        label: joinDistinct(hostDisplayName(view, id), id, differences.join(', ') || 'looks right'),
         host: id,
         run: (ui) => void openChangePlan(ui, { kind: syncConfig.kind, target: id }),
       }));
@@ -118,19 +125,19 @@ export function menuItems(
 export const refreshLabels = (items: readonly MenuItem[], now: readonly MenuItem[]): readonly string[] =>
   items.map(({ host, label }) => now.find((one) => host !== undefined && one.host === host)?.label ?? label);
 
-/** Returns the items that have all words of the filter: first the one whose key it is, then those found by their labels alone. */
+/**
+ * Returns the items that have all words of the filter: first the one whose key it is, then those found by
+ * their labels alone.
+ */
 export function filterItems(items: readonly MenuItem[], filter: string): readonly MenuItem[] {
   // A synonym must match from its start: "lock" must not find an action by the hidden word "blocked".
   const typed = filter.toLowerCase().split(/\s+/);
   const isFound = ({ label, words = '' }: MenuItem) =>
     typed.every((word) => hasAllWords(label, word) || ` ${words}`.includes(` ${word}`));
-  return [
-    ...new Set([
-      ...items.filter(({ keys }) => keys?.includes(filter)),
-      ...items.filter(({ label }) => hasAllWords(label, filter)),
-      ...items.filter(isFound),
-    ]),
-  ];
+  const byKey = items.filter(({ keys }) => keys?.includes(filter));
+  const byLabel = items.filter(({ label }) => hasAllWords(label, filter));
+  const bySynonym = items.filter(isFound);
+  return [...new Set([...byKey, ...byLabel, ...bySynonym])];
 }
 
 const titles = {

@@ -38,10 +38,13 @@ export function drawPage(context: ScreenContext, content: PageContent): Drawing 
   const scroll = Math.min(content.scroll ?? context.state.at.scroll ?? 0, maxScroll);
   const shown = pane.lines.slice(scroll, scroll + page);
   const where = maxScroll === 0 ? '' : `lines ${scroll + 1}-${scroll + shown.length} of ${pane.lines.length}`;
-  const [key, label] = scroll < maxScroll ? ['Space', 'page down'] : ['b', 'page up'];
+
+  const keys = [...keyHints(context, cursor)];
+  if (scroll < maxScroll) keys.push({ key: 'Space', label: 'page down', isEssential: false });
+  else if (maxScroll > 0) keys.push({ key: 'b', label: 'page up', isEssential: false });
   return createDrawing(
     { kind: 'page', pane: { ...pane, lines: shown, footer: withRight([], where) } },
-    [...keyHints(context, cursor), ...(maxScroll > 0 ? [{ key, label, isEssential: false }] : [])],
+    keys,
     { page, maxScroll, cursor, subject: { name, text: () => clipboardText([line(title), ...lines]) } },
   );
 }

@@ -23,23 +23,27 @@ const frameTones: Readonly<Record<Panel['kind'], FrameTone>> = {
   good: 'good',
 };
 
-/** Draws one line of a panel in lines of at most `room` columns. Nothing is cut: a person must see all that they confirm. */
-function panelLines(one: PanelLine, isFirst: boolean, room: number): readonly Line[] {
-  if (one.text === '') return [blank];
-  const tone: Tone = isFirst && ['plain', 'warning'].includes(one.tone) ? 'strong' : one.tone;
-  const indent = ' '.repeat(one.indent ?? 0);
-  if (one.keep)
-    return exactWrap(one.text, room - indent.length - 2).map((part, index) =>
-      line(
-        indent + (index === 0 ? '' : '  ') + part,
-        one.text.startsWith('-') && tone !== 'plain' ? 'removed' : tone,
-      ),
-    );
+/**
+ * Draws one line of a panel in lines of at most `room` columns. Nothing is cut: a person must see all that
+ * they confirm.
+ */
+function panelLines(source: PanelLine, index: number, room: number): readonly Line[] {
+  if (source.text === '') return [blank];
+  const isHeadline = index === 0 && (source.tone === 'plain' || source.tone === 'warning');
+  const tone: Tone = isHeadline ? 'strong' : source.tone;
+  const indent = ' '.repeat(source.indent ?? 0);
+  if (source.keep) {
+    const isRemovedInDiff = source.text.startsWith('-') && tone !== 'plain';
+    const [first = '', ...rest] = exactWrap(source.text, room - indent.length - 2);
+    const parts = [first, ...rest.map((part) => `  ${part}`)];
+    return parts.map((part) => line(indent + part, isRemovedInDiff ? 'removed' : tone));
+  }
+
   // Text after a label or a symbol wraps with a hanging indent. In a narrow pane a long label would leave it no room.
-  const label = one.label && one.label.length <= room / 2 ? one.label : '';
-  const head = span(indent + label, one.tone === 'warning' ? 'warning' : tone);
-  const text = one.text.slice(label.length);
-  const right = one.right ?? '';
+  const label = source.label && source.label.length <= room / 2 ? source.label : '';
+  const head = span(indent + label, source.tone === 'warning' ? 'warning' : tone);
+  const text = source.text.slice(label.length);
+  const right = source.right ?? '';
   const hasRoomBeside = right.length < room / 2;
   const lines = wrapWithLabel(head, text, right && hasRoomBeside ? room - right.length - 1 : room, tone);
   if (!hasRoomBeside) return [...lines, ...wrapWithLabel(indent, right, room)];
@@ -59,12 +63,17 @@ function actionLines({ actions }: Panel, room: number): readonly Line[] {
   return lines;
 }
 
-/** Returns the pane for the panel of a change, which ends with its keys. `field`, the lines of an open dialog, replaces the keys. */
+/**
+ * Returns the pane for the panel of a change, which ends with its keys. `field`, the lines of an open dialog,
+ * replaces the keys.
+ */
 export function panelPane(panel: Panel, columns: number, field: readonly Line[] | null = null): PaneContent {
   const room = mainTextWidth(columns);
-  const drawn = panel.lines
-    .flatMap((one) => (one.narrow && one.narrow.columns > room - 2 ? one.narrow.lines : one))
-    .flatMap((one, index) => panelLines(one, index === 0, room));
+  // A line that is too wide may have a form for narrow panes.
+  const fitting = panel.lines.flatMap((source) =>
+    source.narrow && source.narrow.columns > room - 2 ? source.narrow.lines : source,
+  );
+  const drawn = fitting.flatMap((source, index) => panelLines(source, index, room));
   const lines = separated(drawn, field ?? actionLines(panel, room));
   return mainPane(columns, panel.title, frameTones[panel.kind], lines);
 }

@@ -52,46 +52,51 @@ const describeSilence = (view: ClusterView, peer: PeerView, why: ConnectionProbl
   );
 };
 
+function describeOwnedAddresses({ owned, share }: PeerView['ipam']): string {
+  if (owned === null) return 'not known';
+  if (share === null) return formatCount(owned);
+  if (owned === 0) return 'none yet: it gets some when a container needs one';
+  return `${formatCount(owned)} (${formatPercent(share)})`;
+}
+
+function describeSeenBy(view: ClusterView, { seenBy }: PeerView): string {
+  const isSeenByAll = seenBy.length === view.peers.length - 1;
+  if (isSeenByAll && seenBy.length > 4) return `all ${seenBy.length} other peers`;
+  return formatHosts(view, seenBy) || 'no other peer';
+}
+
 /** Returns what weave reports of a peer, and why it doesn't. */
 export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
   const { host, ipam, links, version, name, seenBy } = peer;
   const { poll, lastReport } = host;
   if (poll?.kind === 'silent' && poll.why.waitsFor !== undefined && seenBy.length === 0)
     return [['login', poll.why.text]];
-  const isSeenByAll = seenBy.length > 4 && seenBy.length === model.view.peers.length - 1;
-  const share = ipam.share === null ? '' : ` (${formatPercent(ipam.share)})`;
-  const owned = ipam.owned === null ? 'not known' : `${formatCount(ipam.owned)}${share}`;
+
+  const problems: Field[] = [];
+  if (poll?.kind === 'silent')
+    problems.push(['error', describeSilence(model.view, peer, poll.why), 'critical']);
+  if (poll?.kind === 'garbled') problems.push(['bad reply', poll.why, 'critical']);
+  if (poll?.kind !== 'report' && lastReport !== null)
+    problems.push(['', `last report ${formatTimeAgo(model.now - lastReport.at)}`, 'warning']);
   return [
-    ...(poll?.kind === 'silent'
-      ? [['error', describeSilence(model.view, peer, poll.why), 'critical'] as const]
-      : []),
-    ...(poll?.kind === 'garbled' ? [['bad reply', poll.why, 'critical'] as const] : []),
-    ...(poll?.kind !== 'report' && lastReport !== null
-      ? [['', `last report ${formatTimeAgo(model.now - lastReport.at)}`, 'warning'] as const]
-      : []),
+    ...problems,
     ['weave', version ?? 'not known'],
     ['peer name', name ?? 'not known'],
     ['links', `${links.established} of ${links.expected} established`],
-    ['addresses', ipam.owned === 0 && share ? 'none yet: it gets some when a container needs one' : owned],
-    [
-      'seen by',
-      isSeenByAll ? `all ${seenBy.length} other peers` : formatHosts(model.view, seenBy) || 'no other peer',
-    ],
+    ['addresses', describeOwnedAddresses(ipam)],
+    ['seen by', describeSeenBy(model.view, peer)],
   ];
 }
 
 /** Returns how a host is reached, and how it starts weave. */
 export function hostFields(state: PeerView['host']): readonly Field[] {
   const { poll, lastReading } = state;
-  const isOld = lastReading !== null && currentReading(state)?.kind !== 'facts';
-  return [
-    ['SSH', describeLogin(state)],
-    ...(poll?.bySystemSsh ? [['', `connected with the system's ssh: ${poll.bySystemSsh}`] as const] : []),
-    ...(isOld ? [['', 'The rest is from the last reading, not from now.', 'dim'] as const] : []),
-    ...(lastReading === null
-      ? [['', 'not checked yet, or no shell there'] as const]
-      : factFields(lastReading.facts)),
-  ];
+  const fields: Field[] = [['SSH', describeLogin(state)]];
+  if (poll?.bySystemSsh) fields.push(['', `connected with the system's ssh: ${poll.bySystemSsh}`]);
+  if (lastReading === null) return [...fields, ['', 'not checked yet, or no shell there']];
+  if (currentReading(state)?.kind !== 'facts')
+    fields.push(['', 'The rest is from the last reading, not from now.', 'dim']);
+  return [...fields, ...factFields(lastReading.facts)];
 }
 
 const describeUnit = ({ load, active, sub, enabled }: UnitFacts): string =>
@@ -116,7 +121,8 @@ function connectionLines(view: ClusterView, connection: Connection, columns: num
   if (fault === 'ourself') return [];
   const member = peer && view.memory.directory.byRef(peer);
   const name = member ? displayName(view, member) : peer && labelOfName(view, peer.nickname);
-  const other = `${outbound ? 'to' : 'from'} ${address}${name === null ? '' : `  ${name}`}`;
+  const endpoint = outbound ? `to ${address}` : `from ${address}`;
+  const other = name === null ? endpoint : `${endpoint}  ${name}`;
   const { tone } = linkSign[state === 'waiting' ? 'connecting' : state];
   return [
     [span(`   ${fitText(state, 12)}`, tone), span(other)],
@@ -124,7 +130,10 @@ function connectionLines(view: ClusterView, connection: Connection, columns: num
   ];
 }
 
-/** Draws the screen with all that is known of one peer: state, findings, weave, host, connections, containers and log. */
+/**
+ * Draws the screen with all that is known of one peer: state, findings, weave, host, connections, containers
+ * and log.
+ */
 export function peerScreen(context: ScreenContext, { id }: ScreenOf<'peer'>): Drawing {
   const { model, columns } = context;
   const { view } = model;

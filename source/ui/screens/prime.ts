@@ -28,6 +28,19 @@ function stateLines({ model: { view }, columns }: ScreenContext): readonly Line[
   );
 }
 
+/** Draws what a person can do while prime waits on the peer `name`: start a stopped peer, or leave. */
+function waitingAdvice(context: ScreenContext, name: string): readonly Line[] {
+  const { view } = context.model;
+  const lines: Line[] = [];
+  const [stopped, ...otherStopped] = stoppedPeers(view);
+  if (stopped !== undefined && whyChangeCannotStart(context) === null) {
+    const note = otherStopped.length > 0 ? ' (any of them helps)' : '';
+    lines.push(blank, [span('R', 'key'), span(`  start ${displayName(view, stopped)}${note}`)]);
+  }
+  const leave = `You can leave this screen: weave prime keeps waiting on ${name}.`;
+  return [...lines, blank, ...paragraph(leave, mainTextWidth(context.columns))];
+}
+
 /** Draws the screen that shows what `weave prime` waits for: how many peers are missing, which, and why. */
 export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Drawing {
   const { model, columns } = context;
@@ -44,26 +57,22 @@ export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Draw
   const waiting = since === null ? '' : `waiting ${formatDuration(now - since)}`;
   const room = mainTextWidth(columns);
   const [title = '', ...more] = wrap(`${severityGlyph[first.tone]} ${first.text}`, room - waiting.length - 2);
-  // While prime waits, starting a stopped peer helps.
-  const stopped = stoppedPeers(view);
-  const target = isWaiting ? (stopped[0] ?? null) : id;
-  const start = `  start ${displayName(view, target ?? '')}${stopped.length > 1 ? ' (any of them helps)' : ''}`;
-  const canStart = whyChangeCannotStart(context) === null && isWaiting && target !== null;
-  const leave = `You can leave this screen: weave prime keeps waiting on ${name}.`;
-  const heading = election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`;
-  const pane = mainPane(columns, heading, first.tone, [
+  const activity = isWaiting ? `weave prime is waiting on ${name}` : `weave prime on ${name}`;
+  const pane = mainPane(columns, election.done ? 'prime: done' : activity, first.tone, [
     withRight(line(title, 'strong'), waiting),
     ...more.map((text) => line(text)),
     blank,
     ...stateLines(context),
-    ...(canStart ? [blank, [span('R', 'key'), span(start)]] : []),
-    ...(isWaiting ? [blank, ...paragraph(leave, room)] : []),
+    ...(isWaiting ? waitingAdvice(context, name) : []),
   ]);
+
   const details = (width: number) =>
     rest.flatMap(({ tone, text }) => wrapWithLabel(span(`${severityGlyph[tone]} `, tone), text, width));
   const height = bodyHeight(context);
   const { below, aside } = detailsOf('DETAILS', columns, height, details);
   const { body, page, maxScroll } = scrollPane(pane, below, height, at.scroll ?? 0, 'more lines');
+  // While prime waits, the keys act on a stopped peer, because starting it helps.
+  const target = isWaiting ? (stoppedPeers(view)[0] ?? null) : id;
   return createDrawing({ ...body, aside }, keyHints(context, target), {
     page,
     maxScroll,

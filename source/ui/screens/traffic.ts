@@ -25,7 +25,7 @@ import { type Column, drawRows } from '../text/table.ts';
 import { findingBlocks, firstFixTarget } from './findings.ts';
 import { drawPage } from './page.ts';
 
-/** Draws the matrix of a test and its legend. `names` has the display name of each of its hosts, one a line. */
+/** Draws the matrix of a test and its legend. `names` has one host's name per line: a string can be a cache key. */
 const matrixLines = memoize((test: TrafficTest, names: string, columns: number): readonly Line[] => {
   const nameOf = new Map(names.split('\n').map((name, at) => [test.hosts[at]?.id, name]));
   const { rows, headings = 1, legend } = trafficTable(test, (id) => nameOf.get(id) ?? id, columns - 1);
@@ -38,11 +38,15 @@ const matrixLines = memoize((test: TrafficTest, names: string, columns: number):
   return [...drawRows(layout, rows), ...wrapWithLabel(' ', legend, columns)];
 });
 
-/** Draws the screen with the last traffic test: its verdict, the findings with their cures, the matrix, and what is not known. */
+/**
+ * Draws the screen with the last traffic test: its verdict, the findings with their cures, the matrix, and
+ * what is not known.
+ */
 export function trafficScreen(context: ScreenContext): Drawing {
   const { model, columns, wall } = context;
   const { view } = model;
-  const [last, { isRunning }] = [view.traffic, model.traffic];
+  const last = view.traffic;
+  const { isRunning } = model.traffic;
   const sentences = (texts: readonly Message[]) =>
     texts.flatMap((text) => [blank, ...wrapWithLabel(' ', renderForView(view, text), columns - 1)]);
   const running = isRunning

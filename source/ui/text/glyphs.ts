@@ -10,12 +10,37 @@ export const severityGlyph: Readonly<Record<StyledText['tone'], string>> = {
   plain: '·',
 };
 
-const signs = '●◐○✔✖▲·▸…─–’“”◌━┃┏┓┗┛│╭╮╰╯■';
-const ascii = `#~o+x!.>~--'""c=|====|++++#`;
-
 /** Maps each character outside ASCII that the screens use to an ASCII replacement of the same width. */
 export const asciiFor: ReadonlyMap<string, string> = new Map(
-  [...signs].map((sign, at) => [sign, ascii.charAt(at)]),
+  Object.entries({
+    '●': '#',
+    '◐': '~',
+    '○': 'o',
+    '✔': '+',
+    '✖': 'x',
+    '▲': '!',
+    '·': '.',
+    '▸': '>',
+    '…': '~',
+    '─': '-',
+    '–': '-',
+    '’': "'",
+    '“': '"',
+    '”': '"',
+    '◌': 'c',
+    '━': '=',
+    '┃': '|',
+    '┏': '=',
+    '┓': '=',
+    '┗': '=',
+    '┛': '=',
+    '│': '|',
+    '╭': '+',
+    '╮': '+',
+    '╰': '+',
+    '╯': '+',
+    '■': '#',
+  }),
 );
 
 const graphemes = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
@@ -29,10 +54,10 @@ export function toAscii(text: string): string {
 }
 
 /**
- * Draws a share from 0 to 1 as a horizontal bar in `columns`. Anything above zero gets at least one block. The squares are
- * smaller than a line, so that the bars of neighbouring rows don't merge.
+ * Draws a share from 0 to 1 as a horizontal bar in `columns`. Anything above zero gets at least one block.
+ * The squares are smaller than a line, so that the bars of neighbouring rows don't merge.
  */
-export const shareBar = (share: number, columns: number): string =>
-  '■'
-    .repeat(Math.max(share > 0 ? 1 : 0, Math.round(Math.min(1, Math.max(0, share)) * columns)))
-    .padEnd(columns);
+export function shareBar(share: number, columns: number): string {
+  const blocks = share > 0 ? Math.max(1, Math.round(Math.min(1, share) * columns)) : 0;
+  return '■'.repeat(blocks).padEnd(columns);
+}

@@ -60,12 +60,14 @@ export function cutLine(parts: Line, columns: number): Line {
 }
 
 /** Splits a warning so that only its signs are yellow: yellow words can't be read on a light background. */
-const withYellowSigns = (part: Span): Line =>
-  part.tone === 'warning'
-    ? part.text
-        .split(/([▲◐?](?= |$)|■+)/)
-        .flatMap((text, at) => (text === '' ? [] : span(text, at % 2 ? 'warning' : 'plain')))
-    : [part];
+function withYellowSigns(part: Span): Line {
+  if (part.tone !== 'warning') return [part];
+  // Splitting at a capture group puts the signs at the odd indexes.
+  const pieces = part.text.split(/([▲◐?](?= |$)|■+)/);
+  return pieces
+    .map((text, index) => span(text, index % 2 === 1 ? 'warning' : 'plain'))
+    .filter(({ text }) => text !== '');
+}
 
 /** Returns a function that turns a line into text with escape codes. Adjacent spans of one tone share their codes. */
 export const createPainter =
@@ -86,15 +88,22 @@ export const wrap = (text: string, columns: number): readonly string[] =>
     ? [text.trim()]
     : wrapAnsi(text.trim(), Math.max(1, columns), { hard: true }).split('\n');
 
-/** Wraps a text between words and keeps all its spaces, for what must be read exactly: a command or a line of a file. */
+/**
+ * Wraps a text between words and keeps all its spaces, for what must be read exactly: a command or a line of
+ * a file.
+ */
 export const exactWrap = (text: string, columns: number): readonly string[] =>
   wrapAnsi(text, Math.max(1, columns), { hard: true, trim: false }).split('\n');
 
-/** Wraps a shell command so that it still works when it is copied from the screen: a line that goes on ends with a backslash. */
-export const wrapCommand = (text: string, columns: number): readonly string[] =>
-  width(text) <= columns
-    ? [text]
-    : exactWrap(text, columns - 1).map((part, at, all) => (at < all.length - 1 ? `${part}\\` : part));
+/**
+ * Wraps a shell command so that it still works when it is copied from the screen: a line that goes on ends
+ * with a backslash.
+ */
+export function wrapCommand(text: string, columns: number): readonly string[] {
+  if (width(text) <= columns) return [text];
+  const parts = exactWrap(text, columns - 1);
+  return parts.map((part, index) => (index < parts.length - 1 ? `${part}\\` : part));
+}
 
 /** Wraps a text into lines of one tone. */
 export const paragraph = (text: string, columns: number, tone?: Tone): readonly Line[] =>
@@ -103,7 +112,10 @@ export const paragraph = (text: string, columns: number, tone?: Tone): readonly 
 /** Indents a line by one space. */
 export const indented = (parts: Line): Line => [span(' '), ...parts];
 
-/** Wraps a text to `columns` with a hanging indent: the first line begins with `label`, the others with as many spaces. */
+/**
+ * Wraps a text to `columns` with a hanging indent: the first line begins with `label`, the others with as
+ * many spaces.
+ */
 export const wrapWithLabel = (
   label: string | Span,
   text: string,

@@ -18,12 +18,12 @@ export type Column<Row> = {
 const toSpan = (content: string | Span): Span => (typeof content === 'string' ? span(content) : content);
 
 /** Returns the width of a column for these rows, without its padding. */
-export const columnWidth = <Row>(column: Column<Row>, rows: readonly Row[]): number =>
-  column.width ??
-  Math.min(
-    column.maxWidth ?? Number.POSITIVE_INFINITY,
-    Math.max(column.minWidth ?? 0, ...rows.map((row) => width(toSpan(column.cell(row, false)).text))),
-  );
+export function columnWidth<Row>(column: Column<Row>, rows: readonly Row[]): number {
+  if (column.width !== undefined) return column.width;
+  const { minWidth = 0, maxWidth = Number.POSITIVE_INFINITY } = column;
+  const cellWidths = rows.map((row) => width(toSpan(column.cell(row, false)).text));
+  return Math.min(maxWidth, Math.max(minWidth, ...cellWidths));
+}
 
 /**
  * Lays out a table, whose rows are then drawn one by one. Pass all rows, not only the visible ones, so that no column

@@ -1,0 +1,55 @@
+import type { Tone } from './text/palette.ts';
+import { type Line, lineWidth, span } from './text/spans.ts';
+
+/** A part of the header, such as the health or the lock. */
+export type Part = {
+  readonly tone: Tone;
+  /** Its full text, then ever shorter ones for narrow terminals. An empty text hides the part. */
+  readonly texts: readonly [string, ...string[]];
+  /** How far it is shortened: the index of the text that is shown, or the last one. The default is 0. */
+  readonly level?: number;
+  /** Marks the quorum, which is the only part that makes room for a traffic test. */
+  readonly isQuorum?: true;
+};
+
+/** The level at which the quorum has its shortest text. */
+export const shortestLevel = 2;
+/** The last level, which hides the quorum if it may be hidden. */
+const hiddenLevel = 3;
+
+const shownText = ({ texts, level = 0 }: Part): string => texts[Math.min(level, texts.length - 1)] ?? '';
+
+/** Returns a part that is shortened to at least this level. */
+export const atLevel = (part: Part, level: number): Part => ({
+  ...part,
+  level: Math.max(part.level ?? 0, level),
+});
+
+/** Draws the parts that aren't hidden, with gaps between them. */
+export function drawParts(parts: readonly Part[]): Line {
+  const visible = parts.filter((part) => shownText(part) !== '');
+  return visible.flatMap((part, index) => [
+    span(index === 0 ? ' ' : '   '),
+    span(shownText(part), part.tone),
+  ]);
+}
+
+/** Whether the parts fit into `room` columns. */
+export const partsFit = (parts: readonly Part[], room: number): boolean =>
+  lineWidth(drawParts(parts)) <= room;
+
+/** Shortens the parts level by level, from right to left, until they fit. Those before `fromIndex` stay as they are. */
+export function shortenToFit(
+  parts: readonly Part[],
+  room: number,
+  { fromIndex = 0, maxLevel = hiddenLevel } = {},
+): readonly Part[] {
+  let shortened = parts;
+  for (let level = 1; level <= maxLevel; level += 1) {
+    for (let next = parts.length - 1; next >= fromIndex; next -= 1) {
+      if (partsFit(shortened, room)) return shortened;
+      shortened = shortened.map((part, index) => (index === next ? atLevel(part, level) : part));
+    }
+  }
+  return shortened;
+}
