@@ -21,14 +21,14 @@ const { minutes, peers, containers, leak, write } = new Command('npm run soak --
   .option(
     '--minutes <N>',
     'how long it runs, with one round of faults a minute',
-    numberParser('N', FEWEST_ROUNDS, 1440, true),
+    numberParser('N', FEWEST_ROUNDS, 1440, { whole: true }),
     30,
   )
-  .option('--peers <N>', 'how many peers', numberParser('N', 6, 500, true), 25)
+  .option('--peers <N>', 'how many peers', numberParser('N', 6, 500, { whole: true }), 25)
   .option(
     '--containers <N>',
     'how many containers on each peer',
-    numberParser('N', 6, 200, true),
+    numberParser('N', 6, 200, { whole: true }),
     conditions.containers,
   )
   .option('--write', 'put the figures into docs/development/soak.md')

@@ -97,11 +97,12 @@ export const configCommand = ({ program, start }: CommandLine): void => {
 /** Returns the output of `config list`: one line for each cluster, with its hosts. */
 export const listClusters = ({ config }: FileOption): readonly string[] => {
   const loaded = loadConfig(config);
-  return loaded === null
-    ? ['No cluster is configured yet. To add one: weave-console config add NAME --hosts 10.0.0.11,...']
-    : Object.entries(loaded.config.clusters).map(
-        ([name, { hosts }]) => `${name}: ${hosts.map(({ address }) => address).join(' ')}`,
-      );
+  if (loaded === null)
+    return ['No cluster is configured yet. To add one: weave-console config add NAME --hosts 10.0.0.11,...'];
+  return Object.entries(loaded.config.clusters).map(([name, { hosts }]) => {
+    const addresses = hosts.map(({ address }) => address).join(' ');
+    return `${name}: ${addresses}`;
+  });
 };
 
 /** Saves a new cluster in the config file, and returns the lines to print. */
@@ -110,13 +111,17 @@ export const addToConfig = ({ name, hosts, settings, config }: NewCluster): read
   return [`Saved ${name} in ${path}. To open it:`, `  ${formatCommandLine([], { cluster: name, config })}`];
 };
 
-/** Removes a cluster from the config file, and returns the lines to print. They have its entry, so that nothing is lost. */
+/**
+ * Removes a cluster from the config file, and returns the lines to print. They have its entry, so that
+ * nothing is lost.
+ */
 const removeFromConfig = (name: string, { config }: FileOption): readonly string[] => {
   const { path, entry } = removeCluster(name, config);
+  const json = clean(`${JSON.stringify(name)}: ${JSON.stringify(entry)}`);
   return [
     clean(`Removed ${name} from ${path}. No host was changed, and its history stays.`),
     `To get it back, paste this into "clusters" with ${formatCommandLine(['config', 'edit'], { config })}:`,
-    `  ${clean(`${JSON.stringify(name)}: ${JSON.stringify(entry)}`)}`,
+    `  ${json}`,
   ];
 };
 

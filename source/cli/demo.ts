@@ -50,8 +50,12 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     .addOption(
       new Option('--weave <RELEASE>', 'which weave the hosts have').choices(releases).default('2.8.1'),
     )
-    .option('--peers <N>', 'how many peers', numberParser('N', 1, 500, true))
-    .option('--containers <N>', 'how many containers on each peer', numberParser('N', 0, 500, true))
+    .option('--peers <N>', 'how many peers', numberParser('N', 1, 500, { whole: true }))
+    .option(
+      '--containers <N>',
+      'how many containers on each peer',
+      numberParser('N', 0, 500, { whole: true }),
+    )
     .addOption(
       new Option('--names <STYLE>', 'how the hosts are named; by default h1, h2 and so on').choices(
         Object.keys(hostNamings),
@@ -61,7 +65,7 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     .option(
       '--seed <N>',
       'a number that makes the random names and addresses repeatable',
-      numberParser('N', 0, 2 ** 31 - 1, true),
+      numberParser('N', 0, 2 ** 31 - 1, { whole: true }),
     )
     .addOption(
       new Option('--clusters', 'four clusters, one of them broken, in the overview').conflicts([
@@ -73,7 +77,10 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     .action((options: Options) => start<Options>(runDemo, options));
 };
 
-/** Whether the folder for logs is writable. No change runs without its log, so otherwise the demo uses its own folder. */
+/**
+ * Whether the folder for logs is writable. No change runs without its log, so otherwise the demo uses its own
+ * folder.
+ */
 const canKeepLogs = (): boolean => {
   try {
     mkdirSync(journalFolder(), { recursive: true, mode: 0o700 });
@@ -110,7 +117,10 @@ const runDemo = async (options: Options): Promise<number> => {
   }
 };
 
-/** Lets a simulated host that is off look unreachable. All it can really do is refuse SSH, which would show that it is on. */
+/**
+ * Lets a simulated host that is off look unreachable. All it can really do is refuse SSH, which would show
+ * that it is on.
+ */
 const withHostsThatGoOff = (cluster: Cluster): Cluster => {
   const unreachable = { name: 'Error', code: 'EHOSTUNREACH', message: '' };
   const hosts = cluster.inventory.hosts.map((host) => ({

@@ -10,7 +10,10 @@ export const helpExamples = [
 
 type Row = readonly [term: string, description: string];
 
-/** Formats the help of a command. That of the program itself has examples, then the commands by purpose, and the options last. */
+/**
+ * Formats the help of a command. That of the program itself has examples, then the commands by purpose, and
+ * the options last.
+ */
 export const formatHelp = (command: Command, help: Help): string => {
   if (command.parent !== null) return Help.prototype.formatHelp.call(help, command, help);
   const section = (title: string, rows: readonly Row[], alignedWith = rows): string => {

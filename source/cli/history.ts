@@ -62,22 +62,25 @@ export const historyCommand = ({ program, start }: CommandLine): void => {
 /** Returns the logs within a scope, newest first. A log whose cluster can't be read may belong to any cluster. */
 export const selectLogs = (headings: readonly JournalHeading[], scope: Scope): readonly JournalHeading[] => {
   const { cluster, demo = false } = scope.demo ? typedOptions(scope) : scope;
-  return headings
-    .filter((log) =>
-      cluster === undefined
-        ? log.isDemo === demo
-        : (log.cluster ?? cluster) === cluster && (log.isDemo || !demo),
-    )
-    .toReversed();
+  const isInScope = (log: JournalHeading): boolean => {
+    if (cluster === undefined) return log.isDemo === demo;
+    if (demo && !log.isDemo) return false;
+    return (log.cluster ?? cluster) === cluster;
+  };
+  return headings.filter(isInScope).toReversed();
 };
 
-/** Returns the scope that a command line asks for. Throws UsageProblem if neither a log nor the config has its cluster. */
+/**
+ * Returns the scope that a command line asks for. Throws UsageProblem if neither a log nor the config has its
+ * cluster.
+ */
 const readScope = (options: Options, headings: readonly JournalHeading[]): Scope => {
   const typed = typedOptions(options);
   const { target } = options;
-  if (target !== undefined && (typed.cluster ?? target) !== target)
+  if (target !== undefined && typed.cluster !== undefined && typed.cluster !== target)
     throw new UsageProblem(`Name either "${clean(target, 100)}" or --cluster, not both.`);
-  const scope = target !== undefined ? { ...typed, cluster: target } : options.demo ? typed : options;
+  let scope = options.demo ? typed : options;
+  if (target !== undefined) scope = { ...typed, cluster: target };
   const { cluster } = scope;
   if (cluster === undefined || headings.some((log) => log.cluster === cluster)) return scope;
   if (configuredEntries(options).some(({ name }) => name === cluster)) return scope;
@@ -95,12 +98,17 @@ const noChangeText = (scope: Scope, headings: readonly JournalHeading[]): string
 };
 
 /**
- * Returns a function that completes a record by what the peers of its cluster say. It asks each cluster once. If another
- * console has ended the change, the log gets a copy of that note, because the peers keep only their last ones at hand.
+ * Returns a function that completes a record by what the peers of its cluster say. It asks each cluster once.
+ * If another console has ended the change, the log gets a copy of that note, because the peers keep only
+ * their last ones at hand.
  */
 const createReconciler = ({ local, config }: Options) => {
   const asked = new Map<string, Promise<ChangeEvidence>>();
-  return async (run: string, record: ChangeRecord, shouldAsk: boolean): Promise<ChangeRecord> => {
+  return async (
+    run: string,
+    record: ChangeRecord,
+    { shouldAsk }: { shouldAsk: boolean },
+  ): Promise<ChangeRecord> => {
     if (local || !shouldAsk) return reconcileRecord(record, noEvidence);
     const key = `${record.opened.cluster} ${record.opened.clusterOptions}`;
     const answer = asked.get(key) ?? askPeers(record.opened, config);
@@ -111,7 +119,8 @@ const createReconciler = ({ local, config }: Options) => {
     if (note !== undefined)
       attempt(() => {
         const log = openJournal(journalFolder(), run);
-        const [at, why] = [note.at ?? record.endedAt, `${note.who} ended the change`];
+        const at = note.at ?? record.endedAt;
+        const why = `${note.who} ended the change`;
         log.append({ kind: 'lock', at, run, state: 'released', why, note: JSON.stringify(note) });
         log.close();
       });
@@ -134,7 +143,7 @@ const listChanges = async (options: Options): Promise<number> => {
     if (process.stdout.errored) break;
     const { entries = [], problems: [problem] = [] } = loadJournal(folder, run) ?? {};
     const logged = buildChangeRecord(entries);
-    const record = logged && (await reconcile(run, logged, hasUnknownEnd(logged)));
+    const record = logged && (await reconcile(run, logged, { shouldAsk: hasUnknownEnd(logged) }));
     if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
     if (!options.json) print(changeLine(run, record));
     else if (record === null) document.unreadable.push(run);
@@ -182,7 +191,8 @@ const printChange = async (options: Options & { readonly id: string }): Promise<
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
   const logged = buildChangeRecord(entries);
   const shouldAsk = !json && logged !== null && (endsEarly(logged) || logged.canBeUndone);
-  const record = logged && (await createReconciler(options)(run, logged, shouldAsk));
+  const reconcile = createReconciler(options);
+  const record = logged && (await reconcile(run, logged, { shouldAsk }));
   if (json) print(...entries.map((entry) => JSON.stringify(entry)));
   else if (record !== null) print(...(markdown ? changeMarkdown(record) : changePage(record)));
   if (problems.length > 0)

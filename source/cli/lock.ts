@@ -49,7 +49,10 @@ export const lockCommands = ({ program, start }: CommandLine): void => {
       .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));
 };
 
-/** Reads the cluster's lock from its peers without taking it. A host that `view` shows as unreadable isn't asked again. */
+/**
+ * Reads the cluster's lock from its peers without taking it. A host that `view` shows as unreadable isn't
+ * asked again.
+ */
 export const readLock = async (
   inventory: Inventory,
   view: ClusterView,
@@ -63,13 +66,12 @@ export const readLock = async (
     const peer = inventory.hosts.find(({ address }) => address === id);
     const reading = view.peers.find((one) => one.id === id)?.host.reading;
     if (peer === undefined) return notInConfig;
-    if (reading?.kind === 'none') noteProblem(reading.why);
-    if (reading?.kind === 'none')
-      return {
-        kind: reasonMayBeAlive(reading.why) === null ? 'unreachable' : 'unknown',
-        why: reading.why.sharedText ?? reading.why.text,
-      };
-    return readPeerLock({ read: read(id), folders: peer }, '', noteProblem);
+    if (reading?.kind !== 'none') return readPeerLock({ read: read(id), folders: peer }, '', noteProblem);
+    noteProblem(reading.why);
+    return {
+      kind: reasonMayBeAlive(reading.why) === null ? 'unreachable' : 'unknown',
+      why: reading.why.sharedText ?? reading.why.text,
+    };
   };
   const members = lockMembers(view);
   const { who, host } = localIdentity();
@@ -88,13 +90,32 @@ export const refuseNewerLock = (lock: LockView): LockView => {
   return lock;
 };
 
-const describeEvidence = ({ lease, record, recordAge }: LockEvidence): string => {
-  const files = { none: 'no lock file', broken: 'an unreadable lock file' };
-  const age = recordAge === null ? '' : `, ${recordAge}s old`;
-  const file = record === null ? 'not known' : typeof record === 'string' ? files[record] : `lock file${age}`;
-  const session = lease === null ? 'not known' : lease.kind === 'busy' ? 'active' : 'not active';
-  return `${file}; session ${session}`;
-};
+function describeLockFile({ record, recordAge }: LockEvidence): string {
+  if (record === null) return 'not known';
+  if (record === 'none') return 'no lock file';
+  if (record === 'broken') return 'an unreadable lock file';
+  return recordAge === null ? 'lock file' : `lock file, ${recordAge}s old`;
+}
+
+function describeSession({ lease }: LockEvidence): string {
+  if (lease === null) return 'not known';
+  return lease.kind === 'busy' ? 'active' : 'not active';
+}
+
+/** Returns a line for each peer that could be read, then one for each reason why others could not. */
+function evidenceLines(
+  evidence: readonly LockEvidence[],
+  nameOf: (id: HostAddress) => string,
+): readonly string[] {
+  const lines: string[] = [];
+  const problems: [name: string, problem: string][] = [];
+  for (const onPeer of evidence) {
+    const name = nameOf(onPeer.peer);
+    if (onPeer.problem !== null) problems.push([name, onPeer.problem]);
+    else lines.push(`${name}: ${describeLockFile(onPeer)}; session ${describeSession(onPeer)}`);
+  }
+  return [...lines, ...groupMessagesByText(problems)].map((text) => `  ${text}`);
+}
 
 /** Formats the output of `lock`: who has the lock, what each peer shows, and what to do next. */
 export const lockPage = (
@@ -118,15 +139,8 @@ export const lockPage = (
       lines.push(`  without a majority: ${without.map(nameOf).join(', ')} did not answer`);
     if (minorityWarning) lines.push(`  ${minorityWarning}`);
   }
-  const problems = view.evidence.flatMap(({ peer, problem }) =>
-    problem === null ? [] : [[nameOf(peer), problem] as const],
-  );
-  lines.push(
-    ...view.evidence.flatMap((one) =>
-      one.problem === null ? `  ${nameOf(one.peer)}: ${describeEvidence(one)}` : [],
-    ),
-    ...groupMessagesByText(problems).map((text) => `  ${text}`),
-  );
+  lines.push(...evidenceLines(view.evidence, nameOf));
+
   if (isUnfinished)
     lines.push(
       ...progressFacts(handoverFromLock(view.record)).map(formatLabeledValue),
@@ -137,10 +151,10 @@ export const lockPage = (
     );
   if (view.kind === 'too-few' || view.kind === 'unknown')
     lines.push('Too few peers can be locked, so no change can start. Fix that first.');
-  if (view.kind === 'too-few' && problems.length < view.evidence.length)
-    lines.push(
-      `If the missing peers are dead for good: ${formatCommandLine(['remove-dead', 'PEER'], options)}, then press o on the lock screen.`,
-    );
+  if (view.kind === 'too-few' && view.evidence.some(({ problem }) => problem === null)) {
+    const removeDead = formatCommandLine(['remove-dead', 'PEER'], options);
+    lines.push(`If the missing peers are dead for good: ${removeDead}, then press o on the lock screen.`);
+  }
   return lines;
 };
 

@@ -39,19 +39,24 @@ export type CommandLine = {
  * the parser throws InvalidArgumentError, whose message calls the value `what`.
  */
 export const numberParser =
-  (what: string, low: number, high: number, whole: boolean) =>
+  (what: string, low: number, high: number, { whole = false } = {}) =>
   (text: string): number => {
     const value = Number(text);
-    if (text.trim() === '' || !(value >= low && value <= high) || (whole && !Number.isInteger(value)))
-      throw new InvalidArgumentError(
-        `${what} must be ${whole ? 'a whole number' : 'a number'} from ${low} to ${high}.`,
-      );
-    return value;
+    const isInRange = text.trim() !== '' && value >= low && value <= high;
+    if (isInRange && (!whole || Number.isInteger(value))) return value;
+    const expected = whole ? 'a whole number' : 'a number';
+    throw new InvalidArgumentError(`${what} must be ${expected} from ${low} to ${high}.`);
   };
 
-/** Parses a comma-separated list such as `a,b,c`, and drops blank items. Throws InvalidArgumentError if none is left. */
+/**
+ * Parses a comma-separated list such as `a,b,c`, and drops blank items. Throws InvalidArgumentError if none
+ * is left.
+ */
 export const parseList = (text: string): string[] => {
-  const items = text.split(',').flatMap((item) => item.trim() || []);
+  const items = text
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '');
   if (items.length === 0) throw new InvalidArgumentError('Name at least one peer.');
   return items;
 };
@@ -76,20 +81,20 @@ export const addDisplayOptions = (command: Command): Command =>
     .option(
       '--interval <SECONDS>',
       'how often to check each peer (default 2)',
-      (text) => numberParser('SECONDS', 0.2, 3600, false)(text) * 1000,
+      (text) => numberParser('SECONDS', 0.2, 3600)(text) * 1000,
     );
 
 /** Creates the option for how fast a simulated cluster runs. */
 export const speedOption = (): Option =>
   new Option('--speed <FACTOR>', 'run this many times faster than real weave')
-    .argParser(numberParser('FACTOR', 0.1, 100, false))
+    .argParser(numberParser('FACTOR', 0.1, 100))
     .default(1);
 
 /** Adds the options for the SSH user, port, jump host and key to a command. */
 export const addSshOptions = (command: Command): Command =>
   command
     .option('--user <NAME>', 'SSH user', parseUserName)
-    .option('--port <PORT>', 'SSH port', numberParser('PORT', 1, 65535, true))
+    .option('--port <PORT>', 'SSH port', numberParser('PORT', 1, 65535, { whole: true }))
     .option(
       '--jump <HOST>',
       'connect through [USER@]HOST[:PORT]; separate several with commas',
@@ -108,22 +113,18 @@ export const addConfigOptions = (command: Command): Command =>
     .option('--config <FILE>', 'use this config file');
 
 /** Adds all options of a command that works on a cluster: which cluster, SSH and display. */
-export const addCommonOptions = (command: Command): Command =>
-  addDisplayOptions(
-    addSshOptions(
-      addConfigOptions(command).option(
-        '--peers <LIST>',
-        'use these hosts instead of a config file; comma-separated',
-        parseList,
-      ),
-    )
-      .option(
-        '--timeout <SECONDS>',
-        'wait this long for weave (default 5); raises all time limits',
-        numberParser('SECONDS', 5, 600, false),
-      )
-      .option('--read-only', 'refuse all changes'),
+export function addCommonOptions(command: Command): Command {
+  addConfigOptions(command);
+  command.option('--peers <LIST>', 'use these hosts instead of a config file; comma-separated', parseList);
+  addSshOptions(command);
+  command.option(
+    '--timeout <SECONDS>',
+    'wait this long for weave (default 5); raises all time limits',
+    numberParser('SECONDS', 5, 600),
   );
+  command.option('--read-only', 'refuse all changes');
+  return addDisplayOptions(command);
+}
 
 /** Adds the argument that names the cluster to a command that has no arguments of its own. */
 export const addClusterArgument = (command: Command): Command =>
@@ -146,6 +147,9 @@ export const formatClusterOptions = (given: Omit<CommonOptions, 'color'>): strin
 export const formatCommandLine = (words: readonly string[], options: Omit<CommonOptions, 'color'>): string =>
   render(consoleCommand(...words.map(quote)), { clusterOptions: formatClusterOptions(options) });
 
-/** Formats the options for resuming a change. The config path is absolute, since a colleague may be in another folder. */
+/**
+ * Formats the options for resuming a change. The config path is absolute, since a colleague may be in another
+ * folder.
+ */
 export const resumeOptions = ({ config, ...options }: CommonOptions): string =>
   formatClusterOptions({ ...options, config: config && resolve(config) });

@@ -79,8 +79,8 @@ export const createProgram = (
 };
 
 /**
- * Parses a command line that has only common options; returns null for any other. Most starts are of this kind, and need
- * none of the commands to be set up.
+ * Parses a command line that has only common options; returns null for any other. Most starts are of this
+ * kind, and need none of the commands to be set up.
  */
 const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
   const command = addCommonOptions(new Command()).helpOption(false).exitOverride();
@@ -102,6 +102,19 @@ const withListedCommands = (text: string, { commands }: Command): string =>
     );
     return `Did you mean ${names.size > 1 ? 'one of ' : ''}${[...names].join(', ')}?`;
   });
+
+/** Returns the command that prints what Commander has written: the help, the version, or a usage error. */
+function textCommand(text: string, error: CommanderError, argv: readonly string[]): ParsedCommand {
+  const isError = error.exitCode !== 0;
+  const code = isError ? exitCode.usage : exitCode.done;
+  const run = () => {
+    if (isError && isPluginCall(argv)) throw new UsageProblem(text);
+    const stream = isError ? process.stderr : process.stdout;
+    stream.write(text);
+    return code;
+  };
+  return { command: 'text', input: { text, code }, run };
+}
 
 /**
  * Parses the command line into a command to run, and prints and runs nothing itself. For `--help` and for wrong
@@ -139,18 +152,10 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
     const [word, ...more] = program.args;
     const isName =
       word !== undefined && more.length === 0 && program.opts<CommonOptions>().peers === undefined;
-    if (error.code === 'commander.unknownCommand' && isName) {
-      const [, similar = ''] = /Did you mean (?:one of )?(.*)\?/.exec(output) ?? [];
-      start(openNamed, { word, similar });
-    } else {
-      const code = error.exitCode === 0 ? exitCode.done : exitCode.usage;
-      const run = () => {
-        if (code === exitCode.usage && isPluginCall(argv)) throw new UsageProblem(output);
-        (code === exitCode.done ? process.stdout : process.stderr).write(output);
-        return code;
-      };
-      job = { command: 'text', input: { text: output, code }, run };
-    }
+    if (error.code !== 'commander.unknownCommand' || !isName) return textCommand(output, error, argv);
+    // A single word that is no command may name a cluster or a host.
+    const [, similar = ''] = /Did you mean (?:one of )?(.*)\?/.exec(output) ?? [];
+    start(openNamed, { word, similar });
   }
   if (job === null) throw new Error('no command was started');
   return job;

@@ -8,7 +8,10 @@ export const formatTable = (rows: readonly (readonly string[])[]): readonly stri
   return rows.map((row) => row.map(pad).join('  ').trimEnd());
 };
 
-/** Formats a table for a terminal. The columns that don't fit follow in another table, which repeats the first column. */
+/**
+ * Formats a table for a terminal. The columns that don't fit follow in another table, which repeats the first
+ * column.
+ */
 export const formatWideTable = (
   rows: readonly (readonly string[])[],
   columns: number | undefined,

@@ -50,10 +50,20 @@ export const applyCommand = ({ program, start }: CommandLine): void => {
   );
 };
 
-/** Parses the request of a plan like a command line that may have only the arguments of its change. Throws UsageProblem. */
-const parseRequest = ({ request: [word = '', ...words] }: PlanDocument, files: LocalFiles): TypedChange => {
+const localFileOptions = [
+  { key: 'from', flag: '--from' },
+  { key: 'passwordFile', flag: '--password-file' },
+] as const;
+
+/**
+ * Parses the request of a plan like a command line that may have only the arguments of its change. Throws
+ * UsageProblem.
+ */
+const parseRequest = ({ request }: PlanDocument, files: LocalFiles): TypedChange => {
+  const [word = '', ...words] = request;
+  const commandLine = clean(request.join(' '), 200);
   const unknown = new UsageProblem(
-    `This version of weave-console doesn't know the plan's command: ${clean([word, ...words].join(' '), 200)}. Nothing was changed.`,
+    `This version of weave-console doesn't know the plan's command: ${commandLine}. Nothing was changed.`,
   );
   const verb = changeKindsByCommand.get(word);
   if (verb === undefined) throw unknown;
@@ -68,10 +78,7 @@ const parseRequest = ({ request: [word = '', ...words] }: PlanDocument, files: L
     throw error instanceof CommanderError ? unknown : error;
   }
   const args = command.opts();
-  for (const [key, flag] of [
-    ['from', '--from'],
-    ['passwordFile', '--password-file'],
-  ] as const) {
+  for (const { key, flag } of localFileOptions) {
     if (files[key] !== undefined && args[key] === undefined)
       throw new UsageProblem(`The plan was made without ${flag}, so leave it out.`);
     args[key] = files[key] ?? args[key];
@@ -79,12 +86,15 @@ const parseRequest = ({ request: [word = '', ...words] }: PlanDocument, files: L
   return parseChange(verb, command.args, args);
 };
 
-/** Loads the cluster of a saved plan, with the hosts in the plan's order. Throws UsageProblem if the options select another one. */
+/**
+ * Loads the cluster of a saved plan, with the hosts in the plan's order. Throws UsageProblem if the options
+ * select another one.
+ */
 const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
   const typed = typedOptions(given);
-  const isChoice =
+  const isClusterAmbiguous =
     typed.cluster === undefined && typed.peers === undefined && configuredEntries(typed).length > 1;
-  const options = isChoice ? { ...typed, cluster: clean(plan.cluster, 100) } : given;
+  const options = isClusterAmbiguous ? { ...typed, cluster: clean(plan.cluster, 100) } : given;
   const cluster = await loadCluster(options);
   const { cluster: name, hosts } = cluster.inventory;
   const refuse = (why: string) =>
@@ -145,11 +155,14 @@ const comparePlan = (plan: PlanDocument, typed: TypedChange, cluster: Cluster, o
 };
 
 /** Whether the hosts can be read without asking for a password or about a host key, which only the console does. */
-const canReadUnasked = async ({ inventory }: Cluster): Promise<boolean> =>
+const canReadWithoutQuestions = async ({ inventory }: Cluster): Promise<boolean> =>
   inventory.hosts.every((host) => sudoModeFor(host) !== 'password') &&
   !(await withPoll(inventory, needsLogin));
 
-/** Runs `apply`. It compares before the console opens, so that differences stay in the terminal; the console does so again under the lock. */
+/**
+ * Runs `apply`. It compares before the console opens, so that differences stay in the terminal; the console
+ * does so again under the lock.
+ */
 const runApply = async (given: Options & { readonly words: readonly string[] }): Promise<number> => {
   const { options: named, words } = splitClusterWord(given.words, given, { needed: 1 });
   const [file, ...more] = words;
@@ -164,7 +177,7 @@ const runApply = async (given: Options & { readonly words: readonly string[] }):
   const terminal = options.check ? null : requireTerminal(options, 'apply', instead);
   if (terminal) refuseReadOnly(known, options);
   const cluster = await clusterForChange(kind, typed.hosts, known);
-  if (terminal === null || (await canReadUnasked(cluster))) {
+  if (terminal === null || (await canReadWithoutQuestions(cluster))) {
     const { code, holds, lines } = await comparePlan(plan, typed, known, options);
     if (terminal === null || !holds) {
       const made = `planned ${plan.at.slice(0, 16).replace('T', ' ')} UTC`;

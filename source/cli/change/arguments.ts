@@ -26,7 +26,10 @@ export type TypedChange = {
   readonly args: Arguments;
 };
 
-/** The procedures that have a command of their own. The others are selected by a flag of one of these, or by its hosts. */
+/**
+ * The procedures that have a command of their own. The others are selected by a flag of one of these, or by
+ * its hosts.
+ */
 export const commandKinds = changeKinds.filter(
   (kind) => !procedures[kind].variant && !procedures[kind].isChosen,
 );
@@ -36,16 +39,15 @@ export const kindsOfCommand = (kind: ChangeKind): readonly ChangeKind[] =>
   changeKinds.filter((other) => procedures[other].command === procedures[kind].command);
 
 /** Returns the options that these procedures declare, by their keys, with the flags that select variants. */
-export const declaredOptions = (kinds: readonly ChangeKind[]): ReadonlyMap<string, ArgumentSpec> =>
-  new Map(
-    kinds.flatMap((kind) => {
-      const { variant, params } = procedures[kind];
-      return [
-        ...(variant ? [[variant.flag, { ...variant, syntax: `--${variant.flag}` }] as const] : []),
-        ...optionSpecs(params?.args),
-      ];
-    }),
-  );
+export const declaredOptions = (kinds: readonly ChangeKind[]): ReadonlyMap<string, ArgumentSpec> => {
+  const options = new Map<string, ArgumentSpec>();
+  for (const kind of kinds) {
+    const { variant, params } = procedures[kind];
+    if (variant) options.set(variant.flag, { ...variant, syntax: `--${variant.flag}` });
+    for (const [key, spec] of optionSpecs(params?.args)) options.set(key, spec);
+  }
+  return options;
+};
 
 /** Adds the options of these procedures to a command. */
 export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[]): Command => {
@@ -55,8 +57,13 @@ export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[
 };
 
 /** Returns the variant of `verb` that a flag among the options selects, or else `verb`. */
-const selectedKind = (verb: ChangeKind, options: object): ChangeKind =>
-  kindsOfCommand(verb).find((one) => (options as Arguments)[procedures[one].variant?.flag ?? '']) ?? verb;
+const selectedKind = (verb: ChangeKind, options: object): ChangeKind => {
+  const isSelected = (kind: ChangeKind) => {
+    const { variant } = procedures[kind];
+    return variant !== undefined && Boolean((options as Arguments)[variant.flag]);
+  };
+  return kindsOfCommand(verb).find(isSelected) ?? verb;
+};
 
 /** Splits the positional words of a change's command into the cluster, if the first one names it, and the rest. */
 export const splitClusterFromChange = <Options extends CommonOptions>(
@@ -82,20 +89,23 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   if (params === undefined) return { kind, hosts: words, args: {} };
   const takesSeveralHosts =
     members === 'new' || kindsOfCommand(kind).some((one) => takesNewHosts(procedures[one], 1));
-  const hosts = takesSeveralHosts ? words : words.slice(0, scope === 'cluster' ? 0 : 1);
+  const peerForms = scope === 'cluster' ? [] : ['<PEER>'];
+  const hosts = takesSeveralHosts ? words : words.slice(0, peerForms.length);
   const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
-  if (rest.length > 0)
-    throw new UsageProblem(
-      `${params.usage ?? `${command} takes no further argument.`}${params.hidesWords ? '' : ` Leave out ${rest.join(' ')}.`}`,
-    );
+  if (rest.length > 0) {
+    const usage = params.usage ?? `${command} takes no further argument.`;
+    throw new UsageProblem(params.hidesWords ? usage : `${usage} Leave out ${rest.join(' ')}.`);
+  }
+
   const forms = positionalSpecs(params.args)
     .filter(([, { replacedBy }]) => replacedBy === undefined || given[replacedBy] === undefined)
     .map(([, { syntax }]) => syntax);
   const required = forms.filter((form) => form.startsWith('<')).length;
-  if (required > 0 && words.length < (scope === 'cluster' ? 0 : 1) + required)
-    throw new UsageProblem(
-      `An argument is missing. Usage: ${[command, ...(scope === 'cluster' ? [] : ['<PEER>']), ...forms].join(' ')}`,
-    );
+  if (required > 0 && words.length < peerForms.length + required) {
+    const usage = [command, ...peerForms, ...forms].join(' ');
+    throw new UsageProblem(`An argument is missing. Usage: ${usage}`);
+  }
+
   const args = {
     ...positional,
     ...Object.fromEntries(optionSpecs(params.args).map(([key]) => [key, given[key]])),
@@ -105,6 +115,19 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   if (newHostCount > 0) params.checkNewHostCount?.(args, newHostCount);
   return { kind, hosts, args };
 };
+
+/** Returns the error text for a change that needs a host, and was given none. */
+function missingHostText(kind: ChangeKind, known: Inventory['hosts'], question = 'which host?'): string {
+  const { command, scope } = procedures[kind];
+  const forAll = kindsOfCommand(kind)
+    .map((other) => procedures[other])
+    .find((spec) => spec.scope === 'cluster');
+  const sentences = [`${command}: ${question}`];
+  if (forAll?.variant) sentences.push(`Or add --${forAll.variant.flag}.`);
+  sentences.push(`The config has ${listNames(known.map(({ address }) => address))}.`);
+  if (scope === 'spare') sentences.push('Any other host that SSH reaches can be added, too.');
+  return sentences.join(' ');
+}
 
 /**
  * Returns the words that name the target of a change and its new hosts; none for a change of the whole cluster. Throws
@@ -118,16 +141,8 @@ export const hostWords = (
   const { command } = spec;
   const [host = null, ...more] =
     spec.members === 'new' ? [] : hosts.map((word) => parseDestination(word).host);
-  if (spec.scope !== 'cluster' && host === null) {
-    const forAll = kindsOfCommand(kind)
-      .map((one) => procedures[one])
-      .find(({ scope }) => scope === 'cluster');
-    throw new UsageProblem(
-      `${command}: ${spec.targetQuestion ?? 'which host?'}${forAll?.variant ? ` Or add --${forAll.variant.flag}.` : ''}` +
-        ` The config has ${listNames(known.map(({ address }) => address))}.` +
-        (spec.scope === 'spare' ? ' Any other host that SSH reaches can be added, too.' : ''),
-    );
-  }
+  if (spec.scope !== 'cluster' && host === null)
+    throw new UsageProblem(missingHostText(kind, known, spec.targetQuestion));
   if (spec.scope === 'cluster' && host !== null)
     throw new UsageProblem(`${command} is for all peers. Leave out ${host}.`);
   if (kindsOfCommand(kind).some((one) => takesNewHosts(procedures[one], more.length)))

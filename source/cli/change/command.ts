@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { positionalSpecs } from '../../change/params.ts';
 import { takesNewHosts } from '../../change/procedure.ts';
@@ -38,28 +39,36 @@ import {
 import { primeWithoutTerminal } from './prime.ts';
 import { scriptReader } from './resolve-params.ts';
 
+/** Declares the positional arguments of a change's command: its hosts, then its own. */
+function addPositionalArguments(command: Command, verb: ChangeKind): void {
+  const spec = procedures[verb];
+  if (spec.members === 'new') {
+    command.argument('[HOSTS...]', 'each as [USER@]HOST; by default all hosts of the config');
+  } else if (spec.scope === 'spare') {
+    command.argument('[ADDRESS...]', 'each as you log in to it: [USER@]HOST');
+  } else if (takesNewHosts(spec, 1)) {
+    command.argument('[OLD]', 'the peer: address or name').argument('[NEW]', 'the host that takes its place');
+  } else if (spec.scope !== 'cluster') {
+    command.argument('[PEER]', 'address or name');
+  }
+
+  // Commander must take them as optional, because a variant or `plan` may need others. `parseChange` reports
+  // a missing one.
+  const ownArguments = kindsOfCommand(verb).flatMap((kind) => positionalSpecs(procedures[kind].params?.args));
+  for (const [, { syntax, description }] of ownArguments)
+    command.argument(`[${syntax.slice(1, -1)}]`, description);
+}
+
 /** Adds a command for each kind of change, and `resume`, to the command line. */
 export const changeCommands = ({ program, start }: CommandLine): void => {
   for (const verb of commandKinds) {
-    const { command: name, alias, description, scope, members } = procedures[verb];
+    const { command: name, alias, description } = procedures[verb];
     const command = addCommonOptions(program.command(name))
       .description(description)
       .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', '');
     if (alias !== undefined) command.alias(alias);
-    if (members === 'new')
-      command.argument('[HOSTS...]', 'each as [USER@]HOST; by default all hosts of the config');
-    else if (scope === 'spare') command.argument('[ADDRESS...]', 'each as you log in to it: [USER@]HOST');
-    else if (takesNewHosts(procedures[verb], 1))
-      command
-        .argument('[OLD]', 'the peer: address or name')
-        .argument('[NEW]', 'the host that takes its place');
-    else if (scope !== 'cluster') command.argument('[PEER]', 'address or name');
+    addPositionalArguments(command, verb);
     addDeclaredOptions(command, kindsOfCommand(verb));
-    // Commander must take them as optional, because a variant or `plan` may need others. `parseChange` reports a missing one.
-    for (const [, { syntax, description }] of kindsOfCommand(verb).flatMap((kind) =>
-      positionalSpecs(procedures[kind].params?.args),
-    ))
-      command.argument(`[${syntax.slice(1, -1)}]`, description);
     if (verb === primePeer.kind)
       command.option(
         '--absent <LIST>',
@@ -73,9 +82,10 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
   addCommonOptions(program.command('resume'))
     .description('resume an unfinished change')
     .argument('[CLUSTER]', 'a cluster of the config file; a host is not needed, because the lock knows it')
-    .action((word: string | undefined, options: CommonOptions) =>
-      start((all) => runResumeCommand(splitClusterWord([word ?? []].flat(), all).options), options),
-    );
+    .action((word: string | undefined, options: CommonOptions) => {
+      const words = word === undefined ? [] : [word];
+      start((all) => runResumeCommand(splitClusterWord(words, all).options), options);
+    });
 };
 
 type ChangeOptions = CommonOptions & {
@@ -91,12 +101,14 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   const { command, yieldsToCluster } = procedures[verb];
   if (yieldsToCluster && reason === '' && isClusterName(command, options))
     return openCluster({ ...options, cluster: command });
+
   const typed = parseChange(verb, ownWords, options);
   const { kind, hosts, args } = typed;
   if (kind === primePeer.kind && hosts.length > 1)
     throw new UsageProblem(`prime: one host at a time. Leave out ${hosts.slice(1).join(' ')}.`);
   if (kind === primePeer.kind && !detectTerminal(process, options).interactive)
     return primeWithoutTerminal(options, hosts[0] ?? null);
+
   const plan = formatCommandLine(['plan', ...typedWords(typed)], options);
   const terminal = requireTerminal(options, command, `To print the plan: ${plan}`);
   const selection = optionsForChange(kind, hosts, options);
@@ -106,6 +118,7 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
     const { openConsole } = await import('../console/open-console.tsx');
     return openConsole(cluster, terminal, { opening, clusterOptions: resumeOptions(selection) });
   };
+
   // Without a host, `prime` only shows what a prime waits for.
   if (kind === primePeer.kind && (hosts.length === 0 || inventory.readOnly))
     return open({

@@ -97,7 +97,10 @@ const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
 
 type PlanOptions = Options & { readonly word: string; readonly hosts: readonly string[] };
 
-/** Returns the change that the words of `plan` name, and its own words. A cluster may stand before or after the change. */
+/**
+ * Returns the change that the words of `plan` name, and its own words. A cluster may stand before or after
+ * the change.
+ */
 const readPlanWords = (given: PlanOptions) => {
   const all = [given.word, ...given.hosts];
   const first = changeKindsByCommand.has(given.word)
@@ -112,6 +115,64 @@ const readPlanWords = (given: PlanOptions) => {
   return { word, verb, ...splitClusterFromChange(verb, rest, first.options) };
 };
 
+function planExitCode({ procedure, context, lock }: ReadPlan): number {
+  if (isLocked(lock)) return exitCode.locked;
+  return isPlanBlocked(procedure, context) ? exitCode.degraded : exitCode.done;
+}
+
+/** Returns a plan as `--json` prints it and `--out` saves it. */
+const planDocument = ({ procedure, context, lock, request }: ReadPlan) =>
+  withChecksum({
+    schema: 1,
+    request,
+    at: new Date(systemClock.wall()).toISOString(),
+    version: packageJson.version,
+    locked: isLocked(lock),
+    ...planContent(procedure, context),
+  });
+
+/** Returns the lines of a plan as people read it. */
+function planLines({ procedure, context }: ReadPlan) {
+  const view = withLabels(context.view);
+  return planPage(
+    procedure,
+    { ...context, view },
+    (blocks) => describeLikelyCause(view, procedure, blocks),
+    process.stdout.columns,
+  );
+}
+
+/** Returns the advice that ends a plan, and the line below it: the command to run next, or who has the lock. */
+function nextStep(
+  { procedure, context, lock }: ReadPlan,
+  typed: TypedChange,
+  { naming }: Inventory,
+  options: Options,
+): { readonly advice: string; readonly line: string } {
+  const { view } = context;
+  if (isLocked(lock)) {
+    const advice = `This can't start now (see ${formatCommandLine(['lock'], options)}):`;
+    return { advice, line: lockLine(lock, viewNames(view)) };
+  }
+
+  const command = (words: readonly string[]) => {
+    const line = formatCommandLine(words, {});
+    return naming === undefined ? line : `${line} ${naming}`;
+  };
+  const { out } = options;
+  const change = typedWords({ ...typed, hosts: typed.hosts.map((word) => lastingName(view, word)) });
+  if (!isPlanBlocked(procedure, context)) {
+    const words = out === undefined ? change : ['apply', out];
+    return { advice: 'You confirm each step when you run it:', line: command(words) };
+  }
+  if (out === undefined)
+    return { advice: 'The change is blocked. Once that is fixed, run:', line: command(change) };
+  return {
+    advice: 'The change is blocked. Once that is fixed, plan it again:',
+    line: command(['plan', ...typedWords(typed), '--out', out]),
+  };
+}
+
 /** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
 const runPlanCommand = async (given: PlanOptions): Promise<number> => {
   const { word, verb, options, words: ownWords } = readPlanWords(given);
@@ -125,64 +186,46 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
       ? await withPoll(known.inventory, findMostTypicalPeer)
       : parsed.hosts;
   const typed = { ...parsed, hosts };
-  return withPlan(typed, known, async ({ procedure, context, lock, request }) => {
-    const { view } = context;
-    const blocked = isPlanBlocked(procedure, context);
-    const code = isLocked(lock) ? exitCode.locked : blocked ? exitCode.degraded : exitCode.done;
-    let run = typedWords({ ...typed, hosts: hosts.map((word) => lastingName(view, word)) });
-    const saved: string[] = [];
+
+  return withPlan(typed, known, async (plan) => {
+    const code = planExitCode(plan);
+    const savedLines: string[] = [];
     if (json || out !== undefined) {
-      const at = new Date(systemClock.wall()).toISOString();
-      const { version } = packageJson;
-      const content = planContent(procedure, context);
-      const plan = withChecksum({ schema: 1, request, at, version, locked: isLocked(lock), ...content });
+      const document = planDocument(plan);
       if (out !== undefined) {
-        savePlan(out, plan);
-        saved.push(`The plan is saved in ${out}.`, `Checksum: ${plan.checksum}`, '');
-        run = ['apply', out];
+        savePlan(out, document);
+        savedLines.push(`The plan is saved in ${out}.`, `Checksum: ${document.checksum}`, '');
       }
       if (json) {
-        print(formatPlan(plan));
+        print(formatPlan(document));
         return code;
       }
     }
-    if (since) print(...(await differencesSince(since, view)), '');
-    const advice = blocked
-      ? `The change is blocked. Once that is fixed, ${out === undefined ? 'run' : 'plan it again'}:`
-      : 'You confirm each step when you run it:';
-    if (blocked && out !== undefined) run = ['plan', ...typedWords(typed), '--out', out];
-    const [next, line] = isLocked(lock)
-      ? [
-          `This can't start now (see ${formatCommandLine(['lock'], options)}):`,
-          lockLine(lock, viewNames(view)),
-        ]
-      : [advice, [formatCommandLine(run, {}), known.inventory.naming ?? []].flat().join(' ')];
-    const labelled = { ...context, view: withLabels(context.view) };
-    if (commands) print(...planScripts(procedure, context));
-    else
-      print(
-        ...planPage(
-          procedure,
-          labelled,
-          (blocks) => describeLikelyCause(labelled.view, procedure, blocks),
-          process.stdout.columns,
-        ),
-        '',
-        ...saved,
-        `Nothing was changed. ${next}`,
-        `  ${line}`,
-      );
+
+    if (since) print(...(await differencesSince(since, plan.context.view)), '');
+    if (commands) {
+      print(...planScripts(plan.procedure, plan.context));
+      return code;
+    }
+    const { advice, line } = nextStep(plan, typed, known.inventory, options);
+    print(...planLines(plan), '', ...savedLines, `Nothing was changed. ${advice}`, `  ${line}`);
     return code;
   });
 };
 
-/** A plan on one reading of the hosts, with the lock. `request` has the words of its command, with addresses for the hosts. */
+/**
+ * A plan on one reading of the hosts, with the lock. `request` has the words of its command, with addresses
+ * for the hosts.
+ */
 type ReadPlan = Awaited<ReturnType<typeof preparePlan>> & {
   readonly lock: LockView;
   readonly request: string[];
 };
 
-/** Reads the hosts and the lock once, plans the change, and runs `work` on the plan. Throws UsageProblem if there is none. */
+/**
+ * Reads the hosts and the lock once, plans the change, and runs `work` on the plan. Throws UsageProblem if
+ * there is none.
+ */
 export const withPlan = async <T>(
   typed: TypedChange,
   known: Cluster,
@@ -211,7 +254,10 @@ export const withPlan = async <T>(
   return withPoll(connections, plan, ...words);
 };
 
-/** For a move, returns its parameters and the inventory with the host at its new address, where the plan must read it. */
+/**
+ * For a move, returns its parameters and the inventory with the host at its new address, where the plan must
+ * read it.
+ */
 const followMovedHost = async (kind: ChangeKind, args: Arguments, { inventory, movedHost }: Cluster) => {
   if (!procedures[kind].params?.addressChange) return { inventory };
   const params = await withPoll(inventory, (view, read) =>

@@ -88,11 +88,9 @@ const runPrime = async (
     const { sent, ended } = change.snapshot().run;
     if (sent.size > 0 || ended?.how === 'finished') printNews();
   });
+  const reasonWords = reason ? ['--reason', reason] : [];
   const formatCommand = (ids: readonly HostAddress[]) =>
-    formatCommandLine(
-      ['prime', target, '--absent', ids.join(','), ...(reason ? ['--reason', reason] : [])],
-      options,
-    );
+    formatCommandLine(['prime', target, '--absent', ids.join(','), ...reasonWords], options);
   return runUnattended(change, { absent, formatCommand }, stop);
 };
 
@@ -117,8 +115,8 @@ export const primeWithoutTerminal = async (options: Options, host: string | null
       print('No peer answers.');
       return exitCode.noAnswer;
     }
-    return target === null || inventory.readOnly || readElection(view, peer)?.done
-      ? watchPrime(session, peer, stop)
-      : runPrime(session, createChangeService(connections, session, cluster), target, options, stop);
+    const isOnlyWatching = target === null || inventory.readOnly || readElection(view, peer)?.done;
+    if (isOnlyWatching) return watchPrime(session, peer, stop);
+    return runPrime(session, createChangeService(connections, session, cluster), target, options, stop);
   });
 };

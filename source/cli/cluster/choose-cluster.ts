@@ -59,11 +59,11 @@ export const clusterFromEntry = async (
   if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
   const { name, config, spares } = entry;
   // Printed commands must get past a cluster that has the name of a command.
-  const isHidden =
+  const isShadowedByCommand =
     ['traffic', 'find'].includes(name) ||
     Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
-  const over = configOverrides(isHidden ? { ...options, cluster: name } : options);
-  return { ...(await configuredCluster(path, name, config, over)), spares };
+  const overrides = configOverrides(isShadowedByCommand ? { ...options, cluster: name } : options);
+  return { ...(await configuredCluster(path, name, config, overrides)), spares };
 };
 
 /**
@@ -85,7 +85,10 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
   throw new UsageProblem(noSuchCluster(path, name ?? '', names) + origin);
 };
 
-/** Whether the name of the first host resolves. Behind a jump host or proxy it is assumed to, since only that one can tell. */
+/**
+ * Whether the name of the first host resolves. Behind a jump host or proxy it is assumed to, since only that
+ * one can tell.
+ */
 export const canResolveHost = async (options: CommonOptions): Promise<boolean> => {
   const choice = await chooseCluster(options);
   const [host] = choice.kind === 'one' ? choice.cluster.inventory.hosts : [];
@@ -94,8 +97,9 @@ export const canResolveHost = async (options: CommonOptions): Promise<boolean> =
 };
 
 /**
- * Returns the options of a command with its argument `target` added: a cluster of the config, or any peer. Throws
- * UsageProblem if it is neither, so that a mistyped name isn't reported as a cluster that doesn't answer. `hint` ends that error.
+ * Returns the options of a command with its argument `target` added: a cluster of the config, or any peer.
+ * Throws UsageProblem if it is neither, so that a mistyped name isn't reported as a cluster that doesn't
+ * answer. `hint` ends that error.
  */
 export const withClusterArgument = async <Options extends CommonOptions & { readonly target?: string }>(
   options: Options,
@@ -109,9 +113,10 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
   if (named.peers === undefined || (named.peers.every(isAddress) && (await canResolveHost(named))))
     return named;
   const names = listClusterNames(configuredEntries(options));
-  throw new UsageProblem(
-    `${word} is neither a cluster of the config nor a host that can be found.${names && ` The config has: ${names}.`}${hint && ` ${hint}`}`,
-  );
+  const sentences = [`${word} is neither a cluster of the config nor a host that can be found.`];
+  if (names !== '') sentences.push(`The config has: ${names}.`);
+  if (hint !== '') sentences.push(hint);
+  throw new UsageProblem(sentences.join(' '));
 };
 
 /**
@@ -136,7 +141,10 @@ export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
   return found === null ? cluster : { ...cluster, inventory: found, discover: undefined };
 };
 
-/** Returns the options that select the cluster of a change. Without a config, the named hosts are enough to create one. */
+/**
+ * Returns the options that select the cluster of a change. Without a config, the named hosts are enough to
+ * create one.
+ */
 export const optionsForChange = <Options extends CommonOptions>(
   kind: ChangeKind,
   hosts: readonly string[],
@@ -154,7 +162,10 @@ const withHost = async (cluster: Cluster, destination: string): Promise<Cluster>
   return { ...cluster, inventory: { ...inventory, hosts } };
 };
 
-/** Adds the host that `word` names, unless the cluster has it: a host must not count twice, by its address and by its name. */
+/**
+ * Adds the host that `word` names, unless the cluster has it: a host must not count twice, by its address and
+ * by its name.
+ */
 const withNewHost = async (cluster: Cluster, word: string): Promise<Cluster> => {
   const { host, user } = parseDestination(word);
   const wider = await withHost(cluster, word);
@@ -170,7 +181,8 @@ const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: strin
 });
 
 /**
- * Returns the cluster with the hosts that a change needs: also the hosts to add; for a new cluster, only the named hosts.
+ * Returns the cluster with the hosts that a change needs: also the hosts to add; for a new cluster, only the
+ * named hosts.
  */
 export const clusterForChange = async (
   kind: ChangeKind,
@@ -178,20 +190,20 @@ export const clusterForChange = async (
   cluster: Cluster,
 ): Promise<Cluster> => {
   const { scope, members } = procedures[kind];
-  const [first] = addresses;
-  if (first === undefined)
-    return members === 'new'
-      ? filterHosts(cluster, (address) => !cluster.spares?.includes(address))
-      : cluster;
-  let whole = cluster;
+  let extended = cluster;
   if (members !== 'new') {
-    const added = addresses.slice(scope === 'spare' ? 0 : 1);
-    // Addresses come first, so that a name can be found among them.
-    for (const word of added.toSorted((a, b) => isIP(b) - isIP(a))) whole = await withNewHost(whole, word);
-    return whole;
+    // The first word names a peer, unless the change only adds hosts.
+    const added = scope === 'spare' ? addresses : addresses.slice(1);
+    // IP addresses come first, so that a name can be found among them.
+    for (const word of added.toSorted((a, b) => isIP(b) - isIP(a)))
+      extended = await withNewHost(extended, word);
+    return extended;
   }
-  for (const address of addresses) whole = await withHost(whole, address);
-  return filterHosts(whole, (address) => addresses.some((word) => parseDestination(word).host === address));
+
+  if (addresses.length === 0) return filterHosts(cluster, (address) => !cluster.spares?.includes(address));
+  for (const address of addresses) extended = await withHost(extended, address);
+  const named = addresses.map((word) => parseDestination(word).host);
+  return filterHosts(extended, (address) => named.includes(address));
 };
 
 /** Throws UsageProblem if the config or `--read-only` forbids changes. */
@@ -200,9 +212,10 @@ export const refuseReadOnly = (
   { readOnly, config }: Pick<CommonOptions, 'readOnly' | 'config'>,
 ): void => {
   if (!inventory.readOnly) return;
+  const findConfig = formatCommandLine(['config', 'path'], { config });
   const advice = readOnly
     ? 'leave out --read-only'
-    : `remove "readOnly" from this cluster in the config. To find that file: ${formatCommandLine(['config', 'path'], { config })}`;
+    : `remove "readOnly" from this cluster in the config. To find that file: ${findConfig}`;
   throw new UsageProblem(
     `${inventory.cluster} is read-only here. Nothing was changed. To allow changes, ${advice}.`,
   );

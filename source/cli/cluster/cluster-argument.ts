@@ -58,10 +58,12 @@ const hasHost = (entry: ConfigEntry | undefined, word: string): boolean =>
 type OwnWords = { readonly needed?: number; readonly takesHosts?: boolean };
 
 /**
- * Splits the arguments of a command into the cluster, if the first one names it, and the command's own `words`.
+ * Splits the arguments of a command into the cluster, if the first one names it, and the command's own
+ * `words`.
  *
- * A cluster that was saved from one host has the name of that host. So where the command has a cluster without the word,
- * a host of that cluster stays a host, and so does a word that the command can't do without.
+ * A cluster that was saved from one host has the name of that host. So where the command has a cluster
+ * without the word, a host of that cluster stays a host, and so does a word that the command can't do
+ * without.
  */
 export const splitClusterWord = <Options extends Selection>(
   words: readonly string[],

@@ -27,7 +27,10 @@ type NewPeer = { readonly clusterAddress?: string; readonly route?: Route['kind'
 export type Cluster = InventoryReading & {
   /** Hosts that a config of format 1 keeps out of a new cluster. */
   readonly spares?: readonly string[];
-  /** Returns the config for `[USER@]HOST`. A host that the config lacks is reached like the others. Throws UsageProblem. */
+  /**
+   * Returns the config for `[USER@]HOST`. A host that the config lacks is reached like the others. Throws
+   * UsageProblem.
+   */
   readonly hostAt: (destination: string) => Promise<HostConfig>;
   /** Adds a new peer to the config. */
   readonly addHost: (address: string, how?: NewPeer) => void;
@@ -44,17 +47,20 @@ export type Cluster = InventoryReading & {
 /** The reader of ssh_config. It is shared, so that each host is looked up only once. */
 const sshConfig = createSshConfig();
 
-const wholeInventory = async (name: string, config: ClusterConfig, over: Overrides): Promise<Inventory> =>
-  (await readInventory(name, config, over, sshConfig)).whole();
+const wholeInventory = async (
+  name: string,
+  config: ClusterConfig,
+  overrides: Overrides,
+): Promise<Inventory> => (await readInventory(name, config, overrides, sshConfig)).whole();
 
 /** Returns the settings of planned hosts and of their routes. `cluster` has the settings that they share. */
 const resolvePlanned = (
   cluster: ClusterConfig,
   planned: readonly PlannedHost[],
-  over: Overrides,
+  overrides: Overrides,
 ): Promise<readonly HostConfig[]> => {
   const resolveEntry = async (entry: HostEntry) =>
-    (await wholeInventory('', { ...cluster, hosts: [entry] }, over)).hosts[0] as HostConfig;
+    (await wholeInventory('', { ...cluster, hosts: [entry] }, overrides)).hosts[0] as HostConfig;
   const resolveHost = async ({ entry, routes }: PlannedHost): Promise<HostConfig> => {
     const host = await resolveEntry(entry);
     if (routes === undefined) return host;
@@ -67,14 +73,21 @@ const resolvePlanned = (
   return Promise.all(planned.map(resolveHost));
 };
 
-/** Returns the entry to save for a host: that of the route that has worked, or else of the first one that needs no proof. */
+/**
+ * Returns the entry to save for a host: that of the route that has worked, or else of the first one that
+ * needs no proof.
+ */
 const entryToSave = ({ entry, routes = [] }: PlannedHost, taken: Route['kind'] | undefined): HostEntry =>
   routes.find(({ kind, expected }) => (taken ? kind === taken : expected === undefined))?.entry ?? entry;
 
-/** Returns a config entry for this address with the settings of the first host that is not reached through another one. */
+/**
+ * Returns a config entry for this address with the settings of the first host that is not reached through
+ * another one.
+ */
 const entryLikeOthers = ({ hosts }: ClusterConfig, address: string): HostEntry => {
   const isBehindPeer = ({ jump = '' }: HostEntry) => {
-    const lastHop = parseHostPort(parseDestination(jump.split(',').at(-1) ?? '').host).host;
+    const lastDestination = parseDestination(jump.split(',').at(-1) ?? '');
+    const lastHop = parseHostPort(lastDestination.host).host;
     return hosts.some((one) => (one.host ?? one.address) === lastHop);
   };
   return { ...(hosts.find((host) => !isBehindPeer(host)) ?? hosts[0]), host: undefined, address };
@@ -85,10 +98,13 @@ const withUser = ({ entry, routes }: PlannedHost, user: string): PlannedHost => 
   routes: routes?.map((route) => ({ ...route, entry: { ...route.entry, user } })),
 });
 
-/** Returns the functions that find out how to reach a host that the config lacks. `current` returns the config as it is now. */
+/**
+ * Returns the functions that find out how to reach a host that the config lacks. `current` returns the config
+ * as it is now.
+ */
 const hostFinders = (
   current: () => ClusterConfig,
-  over: Overrides,
+  overrides: Overrides,
   discovery: () => Discovery | null = () => null,
 ) => {
   const named = new Map<string, PlannedHost>();
@@ -97,7 +113,7 @@ const hostFinders = (
     if (entry !== undefined) return { entry };
     return (await discovery()?.newHost(address)) ?? { entry: entryLikeOthers(current(), address) };
   };
-  const resolveOne = async (planned: PlannedHost, options = over) =>
+  const resolveOne = async (planned: PlannedHost, options = overrides) =>
     (await resolvePlanned(current(), [planned], options))[0] as HostConfig;
   return {
     hostAt: async (destination: string) => {
@@ -105,7 +121,7 @@ const hostFinders = (
       const usual = await planLogin(address);
       const planned = user === undefined ? usual : withUser(usual, user);
       named.set(address, planned);
-      return resolveOne(planned, user === undefined ? over : { ...over, user });
+      return resolveOne(planned, user === undefined ? overrides : { ...overrides, user });
     },
     movedHost: (change: AddressChange) => {
       const entry =
@@ -131,18 +147,18 @@ export const configuredCluster = async (
   path: string,
   name: string,
   config: ClusterConfig,
-  over: Overrides,
+  overrides: Overrides,
 ): Promise<Cluster> => {
-  const { newEntry, ...finders } = hostFinders(() => config, over);
+  const { newEntry, ...finders } = hostFinders(() => config, overrides);
   return {
-    ...(await readInventory(name, config, over, sshConfig)),
+    ...(await readInventory(name, config, overrides, sshConfig)),
     ...finders,
     moveHost: (change) => moveHost(path, name, change),
     addHost: (address, how) => addHost(path, name, newEntry(address), how?.clusterAddress),
   };
 };
 
-/** Returns the config with those of these settings that all hosts have written once, for the cluster. */
+/** Moves each of these settings from the hosts to the cluster, if all hosts have that value. */
 const withSharedSettings = (config: ClusterConfig, settings: object): ClusterConfig => {
   const shared = Object.fromEntries(
     Object.entries(settings).filter(([key, value]) =>
@@ -155,7 +171,10 @@ const withSharedSettings = (config: ClusterConfig, settings: object): ClusterCon
   return { ...config, ...shared, hosts };
 };
 
-/** Returns the config for the words of `--peers`. `--user` and `--jump` become settings of the cluster, so that a host can have its own. */
+/**
+ * Returns the config for the words of `--peers`. `--user` and `--jump` become settings of the cluster, so
+ * that a host can have its own.
+ */
 const configFromPeers = (peers: readonly string[], { user, jump }: Overrides): ClusterConfig => {
   const entries = peers.map((word) => requireDestination(word, '--peers'));
   const hosts = [...new Map(entries.map((entry) => [entry.address, entry])).values()];
@@ -164,11 +183,31 @@ const configFromPeers = (peers: readonly string[], { user, jump }: Overrides): C
   return firstUser === undefined ? config : withSharedSettings(config, { user: firstUser });
 };
 
+/**
+ * Returns the config to save for a cluster from `--peers`: with the routes that have worked, and the command
+ * line's settings.
+ */
+function configToSave(
+  config: ClusterConfig,
+  overrides: Overrides,
+  discovery: Discovery | null,
+  routeTo?: (id: HostAddress) => Route['kind'] | undefined,
+) {
+  const { interval: intervalMs, identity, naming: _, ...settings } = overrides;
+  const keyFiles = identity?.map((path) => (path.startsWith('~') ? path : resolve(path)));
+  const hosts = config.hosts.map((entry) => {
+    const planned = discovery?.hosts.find((host) => host.entry === entry);
+    return planned ? entryToSave(planned, routeTo?.(entry.address)) : entry;
+  });
+  const reached = withSharedSettings({ ...config, hosts }, discovery?.inherited ?? {});
+  return { ...reached, ...settings, ...(keyFiles && { identity: keyFiles }), intervalMs };
+}
+
 /** Builds the `Cluster` for the hosts of `--peers`, which need no config. Throws UsageProblem. */
 export const clusterFromPeers = async (
   peers: readonly string[],
   { cluster: given, config: file }: CommonOptions,
-  { user, jump, ...over }: Overrides,
+  { user, jump, ...overrides }: Overrides,
 ): Promise<Cluster> => {
   let config = configFromPeers(peers, { user, jump });
   const name = given ?? (peers.length === 1 ? parseDestination(peers[0] ?? '').host : 'unnamed');
@@ -176,11 +215,12 @@ export const clusterFromPeers = async (
   let saved: { readonly path: string; readonly name: string } | null = null;
   const { newEntry, ...finders } = hostFinders(
     () => config,
-    over,
+    overrides,
     () => discovery,
   );
-  const reading = await readInventory(name, config, over, sshConfig);
-  return {
+  const reading = await readInventory(name, config, overrides, sshConfig);
+
+  const cluster: Cluster = {
     ...reading,
     ...finders,
     addHost: (address, { clusterAddress, route } = {}) => {
@@ -196,25 +236,20 @@ export const clusterFromPeers = async (
       }
     },
     save: (routeTo) => {
-      const { interval: intervalMs, identity, naming: _, ...settings } = over;
-      const files = identity?.map((path) => (path.startsWith('~') ? path : resolve(path)));
-      const hosts = config.hosts.map((entry) => {
-        const planned = discovery?.hosts.find((host) => host.entry === entry);
-        return planned ? entryToSave(planned, routeTo?.(entry.address)) : entry;
-      });
-      const reached = withSharedSettings({ ...config, hosts }, discovery?.inherited ?? {});
-      const all = { ...reached, ...settings, ...(files && { identity: files }), intervalMs };
-      saved = addCluster(name, all, file, true);
-      return `Saved as ${saved.name}${over.readOnly ? ', read-only' : ''}: ${formatCommandLine([], { cluster: saved.name, config: file })} opens it.`;
+      saved = addCluster(name, configToSave(config, overrides, discovery, routeTo), file, true);
+      const mode = overrides.readOnly ? ', read-only' : '';
+      const command = formatCommandLine([], { cluster: saved.name, config: file });
+      return `Saved as ${saved.name}${mode}: ${command} opens it.`;
     },
-    ...(peers.length === 1 && {
-      discover: async (host: HostState) => {
-        const listed = listedMembers(host);
-        if (listed === null) return null;
-        discovery = await planLogins(host, listed, { user: config.user, port: over.port, jump }, sshConfig);
-        config = { ...config, hosts: discovery.hosts.map(({ entry }) => entry) };
-        return { ...reading.inventory, hosts: await resolvePlanned(config, discovery.hosts, over) };
-      },
-    }),
   };
+  if (peers.length !== 1) return cluster;
+
+  const discover = async (host: HostState) => {
+    const listed = listedMembers(host);
+    if (listed === null) return null;
+    discovery = await planLogins(host, listed, { user: config.user, port: overrides.port, jump }, sshConfig);
+    config = { ...config, hosts: discovery.hosts.map(({ entry }) => entry) };
+    return { ...reading.inventory, hosts: await resolvePlanned(config, discovery.hosts, overrides) };
+  };
+  return { ...cluster, discover };
 };

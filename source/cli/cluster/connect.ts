@@ -58,7 +58,10 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
   };
 };
 
-/** Returns a function that makes a host outside the inventory known to the connections, so that it can be read. It is not polled. */
+/**
+ * Returns a function that makes a host outside the inventory known to the connections, so that it can be
+ * read. It is not polled.
+ */
 export const outsideHostReacher =
   ({ parts }: Connections, hostAt: (destination: string) => Promise<HostConfig>) =>
   async (destination: string): Promise<HostConfig> => {

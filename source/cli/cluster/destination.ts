@@ -9,7 +9,10 @@ export const entryForDestination = (word: string): HostEntry => {
   return user === undefined ? { address: host } : { address: host, user };
 };
 
-/** Returns the entry of the config for `[USER@]HOST`. Throws UsageProblem for any other word; `option` is where it stood. */
+/**
+ * Returns the entry of the config for `[USER@]HOST`. Throws UsageProblem for any other word; `option` is
+ * where it stood.
+ */
 export const requireDestination = (word: string, option?: string): HostEntry => {
   const entry = entryForDestination(word);
   if (isAddress(entry.address) && (entry.user === undefined || isUserName(entry.user))) return entry;

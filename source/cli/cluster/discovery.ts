@@ -28,7 +28,7 @@ export type Discovery = {
   readonly newHost: (address: string) => Promise<PlannedHost>;
 };
 
-/** A name about which ssh_config says what it says about every host. */
+/** A host name that only matches `Host *` in ssh_config, and so gives the settings that all hosts share. */
 const ANY_HOST = 'nobody.invalid';
 
 const resolveHere = (name: string): Promise<readonly string[]> =>
@@ -67,7 +67,10 @@ const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) 
   };
 };
 
-/** Returns the names by which ssh_config may know a peer. They come from the cluster, so only an entry of the user's own makes one count. */
+/**
+ * Returns the names by which ssh_config may know a peer. They come from the cluster, so only an entry of the
+ * user's own makes one count.
+ */
 const possibleAliases = ({ entry, nickname }: ListedPeer): readonly string[] => {
   const names = [nickname ?? entry, entry].flatMap((name) => [name, shortName(name)]);
   return [...new Set(names)].filter((name) => name !== entry && isAddress(name) && !isIp(name));
@@ -82,8 +85,8 @@ const hasSeparateLogin = async (named: HostState, listed: ListedMembers): Promis
 };
 
 /**
- * Plans the logins to the peers that the host `named` lists: at their addresses in PEERS, by their names in ssh_config, or through
- * that host.
+ * Plans the logins to the peers that the host `named` lists: at their addresses in PEERS, by their names in
+ * ssh_config, or through that host.
  */
 export const planLogins = async (
   named: HostState,
@@ -98,15 +101,19 @@ export const planLogins = async (
   const inherited = peers.some(({ entry }) => ssh.hasOwnSettings(entry)) ? {} : ssh.ownSettings(word);
   const isSeparate = await hasSeparateLogin(named, listed);
 
-  const jump = [given.jump ?? 'none', `${user}@${formatHostPort({ host: word, port })}`]
-    .filter((hop) => hop !== 'none')
-    .join(',');
+  // To go through the named host, it becomes the last jump host.
+  const namedHop = `${user}@${formatHostPort({ host: word, port })}`;
+  const hasJump = given.jump !== undefined && given.jump !== 'none';
+  const jump = hasJump ? `${given.jump},${namedHop}` : namedHop;
   const jumpRoutes = (address: string): readonly PlannedRoute[] =>
     jumpSchema.safeParse(jump).success
       ? [{ kind: 'jump', through: listed.itself ?? word, entry: { address, ...inherited, jump } }]
       : [];
 
-  /** Returns the entry for the address in PEERS. A name that only the peers can resolve is reached by the address that they find. */
+  /**
+   * Returns the entry for the address in PEERS. A name that only the peers can resolve is reached by the
+   * address that they find.
+   */
   const directEntry = async ({ entry: address, ip }: ListedPeer): Promise<HostEntry> => {
     const isUnknown =
       ip !== null && isAddress(ip) && ssh.isDirect(address) && (await resolveHere(address)).length === 0;

@@ -31,11 +31,17 @@ export type WatchOptions = {
   readonly faults?: Faults;
   /** The access to the hosts. The default is SSH. */
   readonly connections?: Connections;
-  /** The options of the commands that are printed for an unfinished change; null if the cluster ends with the console. */
+  /**
+   * The options of the commands that are printed for an unfinished change; null if the cluster ends with the
+   * console.
+   */
   readonly clusterOptions: string | null;
 };
 
-/** A cluster that is being polled. Its connections and passwords last until `session.stop`, however often it is opened. */
+/**
+ * A cluster that is being polled. Its connections and passwords last until `session.stop`, however often it
+ * is opened.
+ */
 export type WatchedCluster = OverviewSource & {
   /** Returns the props for a console on this cluster. `shell` opens a shell on a real host. */
   readonly consoleProps: (terminal: Terminal, shell: ClusterProps['shell']) => ClusterProps;
@@ -78,19 +84,37 @@ const withDiscovery = (
 };
 
 /**
- * Copies a text by OSC 52, which also works through ssh and tmux, and returns a notice. The terminal doesn't confirm it.
+ * Copies a text by OSC 52, which also works through ssh and tmux, and returns a notice. The terminal doesn't
+ * confirm it.
  */
 const copyToClipboard = (text: string): string => {
   process.stdout.write(`\u001b]52;c;${Buffer.from(text, 'utf8').toString('base64')}\u0007`);
   return 'sent to the clipboard of your terminal, if it allows that (OSC 52)';
 };
 
+/** Opens a session whose inventory is completed later: by discovered peers, and by hosts whose ssh_config is slow. */
+function openGrowingSession({ inventory, discover, late }: Cluster, parts: Connections['parts']): Session {
+  const [named, ...hostsToAdd] = inventory.hosts;
+  const adopt = (found: Inventory) =>
+    session.setInventory({ ...found, hosts: hostsToAdd.reduce(withHostConfig, found.hosts) });
+  const pollerOf = discover ? withDiscovery(named, parts.pollerOf, discover, adopt) : parts.pollerOf;
+  const session: Session = openSession({ ...parts, pollerOf, hasLabels: true });
+
+  const replaceHost = (resolved: HostConfig): void => {
+    const current = session.snapshot().inventory;
+    const hosts = current.hosts.map((host) => (host.address === resolved.address ? resolved : host));
+    session.setInventory({ ...current, hosts });
+  };
+  for (const pending of late) void pending.then(replaceHost);
+  return session;
+}
+
 /** Connects to a cluster and starts to poll it. The caller must stop its session. */
 export const watchCluster = async (
   cluster: Cluster,
   { faults, clusterOptions, connections: given }: WatchOptions,
 ): Promise<WatchedCluster> => {
-  const { inventory, discover, save } = cluster;
+  const { inventory, save } = cluster;
   const questions = createQuestions();
   const connections = given ?? (await connect(inventory, questions));
   // The traffic of a demo or a rehearsal says nothing about a real cluster, and a snapshot has its own test.
@@ -105,17 +129,8 @@ export const watchCluster = async (
       isWanted: () => needsHistory,
     },
   };
-  const [named, ...hostsToAdd] = inventory.hosts;
-  const adopt = (found: Inventory) =>
-    session.setInventory({ ...found, hosts: hostsToAdd.reduce(withHostConfig, found.hosts) });
-  const pollerOf = discover ? withDiscovery(named, parts.pollerOf, discover, adopt) : parts.pollerOf;
-  const session: Session = openSession({ ...parts, pollerOf, hasLabels: true });
-  for (const coming of cluster.late)
-    void coming.then((peer) => {
-      const now = session.snapshot().inventory;
-      const hosts = now.hosts.map((one) => (one.address === peer.address ? peer : one));
-      session.setInventory({ ...now, hosts });
-    });
+  const session = openGrowingSession(cluster, parts);
+
   const keepTraffic = isReal ? createTrafficKeeper(session) : () => {};
   const tester = inventory.readOnly
     ? null
@@ -126,8 +141,9 @@ export const watchCluster = async (
       questions.allowSudo();
       return tester(request);
     });
+
   const resume = isReal ? render(consoleCommand('resume'), { clusterOptions }) : 'u on the dashboard';
-  const work = inventory.readOnly
+  const changes = inventory.readOnly
     ? null
     : trackLastChange(createChangeService(connections, session, cluster, resume, keepTraffic));
   const watchLock = async () => {
@@ -135,7 +151,8 @@ export const watchCluster = async (
     return followLock(session, await readLock(now.inventory, now.view, connections.read));
   };
   const readLastRecord = () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
-  const readCurrentLock = work?.service.lock ?? watchLock;
+  const readCurrentLock = changes?.service.lock ?? watchLock;
+
   return {
     session,
     readLock: readCurrentLock,
@@ -145,7 +162,7 @@ export const watchCluster = async (
       return {
         session,
         faults: faults ?? null,
-        service: work?.service ?? null,
+        service: changes?.service ?? null,
         readLock: readCurrentLock,
         // The logs of a demo are about earlier demos.
         lastRecord: isReal ? readLastRecord() : null,
@@ -169,8 +186,8 @@ export const watchCluster = async (
       };
     },
     exitSummary: () =>
-      work === null
+      changes === null
         ? { lines: [], code: exitCode.done }
-        : buildExitSummary({ ...work.left(), audits: auditLogs(session.snapshot().view) }, clusterOptions),
+        : buildExitSummary({ ...changes.left(), audits: auditLogs(session.snapshot().view) }, clusterOptions),
   };
 };

@@ -6,7 +6,10 @@ import { printAndSucceed } from '../console/terminal.ts';
 import type { CommandLine } from '../options.ts';
 import { complete, type LocalNames } from './complete.ts';
 
-/** The completion script for each shell. It asks this program what may follow; the shell itself completes file names. */
+/**
+ * The completion script for each shell. It asks this program what may follow; the shell itself completes file
+ * names.
+ */
 export const completionScripts = {
   bash: `_weave_console() {
   local IFS=$'\\n'

@@ -20,29 +20,34 @@ type Typed = {
   /** The options by their long flags. One that takes no value has the empty text. */
   readonly options: ReadonlyMap<string, string>;
   /** The option whose value comes next. */
-  readonly open: Option | undefined;
+  readonly pendingOption: Option | undefined;
 };
 
 /** How many words are offered for a change: `last`, and the ids of the newest changes. */
-const MOST_IDS = 21;
+const MAX_IDS = 21;
+
+/** Splits `--cluster=prod` into the flag and its value. bash passes it as three words, and the other shells as one. */
+function splitAssignment(word: string): readonly string[] {
+  if (word === '=') return [];
+  const match = /^(--[\w-]+)=(.*)$/.exec(word);
+  return match === null ? [word] : match.slice(1);
+}
 
 const readWords = (program: Command, words: readonly string[]): Typed => {
   let command = program;
-  let open: Option | undefined;
-  const [args, options] = [[] as string[], new Map<string, string>()];
-  // bash passes `--cluster=prod` as three words, and the other shells as one.
-  for (const word of words.flatMap((one) =>
-    one === '=' ? [] : (/^(--[\w-]+)=(.*)$/.exec(one)?.slice(1) ?? one),
-  )) {
+  let pendingOption: Option | undefined;
+  const args: string[] = [];
+  const options = new Map<string, string>();
+  for (const word of words.flatMap(splitAssignment)) {
     const option = command.options.find(({ short, long }) => [short, long].includes(word));
     const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
-    if (open) options.set(open.long ?? '', word);
+    if (pendingOption) options.set(pendingOption.long ?? '', word);
     else if (option) options.set(option.long ?? '', '');
     else if (next && args.length === 0) command = next;
     else args.push(word);
-    open = !open && option?.required ? option : undefined;
+    pendingOption = !pendingOption && option?.required ? option : undefined;
   }
-  return { command, args, options, open };
+  return { command, args, options, pendingOption };
 };
 
 /** Returns how many hosts the command of a change takes. */
@@ -55,16 +60,27 @@ const countHostWords = (word: string, { options }: Typed): number => {
   return takesNewHosts(procedures[kind], 1) ? 2 : 1;
 };
 
+/** Returns the hosts of a cluster, by default of the only one; null if the config has no such valid cluster. */
+function configuredHosts(
+  entries: readonly ConfigEntry[],
+  cluster: string | undefined,
+): readonly string[] | null {
+  if (cluster === undefined && entries.length > 1) return null;
+  const entry = cluster === undefined ? entries[0] : entries.find(({ name }) => name === cluster);
+  if (entry === undefined || entry.problem !== undefined) return null;
+  return entry.config.hosts.map(({ address }) => address);
+}
+
 /** Returns the names that may be the next argument or value: of clusters, hosts or changes. */
 const offerNames = (
   typed: Typed,
   local: LocalNames,
   defaultCluster: string | undefined,
 ): readonly string[] => {
-  const { command, options, open } = typed;
+  const { command, options, pendingOption } = typed;
   const entries = local.clusters(options.get('--config'));
   const names = entries.map(({ name }) => name);
-  if (open !== undefined) return open.long === '--cluster' ? names : [];
+  if (pendingOption !== undefined) return pendingOption.long === '--cluster' ? names : [];
   const isPlan = command.name() === 'plan';
   if (isPlan && typed.args.length === 0) return [];
   const parent = command.parent?.name();
@@ -82,14 +98,23 @@ const offerNames = (
     return args.length === 0 && logs.length > 0 ? [LAST_CHANGE, ...logs.map(({ run }) => run)] : [];
   }
   if (args.length >= countHostWords(verb, typed)) return clusters;
-  const entry = entries.find(({ name }) => (cluster === undefined ? entries.length === 1 : name === cluster));
-  const hosts =
-    options.get('--peers')?.split(',') ??
-    (entry && entry.problem === undefined ? entry.config.hosts.map(({ address }) => address) : null);
+  const hosts = options.get('--peers')?.split(',') ?? configuredHosts(entries, cluster);
   return hosts?.filter((host) => !args.includes(host)) ?? clusters;
 };
 
-/** Whether a shell takes this name as it is. Others aren't offered, since each shell would need them quoted in its own way. */
+/** Returns the words that the program itself defines for this place: subcommands, and the choices of an argument. */
+function offerKeywords({ command, args, pendingOption }: Typed): readonly string[] {
+  if (pendingOption) return pendingOption.argChoices ?? [];
+  const choices = command.registeredArguments[args.length]?.argChoices ?? [];
+  if (args.length > 0) return choices;
+  const subcommands = command.createHelp().visibleCommands(command);
+  return [...subcommands.map((subcommand) => subcommand.name()), ...choices];
+}
+
+/**
+ * Whether a shell takes this name as it is. Others aren't offered, since each shell would need them quoted in
+ * its own way.
+ */
 const isPlainWord = (name: string): boolean => /^[\p{L}\p{N}_][\p{L}\p{N}_.-]*$/u.test(name);
 
 /**
@@ -103,19 +128,14 @@ export const complete = (
   defaultCluster?: string,
 ): readonly string[] => {
   const typed = readWords(program, words.slice(0, -1));
-  const { command, args, open } = typed;
+  const { command, pendingOption } = typed;
   const start = words.at(-1) ?? '';
   const matching = (all: readonly string[]) => all.filter((word) => word.startsWith(start));
   const help = command.createHelp();
-  if (open === undefined && start.startsWith('-'))
+  if (pendingOption === undefined && start.startsWith('-'))
     return matching(help.visibleOptions(command).map(({ long }) => long ?? ''));
-  const fixed = open
-    ? (open.argChoices ?? [])
-    : [
-        ...(args.length === 0 ? help.visibleCommands(command).map((one) => one.name()) : []),
-        ...(command.registeredArguments[args.length]?.argChoices ?? []),
-      ];
+  const keywords = matching(offerKeywords(typed));
   const names = matching(offerNames(typed, local, defaultCluster).filter(isPlainWord));
-  const most = command.parent?.name() === 'history' ? MOST_IDS : undefined;
-  return [...new Set([...matching(fixed), ...names.slice(0, most)])];
+  const limit = command.parent?.name() === 'history' ? MAX_IDS : undefined;
+  return [...new Set([...keywords, ...names.slice(0, limit)])];
 };

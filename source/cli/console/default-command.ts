@@ -9,8 +9,8 @@ import { requireTerminal, type Terminal } from './terminal.ts';
 const noSshOptions = { user: undefined, port: undefined, jump: undefined, identity: undefined };
 
 /**
- * Runs `weave-console` without a command: opens the console of the cluster, or the overview if the config has several and
- * none is named. Returns the exit code.
+ * Runs `weave-console` without a command: opens the console of the cluster, or the overview if the config has
+ * several and none is named. Returns the exit code.
  */
 export const openCluster = async (options: CommonOptions): Promise<number> => {
   const instead = `To print the state: ${formatCommandLine(['status'], options)}`;
@@ -51,12 +51,13 @@ type UnknownWord = CommonOptions & { readonly word: string; readonly similar: st
 export const openNamed = async ({ word, similar, ...options }: UnknownWord): Promise<number> => {
   const named = withNamedTarget(word, options);
   if (named.peers === undefined) return openCluster(named);
-  if (similar !== '' || !(await canResolveHost(named)))
-    throw new UsageProblem(
-      `${JSON.stringify(word)} is neither a command nor a host that can be found. ` +
-        (similar === ''
-          ? 'If it is a host, check its name in DNS or ssh_config. To list the commands: weave-console --help'
-          : `Did you mean ${similar}? If it is a host: ${formatCommandLine([], { ...typedOptions(options), peers: [word] })}`),
-    );
-  return openCluster(named);
+  const unknown = `${JSON.stringify(word)} is neither a command nor a host that can be found.`;
+  if (similar !== '') {
+    const asHost = formatCommandLine([], { ...typedOptions(options), peers: [word] });
+    throw new UsageProblem(`${unknown} Did you mean ${similar}? If it is a host: ${asHost}`);
+  }
+  if (await canResolveHost(named)) return openCluster(named);
+  throw new UsageProblem(
+    `${unknown} If it is a host, check its name in DNS or ssh_config. To list the commands: weave-console --help`,
+  );
 };

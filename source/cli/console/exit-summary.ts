@@ -8,7 +8,7 @@ import { hasChangedNothing, needsNoResume } from '../../change/engine/run-steps.
 import { buildStages, currentStage, hostCount, stagePosition } from '../../change/engine/stages.ts';
 import { summarizeProgress } from '../../change/history/handover.ts';
 import { type ChangeEvidence, type ObservedLock, reconcileRecord } from '../../change/history/reconcile.ts';
-import { buildChangeRecord } from '../../change/history/record.ts';
+import { buildChangeRecord, type ChangeRecord } from '../../change/history/record.ts';
 import type { Step } from '../../change/steps/step.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ActiveChange, ChangeService, ChangeState } from '../../session/change/model.ts';
@@ -68,7 +68,10 @@ export const trackLastChange = (service: ChangeService) => {
       breakLock: async (...args) => {
         const answer = await track(service.breakLock(...args));
         // Without a lock there is nothing to resume.
-        if (answer.ok) [last, lock] = [null, undefined];
+        if (answer.ok) {
+          last = null;
+          lock = undefined;
+        }
         return answer;
       },
     } satisfies ChangeService,
@@ -100,56 +103,51 @@ const describeInterruptedStep = (
     : { text: 'It was started, and is not done yet.' };
 };
 
-/**
- * Returns the lines to print when the console exits, and its exit code. `clusterOptions`: for the commands among
- * them; null on a demo cluster.
- */
-export const buildExitSummary = (
-  { model, isLocking, lock = null, audits, differences }: ExitState,
-  clusterOptions: string | null,
-): { readonly lines: readonly OutputLine[]; readonly code: number } => {
-  const command = (name: string) => render(consoleCommand(name), { clusterOptions: clusterOptions ?? '' });
-  const checkLock = `To see whether the lock is free: ${command('lock')}`;
-  const asking = isLocking ? [`The peers were still being asked. ${checkLock}`] : [];
-  if (model === null && differences)
-    return {
-      lines: [STALE_PLAN, ...differences, 'Nothing was changed.', ...asking],
-      code: exitCode.degraded,
-    };
-  const resume = [
-    'Nobody can start another change before this one is resumed:',
-    { text: command('resume'), isCommand: true },
-  ];
-  const isLeft = lock?.kind === 'left-behind' && clusterOptions !== null;
-  const unfinished = isLeft ? [`A change of ${lock.record?.who} is unfinished.`, ...resume] : [];
-  if (model === null)
-    return { lines: isLocking ? asking : unfinished, code: isLocking ? exitCode.unfinished : exitCode.done };
-  const { run, steps } = model;
-  const logged = buildChangeRecord(model.log);
-  const seeLog = `The log: weave-console history show ${run.id}`;
-  if (run.ended?.how === 'finished') {
-    const remember = logged?.remember ? [`Remember: ${logged.remember}`] : [];
-    return {
-      lines: [
-        `${fullTitle(run)}: ${logged?.problems ? logged.result : 'done'}.`,
-        ...(logged?.problems?.lines ?? []),
-        ...remember,
-        seeLog,
-        ...asking,
-        ...(logged ? managedFilesAdvice(logged) : []),
-      ],
-      // Traffic that can't be tested is no fault, and a person has accepted that.
-      code: logged?.problems && logged.problems.kind !== 'untested' ? exitCode.degraded : exitCode.done,
-    };
-  }
-  const record = logged && reconcileRecord(logged, { lock, audits });
-  if (record && record.end !== logged.end) {
-    const by = record.endedBy === undefined ? '' : ` (ended by ${record.endedBy})`;
-    return {
-      lines: [`${record.title}: ${record.result}${by}.`, seeLog, ...unfinished],
-      code: exitCode.unfinished,
-    };
-  }
+/** The lines that the console prints when it exits, and its exit code. */
+type ExitSummary = { readonly lines: readonly OutputLine[]; readonly code: number };
+
+/** The options that select the cluster in printed commands; null on a demo cluster. */
+type ClusterOptions = string | null;
+
+const commandText = (name: string, clusterOptions: ClusterOptions) =>
+  render(consoleCommand(name), { clusterOptions: clusterOptions ?? '' });
+
+const lockAdvice = (clusterOptions: ClusterOptions) =>
+  `To see whether the lock is free: ${commandText('lock', clusterOptions)}`;
+
+const resumeAdvice = (clusterOptions: ClusterOptions): readonly OutputLine[] => [
+  'Nobody can start another change before this one is resumed:',
+  { text: commandText('resume', clusterOptions), isCommand: true },
+];
+
+const logAdvice = (run: Run) => `The log: weave-console history show ${run.id}`;
+
+/** Returns the lines about an unfinished change that the lock shows, if there is one. */
+function unfinishedLines({ lock }: ExitState, clusterOptions: ClusterOptions): readonly OutputLine[] {
+  if (lock?.kind !== 'left-behind' || clusterOptions === null) return [];
+  return [`A change of ${lock.record?.who} is unfinished.`, ...resumeAdvice(clusterOptions)];
+}
+
+/** Summarizes a change that ran to its end. */
+function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: readonly string[]): ExitSummary {
+  const problems = record?.problems;
+  const result = problems ? record.result : 'done';
+  const lines: OutputLine[] = [`${fullTitle(run)}: ${result}.`];
+  if (problems) lines.push(...problems.lines);
+  if (record?.remember) lines.push(`Remember: ${record.remember}`);
+  lines.push(logAdvice(run), ...lockLines);
+  if (record) lines.push(...managedFilesAdvice(record));
+  // Traffic that can't be tested is no fault, and a person has accepted that.
+  const isDegraded = problems && problems.kind !== 'untested';
+  return { lines, code: isDegraded ? exitCode.degraded : exitCode.done };
+}
+
+/** Summarizes a change that was left before its end: how far it got, and what to do next. */
+function summarizeInterrupted(
+  { run, steps }: ChangeState,
+  { isLocking }: ExitState,
+  clusterOptions: ClusterOptions,
+): ExitSummary {
   const step = steps[run.at];
   const state = step && describeInterruptedStep(run, step);
   const stages = buildStages(run);
@@ -162,15 +160,51 @@ export const buildExitSummary = (
   if (done.length > 0) add(`  done: ${done.join(', ')}`);
   const stage = currentStage(run);
   const title = stage && hostCount(stage.steps) === 1 ? stage.title : step?.title;
-  if (state) add(msg`  ${place}${place && ', '}${title}: ${state.text}`);
+  const prefix = place === '' ? '' : `${place}, `;
+  if (state) add(msg`  ${prefix}${title}: ${state.text}`);
   if (stillRuns !== null) add(msg`  ${stillRuns}`);
   if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
-  add(hasChangedNothing(run) ? 'Nothing was changed.' : seeLog);
+  add(hasChangedNothing(run) ? 'Nothing was changed.' : logAdvice(run));
+
   const isLost = run.ended?.how === 'lost-lock';
   if (isLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');
   else if (run.ended?.how === 'paused' && needsNoResume(run))
-    add(isLocking ? checkLock : 'The lock is free.');
+    add(isLocking ? lockAdvice(clusterOptions) : 'The lock is free.');
   else if (clusterOptions === null) add('The demo is over, so there is nothing to resume.');
-  else lines.push(...resume);
+  else lines.push(...resumeAdvice(clusterOptions));
   return { lines, code: isLost || state?.isUnknown ? exitCode.resultUnknown : exitCode.unfinished };
-};
+}
+
+/** Returns the lines to print when the console exits, and its exit code. */
+export function buildExitSummary(state: ExitState, clusterOptions: ClusterOptions): ExitSummary {
+  const { model, isLocking, lock = null, audits, differences } = state;
+  const lockLines = isLocking ? [`The peers were still being asked. ${lockAdvice(clusterOptions)}`] : [];
+  if (model === null) {
+    if (differences)
+      return {
+        lines: [STALE_PLAN, ...differences, 'Nothing was changed.', ...lockLines],
+        code: exitCode.degraded,
+      };
+    if (isLocking) return { lines: lockLines, code: exitCode.unfinished };
+    return { lines: unfinishedLines(state, clusterOptions), code: exitCode.done };
+  }
+
+  const { run } = model;
+  const logged = buildChangeRecord(model.log);
+  if (run.ended?.how === 'finished') return summarizeFinished(run, logged, lockLines);
+
+  // The peers may know more than our log, as when a colleague has ended the change.
+  const record = logged && reconcileRecord(logged, { lock, audits });
+  if (record && record.end !== logged.end) {
+    const by = record.endedBy === undefined ? '' : ` (ended by ${record.endedBy})`;
+    return {
+      lines: [
+        `${record.title}: ${record.result}${by}.`,
+        logAdvice(run),
+        ...unfinishedLines(state, clusterOptions),
+      ],
+      code: exitCode.unfinished,
+    };
+  }
+  return summarizeInterrupted(model, state, clusterOptions);
+}

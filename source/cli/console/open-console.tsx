@@ -24,8 +24,8 @@ type FullScreen = {
 };
 
 /**
- * Runs a full-screen program and returns its exit code. After SIGINT, SIGTERM or SIGHUP it doesn't return: the process ends
- * by that signal.
+ * Runs a full-screen program and returns its exit code. After SIGINT, SIGTERM or SIGHUP it doesn't return:
+ * the process ends by that signal.
  */
 export const runUntilQuit = async ({ show, report, stop }: FullScreen): Promise<number> => {
   const leave = new AbortController();
@@ -65,7 +65,10 @@ type ConsoleOptions = WatchOptions & {
   readonly opening?: Opening;
 };
 
-/** Shows the console of one cluster until a person quits, then prints how the last change ended and returns the exit code. */
+/**
+ * Shows the console of one cluster until a person quits, then prints how the last change ended and returns
+ * the exit code.
+ */
 export const openConsole = async (
   cluster: Cluster,
   terminal: Terminal,

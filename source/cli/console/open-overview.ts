@@ -35,7 +35,8 @@ export const openOverview = async (
   first?: Loaded,
 ): Promise<number> => {
   const watch = (loaded: Loaded) => watchCluster(loaded.cluster, loaded);
-  const watched = new Map(first ? [[first.cluster.inventory.cluster, await watch(first)]] : []);
+  const watched = new Map<string, WatchedCluster>();
+  if (first) watched.set(first.cluster.inventory.cluster, await watch(first));
   let isOver = false;
   const start = async (entry: ConfigEntry): Promise<WatchedCluster | string> => {
     try {
@@ -48,9 +49,12 @@ export const openOverview = async (
       return error.message;
     }
   };
-  let made: Overview | undefined;
-  const overview = () =>
-    (made ??= createOverview(new Map(entries.map((entry) => [entry.name, start(entry)]))));
+  let started: Overview | undefined;
+  /** Returns the overview. The first call connects to all clusters. */
+  const overview = () => {
+    started ??= createOverview(new Map(entries.map((entry) => [entry.name, start(entry)])));
+    return started;
+  };
   if (first === undefined) overview();
   return runUntilQuit({
     show: async (props, shell) => {

@@ -56,7 +56,10 @@ export const print = (...lines: readonly OutputLine[]): void => {
   for (const line of lines) process.stdout.write(`${outputText(line)}\n`);
 };
 
-/** Wraps lines between words to fit `columns`, if that is known. A command is never wrapped, so that it can be copied. */
+/**
+ * Wraps lines between words to fit `columns`, if that is known. A command is never wrapped, so that it can be
+ * copied.
+ */
 export const wrapForTerminal = (lines: readonly OutputLine[], columns = process.stdout.columns) =>
   lines.flatMap((line) =>
     wrapLine(outputText(line), typeof line !== 'string' && line.isCommand ? undefined : columns),

@@ -58,16 +58,16 @@ export const resolveTarget = (kind: ChangeKind, word: string, inventory: Invento
     ({ name, nickname, isSure }) =>
       targetsOldName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
   );
-  const [only, ...more] =
-    old.some(({ name, isSure }) => isSure && name === word) ||
-    hostsNamed(word, inventory.hosts, view).length === 0
-      ? old
-      : [];
-  if (more.length > 0)
+  // A host of that name wins, unless the word is certainly an old peer name.
+  const isOldName = old.some(({ name, isSure }) => isSure && name === word);
+  const isHost = !isOldName && hostsNamed(word, inventory.hosts, view).length > 0;
+  const [first] = old;
+  if (isHost || first === undefined) return resolveHost(word, inventory, view).address;
+  if (old.length > 1)
     throw new UsageProblem(
       `${JSON.stringify(word)} had several peer names: ${old.map(({ name }) => name).join(', ')}. Use one of them.`,
     );
-  return only?.name ?? resolveHost(word, inventory, view).address;
+  return first.name;
 };
 
 /** Returns the target and the new hosts that these words name. Throws UsageProblem. */
@@ -104,8 +104,8 @@ export const findTargetForConsole: typeof findTarget = async (kind, word, invent
 };
 
 /**
- * Resolves the target and the new hosts of a change like `findTargetForConsole`. Throws UsageProblem also if the change is
- * impossible for them, as for a host that is named twice.
+ * Resolves the target and the new hosts of a change like `findTargetForConsole`. Throws UsageProblem also if
+ * the change is impossible for them, as for a host that is named twice.
  */
 export const findHostsForConsole = async (
   kind: ChangeKind,
@@ -132,7 +132,10 @@ export const findHostsForConsole = async (
 export const resolveTargetInConsole = (kind: ChangeKind, word: string, { inventory, view }: Model): string =>
   isConfiguredAddress(word, inventory) ? word : resolveTarget(kind, word, inventory, view);
 
-/** Returns the hosts of the cluster that have this name, or this address to log in to. For a name, it polls the cluster. */
+/**
+ * Returns the hosts of the cluster that have this name, or this address to log in to. For a name, it polls
+ * the cluster.
+ */
 export const findHostsNamed = async (word: string, inventory: Inventory): Promise<readonly HostConfig[]> => {
   const hasAliases = inventory.hosts.some(({ routes }) => routes?.some(({ login }) => login.host === word));
   if (isIp(word) && !hasAliases) return inventory.hosts.filter(({ host }) => host === word);

@@ -59,7 +59,7 @@ export const snapshotCommands = ({ program, start }: CommandLine): void => {
     .option(
       '--watch <SECONDS>',
       'first collect events for this long',
-      numberParser('SECONDS', 1, 86_400, true),
+      numberParser('SECONDS', 1, 86_400, { whole: true }),
     )
     .option('--anonymous', 'replace names and addresses with pseudonyms')
     .action((host: string | undefined, options: Options) => start(runSnapshot, { ...options, host }));
@@ -140,7 +140,7 @@ const countAnswers = ({ hosts }: Snapshot, { peers, outside }: ClusterView): str
 const describeContents = (
   { cluster, events, traffic }: Snapshot,
   answers: string,
-  isAnonymous: boolean,
+  { isAnonymous }: { readonly isAnonymous: boolean },
 ): readonly string[] => [
   `${cluster}: ${answers} answered. The snapshot has:`,
   "  weave's reports: peers, links, address range and shares",
@@ -158,7 +158,7 @@ const runSnapshot = async (options: Options & { readonly host: string | undefine
   if (existsSync(output)) throw new UsageProblem(`${output} exists already. Name a new file.`);
   const taken = await takeSnapshot(withNamedTarget(host, options), options.watch);
   const answers = await withPoll(replaySnapshot(taken), (view) => countAnswers(taken, view));
-  print(...describeContents(taken, answers, isAnonymous));
+  print(...describeContents(taken, answers, { isAnonymous }));
   if (detectTerminal(process, options).interactive && !(await askYesNo(`Write ${output}?`))) {
     print('Nothing was written.');
     return exitCode.unfinished;

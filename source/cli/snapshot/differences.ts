@@ -35,20 +35,24 @@ const comparedFacts = (
 const findingsOnlyIn = (view: ClusterView, other: ClusterView): readonly string[] => {
   const keyOf = ({ id, peers }: Finding) => `${id} ${peers.toSorted()}`;
   const others = collectFindings(other).map(keyOf);
-  return collectFindings(view).flatMap((one) => (others.includes(keyOf(one)) ? [] : one.title));
+  return collectFindings(view)
+    .filter((finding) => !others.includes(keyOf(finding)))
+    .map(({ title }) => title);
 };
 
 /** Describes how the peers and findings of `after` differ from `before`, as indented lines. */
 export const describeDifferences = (before: ClusterView, after: ClusterView): readonly string[] => {
   const peerDifferences = (id: string): readonly string[] => {
-    const [was, is] = [comparedFacts(before, id), comparedFacts(after, id)];
+    const was = comparedFacts(before, id);
+    const is = comparedFacts(after, id);
     if (!was || !is) return [`${id}: ${is ? 'a new peer' : 'no longer a peer'}`];
     return Object.keys(was)
       .filter((key) => was[key] !== is[key])
       .map((key) => `${id}: ${key} ${is[key] ?? 'unknown'} (was ${was[key] ?? 'unknown'})`);
   };
+  const ids = new Set([...before.peers, ...after.peers].map(({ id }) => id));
   return [
-    ...[...new Set([...before.peers, ...after.peers].map(({ id }) => id))].flatMap(peerDifferences),
+    ...[...ids].flatMap(peerDifferences),
     ...findingsOnlyIn(after, before).map((title) => `new finding: ${title}`),
     ...findingsOnlyIn(before, after).map((title) => `finding is gone: ${title}`),
   ].map((line) => `  ${line}`);

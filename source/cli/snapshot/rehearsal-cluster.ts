@@ -9,7 +9,8 @@ import { loadCluster } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 
 /**
- * The options of a rehearsal: additional spare hosts, how much faster than real weave it runs, and the polling interval.
+ * The options of a rehearsal: additional spare hosts, how much faster than real weave it runs, and the
+ * polling interval.
  */
 export type RehearsalOptions = {
   readonly spare?: readonly string[];

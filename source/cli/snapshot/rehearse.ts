@@ -111,7 +111,10 @@ export const rehearsalSummary = (
   ];
 };
 
-/** Runs `rehearse`: builds the copy from a snapshot, says how it differs from the original, and opens the console on it. */
+/**
+ * Runs `rehearse`: builds the copy from a snapshot, says how it differs from the original, and opens the
+ * console on it.
+ */
 const runRehearseCommand = async ({ from, ...options }: Options): Promise<number> => {
   const given = from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
   const instead = `To print what a change would do: ${formatCommandLine(['plan', 'CHANGE'], options)}`;

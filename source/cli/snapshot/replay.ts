@@ -45,7 +45,8 @@ export const replaySnapshot = (snapshot: Snapshot): Connections => {
       },
       clock: { ...systemClock, now: () => 0, wall: () => Date.parse(snapshot.at) },
       pollerOf: ({ address }) => {
-        const [poll, reading] = [restorePoll(storedHost(address)), restoreReading(storedHost(address))];
+        const poll = restorePoll(storedHost(address));
+        const reading = restoreReading(storedHost(address));
         return {
           poll: async () => poll,
           read: async () => reading,

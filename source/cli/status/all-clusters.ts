@@ -41,8 +41,9 @@ const checkCluster = async (path: string, entry: ConfigEntry, options: CommonOpt
 };
 
 /**
- * Checks all clusters of the config at the same time, and returns them worst first. Nobody is asked for a password. If one
- * is slow, a person in a terminal gets the results of the others as they come. After `timeLimit` seconds, those that are left are unknown.
+ * Checks all clusters of the config at the same time, and returns them worst first. Nobody is asked for a
+ * password. If one is slow, a person in a terminal gets the results of the others as they come. After
+ * `timeLimit` seconds, those that are left are unknown.
  */
 const checkAllClusters = async (options: CommonOptions, timeLimit?: number): Promise<readonly Checked[]> => {
   const { path, entries } = requireClusters(options);
@@ -86,11 +87,10 @@ const overviewPage = (all: readonly Checked[], options: CommonOptions): readonly
   ]);
   const details =
     worst && formatCommandLine(['status', '--once'], { ...options, cluster: worst.summary.name });
-  return [
-    ...formatTable([['CLUSTER', 'READY', 'LOCK', 'STATE'], ...rows]),
-    ...(problems.length > 0 ? ['', ...problems] : []),
-    ...(details ? ['', `For the details: ${details}`] : []),
-  ];
+  const lines = [...formatTable([['CLUSTER', 'READY', 'LOCK', 'STATE'], ...rows])];
+  if (problems.length > 0) lines.push('', ...problems);
+  if (details) lines.push('', `For the details: ${details}`);
+  return lines;
 };
 
 const allDocument = (all: readonly Checked[], exitCode: number): StatusAllDocument => ({
@@ -114,13 +114,10 @@ export const printAllClusters = async (
   timeLimit?: number,
 ): Promise<number> => {
   const all = await checkAllClusters(options, timeLimit);
-  if (format === 'nagios')
-    return printPluginResult(
-      checkResult(
-        all.map(({ summary, status }) => ({ summary, view: status?.view })),
-        true,
-      ),
-    );
+  if (format === 'nagios') {
+    const clusters = all.map(({ summary, status }) => ({ summary, view: status?.view }));
+    return printPluginResult(checkResult(clusters, { isAll: true }));
+  }
   const code = verdictExitCodes[all.map(verdictOf)[0] ?? 'bad-config'];
   if (format === 'text') print(...overviewPage(all, options));
   else if (format === 'json') print(JSON.stringify(allDocument(all, code), null, 2));

@@ -54,7 +54,10 @@ type Options = CommonOptions & {
   readonly timeLimit?: number;
 };
 
-/** Registers `status`, which prints the state of one cluster or of all, as text, JSON, metrics or a monitoring plugin. */
+/**
+ * Registers `status`, which prints the state of one cluster or of all, as text, JSON, metrics or a monitoring
+ * plugin.
+ */
 export const statusCommand = ({ program, start }: CommandLine): void => {
   addClusterArgument(addCommonOptions(program.command('status')))
     .description('print the state of the cluster')
@@ -76,7 +79,7 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
     .option(
       '--time-limit <SECONDS>',
       `nagios: say UNKNOWN after this long (default ${DEFAULT_TIME_LIMIT})`,
-      numberParser('SECONDS', 1, 3600, false),
+      numberParser('SECONDS', 1, 3600),
     )
     .addOption(snapshotOption())
     .addHelpText('after', '\nExit codes of --format nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.')
@@ -153,8 +156,9 @@ const runStatus = async (given: Options): Promise<number> => {
 };
 
 /**
- * Returns a function that prints the state once, while the details are still being read. It goes to stderr, so that stdout stays
- * one whole answer. A script gets it only after 5 s, because cron mails whatever is printed.
+ * Returns a function that prints the state once, while the details are still being read. It goes to stderr,
+ * so that stdout stays one whole answer. A script gets it only after 5 s, because cron mails whatever is
+ * printed.
  */
 const createEarlyPrinter = () => {
   let due = systemClock.now() + (process.stderr.isTTY ? 0 : 5_000);
@@ -176,15 +180,13 @@ const printStatus = async (
   const { view, lock } = status;
   if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
   else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
-  else
-    print(
-      ...(copy?.kind === 'snapshot' ? [`Snapshot of ${copy.takenAt}`] : []),
-      ...statusPage(status, process.stdout.columns),
-    );
-  return (
-    statusExitCode(view, lockDocument(lock).state) ||
-    (isUnproved(status, withTest) ? exitCode.resultUnknown : exitCode.done)
-  );
+  else {
+    if (copy?.kind === 'snapshot') print(`Snapshot of ${copy.takenAt}`);
+    print(...statusPage(status, process.stdout.columns));
+  }
+  const code = statusExitCode(view, lockDocument(lock).state);
+  if (code === exitCode.done && isUnproved(status, withTest)) return exitCode.resultUnknown;
+  return code;
 };
 
 /** Formats an event: `2026-11-22T12:00:00.000Z 10.0.0.11: ...` */
@@ -206,20 +208,24 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
   let printedAt: number | null = null;
   let lastEvent = 0;
   const describeLock = (view: LockView) => lockLine(view, viewNames(session.snapshot().view));
+  const onLockRead = (next: LockView): void => {
+    if (lock !== null && !asJson && describeLock(next) !== describeLock(lock)) print(describeLock(next));
+    lock = next;
+    session.setChange(runningAdd(next));
+    update();
+  };
+
   const update = (): void => {
     const { inventory, view, events, now } = session.snapshot();
     if (printedAt === null && !isRead(view, now)) return;
     if (now - lockReadAt >= lockInterval) {
       lockReadAt = now;
       if (asJson || printedAt === null) lastTraffic = loadLastTraffic(inventory);
-      void readLock(inventory, view, read).then((next) => {
-        if (lock !== null && !asJson && describeLock(next) !== describeLock(lock)) print(describeLock(next));
-        lock = next;
-        session.setChange(runningAdd(next));
-        update();
-      });
+      void readLock(inventory, view, read).then(onLockRead);
     }
-    if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
+    if (lock === null) return;
+    if (asJson && printedAt !== null && now - printedAt < inventory.interval) return;
+
     const status = {
       view: withRunningChange({ ...view, traffic: lastTraffic ?? undefined }, lock),
       lock,
@@ -227,7 +233,10 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
     };
     if (asJson) print(JSON.stringify(toDocument(status)));
     else if (printedAt === null) print(...statusPage(status, process.stdout.columns));
-    else print(...events.flatMap((event) => (event.at > lastEvent ? eventText(event) : [])).reverse());
+    else {
+      const newEvents = events.filter((event) => event.at > lastEvent);
+      print(...newEvents.map(eventText).reverse());
+    }
     printedAt = now;
     lastEvent = events[0]?.at ?? lastEvent;
   };

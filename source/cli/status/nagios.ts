@@ -13,19 +13,28 @@ const pluginExitCodes = { CRITICAL: 2, WARNING: 1, UNKNOWN: 3, OK: 0 } as const;
 /** The state of a monitoring plugin, such as `WARNING`. */
 type PluginState = keyof typeof pluginExitCodes;
 
-/** Returns the performance data of a cluster whose peers have answered. What is not known is left out. `prefix` begins each label. */
+/**
+ * Returns the performance data of a cluster whose peers have answered. What is not known is left out.
+ * `prefix` begins each label.
+ */
 const performanceData = (view: ClusterView, prefix: string): readonly string[] => {
   const count = (severity: string) =>
     collectFindings(view).filter((one) => shownSeverity(view, one.severity, one.peers) === severity).length;
-  const value = (name: string, number: number, most: number | '' = '') =>
-    `${prefix === '' ? name : `'${clean(prefix, 100).replace(/['=|]/g, '_')}_${name}'`}=${number};;;0;${most}`;
-  const use = addressUse(view);
-  return [
-    value('peers_ready', view.peers.filter(({ state }) => state === 'ready').length, view.peers.length),
-    value('critical', count('critical')),
-    value('warnings', count('warning')),
-    ...(use?.isComplete ? [value('addresses_used', use.used, use.used + use.free)] : []),
+  const safePrefix = clean(prefix, 100).replace(/['=|]/g, '_');
+  // The format is `label=value;warn;crit;min;max`.
+  const metric = (name: string, value: number, max: number | '' = '') => {
+    const label = prefix === '' ? name : `'${safePrefix}_${name}'`;
+    return `${label}=${value};;;0;${max}`;
+  };
+  const ready = view.peers.filter(({ state }) => state === 'ready');
+  const metrics = [
+    metric('peers_ready', ready.length, view.peers.length),
+    metric('critical', count('critical')),
+    metric('warnings', count('warning')),
   ];
+  const use = addressUse(view);
+  if (use?.isComplete) metrics.push(metric('addresses_used', use.used, use.used + use.free));
+  return metrics;
 };
 
 /** What a monitoring plugin prints, and its exit code. */
@@ -36,10 +45,11 @@ export const pluginResult = (
   state: PluginState,
   text: string,
   data: readonly string[] = [],
-): PluginResult => ({
-  line: `WEAVE ${state} - ${clean(text, 500).replaceAll('|', '/')}${data.length > 0 ? ` | ${data.join(' ')}` : ''}`,
-  code: pluginExitCodes[state],
-});
+): PluginResult => {
+  const summary = `WEAVE ${state} - ${clean(text, 500).replaceAll('|', '/')}`;
+  const line = data.length > 0 ? `${summary} | ${data.join(' ')}` : summary;
+  return { line, code: pluginExitCodes[state] };
+};
 
 /** One cluster after its check. `isUnproved`: a traffic test was asked for, and could not test all hosts. */
 type CheckedCluster = {
@@ -48,6 +58,7 @@ type CheckedCluster = {
   readonly isUnproved?: boolean;
 };
 
+/** Returns the plugin's state and text for one cluster. `known` is its view, if its peers have answered. */
 const judge = ({
   summary,
   view,
@@ -56,24 +67,31 @@ const judge = ({
   const { name, verdict, headline, ready, lock, details } = summary;
   if (verdict === null || !isKnownVerdict(verdict))
     return { state: 'UNKNOWN', text: `${name}: ${headline.text}. ${details[0]?.text ?? ''}`.trimEnd() };
-  const as = (state: PluginState, news = headline.text) => ({
+  const lockNote = lock?.tone === 'critical' ? `, lock ${lock.text}` : '';
+  const result = (state: PluginState, news = headline.text) => ({
     state,
-    text: `${name}: ${news}, ${ready} peers ready${lock?.tone === 'critical' ? `, lock ${lock.text}` : ''}`,
+    text: `${name}: ${news}, ${ready} peers ready${lockNote}`,
     known: view,
   });
-  if (verdict === 'healthy') return isUnproved ? as('UNKNOWN', 'some traffic could not be tested') : as('OK');
-  return as(verdict === 'no-quorum' || headline.tone === 'critical' ? 'CRITICAL' : 'WARNING');
+  if (verdict === 'healthy' && isUnproved) return result('UNKNOWN', 'some traffic could not be tested');
+  if (verdict === 'healthy') return result('OK');
+  if (verdict === 'no-quorum' || headline.tone === 'critical') return result('CRITICAL');
+  return result('WARNING');
 };
 
-/** Returns the result of `status --format nagios`: that of the worst cluster. With `isAll`, labels begin with the cluster's name. */
-export const checkResult = (clusters: readonly CheckedCluster[], isAll = false): PluginResult => {
+/**
+ * Returns the result of `status --format nagios`: that of the worst cluster. With `isAll`, labels begin with
+ * the cluster's name.
+ */
+export const checkResult = (clusters: readonly CheckedCluster[], { isAll = false } = {}): PluginResult => {
   const rank = ({ state }: { state: PluginState }) => Object.keys(pluginExitCodes).indexOf(state);
   const all = clusters.map(judge).sort((a, b) => rank(a) - rank(b));
-  const faults = all.flatMap(({ state, text }) => (state === 'OK' ? [] : text));
+  const faults = all.filter(({ state }) => state !== 'OK').map(({ text }) => text);
   const texts = isAll
     ? [`${all.length - faults.length} of ${all.length} clusters healthy`, ...faults]
     : all.map(({ text }) => text);
-  const data = all.flatMap(({ known }) => (known ? performanceData(known, isAll ? known.cluster : '') : []));
+  const views = all.flatMap(({ known }) => known ?? []);
+  const data = views.flatMap((view) => performanceData(view, isAll ? view.cluster : ''));
   return pluginResult(all[0]?.state ?? 'UNKNOWN', texts.join('; '), data);
 };
 
@@ -83,7 +101,10 @@ export const printPluginResult = ({ line, code }: PluginResult): number => {
   return code;
 };
 
-/** Whether a command line asks for the format of monitoring plugins. Its errors must have that format, too: exit code 2 means CRITICAL there. */
+/**
+ * Whether a command line asks for the format of monitoring plugins. Its errors must have that format, too:
+ * exit code 2 means CRITICAL there.
+ */
 export const isPluginCall = (argv: readonly string[]): boolean =>
   argv.some((word, at) => word === '--format=nagios' || (word === 'nagios' && argv[at - 1] === '--format'));
 

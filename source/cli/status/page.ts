@@ -34,7 +34,10 @@ const fixLabels: Partial<Record<Fix['kind'], string>> = {
   [healSplit.kind]: "fix, which can't be undone",
 };
 
-/** Returns the lines of a finding as `status` prints it, after an empty one. `columns` is the width of the terminal, if there is one. */
+/**
+ * Returns the lines of a finding as `status` prints it, after an empty one. `columns` is the width of the
+ * terminal, if there is one.
+ */
 export const findingLines = (
   finding: Finding,
   view: ClusterView,
@@ -43,16 +46,19 @@ export const findingLines = (
 ): readonly string[] => {
   const { severity, title, because, fix, blockReason } = finding;
   const detail = (text: Message, names: Names = viewNames(view)) => wrapMessage(text, names, columns, '  ');
-  return [
+  const lines = [
     '',
     ...wrapLine(`${severity === 'info' ? 'note' : severity}: ${title}`, columns),
     ...detail(because),
     ...detail(adviceGivenLock(lock, finding, lockCommands)),
-    ...(fix && !isLocked(lock)
-      ? detail(msg`${fixLabels[fix.kind] ?? 'fix'}: ${fixCommand(fix)}`, { clusterOptions: view.naming })
-      : []),
-    ...(blockReason && !isLocked(lock) ? detail(msg`blocked now: ${blockReason}`) : []),
   ];
+  if (isLocked(lock)) return lines;
+  if (fix) {
+    const label = fixLabels[fix.kind] ?? 'fix';
+    lines.push(...detail(msg`${label}: ${fixCommand(fix)}`, { clusterOptions: view.naming }));
+  }
+  if (blockReason) lines.push(...detail(msg`blocked now: ${blockReason}`));
+  return lines;
 };
 
 /** Returns what `status` can say from weave's reports alone. Why a peer gave none takes a reading of its host. */
@@ -86,7 +92,10 @@ const peerRows = (view: ClusterView): readonly (readonly string[])[] => [
   }),
 ];
 
-/** Returns the lines that `status` prints for one cluster. Without `columns`, as for a pipe, nothing is wrapped, and the table has full names. */
+/**
+ * Returns the lines that `status` prints for one cluster. Without `columns`, as for a pipe, nothing is
+ * wrapped, and the table has full names.
+ */
 export const statusPage = (
   { view: unlabelled, lock, clock }: Status,
   columns?: number,
@@ -94,9 +103,10 @@ export const statusPage = (
   const view = withLabels(unlabelled);
   const say = (...texts: readonly Message[]) =>
     texts.flatMap((text) => wrapMessage(text, viewNames(view), columns));
+  const timeoutNote = 'timedOut' in lock ? '; reading the lock ran out of time' : '';
   return [
     ...say(
-      `${view.cluster}: ${headline(view, lock)}${'timedOut' in lock ? '; reading the lock ran out of time' : ''}`,
+      `${view.cluster}: ${headline(view, lock)}${timeoutNote}`,
       describeQuorum(view).text,
       lockLine(lock, viewNames(view)),
     ),

@@ -22,26 +22,28 @@ import { readLock } from '../lock.ts';
 export type Status = {
   readonly view: ClusterView;
   readonly lock: LockView;
-
   readonly clock: Clock;
 };
 
+/** Returns the change that holds the lock; null if none does. */
+function changeUnderLock(lock: LockView): RunningChange | null {
+  if (lock.kind !== 'held' || lock.record === null) return null;
+  const { procedure, target, newHosts } = lock.record;
+  return runningChange(procedure, target, newHosts);
+}
+
 /**
- * Returns the running change as far as it adds hosts, so that these aren't reported as unknown peers. What other changes
- * do is real, and stays in the status.
+ * Returns the running change as far as it adds hosts, so that these aren't reported as unknown peers. What
+ * other changes do is real, and stays in the status.
  */
 export const runningAdd = (lock: LockView): RunningChange | null => {
-  const record = lock.kind === 'held' ? lock.record : null;
-  const [target, ...newHosts] = addedHosts(
-    record && runningChange(record.procedure, record.target, record.newHosts),
-  );
+  const [target, ...newHosts] = addedHosts(changeUnderLock(lock));
   return target === undefined ? null : runningChange(addPeer.kind, target, newHosts);
 };
 
 /** Returns the view with what findings must know of the change that holds the lock. */
 export const withRunningChange = (view: ClusterView, lock: LockView): ClusterView => {
-  const record = lock.kind === 'held' ? lock.record : null;
-  const change = record && runningChange(record.procedure, record.target, record.newHosts);
+  const change = changeUnderLock(lock);
   const writesLists = change?.effect === 'adds' || change?.effect === 'removes';
   return { ...view, change: runningAdd(lock), relistedHosts: writesLists ? changedHosts(change) : [] };
 };
@@ -54,7 +56,10 @@ export const refuseTestIfReadOnly = ({ readOnly, cluster }: Inventory): void => 
     );
 };
 
-/** Polls every host once and reads the lock. With a `test`, it tests the traffic and saves the result. Then it closes the connections. */
+/**
+ * Polls every host once and reads the lock. With a `test`, it tests the traffic and saves the result. Then it
+ * closes the connections.
+ */
 export const readStatus = (connections: Connections, test?: TrafficRequest): Promise<Status> =>
   withPoll(connections, async (polled, read) => {
     const { inventory, clock, lastTraffic } = connections.parts;

@@ -61,7 +61,7 @@ it('has performance data that Monitoring::Plugin reads', needs('Monitoring::Plug
     expect.stringMatching(/^addresses_used \d+ \d+$/),
   ]);
   const all = [checked(models.healthy(), 'eu-1.a'), checked(models.partition()), unchecked];
-  expect(parseWithPerl(checkResult(all, true).line)).toEqual(
+  expect(parseWithPerl(checkResult(all, { isAll: true }).line)).toEqual(
     expect.arrayContaining(['eu-1.a_peers_ready 5 5', 'prod_critical 1 -']),
   );
 });
