@@ -82,6 +82,8 @@ export const changeState = defineState({
   /** The steps that were skipped, and those that had nothing to do. */
   skippedSteps: listField('skipped'),
   unchangedSteps: listField('unchanged'),
+  /** The last of the steps whose commands were sent at once, ahead of their turn. */
+  lastStepOfBatch: textField('batch'),
   /** The weave versions that the restarted peers will start with. */
   nextVersions: listField('versions'),
   /** Set once a person has chosen the procedure's rollback, with the peers whose weave the change had stopped or started by then. */

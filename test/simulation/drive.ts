@@ -39,7 +39,7 @@ export const drive = async (
   };
 
   const watch = () => {
-    const { run, step, phase } = screen();
+    const { run, steps, step, phase } = screen();
     const now = run.ended?.how ?? `${step?.id} ${phase?.phase}`;
     if (run.lock !== lock && 'why' in run.lock)
       log.say(`${turn.who}'s lock is ${run.lock.kind}: ${run.lock.why}`);
@@ -53,7 +53,9 @@ export const drive = async (
     if (run.ended?.how === 'paused') history.paused(turn.change);
     if (run.isGivenUp && turn.givesUp) history.end(turn.change.id);
     if (phase?.phase !== 'running' || !step || !run.context) return;
-    turn.objections = runChecks(step.preconditions, run.context).flatMap(({ level, because }) =>
+    const running = steps.filter((_, index) => run.phases[index]?.phase === 'running');
+    const preconditions = running.flatMap((one) => one.preconditions);
+    turn.objections = runChecks(preconditions, run.context).flatMap(({ level, because }) =>
       level === 'pass' || (level === 'warn' && accepted.has(render(because))) ? [] : render(because),
     );
   };

@@ -25,7 +25,7 @@ export const plants = {
     file: 'source/session/change/effect-runner.ts',
     right: 'void send(effect)',
     wrong: `void send(effect).then((first) =>
-      first.kind === 'lost' ? new Promise((go) => clock.after(1000, go)).then(() => send(effect)) : first)`,
+      first[0].outcome.kind === 'lost' ? new Promise((go) => clock.after(1000, go)).then(() => send(effect)) : first)`,
   },
   // The marks of an earlier removal are overlooked, so the next one may choose another host.
   'rmpeer-twice': {

@@ -15,8 +15,9 @@ import {
   stepCommands,
   stepHosts,
 } from '../steps/step.ts';
+import { batchCandidates } from './batch.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
-import type { PhaseOf, Run } from './run.ts';
+import type { BatchCommand, PhaseOf, Run } from './run.ts';
 import {
   allSteps,
   areHostsReadSince,
@@ -67,7 +68,8 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
 const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
   const { check, about, mandatory } = warning;
   if (about !== undefined) return run.accepted.some((one) => one.same(about));
-  const [own, first = step] = [stepCheckKey(step, check), allSteps(run)[0]];
+  const own = stepCheckKey(step, check);
+  const [first = step] = allSteps(run);
   const keys = mandatory ? [own] : [own, stepCheckKey(first, check), stepCheckKey(first, own)];
   return keys
     .flatMap((key) => run.acknowledged.get(key) ?? [])
@@ -102,7 +104,8 @@ export const unresolvedChecks = (
 
 /** Returns the unresolved checks of the current step if it is blocked, otherwise none. */
 export const currentUnresolvedChecks = (run: Run): readonly CheckRecord[] => {
-  const [step, phase] = [currentStep(run), run.phases[run.at]];
+  const step = currentStep(run);
+  const phase = run.phases[run.at];
   return step !== undefined && phase?.phase === 'blocked' ? unresolvedChecks(run, step, phase.checks) : [];
 };
 
@@ -117,14 +120,14 @@ const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): b
 
 /**
  * Starts the current step: sends the command that was shown, or begins to verify manual work. `confirmed` is missing if
- * the confirmation of its group covers the step.
+ * the confirmation of its group covers the step. The steps of `batch` start with it.
  */
 export const executeStep = (
   run: Run,
   step: Step,
   now: Millis,
   { command, alongside }: PhaseOf<'ready'>,
-  confirmed?: Confirmation,
+  { confirmed, batch = [] }: { readonly confirmed?: Confirmation; readonly batch?: readonly BatchCommand[] },
 ): RunUpdate => {
   const { action } = step;
   if (action.kind === 'human') {
@@ -138,9 +141,14 @@ export const executeStep = (
   const attempt = run.lastNumber + 1;
   const saveBefore = commandOf(step)?.saveBefore;
   const saved = run.context && saveBefore ? { ...run.saved, ...saveBefore(run.context) } : run.saved;
+  const starting = new Set([step.id, ...batch.map((one) => one.step)]);
+  const running = { phase: 'running', since: now, attempt } as const;
+  const steps = allSteps(run);
+  const phases = run.phases.map((phase, index) => (starting.has(steps[index]?.id ?? '') ? running : phase));
+  const others = { ...(alongside && { alongside }), ...(batch.length > 0 && { batch }) };
   return withEffects(
-    withPhase({ ...run, saved, lastNumber: attempt }, { phase: 'running', since: now, attempt }),
-    { kind: 'run', step: step.id, on, attempt, command, ...(alongside && { alongside }), confirmed },
+    { ...run, saved, phases, lastNumber: attempt },
+    { kind: 'run', step: step.id, on, attempt, command, ...others, confirmed },
   );
 };
 
@@ -155,6 +163,38 @@ const isCoveredByGroup = (
   run.confirmedGroup?.get(step.id)?.same(shown) === true &&
   step.action.kind === 'command' &&
   checks.every((one) => one.level === 'pass' || (one.level === 'warn' && isAccepted(run, step, one)));
+
+/** How long a step waits for the hosts of its batch, in ms. Those that answer later get their turn afterwards. */
+const batchPatience: Millis = 8_000;
+
+/** Whether all that is needed to evaluate the step, its group and its batch has been read since `since`. */
+const isReadyToEvaluate = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
+  if (!areHostsReadSince(step, context, since) || unreadGroupHosts(run, step).length > 0) return false;
+  if (context.now - since > batchPatience) return true;
+  return batchCandidates(run, step).every((one) => areHostsReadSince(one, context, since));
+};
+
+/**
+ * Returns the commands that go along with that of the current step. Each of their steps must pass all that it would have to
+ * pass in its own turn, and the batch ends before the first that doesn't.
+ */
+const chooseBatch = (
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  { since, shown }: PhaseOf<'ready'>,
+): readonly BatchCommand[] => {
+  const batch: BatchCommand[] = [];
+  for (const later of batchCandidates(run, step)) {
+    const [own] = stepCommands(later, context);
+    if (own === undefined || context.unlocked?.has(own.on) || !areHostsReadSince(later, context, since))
+      break;
+    if (run.skipping.has(later.id) || later.autoSkipReason?.(run.saved)) break;
+    if (!isCoveredByGroup(run, later, runPreconditions(later, context), shown.get(later.id))) break;
+    batch.push({ step: later.id, ...own });
+  }
+  return batch;
+};
 
 /** Returns the log entry of a step that is not carried out, with what its host still needs. */
 const skipEntry = (step: Step, context: CheckContext, reason: Message) => {
@@ -200,8 +240,7 @@ export const evaluateStep = (
 ): RunUpdate => {
   const { since } = phase;
   const readEffects = renewReadingsEffects(step, context, since, readIntervals[phase.phase]);
-  if (!areHostsReadSince(step, context, since) || unreadGroupHosts(run, step).length > 0)
-    return [run, readEffects];
+  if (!isReadyToEvaluate(run, step, context, since)) return [run, readEffects];
   const checks = runPreconditions(step, context, run.sent.has(step.id));
   const blocked: RunUpdate = [
     withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks }),
@@ -234,7 +273,8 @@ export const evaluateStep = (
   const others = step.on === null && command !== null && { alongside: stepCommands(step, context).slice(1) };
   const ready = { phase: 'ready', since, checks, confirmationId, command, ...others, shown } as const;
   const shownRun = withPhase({ ...run, lastNumber: confirmationId }, ready);
-  return isCoveredByGroup(run, step, checks, shown.get(step.id)) && now - context.now <= maxContextAge
-    ? executeStep(shownRun, step, now, ready)
-    : [{ ...shownRun, confirmedGroup: null }, readEffects];
+  const isFresh = now - context.now <= maxContextAge;
+  if (!isFresh || !isCoveredByGroup(run, step, checks, shown.get(step.id)))
+    return [{ ...shownRun, confirmedGroup: null }, readEffects];
+  return executeStep(shownRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
 };

@@ -8,6 +8,7 @@ import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, withoutFields } from '../saved-state.ts';
 import { commandOf } from '../steps/step.ts';
+import { recordedBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { enterStep, journalEffect, markStepUncertain, type RunUpdate, withEffects } from './run-steps.ts';
 
@@ -102,7 +103,8 @@ export const resumeRun = (
   const startsAgain = found < 0 || steps.slice(found).some((one) => commandOf(one)?.file?.isCopy);
   const withoutTemplate = withoutFields(recorded, changeState.write({ copySource: null }));
   const { skippedSteps, unchangedSteps, absentPeers } = changeState.read(recorded);
-  const [at, saved] = startsAgain ? [0, withoutTemplate] : [found, recorded];
+  const at = startsAgain ? 0 : found;
+  const saved = startsAgain ? withoutTemplate : recorded;
   const phases = steps.map((one, index): StepPhase => {
     if (index >= at) return { phase: 'waiting' };
     return skippedSteps?.includes(one.id)
@@ -116,7 +118,9 @@ export const resumeRun = (
   const reached = commandsBefore(lastStep.sent === 'this' ? found + 1 : found);
   // If the step is unknown, or the change started again before, nobody knows which commands were sent.
   const isUnknown = startsAgain && reached.length === 0 && lastStep.sent !== 'nothing';
-  const sent = isUnknown ? commandsBefore(steps.length) : reached;
+  const sent = isUnknown
+    ? commandsBefore(steps.length)
+    : [...reached, ...recordedBatch(steps, found, recorded)];
   const run = { ...newRun(id, procedure, saved), at, phases, sent: new Set(sent.map((one) => one.id)) };
   const step = steps[at];
   const why = `${who} may have sent the command of this step. Its result is not known here.`;

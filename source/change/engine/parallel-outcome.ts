@@ -20,23 +20,23 @@ const describeDoubt = (one: HostOutcome): Message | readonly [] => {
   return outcome.kind === 'lost' ? msg`Its result on ${hostRef(on)} is not known: ${why}` : [];
 };
 
+/** Returns the output of a command, with its host in front of each line. */
+const outputWithHost = ({ on, outcome }: HostOutcome): string => {
+  if (!('stderr' in outcome)) return '';
+  const lines = `${outcome.stdout}${outcome.stderr}`.split('\n').filter((line) => line.trim() !== '');
+  return lines.map((line) => `${on}: ${line}\n`).join('');
+};
+
 /**
  * Merges the outcomes of a parallel step into one. Only if no host ran the command does that say so. If some ran it and others
  * did not, or may not have, the outcome is `lost`: then the step is uncertain, and only a person repeats it.
  */
-export const mergeOutcomes = (all: readonly [HostOutcome, ...HostOutcome[]]): StepOutcome => {
+export const mergeOutcomes = (all: readonly HostOutcome[]): StepOutcome => {
   const [first] = all;
+  if (first === undefined) throw new RangeError('A step that was sent has at least one outcome.');
   if (all.length === 1 || all.every(didNotRun)) return first.outcome;
   const failed = all.filter(({ outcome }) => !succeeded(outcome));
-  const stdout = failed
-    .flatMap(({ on, outcome }) =>
-      'stderr' in outcome
-        ? `${outcome.stdout}${outcome.stderr}`
-            .split('\n')
-            .flatMap((line) => (line.trim() ? `${on}: ${line}\n` : []))
-        : [],
-    )
-    .join('');
+  const stdout = failed.map(outputWithHost).join('');
   const doubts = joinMessages(all.flatMap(describeDoubt));
   if (doubts !== '')
     return { kind: 'lost', stdout, doubts, why: { kind: 'closed', layer: 'ssh', text: render(doubts) } };

@@ -59,7 +59,8 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
  * network is down meanwhile, so nobody should have to look for the way back. Any other update stays as it is.
  */
 export const offerRollback = ([run, effects]: RunUpdate, step: Step): RunUpdate => {
-  const [phase, { context, procedure }] = [run.phases[run.at], run];
+  const { context, procedure } = run;
+  const phase = run.phases[run.at];
   const hasWorked = allSteps(run).some((one, at) => at < run.at && run.sent.has(one.id) && startsWeave(one));
   if (phase?.phase !== 'failed' || !startsWeave(step) || hasWorked || !canRestore(run)) return [run, effects];
   if (!context || !procedure.rollback?.isCalledFor(context, stepHosts(step))) return [run, effects];

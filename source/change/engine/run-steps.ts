@@ -8,6 +8,7 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { hostsToRead } from '../steps/reads.ts';
 import { optionalReason, type Step, trafficOf } from '../steps/step.ts';
+import { batchCandidates, captureBatch } from './batch.ts';
 import type { Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 
 /** The result of a transition: the next state of the run, and the effects to perform. */
@@ -33,7 +34,7 @@ export const withEffects = (run: Run, ...effects: readonly RunEffect[]): RunUpda
 /** Returns the effect that reads the hosts that the step needs, and `more`, and runs its traffic test. */
 export const readHostsEffect = (step: Step, more: readonly HostAddress[] = []): RunEffect => ({
   kind: 'inspect',
-  hosts: [...hostsToRead(step), ...more],
+  hosts: [...new Set([...hostsToRead(step), ...more])],
   ...(trafficOf(step) && { testsFor: step }),
 });
 /** Returns the effect that writes an entry to the journal. */
@@ -119,14 +120,19 @@ export const endRun = (run: Run, now: Millis, how: NonNullable<Run['ended']>['ho
 /** Ends the run after the effects of an update. Its hosts are not read any more. */
 export const endAfter = ([run, effects]: RunUpdate, now: Millis, how: 'paused' | 'lost-lock'): RunUpdate => {
   const [ended, last] = endRun(run, now, how);
-  return withEffects(ended, ...effects.filter(({ kind }) => kind !== 'inspect'), ...last);
+  return withEffects(
+    ended,
+    ...effects.filter(({ kind }) => kind !== 'inspect' && kind !== 'evaluate'),
+    ...last,
+  );
 };
 
 /**
  * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were skipped,
  * so that whoever resumes sees the same steps.
  */
-export const stateToRecord = ({ procedure, phases, saved }: Run): SavedState => {
+export const stateToRecord = (run: Run): SavedState => {
+  const { procedure, phases, saved } = run;
   const before = changeState.read(saved);
   const idsWhere = (is: (phase: StepPhase | undefined) => boolean, old: readonly string[] | undefined) => {
     const ids = procedure.steps(saved).flatMap(({ id }, index) => (is(phases[index]) ? [id] : []));
@@ -135,12 +141,19 @@ export const stateToRecord = ({ procedure, phases, saved }: Run): SavedState => 
   };
   return {
     ...saved,
+    ...captureBatch(run),
     ...changeState.write({
       unchangedSteps: idsWhere((phase) => phase?.phase === 'done' && phase.already, before.unchangedSteps),
       skippedSteps: idsWhere((phase) => phase?.phase === 'skipped', before.skippedSteps),
     }),
   };
 };
+
+const recordEffect = (run: Run, step: Step): RunEffect => ({
+  kind: 'record',
+  step: step.id,
+  saved: stateToRecord(run),
+});
 
 /** Enters the step at `run.at`: records it in the lock record and reads its hosts. After the last step it ends the run. */
 export const enterStep = (run: Run, now: Millis): RunUpdate => {
@@ -149,11 +162,27 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
   // A confirmation lasts across steps that pass by themselves. Any step that is blocked, or asks, ends it.
   const isAhead = allSteps(run).some(({ id }, index) => index >= run.at && run.confirmedGroup?.has(id));
   const confirmedGroup = isAhead ? run.confirmedGroup : null;
+  const batchHosts = batchCandidates(run, step).flatMap((one) => hostsToRead(one));
   return withEffects(
     { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
-    { kind: 'record', step: step.id, saved: stateToRecord(run) },
-    readHostsEffect(step, unreadGroupHosts(run, step)),
+    recordEffect(run, step),
+    readHostsEffect(step, [...unreadGroupHosts(run, step), ...batchHosts]),
   );
+};
+
+/** Goes on to the step at `run.at`. One that was sent in a batch keeps the phase that its outcome has given it. */
+const arriveAtStep = (run: Run, now: Millis): RunUpdate => {
+  const step = currentStep(run);
+  const phase = run.phases[run.at];
+  if (step === undefined || phase === undefined || phase.phase === 'waiting') return enterStep(run, now);
+  // The time that an earlier step has spent waiting for a person doesn't count against this one.
+  if (phase.phase === 'verifying' && now - phase.since > step.wait.timeout)
+    return withEffects(
+      withPhase(run, { ...phase, since: now }),
+      recordEffect(run, step),
+      readHostsEffect(step),
+    );
+  return withEffects(run, recordEffect(run, step), { kind: 'evaluate' });
 };
 
 /**
@@ -171,8 +200,11 @@ export const completeStep = (
   const known = withPhase(run, phase).phases;
   // What the step has saved may add steps after it.
   const phases = run.procedure.steps(saved).map((_, at): StepPhase => known[at] ?? { phase: 'waiting' });
-  const [later, effects] = enterStep({ ...run, phases, saved, at: run.at + 1 }, context.now);
-  if (!run.pausing || later.ended !== null) return withEffects(later, journalEffect(entry), ...effects);
+  const [later, effects] = arriveAtStep({ ...run, phases, saved, at: run.at + 1 }, context.now);
+  // A pause waits until the whole batch has been read back.
+  const isInBatch = later.phases[later.at]?.phase === 'verifying';
+  if (!run.pausing || isInBatch || later.ended !== null)
+    return withEffects(later, journalEffect(entry), ...effects);
   return endAfter([later, [journalEffect(entry), ...effects]], context.now, 'paused');
 };
 

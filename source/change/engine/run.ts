@@ -111,6 +111,12 @@ export type Run = {
   readonly ended: { readonly at: Millis; readonly how: 'finished' | 'paused' | 'lost-lock' } | null;
 };
 
+/** The command of a later step that is sent along with that of the current one. */
+export type BatchCommand = HostCommand & { readonly step: string };
+
+/** How a `BatchCommand` ended. */
+export type BatchOutcome = { readonly step: string; readonly outcome: Outcome };
+
 /** An input to `transition`: new readings, an action of the operator, news of a command, or a change of the lock. */
 export type RunEvent =
   | { readonly kind: 'context'; readonly context: CheckContext }
@@ -125,7 +131,12 @@ export type RunEvent =
     }
   | { readonly kind: 'acknowledged'; readonly check: string }
   | { readonly kind: 'overridden'; readonly check: string; readonly reason: string; readonly typed: string }
-  | { readonly kind: 'outcome'; readonly attempt: number; readonly outcome: StepOutcome }
+  | {
+      readonly kind: 'outcome';
+      readonly attempt: number;
+      readonly outcome: StepOutcome;
+      readonly batch?: readonly BatchOutcome[];
+    }
   /** Check again. After a failure the step starts anew, and is confirmed again. */
   | { readonly kind: 'retry' }
   | { readonly kind: 'skip'; readonly reason: string }
@@ -148,6 +159,8 @@ export type RunEffect =
       readonly testsFor?: Step;
       readonly renews?: true;
     }
+  /** Evaluate the current step at once, since what it needs may be known already. */
+  | { readonly kind: 'evaluate' }
   /** Send the command: its intent is in the journal before, its outcome afterwards. */
   | {
       readonly kind: 'run';
@@ -157,12 +170,18 @@ export type RunEffect =
       readonly command: Command<'changes'>;
       /** The commands that other hosts get at the same time. The step has one outcome for all. */
       readonly alongside?: readonly HostCommand[];
+      /** The commands of later steps that are sent at the same time. Each has its own outcome. */
+      readonly batch?: readonly BatchCommand[];
       readonly confirmed?: Confirmation;
     }
   | { readonly kind: 'journal'; readonly entry: RunJournalEntry }
   /** Write the step and the saved state into the lock record, so that anybody can resume. */
   | { readonly kind: 'record'; readonly step: string; readonly saved: SavedState }
   | { readonly kind: 'close'; readonly how: 'finished' | 'paused' | 'lost-lock' };
+
+/** The variant of `RunEffect` of this kind. */
+export type EffectOf<Kind extends RunEffect['kind']> = Extract<RunEffect, { kind: Kind }>;
+
 /** A journal entry without its time and the id of its run. */
 type Unstamped<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
 

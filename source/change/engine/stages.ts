@@ -73,7 +73,7 @@ const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string
  * Returns the steps that had something to do, or will have. A step counts if an earlier one changes its host, because its
  * need can't be judged yet.
  */
-const stepsWithWork = ({ procedure, phases, saved, context }: Run): readonly Step[] => {
+const stepsWithWork = ({ procedure, phases, saved, context, sent }: Run): readonly Step[] => {
   // The context lags behind the saved state until the next poll.
   const current = context === null || context.saved === saved ? context : { ...context, saved };
   const changed = new Set<HostAddress>();
@@ -83,6 +83,7 @@ const stepsWithWork = ({ procedure, phases, saved, context }: Run): readonly Ste
     const isOpen = phase.phase === 'waiting' || phase.phase === 'checking';
     if (phase.phase === 'skipped' && phase.isLeftOut) return false;
     if (isOpen && current !== null && isLeftOut(step, current)) return false;
+    if (isOpen && action?.batch !== undefined && sent.has(step.id)) return true;
     const isIdle =
       (phase.phase === 'done' && phase.already) ||
       ((isOpen || phase.phase === 'skipped') && step.autoSkipReason?.(saved) != null) ||
@@ -157,6 +158,7 @@ export const stagePosition = (stages: readonly Stage[], at: number): StepPositio
   const own = stagesToConfirm(stages);
   // A step that has nothing to do belongs to the next stage.
   const stage = own.findIndex(({ last }) => at <= last);
-  const isBefore = at === 0 && own[0]?.first !== 0;
-  return { index: isBefore ? 0 : stage < 0 ? own.length + 1 : stage + 1, of: own.length };
+  const of = own.length;
+  if (at === 0 && own[0]?.first !== 0) return { index: 0, of };
+  return { index: stage < 0 ? of + 1 : stage + 1, of };
 };

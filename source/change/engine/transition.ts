@@ -65,7 +65,7 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
   const confirmedGroup = event.group || event.rest ? shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
-  return executeStep({ ...run, confirmedGroup }, step, now, phase, confirmed);
+  return executeStep({ ...run, confirmedGroup }, step, now, phase, { confirmed });
 };
 
 /** Writes `entry` to the journal, and evaluates the current step again. */
@@ -80,7 +80,8 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
   const warning = checks.find((one) => one.check === check && one.level === 'warn');
   if (warning === undefined || run.context === null) return withEffects(run);
-  const [reason, about] = [render(warning.because), warning.about];
+  const reason = render(warning.because);
+  const { about } = warning;
   const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), warning);
   const accepted = about === undefined ? run.accepted : [...run.accepted, about];
   const decided = { ...run, acknowledged, accepted };

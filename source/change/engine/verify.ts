@@ -11,9 +11,11 @@ import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
 import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
 import { skipStep } from './evaluate-step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
-import type { EventOf, PhaseOf, Run } from './run.ts';
+import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
 import {
+  allSteps,
   areHostsReadSince,
+  currentStep,
   endAfter,
   journalEffect,
   markStepFailed,
@@ -62,8 +64,32 @@ const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | n
 export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): RunUpdate => {
   const phase = run.phases[run.at];
   if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return withEffects(run);
-  const update = applyOutcome(run, step, event.outcome, phase.since, now);
+  let update = applyOutcome(run, step, event.outcome, phase.since, now);
+  for (const later of event.batch ?? []) update = addBatchOutcome(update, later, phase.since, now);
   return update[0].lock.kind === 'lost' ? endAfter(update, now, 'lost-lock') : update;
+};
+
+/** Merges the effects that read hosts, since each of them also polls all peers. */
+const withOneReading = (effects: readonly RunEffect[]): readonly RunEffect[] => {
+  const hosts = effects.flatMap((effect) => (effect.kind === 'inspect' ? effect.hosts : []));
+  return [...effects.filter(({ kind }) => kind !== 'inspect'), { kind: 'inspect', hosts }];
+};
+
+/** Moves a later step of the batch on by its own outcome. One whose command was not sent waits for its turn again. */
+const addBatchOutcome = (
+  [run, effects]: RunUpdate,
+  { step: id, outcome }: BatchOutcome,
+  began: Millis,
+  now: Millis,
+): RunUpdate => {
+  const atLaterStep = { ...run, at: allSteps(run).findIndex((step) => step.id === id) };
+  const step = currentStep(atLaterStep);
+  if (step === undefined) return [run, effects];
+  const [next, more] =
+    outcome.kind === 'unsent'
+      ? withEffects(withPhase({ ...atLaterStep, confirmedGroup: null }, { phase: 'waiting' }))
+      : applyOutcome(atLaterStep, step, outcome, began, now);
+  return [{ ...next, at: run.at }, withOneReading([...effects, ...more])];
 };
 
 /** Moves the step on by its command's outcome: to failed, uncertain, skipped or verifying. */
@@ -106,7 +132,8 @@ const describeHowStepRan = (outcome: Outcome | null, { action }: Step): string =
   switch (outcome?.kind) {
     case 'exited': {
       const error = outcome.code === 0 ? '' : lastErrorLine(outcome);
-      return `It ended with exit code ${outcome.code}${error && ` (${error})`},`;
+      const detail = error && ` (${error})`;
+      return `It ended with exit code ${outcome.code}${detail},`;
     }
     case 'killed':
       return `It was killed (${clean(outcome.signal, 40)}),`;

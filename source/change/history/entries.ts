@@ -10,8 +10,8 @@ import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts'
 import { describeLostAdditions } from '../additions/describe.ts';
 import { currentStageTitle, fullTitle, hostNamePairs, runNames } from '../describe/titles.ts';
 import { isRollingBack } from '../engine/rollback.ts';
-import type { Run, RunEffect, RunJournalEntry } from '../engine/run.ts';
-import { currentStep, hasChangedNothing, needsNoResume } from '../engine/run-steps.ts';
+import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
+import { allSteps, currentStep, hasChangedNothing, needsNoResume } from '../engine/run-steps.ts';
 import { currentStage } from '../engine/stages.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
@@ -20,6 +20,9 @@ import { stepUndo } from '../steps/step.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames } from './log-reader.ts';
 import { wholeUndo } from './outcome.ts';
+
+/** An effect that has an entry in the log. */
+export type LoggedEffect = EffectOf<'record' | 'journal' | 'run' | 'close'>;
 
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
 type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
@@ -36,8 +39,9 @@ const loggedText = (run: Run, message: Message | null | undefined): string | und
 const remainingProblems = ({ saved }: Run) => {
   const { trafficFaults = [], lostContainers = [], untested = [] } = endState.read(saved);
   const lines = [...trafficFaults, ...untested, ...lostContainers];
-  const kind = trafficFaults.length > 0 ? 'traffic' : lostContainers.length > 0 ? 'containers' : 'untested';
-  return lines.length > 0 ? ({ kind, lines } as const) : undefined;
+  if (trafficFaults.length > 0) return { kind: 'traffic', lines } as const;
+  if (lostContainers.length > 0) return { kind: 'containers', lines } as const;
+  return untested.length > 0 ? ({ kind: 'untested', lines } as const) : undefined;
 };
 
 /** Returns what a person must restore by hand, because the change is given up while weave is stopped on a host. */
@@ -51,7 +55,8 @@ const unrestoredAdditions = (run: Run): Message | undefined => {
 const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   const { procedure, context, ended } = run;
   if (ended?.how === 'finished') {
-    const [isRolledBack, problems] = [isRollingBack(run), remainingProblems(run)];
+    const isRolledBack = isRollingBack(run);
+    const problems = remainingProblems(run);
     const isListOnly = ['adds', 'removes'].includes(findProcedure(procedure.kind)?.effect ?? '');
     const remember = isRolledBack ? undefined : procedure.afterwards;
     const undo = wholeUndo(run, log);
@@ -78,21 +83,17 @@ const titleParts = (run: Run) => entryParts({ title: (currentStage(run) ?? curre
 
 /** Completes an entry from the engine with details that the log needs from the run. */
 const withDetails = (note: RunJournalEntry, run: Run): RunJournalEntry => {
-  const phase = run.phases[run.at];
+  const phase = run.phases[allSteps(run).findIndex(({ id }) => 'step' in note && id === note.step)];
   if (note.kind === 'not-verified' && phase?.phase === 'failed') return { ...note, changed: phase.changed };
-  // A resumed change may begin with this line.
-  if (note.kind === 'uncertain' && note.step === currentStep(run)?.id)
+  // A resumed change may begin with this line. A later step of a batch belongs to the current stage, too.
+  if (note.kind === 'uncertain' && phase?.phase === 'uncertain')
     return { ...note, title: currentStageTitle(run), parts: { ...note.parts, ...titleParts(run) } };
   if (note.kind !== 'override') return note;
   const problem = run.overridden.get(`${note.step}/${note.check}`)?.because;
   return { ...note, problem: loggedText(run, problem), parts: entryParts({ problem }) };
 };
 
-const draftEntry = (
-  effect: Exclude<RunEffect, { kind: 'inspect' }>,
-  run: Run,
-  moment: EntryContext,
-): JournalEntry => {
+const draftEntry = (effect: LoggedEffect, run: Run, moment: EntryContext): JournalEntry => {
   const known = loggedHostNames(moment.log);
   const names = hostNamePairs(run).filter(([address]) => !known.has(address));
   const stamp = { at: moment.at, run: run.id, ...(names.length > 0 && { names: Object.fromEntries(names) }) };
@@ -111,8 +112,8 @@ const draftEntry = (
     case 'run': {
       const { step, attempt, on, command, confirmed } = effect;
       const host = run.procedure.hosts.find(({ address }) => address === on);
-      const current = currentStep(run);
-      const undo = current && stepUndo(current, run.context);
+      const sentStep = allSteps(run).find(({ id }) => id === step);
+      const undo = sentStep && stepUndo(sentStep, run.context);
       return {
         kind: 'intent',
         ...stamp,

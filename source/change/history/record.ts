@@ -124,17 +124,22 @@ export const loggedAcceptances = (log: Log): readonly string[] => {
 
 /** Returns how to undo the commands in a log. A command that certainly changed nothing is left out. */
 const loggedUndos = (log: Log, reader: LogReader): readonly Message[] => {
-  const sent: (Undo & { on: HostAddress })[] = [];
-  let last: (typeof sent)[number] | null = null;
+  type SentUndo = Undo & { readonly on: HostAddress };
+  const sent = new Set<SentUndo>();
+  const lastOfStep = new Map<string, SentUndo>();
   for (const entry of log) {
-    if (entry.kind === 'arrived') last = null;
-    if (entry.kind === 'not-verified' && entry.changed === 'no' && last !== null) sent.pop();
+    if (entry.kind === 'arrived') lastOfStep.clear();
+    const isRefused = entry.kind === 'not-verified' && entry.changed === 'no';
+    const isUnsent = entry.kind === 'outcome' && entry.how === 'unsent';
+    const needless = (isRefused || isUnsent) && lastOfStep.get(entry.step);
+    if (needless) sent.delete(needless);
     if (entry.kind === 'intent' && entry.undo !== undefined) {
-      last = { on: entry.on, ...reader.undo(entry) };
-      sent.push(last);
+      const undo = { on: entry.on, ...reader.undo(entry) };
+      lastOfStep.set(entry.step, undo);
+      sent.add(undo);
     }
   }
-  return mergeUndos(sent);
+  return mergeUndos([...sent]);
 };
 
 /** Returns when and by whom a change was started, paused and resumed. Its final end is left out. */

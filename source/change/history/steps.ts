@@ -93,8 +93,9 @@ const buildRecordedStep = (
   const sent = entries
     .filter((entry) => entry.kind === 'intent' || entry.kind === 'outcome')
     .flatMap((entry, index, all) => {
-      // The intents of a parallel step share one outcome.
-      const next = all.slice(index).find((one) => one.kind === 'outcome' || one.attempt !== entry.attempt);
+      // The intents of a parallel step share one outcome. Those of a batch each have their own.
+      const own = all.slice(index).filter(({ step }) => step === entry.step);
+      const next = own.find((one) => one.kind === 'outcome' || one.attempt !== entry.attempt);
       const isUnsent = next?.kind === 'outcome' && next.attempt === entry.attempt && next.how === 'unsent';
       return entry.kind === 'intent' && !isUnsent ? entry : [];
     });

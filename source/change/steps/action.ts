@@ -32,6 +32,11 @@ export type CommandAction = {
     /** Returns the heading of the question if a retry goes only to these of the hosts. */
     readonly retryTitle?: (hosts: readonly HostAddress[]) => Message;
   };
+  /**
+   * The name of the edit, if it restarts nothing and doesn't depend on the same edit on another peer. Consecutive steps with
+   * one name are sent at once, after the first has been verified. See `engine/batch.ts`.
+   */
+  readonly batch?: string;
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
   /** The later `step` that does the work in another way if the command ends with `code`, and what the host then `couldNot`. */

@@ -35,7 +35,7 @@ import { installWeave } from './install-weave.ts';
 import { configureNewHostSteps, type NewHost, newHostStarts, startNewHostSteps } from './new-host.ts';
 import { entriesForJoining } from './peer-entries.ts';
 import { connectStep, savedEntry } from './peer-lists.ts';
-import { hostAddresses, requireHost, type Step } from './step.ts';
+import { asBatch, hostAddresses, requireHost, type Step } from './step.ts';
 
 /** Who joins whom. `run` is the id of the run. */
 type Joining = {
@@ -74,7 +74,8 @@ const nextPeerList = (
 export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: Joining) => {
   const model = members.find(({ layout }) => layout?.hasUnit);
   const hosts = newHosts.map((host) => withLayoutOf(host, model));
-  const [ids, newIds] = [hostAddresses(members), hostAddresses(hosts)];
+  const ids = hostAddresses(members);
+  const newIds = hostAddresses(hosts);
   const nextIds = [...ids, ...newIds].filter((id) => id !== leaving);
   const isSingle = hosts.length === 1;
   const entries = entriesForJoining(ids, hosts, addressChoice);
@@ -194,10 +195,14 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
         }),
       ),
     /** Returns the steps that make the peers that stay connect to the new hosts. */
-    connect: (saved: SavedState): readonly Step[] =>
-      members
-        .filter(({ address }) => address !== leaving)
-        .map((peer) => connectStep(peer, ...newIds.map((id) => savedEntry(saved, id)))),
+    connect: (saved: SavedState): readonly Step[] => {
+      const newEntries = newIds.map((id) => savedEntry(saved, id));
+      const staying = members.filter(({ address }) => address !== leaving);
+      return asBatch(
+        'connect',
+        staying.map((peer) => connectStep(peer, ...newEntries)),
+      );
+    },
     /** The checks that the new hosts and the peers that stay are one cluster. */
     finalChecks: [
       ...onEachHost(({ address }) => {

@@ -22,7 +22,7 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
 import { environmentFileEdit } from './files.ts';
-import { hostAddresses, perPeerFields, type Step, step } from './step.ts';
+import { asBatch, hostAddresses, perPeerFields, type Step, step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
 /** The hosts that a change adds to PEERS, and the one that it removes. */
@@ -110,7 +110,11 @@ export const updatePeerLists = (
   peers: readonly HostConfig[],
   change: MemberChange,
   saved: SavedState,
-): readonly Step[] => peers.map((peer) => updatePeerListStep(run, peer, change, saved));
+): readonly Step[] =>
+  asBatch(
+    'list',
+    peers.map((peer) => updatePeerListStep(run, peer, change, saved)),
+  );
 
 /**
  * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port, and those in the outbound
@@ -216,4 +220,7 @@ export const unlistSteps = (
  * restart weave connects again to every host in PEERS.
  */
 export const forgetSteps = ({ target, others }: TargetedInput, saved: SavedState): readonly Step[] =>
-  others.map((peer) => forgetStep(peer, target.address, saved));
+  asBatch(
+    'forget',
+    others.map((peer) => forgetStep(peer, target.address, saved)),
+  );

@@ -138,8 +138,10 @@ export const partialRetryTitle = (step: Step, context: CheckContext | null): Mes
 };
 
 /** Returns how to undo a step. A computed text needs a context. */
-export const stepUndo = ({ undo }: Step, context: CheckContext | null): Undo =>
-  typeof undo === 'function' ? (context ? undo(context) : undoByHand('')) : undo;
+export const stepUndo = ({ undo }: Step, context: CheckContext | null): Undo => {
+  if (typeof undo !== 'function') return undo;
+  return context ? undo(context) : undoByHand('');
+};
 
 /** Returns why the operator may skip the step, or null if it is required. A computed reason needs a context. */
 export const optionalReason = ({ optional }: Step, context: CheckContext | null): Message | null =>
@@ -169,6 +171,10 @@ export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): St
   ...step,
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
 });
+
+/** Returns the steps, marked as the edit `batch`, which goes to one peer first and then to the others at once. */
+export const asBatch = (batch: string, steps: readonly Step[]): readonly Step[] =>
+  steps.map((one) => (one.action.kind === 'command' ? { ...one, action: { ...one.action, batch } } : one));
 
 /** Builds a step that only runs checks and changes no host. */
 export const checkStep = (given: StepFields<'id' | 'title' | 'why' | 'preconditions'>): Step =>

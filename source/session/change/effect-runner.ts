@@ -3,10 +3,16 @@ import { cleanLines } from '../../base/text/clean.ts';
 import { errorMessage } from '../../base/text/formatting.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
-import type { RunEffect, RunEvent } from '../../change/engine/run.ts';
+import { mergeOutcomes } from '../../change/engine/parallel-outcome.ts';
+import type { EffectOf, RunEffect, RunEvent } from '../../change/engine/run.ts';
 import { allSteps, hasChangedNothing, needsNoResume, type RunUpdate } from '../../change/engine/run-steps.ts';
 import { transition } from '../../change/engine/transition.ts';
-import { buildLogEntry, loggedOutcome, redactedOutput } from '../../change/history/entries.ts';
+import {
+  buildLogEntry,
+  type LoggedEffect,
+  loggedOutcome,
+  redactedOutput,
+} from '../../change/history/entries.ts';
 import { changeEnding } from '../../change/history/outcome.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
 import { allHosts, type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
@@ -16,14 +22,13 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { LockReport } from '../../lock/report.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
-import type { Outcome } from '../../remote/command.ts';
 import { createEmitter } from '../emitter.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { Session } from '../model.ts';
 import type { TrafficTester } from '../traffic/test-traffic.ts';
 import { createHostReadings } from './host-readings.ts';
 import type { ActiveChange, ChangeState } from './model.ts';
-import { sendCommands, unsent } from './send-commands.ts';
+import { noneSent, sendCommands } from './send-commands.ts';
 import { createStepAnnouncer } from './step-announcer.ts';
 import { createStepTraffic } from './step-traffic.ts';
 
@@ -87,7 +92,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   const { promise: ended, resolve: finish } = Promise.withResolvers<void>();
 
   const stamp = () => ({ at: new Date(clock.wall()).toISOString(), run: run.id });
-  const toLogEntry = (effect: Exclude<RunEffect, { kind: 'inspect' }>) =>
+  const toLogEntry = (effect: LoggedEffect) =>
     buildLogEntry(effect, run, { log: entries, at: stamp().at, resume: changing?.resume ?? '' });
 
   const publish = () => {
@@ -147,14 +152,14 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   const announcer = createStepAnnouncer(changing?.lock, clock, () => ({ run, entries }));
 
   /** Sends a step's commands, once the step is announced. */
-  const send = async (effect: Extract<RunEffect, { kind: 'run' }>): Promise<Outcome> => {
-    const { step, on, command, attempt, alongside = [] } = effect;
-    const intents = [effect, ...alongside.map((one) => ({ ...effect, ...one, confirmed: undefined }))].map(
-      toLogEntry,
-    );
-    if (changing === null) return unsent('this is only a plan.');
+  const send = async (effect: EffectOf<'run'>) => {
+    const { step, attempt, alongside = [], batch = [] } = effect;
+    const others = [...alongside, ...batch].map((one) => ({ ...effect, ...one, confirmed: undefined }));
+    const commands = [effect, ...others];
+    const intents = commands.map(toLogEntry);
+    if (changing === null) return noneSent(commands, 'this is only a plan.');
     let reportedAt = Number.NEGATIVE_INFINITY;
-    return sendCommands([{ on, command }, ...alongside], {
+    return sendCommands(commands, {
       ...changing,
       isAnnounced: await announcer.announce(step, 'this'),
       logIntents: () => intents.reduce<string | null>((problem, one) => problem ?? log(one), null),
@@ -189,6 +194,9 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         if (isRetry) session.pollNow();
         else pollUnlessRefused();
         return;
+      case 'evaluate':
+        runChecksNow();
+        return;
       case 'record': {
         const { step } = effect;
         logOrPrint(toLogEntry(effect));
@@ -202,11 +210,25 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         if (effect.entry.kind === 'said') void announcer.announce(effect.entry.step, 'this');
         return;
       case 'run':
-        void send(effect).then((outcome) => {
-          const { step, attempt } = effect;
-          print(redactedOutput(outcome));
-          logOrPrint({ kind: 'outcome', ...stamp(), step, attempt, ...loggedOutcome(outcome) });
-          dispatch({ kind: 'outcome', attempt, outcome });
+        void send(effect).then((outcomes) => {
+          const { step, attempt, alongside = [] } = effect;
+          const ownCount = 1 + alongside.length;
+          const outcome = mergeOutcomes(outcomes.slice(0, ownCount));
+          const batch = (effect.batch ?? []).map((later) => ({
+            step: later.step,
+            outcome: mergeOutcomes(outcomes.slice(ownCount).filter(({ on }) => on === later.on)),
+          }));
+          for (const one of [{ step, outcome }, ...batch]) {
+            print(redactedOutput(one.outcome));
+            logOrPrint({
+              kind: 'outcome',
+              ...stamp(),
+              step: one.step,
+              attempt,
+              ...loggedOutcome(one.outcome),
+            });
+          }
+          dispatch({ kind: 'outcome', attempt, outcome, batch });
           // The command certainly did not run. The lock records say so, for whoever resumes.
           if (run.ended === null && !run.sent.has(step)) announcer.announceLater(step, 'earlier');
         });

@@ -1,4 +1,4 @@
-import { mergeOutcomes } from '../../change/engine/parallel-outcome.ts';
+import type { HostOutcome } from '../../change/engine/parallel-outcome.ts';
 import type { HostCommand } from '../../change/steps/action.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
@@ -18,42 +18,49 @@ type SendParts = {
 };
 
 /** Builds the outcome of a command that was not sent, for the reason in `text`. */
-export const unsent = (text: string): Outcome => ({
+const unsent = (text: string): Outcome => ({
   kind: 'unsent',
   why: { kind: 'closed', layer: 'ssh', text },
 });
 
+/** Returns the outcomes of commands of which none was sent. */
+export const noneSent = (commands: readonly HostCommand[], why: string): readonly HostOutcome[] =>
+  commands.map(({ on }) => ({ on, outcome: unsent(why) }));
+
+/** Returns the commands with the check of the lock in front of each, or why one of them may not be sent now. */
+const fenceAll = (commands: readonly HostCommand[], lock: HeldLock) => {
+  const fenced: HostCommand[] = [];
+  for (const { on, command } of commands) {
+    const fence = lock.fenceOf(on);
+    if (!fence.ok) return fence;
+    fenced.push({ on, command: fence.wrap(command) });
+  }
+  return { ok: true, fenced } as const;
+};
+
 /**
- * Sends the commands of a step, all at once. None is sent unless the step was announced and logged, and the lock was confirmed by
- * a majority and by each of their hosts. It is the only place that sends a step's command to a host.
+ * Sends commands all at once, and returns their outcomes in the same order. None is sent unless the step was announced and
+ * logged, and the lock was confirmed by a majority and by each of their hosts. It is the only place that sends a step's command
+ * to a host.
  */
 export const sendCommands = async (
-  commands: readonly [HostCommand, ...HostCommand[]],
+  commands: readonly HostCommand[],
   { lock, shellOf, read, isAnnounced, logIntents, onProgress }: SendParts,
-): Promise<Outcome> => {
-  const fenceAll = () => commands.map((one) => ({ ...one, fence: lock.fenceOf(one.on) }));
-  const refusal = (all: ReturnType<typeof fenceAll>) =>
-    all.flatMap(({ fence }) => (fence.ok ? [] : unsent(`${fence.why}.`)))[0];
-  // The fences are checked once more below, because logging and proving the lock may take long.
-  const before = refusal(fenceAll());
-  if (before) return before;
-  if (!isAnnounced) return unsent('the step was not written to a majority of the peers.');
+): Promise<readonly HostOutcome[]> => {
+  const before = fenceAll(commands, lock);
+  if (!before.ok) return noneSent(commands, `${before.why}.`);
+  if (!isAnnounced) return noneSent(commands, 'the step was not written to a majority of the peers.');
   const problem = logIntents();
-  if (problem !== null) return unsent(problem);
-  const proofs = await Promise.all(commands.map(({ on }) => lock.prove(on)));
-  if (proofs.includes(false)) return unsent('the lock did not answer on a majority of the peers.');
-  const fenced = fenceAll();
-  const late = refusal(fenced);
-  if (late) return late;
-  const [first, ...more] = await Promise.all(
-    fenced.flatMap(({ on, command, fence }) =>
-      fence.ok
-        ? changeWithProgress(shellOf(on), fence.wrap(command), read, onProgress).then((outcome) => ({
-            on,
-            outcome,
-          }))
-        : [],
-    ),
+  if (problem !== null) return noneSent(commands, problem);
+  const isProven = await lock.prove(commands.map(({ on }) => on));
+  if (!isProven) return noneSent(commands, 'the lock did not answer on a majority of the peers.');
+  // Logging and proving the lock may have taken long.
+  const now = fenceAll(commands, lock);
+  if (!now.ok) return noneSent(commands, `${now.why}.`);
+  return Promise.all(
+    now.fenced.map(async ({ on, command }) => ({
+      on,
+      outcome: await changeWithProgress(shellOf(on), command, read, onProgress),
+    })),
   );
-  return first ? mergeOutcomes([first, ...more]) : unsent('there is no command.');
 };

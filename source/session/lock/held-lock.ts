@@ -34,10 +34,10 @@ export interface HeldLock {
   /** Writes the step to the peers. True once a majority has it; false on timeout or if the lock isn't held. */
   announce(step: LockStep, limit?: Millis): Promise<boolean>;
   /**
-   * Sends a heartbeat. True once this peer and a majority answered it, false on timeout. Call right before each command: a
+   * Sends a heartbeat. True once these peers and a majority answered it, false on timeout. Call right before each command: a
    * VM that was paused doesn't notice the lost time, and may have lost the lock.
    */
-  prove(peer: HostAddress, limit?: Millis): Promise<boolean>;
+  prove(peers: readonly HostAddress[], limit?: Millis): Promise<boolean>;
   /**
    * Returns a wrapper that makes a command check the lock on this peer, or why none may be sent. Call it right before
    * each command: the answer is valid only now.
@@ -124,12 +124,12 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
         return isStepWritten(state, now()) ? true : null;
       });
     },
-    prove: (peer, limit = 5_000) => {
+    prove: (peers, limit = 5_000) => {
       const ends = now() + limit;
       dispatch({ kind: 'prove' });
       const { beat } = state;
       return waitUntil(events, () => {
-        if (hasAnsweredHeartbeat(state, peer, beat)) return true;
+        if (peers.every((peer) => hasAnsweredHeartbeat(state, peer, beat))) return true;
         return state.phase.kind !== 'held' || now() >= ends ? false : null;
       });
     },

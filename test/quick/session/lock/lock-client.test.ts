@@ -234,7 +234,7 @@ describe('holding the lock', () => {
 
   it('needs a fresh heartbeat before a command, because a paused VM can’t trust its clock', async () => {
     await lock.announce(step);
-    expect(await lock.prove('p1')).toBe(true);
+    expect(await lock.prove(['p1'])).toBe(true);
     // Our clocks stopped. Meanwhile the leases expired and somebody else took them.
     const steal = (peer: string) => {
       at(peer).peer.lease = null;
@@ -242,7 +242,7 @@ describe('holding the lock', () => {
     };
     const prove = async (...on: readonly string[]) => {
       for (const peer of on) expect(lock.fenceOf(peer).ok).toBe(true);
-      const proven = Promise.all(on.map((peer) => lock.prove(peer)));
+      const proven = Promise.all(on.map((peer) => lock.prove([peer])));
       await time.advance(7_000);
       return proven;
     };
