@@ -49,6 +49,7 @@ const trafficScope = (
     before: selection === 'new' ? [] : isChanged ? others : members,
     after:
       effect === 'removes' || effect === 'adds' ? [...others, ...addedHosts({ effect, ...named })] : members,
+    joining: addedHosts({ effect, ...named }),
     resets: effect === 'resets',
   };
 };

@@ -22,10 +22,10 @@ export const plants = {
     wrong: 'command',
   },
   'repeated-step': {
-    file: 'source/session/change/effect-runner.ts',
-    right: 'void send(effect)',
-    wrong: `void send(effect).then((first) =>
-      first[0].outcome.kind === 'lost' ? new Promise((go) => clock.after(1000, go)).then(() => send(effect)) : first)`,
+    file: 'source/session/change/send-step.ts',
+    right: 'await announceAndSend(effect, parts)',
+    wrong: `await announceAndSend(effect, parts).then((first) =>
+      first[0].outcome.kind === 'lost' ? new Promise((go) => parts.clock.after(1000, go)).then(() => announceAndSend(effect, parts)) : first)`,
   },
   // The marks of an earlier removal are overlooked, so the next one may choose another host.
   'rmpeer-twice': {

@@ -8,7 +8,7 @@ import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
-import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
+import { commandOf, receivingHosts, type Step, trafficOf } from '../steps/step.ts';
 import { skipStep } from './evaluate-step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
@@ -149,6 +149,14 @@ const errorTimeout = 20_000;
 const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Millis =>
   outcome === null || succeeded(outcome) || timeout !== Number.POSITIVE_INFINITY ? timeout : errorTimeout;
 
+/** Returns the effect that begins the traffic test of a new peer, so that it runs while that peer's start is watched. */
+const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
+  const testsFor = allSteps(run).slice(run.at).find(trafficOf);
+  const traffic = testsFor && trafficOf(testsFor);
+  if (commandOf(step)?.weave !== 'starts' || !traffic?.mayReuse || traffic.only !== step.on) return [];
+  return [{ kind: 'inspect', hosts: [], testsFor, renews: true }];
+};
+
 /**
  * Evaluates the postconditions of a verifying step. The step is done once they have passed for `stableFor` and the lock is
  * held. It fails on a `failFastReason`. After its timeout it fails, or becomes uncertain if the result couldn't be
@@ -176,9 +184,10 @@ export const verifyStep = (
   const before = gap > maxContextAge ? null : phase.heldSince;
   const heldSince = isRead && allPass(checks) ? (before ?? now) : null;
   if (heldSince !== null) {
-    return now - heldSince >= step.wait.stableFor && run.lock.kind === 'held'
-      ? markStepVerified(run, step, context, false, checks)
-      : [withPhase(run, { ...phase, checks, heldSince }), readEffects];
+    if (now - heldSince >= step.wait.stableFor && run.lock.kind === 'held')
+      return markStepVerified(run, step, context, false, checks);
+    const testEffects = before === null ? earlyTestEffects(run, step) : [];
+    return withEffects(withPhase(run, { ...phase, checks, heldSince }), ...readEffects, ...testEffects);
   }
   const failFastReason = step.wait.failFastReason?.(context, phase.since);
   if (failFastReason)

@@ -56,11 +56,20 @@ export type CommandAction = {
   readonly isRare?: true;
 };
 
+/** The traffic test that runs before the checks of a step: between those of `hosts` whose weave answers, or `only` to and from one. */
+export type StepTraffic = {
+  readonly hosts: readonly HostAddress[];
+  readonly only?: HostAddress;
+  /** Whether the pairs without that host are tested, too, so that the result can serve the final check. */
+  readonly withOtherPairs?: boolean;
+  /** Whether an earlier test is enough if its result still holds. The test of one host then begins while its start is watched. */
+  readonly mayReuse?: boolean;
+};
+
 /** An action that changes no host, so that the preconditions are all that its step does. */
 type CheckAction = {
   readonly kind: 'check-only';
-  /** The traffic test that runs before the checks: between those of `hosts` whose weave answers, or `only` to and from one. */
-  readonly traffic?: { readonly hosts: readonly HostAddress[]; readonly only?: HostAddress };
+  readonly traffic?: StepTraffic;
   /** Returns the warnings that later steps will have, so that a person accepts them in the pre-check. */
   readonly laterWarnings?: (context: CheckContext) => readonly CheckRecord[];
 };

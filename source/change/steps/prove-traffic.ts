@@ -30,6 +30,8 @@ import { alsoSaving, checkStep, commandOf, FINAL_CHECK_ID, type Step, stepHosts 
 export type TrafficScope = {
   readonly before: readonly HostAddress[];
   readonly after: readonly HostAddress[];
+  /** The hosts that the change adds to a running cluster. */
+  readonly joining: readonly HostAddress[];
   readonly resets: boolean;
 };
 
@@ -60,23 +62,34 @@ const baselineStep = ({ before }: TrafficScope): Step =>
     saveState: (context) => ({ ...captureBaseline(context), ...captureFallbacks(context) }),
   });
 
-/** Returns the step that tests a peer after weave has started there. A pause at it frees the lock if one at the `next` step would. */
+/** Whether a step leaves the path of traffic alone: it only checks, or makes an edit that restarts nothing. */
+export const leavesTrafficAlone = (step: Step): boolean =>
+  step.action.kind === 'check-only' || commandOf(step)?.batch !== undefined;
+
+/** Returns the step that tests a peer after weave has started there. A pause at it frees the lock if one at the next step would. */
 const afterStartStep = (
   id: HostAddress,
   start: Step,
-  next: Step | undefined,
+  laterSteps: readonly Step[],
   saved: SavedState,
-  { after, resets }: TrafficScope,
-): Step =>
-  checkStep({
+  { after, joining, resets }: TrafficScope,
+): Step => {
+  const [next] = laterSteps;
+  // A new peer has no containers that must come back first.
+  const forNewPeer = joining.includes(id) && {
+    mayReuse: true,
+    withOtherPairs: laterSteps.every(leavesTrafficAlone),
+  };
+  return checkStep({
     id: `traffic:${id}`,
     title: msg`Test traffic of ${hostRef(id)}`,
     why: 'Its traffic must be at least as good as before, and its containers back.',
-    action: { kind: 'check-only', traffic: { hosts: after, only: id } },
+    action: { kind: 'check-only', traffic: { hosts: after, only: id, ...forNewPeer } },
     preconditions: [trafficAsBefore, containersAreBack(saved, id, resets), warnOfNewFallbacks],
     saveState: (context) => keepLostContainers(context, id, resets),
     abandon: { safe: next?.abandon?.safe && 'always', rollsBack: start.abandon?.rollsBack },
   });
+};
 
 /** Says which of these peers a test left out because they didn't answer, although other peers are linked to their weave. */
 const describeLeftOut = (
@@ -94,9 +107,9 @@ const describeLeftOut = (
 };
 
 /** Makes the final check test all traffic, and save what is still wrong then. */
-const withFinalTest = (final: Step, saved: SavedState, { after, resets }: TrafficScope): Step => {
+const withFinalTest = (final: Step, saved: SavedState, { after, joining, resets }: TrafficScope): Step => {
   const waiting = after.filter((id) => expectsContainers(saved, id));
-  const action = { kind: 'check-only', traffic: { hosts: after } } as const;
+  const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: joining.length > 0 } } as const;
   const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
   return alsoSaving({ ...readingContainers(final, waiting), action, preconditions }, (context) => {
     const lostOn = (id: HostAddress) => describeLostContainers(context, id, resets);
@@ -137,16 +150,18 @@ export const withTrafficTests = (
   return steps.flatMap((step, index): readonly Step[] => {
     if (index === 0) return scope.before.length > 0 ? [step, baselineStep(scope)] : [step];
     if (step.id === FINAL_CHECK_ID) return [withFinalTest(step, saved, scope)];
-    const [{ on, group }, action] = [step, commandOf(step)];
+    const { on, group } = step;
+    const action = commandOf(step);
     if (action?.weave === 'stops' && on !== null)
       return [alsoSaving(step, (context) => captureContainers(context, on))];
     if (action?.weave === 'restarts') return [savingContainers(step, action)];
     if (action?.weave === 'starts') started = step;
-    const [start, next] = [started, steps[index + 1]];
+    const start = started;
+    const next = steps[index + 1];
     const awaitsRestore = step === start && next?.isRestore && next.on === on;
     // One confirmation covers a group, so the test comes after its last step.
     if (!start?.on || awaitsRestore || (group !== undefined && next?.group?.id === group.id)) return [step];
     started = undefined;
-    return [step, afterStartStep(start.on, start, next, saved, scope)];
+    return [step, afterStartStep(start.on, start, steps.slice(index + 1), saved, scope)];
   });
 };

@@ -11,7 +11,8 @@ export const createHostReadings = (
   onReading: () => void,
 ) => {
   const readings = new Map<HostAddress, HostReading>();
-  const [underWay, readAgain] = [new Set<HostAddress>(), new Set<HostAddress>()];
+  const underWay = new Set<HostAddress>();
+  const readAgain = new Set<HostAddress>();
 
   /**
    * Reads hosts. One that is being read is read once more afterwards, since its answer may be from before a command.

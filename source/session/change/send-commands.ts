@@ -6,10 +6,14 @@ import type { Outcome, Progress } from '../../remote/command.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { changeWithProgress } from '../transfer.ts';
 
-type SendParts = {
+/** The lock of a change, and its shells on the hosts. */
+export type HostAccess = {
   readonly lock: HeldLock;
   readonly shellOf: (host: HostAddress) => ChangingShell;
   readonly read: (host: HostAddress) => RemoteShell;
+};
+
+type SendParts = HostAccess & {
   /** Whether a majority of the peers has the step in its lock record. */
   readonly isAnnounced: boolean;
   /** Writes to the log that the commands are about to be sent. Returns why that failed, or null. */

@@ -1,5 +1,6 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import { consoleCommand } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
 import { openPlan } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import type { RunUpdate } from '../../change/engine/run-steps.ts';
@@ -39,11 +40,18 @@ export const startPlan = (
   });
 };
 
-/** Whether the current step is under way and shows what it waits for, which a person then watches. */
-const needsFastPolling = ({ run, steps }: ChangeState): boolean =>
-  run.ended === null &&
-  steps[run.at]?.wait.progress !== undefined &&
-  ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
+/** How long after a start or stop of weave its links are likely to change at any moment. */
+const linkingTime: Millis = 5_000;
+
+/** Whether the current step shows what it waits for, which a person then watches, or its result is about to come. */
+const needsFastPolling = ({ run, steps, now }: ChangeState): boolean => {
+  const step = steps[run.at];
+  const phase = run.phases[run.at];
+  if (run.ended !== null || step === undefined || phase === undefined) return false;
+  if (step.wait.progress !== undefined) return ['running', 'verifying', 'uncertain'].includes(phase.phase);
+  if (phase.phase !== 'verifying' || commandOf(step)?.weave === undefined) return false;
+  return phase.heldSince === null && now - phase.since < linkingTime;
+};
 
 /** Whether the current step's command is restarting weave. Containers have no weave network during that time. */
 const isRestarting = ({ run, steps }: ChangeState): boolean =>

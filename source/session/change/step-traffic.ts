@@ -1,45 +1,99 @@
-import type { Clock } from '../../base/time.ts';
+import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
+import { isPathAsTested } from '../../change/checks/network/tested-path.ts';
+import type { StepTraffic } from '../../change/steps/action.ts';
 import { type Step, trafficOf } from '../../change/steps/step.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
+import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { currentReport } from '../../host/host-state.ts';
-import type { Session } from '../model.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import type { TrafficTester } from '../traffic/test-traffic.ts';
 
-/**
- * Runs the traffic tests of a change's steps, one at a time, and calls `onResult` after each. A plan has no `tester`, and so
- * sends no packet.
- */
-export const createStepTraffic = (
-  tester: TrafficTester | undefined,
-  session: Pick<Session, 'snapshot'>,
-  clock: Clock,
-  onResult: () => void,
-) => {
-  let last: CheckContext['traffic'];
-  let running: { next: Step | null } | null = null;
+/** The age beyond which a test is repeated, even if the hosts show no difference. */
+const maxTestAge: Millis = 60_000;
 
-  /** Starts the test of a step. With `renews`, a test that runs already is enough. */
-  const test = (step: Step, renews = false): void => {
+type StepTrafficParts = {
+  /** A plan has none, and so sends no packet. */
+  readonly tester: TrafficTester | undefined;
+  readonly clock: Clock;
+  readonly context: () => CheckContext;
+  /** Reads and polls these hosts again. Resolves with whether all have answered in time. */
+  readonly readAgain: (hosts: readonly HostAddress[]) => Promise<boolean>;
+  readonly onResult: () => void;
+};
+
+type Request = { readonly hosts: readonly HostAddress[]; readonly only?: HostAddress };
+
+/** A test that found no fault, with what was known when it began. */
+type PassedTest = { readonly request: Request; readonly test: TrafficTest; readonly context: CheckContext };
+
+/** Returns what to test for a step: its hosts whose weave answers, and in any case the one that it is about. */
+const requestFor = ({ hosts, only, withOtherPairs }: StepTraffic, { view }: CheckContext): Request => {
+  const answering = new Set(
+    allHosts(view)
+      .filter(currentReport)
+      .map(({ peer }) => peer.address),
+  );
+  return {
+    hosts: hosts.filter((id) => id === only || answering.has(id)),
+    only: withOtherPairs ? undefined : only,
+  };
+};
+
+const isSameRequest = (a: Request, b: Request): boolean =>
+  a.only === b.only && a.hosts.join() === b.hosts.join();
+
+/** Runs the traffic tests of a change's steps, one at a time, and calls `onResult` after each. */
+export const createStepTraffic = ({ tester, clock, context, readAgain, onResult }: StepTrafficParts) => {
+  let last: CheckContext['traffic'];
+  let passed: PassedTest | null = null;
+  let disturbedAt = Number.NEGATIVE_INFINITY;
+  let isRunning = false;
+  let next: Step | null = null;
+
+  /** Returns the last test if its result still holds for this step, and otherwise null. */
+  const testThatHolds = async (traffic: StepTraffic): Promise<TrafficTest | null> => {
+    if (passed === null) return null;
+    const { request, test, context: tested } = passed;
+    const fits = () => isSameRequest(request, requestFor(traffic, context()));
+    if (tested.now <= disturbedAt || clock.now() - tested.now > maxTestAge || !fits()) return null;
+    const isRead = await readAgain(traffic.only === undefined ? request.hosts : [traffic.only]);
+    return isRead && fits() && isPathAsTested(tested, context(), request.hosts) ? test : null;
+  };
+
+  const sendPackets = async (traffic: StepTraffic, send: TrafficTester): Promise<TrafficTest> => {
+    const before = context();
+    const request = requestFor(traffic, before);
+    const test = await send(request);
+    passed = trafficVerdict(test) === 'ok' ? { request, test, context: before } : null;
+    return test;
+  };
+
+  /** Gets a result for the test of a step. With `renews`, a test that runs already is enough, and an earlier one is not. */
+  const test = async (step: Step, renews = false): Promise<void> => {
     const traffic = trafficOf(step);
     if (tester === undefined || traffic === undefined) return;
-    if (running !== null) {
-      if (!renews) running.next = step;
+    if (isRunning) {
+      if (!renews) next = step;
       return;
     }
-    const own: { next: Step | null } = { next: null };
-    running = own;
-    const { hosts, only } = traffic;
-    const answering = new Set(
-      allHosts(session.snapshot().view).flatMap((host) => (currentReport(host) ? host.peer.address : [])),
-    );
+    isRunning = true;
     const at = clock.now();
-    void tester({ hosts: hosts.filter((id) => id === only || answering.has(id)), only }).then((result) => {
-      running = null;
-      last = { step: step.id, at, test: result };
-      if (own.next !== null) test(own.next);
-      onResult();
-    });
+    const earlier = traffic.mayReuse && !renews ? await testThatHolds(traffic) : null;
+    last = { step: step.id, at, test: earlier ?? (await sendPackets(traffic, tester)) };
+    isRunning = false;
+    const waiting = next;
+    next = null;
+    if (waiting !== null) void test(waiting);
+    onResult();
   };
-  return { test, last: () => last };
+
+  return {
+    test,
+    last: () => last,
+    /** Notes that traffic may have changed, so that no test that has begun until now is used again. */
+    invalidate: () => {
+      disturbedAt = clock.now();
+    },
+  };
 };

@@ -1,0 +1,108 @@
+import type { Clock, Millis } from '../../base/time.ts';
+import type { CheckContext } from '../../change/checks/check.ts';
+import { lookUpHost } from '../../change/checks/host-lookup.ts';
+import type { EffectOf, Run } from '../../change/engine/run.ts';
+import type { ReadPosition } from '../../change/procedure.ts';
+import type { HostReading } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { createEmitter, waitUntil } from '../emitter.ts';
+import type { HeldLock } from '../lock/held-lock.ts';
+import type { TrafficTester } from '../traffic/test-traffic.ts';
+import { groupTime, isPolledSince, type PolledSession, startChangePolls } from './change-polls.ts';
+import { createHostReadings } from './host-readings.ts';
+import { createStepTraffic } from './step-traffic.ts';
+
+/** The ways in which a change learns about its hosts. */
+export type InspectorParts = {
+  readonly session: PolledSession;
+  readonly clock: Clock;
+  /** Reads the facts of a host. It never rejects: a failure is a reading, too. */
+  readonly readHost: (host: HostAddress, position: ReadPosition) => Promise<HostReading>;
+  /** Null for a plan. */
+  readonly changing: { readonly lock: HeldLock; readonly testTraffic: TrafficTester } | null;
+};
+
+/** How long to wait for the readings that could spare a traffic test. */
+const maxReadWait: Millis = 8_000;
+
+const isKnownSince = (context: CheckContext, id: HostAddress, since: Millis): boolean => {
+  const { state } = lookUpHost(context, id);
+  const reading = context.readings.get(id);
+  return state !== null && isPolledSince(state, since) && reading !== undefined && reading.at >= since;
+};
+
+/** Gathers what the checks of a change look at: polls, host readings and traffic tests. It calls `onContext` whenever there is news. */
+export const startInspector = (
+  { session, clock, readHost, changing }: InspectorParts,
+  currentRun: () => Run,
+  onContext: (context: CheckContext) => void,
+) => {
+  const news = createEmitter();
+  const hasEnded = () => currentRun().ended !== null;
+  let cancelReport: (() => void) | null = null;
+
+  const context = (): CheckContext => ({
+    now: clock.now(),
+    view: session.snapshot().view,
+    readings: readings.latest(),
+    traffic: traffic.last(),
+    saved: currentRun().saved,
+    unlocked: changing?.lock.report().unlocked,
+  });
+
+  const report = (): void => {
+    if (hasEnded()) return;
+    onContext(context());
+    news.emit();
+  };
+
+  const reportSoon = (): void => {
+    cancelReport ??= clock.after(groupTime, () => {
+      cancelReport = null;
+      report();
+    });
+  };
+
+  const readForCurrentStep = (host: HostAddress): Promise<HostReading> => {
+    const { at, saved } = currentRun();
+    return readHost(host, { at, saved, view: session.snapshot().view });
+  };
+
+  const readAgain = (hosts: readonly HostAddress[]): Promise<boolean> => {
+    const since = clock.now();
+    readings.read(hosts);
+    polls.poll();
+    return waitUntil(news, () => {
+      const current = context();
+      if (hosts.every((id) => isKnownSince(current, id, since))) return true;
+      return current.now - since > maxReadWait ? false : null;
+    });
+  };
+
+  const readings = createHostReadings(readForCurrentStep, hasEnded, reportSoon);
+  const polls = startChangePolls(session, clock, report);
+  const traffic = createStepTraffic({
+    tester: changing?.testTraffic,
+    clock,
+    context,
+    readAgain,
+    onResult: report,
+  });
+
+  return {
+    report,
+    invalidateTraffic: traffic.invalidate,
+    /** `isRetry`: a person has asked for it, and gets a new test and a new login. */
+    inspect: ({ hosts, testsFor, renews }: EffectOf<'inspect'>, isRetry: boolean): void => {
+      if (isRetry) traffic.invalidate();
+      // The test comes first, so that a host which it reads is known to it without a second reading.
+      if (testsFor) void traffic.test(testsFor, renews);
+      readings.read(hosts, renews);
+      polls.poll({ renews, isRetry });
+    },
+    stop: (): void => {
+      polls.stop();
+      cancelReport?.();
+    },
+  };
+};

@@ -1,0 +1,58 @@
+import type { Clock, Millis } from '../../base/time.ts';
+import { mergeOutcomes } from '../../change/engine/parallel-outcome.ts';
+import type { EffectOf, EventOf } from '../../change/engine/run.ts';
+import type { Progress } from '../../remote/command.ts';
+import type { ChangeLog } from './change-log.ts';
+import { type HostAccess, noneSent, sendCommands } from './send-commands.ts';
+import type { StepAnnouncer } from './step-announcer.ts';
+
+type SendStepParts = {
+  /** Null for a plan. */
+  readonly access: HostAccess | null;
+  readonly log: ChangeLog;
+  readonly announcer: StepAnnouncer;
+  readonly clock: Clock;
+  readonly onProgress: (progress: Progress) => void;
+};
+
+/** The shortest time between two reports of how many bytes were sent. */
+const progressInterval: Millis = 500;
+
+const throttleProgress = ({ clock, onProgress }: SendStepParts) => {
+  let reportedAt = Number.NEGATIVE_INFINITY;
+  return (progress: Progress): void => {
+    const isMidTransfer = 'sent' in progress && progress.sent !== progress.total;
+    if (isMidTransfer && clock.now() - reportedAt < progressInterval) return;
+    reportedAt = clock.now();
+    onProgress(progress);
+  };
+};
+
+const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) => {
+  const { access, log, announcer } = parts;
+  const { alongside = [], batch = [] } = effect;
+  const others = [...alongside, ...batch].map((one) => ({ ...effect, ...one, confirmed: undefined }));
+  const commands = [effect, ...others];
+  if (access === null) return noneSent(commands, 'this is only a plan.');
+  const intents = commands.map(log.entryFor);
+  return sendCommands(commands, {
+    ...access,
+    isAnnounced: await announcer.announce(effect.step, 'this'),
+    logIntents: () => log.append(intents),
+    onProgress: throttleProgress(parts),
+  });
+};
+
+/** Sends the commands of a step and of its batch, logs how they ended, and returns that as an event for the engine. */
+export const sendStep = async (
+  effect: EffectOf<'run'>,
+  parts: SendStepParts,
+): Promise<EventOf<'outcome'>> => {
+  const { step, attempt, alongside = [], batch: laterSteps = [] } = effect;
+  const outcomes = [...(await announceAndSend(effect, parts))];
+  const takeOutcome = (commandCount: number) => mergeOutcomes(outcomes.splice(0, commandCount));
+  const outcome = takeOutcome(1 + alongside.length);
+  const batch = laterSteps.map((later) => ({ step: later.step, outcome: takeOutcome(1) }));
+  for (const one of [{ step, outcome }, ...batch]) parts.log.writeOutcome(one.step, attempt, one.outcome);
+  return { kind: 'outcome', attempt, outcome, batch };
+};
