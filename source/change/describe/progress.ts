@@ -9,7 +9,7 @@ import { canRestore } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps, isOnlyWatching, needsNoResume } from '../engine/run-steps.ts';
 import { isHostByHost, type Stage } from '../engine/stages.ts';
-import { commandOf, type Step } from '../steps/step.ts';
+import { commandOf, type Step, stableTime } from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
 import {
   type DraftLine,
@@ -122,7 +122,8 @@ export const verifyingPanel = (
   const progress = run.context && step.wait.progress?.(run.context);
   const says = run.context === null || progress ? undefined : stepCommand(step, run.context)?.says;
   const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
-  const stable = held && `true for ${held}, must stay true for ${formatTimeout(step.wait.stableFor)}`;
+  const stable =
+    held && `true for ${held}, must stay true for ${formatTimeout(stableTime(step, run.context))}`;
   const facts = [
     ...checkStatusLines(phase.checks, '◐'),
     ...(stable ? [indentedLine(stable, 'info', '◐ ')] : []),

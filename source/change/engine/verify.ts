@@ -8,7 +8,7 @@ import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
-import { commandOf, receivingHosts, type Step, trafficOf } from '../steps/step.ts';
+import { commandOf, receivingHosts, type Step, stableTime, trafficOf } from '../steps/step.ts';
 import { skipStep } from './evaluate-step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
@@ -184,7 +184,7 @@ export const verifyStep = (
   const before = gap > maxContextAge ? null : phase.heldSince;
   const heldSince = isRead && allPass(checks) ? (before ?? now) : null;
   if (heldSince !== null) {
-    if (now - heldSince >= step.wait.stableFor && run.lock.kind === 'held')
+    if (now - heldSince >= stableTime(step, context) && run.lock.kind === 'held')
       return markStepVerified(run, step, context, false, checks);
     const testEffects = before === null ? earlyTestEffects(run, step) : [];
     return withEffects(withPhase(run, { ...phase, checks, heldSince }), ...readEffects, ...testEffects);

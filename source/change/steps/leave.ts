@@ -1,4 +1,5 @@
 import { hostRef, msg } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
 import { addressesHandedOver, sameRing } from '../checks/addresses/addresses.ts';
@@ -10,6 +11,7 @@ import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
 import { noPendingAllocations, notLastPeer } from '../checks/membership/peers.ts';
 import { attachedContainers, warnOfContainersAtReset } from '../checks/network/containers.ts';
 import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/network/links.ts';
+import { answeringPeerReports } from '../checks/reports.ts';
 import { unitDisabled, warnIfNoUnit } from '../checks/service/service.ts';
 import { dockerCompatible } from '../checks/service/start.ts';
 import { changeState, removalState, type SavedState } from '../saved-state.ts';
@@ -18,6 +20,23 @@ import { captureConnectTargets } from './peer-lists.ts';
 import { type Step, step, waitUpTo } from './step.ts';
 import { cannotUndo } from './undo.ts';
 import { disableUnitStep } from './unit.ts';
+
+/** How often weave sends its whole ring to other peers. A peer that the console can't ask is heard within that time. */
+const gossipInterval: Millis = 30_000;
+
+/**
+ * Whether a round of gossip can bring no news of the handover: all peers `ids` answer, see nobody else, and agree on the ring.
+ * The unit of the host that left must be at rest, too. Without a unit, nobody knows what might start weave again.
+ */
+const isHandoverFinal = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): boolean => {
+  const unit = lookUpHost(context, id).facts?.unit;
+  if (!unit?.known || unit.value.load !== 'loaded' || unit.value.active !== 'inactive') return false;
+  const reports = answeringPeerReports(context, ids).map(({ report }) => report);
+  if (reports.length < ids.length) return false;
+  const names = new Set(reports.map(({ name }) => name));
+  const seesOthers = reports.some(({ peers }) => peers.some(({ name }) => !names.has(name)));
+  return !seesOthers && sameRing(ids).run(context).level === 'pass';
+};
 
 /** Returns the parts of a change in which a running peer hands its addresses over to the peers `ids`, and leaves. */
 export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
@@ -79,7 +98,10 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
         ],
         action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART], weave: 'resets' }),
         postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
-        wait: waitUpTo(60_000, { stableFor: 30_000 }),
+        wait: waitUpTo(60_000, {
+          stableFor: gossipInterval,
+          whenFinal: { isFinal: (context) => isHandoverFinal(context, id, ids), stableFor: 5_000 },
+        }),
         ...asOneQuestion(saved),
         undo: cannotUndo('To have the peer back, add it again.'),
       }),

@@ -22,6 +22,8 @@ type Wait = {
   readonly timeout: Millis;
   /** How long the postconditions must keep passing, in ms. */
   readonly stableFor: Millis;
+  /** A shorter time that is enough while the hosts show that the result `isFinal`. */
+  readonly whenFinal?: { readonly isFinal: (context: CheckContext) => boolean; readonly stableFor: Millis };
   /** Returns why the result can't come any more, which fails the step at once, or null. `since` is when the wait began. */
   readonly failFastReason?: (context: CheckContext, since: Millis) => Message | null;
   /** Set if the command only begins the work. The peers are then polled faster, since a person watches it. */
@@ -99,6 +101,10 @@ export type Step = {
 
 /** The fields that a builder of steps needs, and any others that replace its defaults. */
 export type StepFields<Needed extends keyof Step> = Pick<Step, Needed> & Partial<Step>;
+
+/** Returns how long the postconditions of a step must keep passing, by what is known now. */
+export const stableTime = ({ wait }: Step, context: CheckContext | null): Millis =>
+  context !== null && wait.whenFinal?.isFinal(context) ? wait.whenFinal.stableFor : wait.stableFor;
 
 /** Returns the action of a step if it runs a command. */
 export const commandOf = (step?: Step) => (step?.action.kind === 'command' ? step.action : undefined);
