@@ -68,16 +68,12 @@ export const startInspector = (
     return readHost(host, { at, saved, view: session.snapshot().view });
   };
 
-  const readAgain = (hosts: readonly HostAddress[]): Promise<boolean> => {
-    const since = clock.now();
-    readings.read(hosts);
-    polls.poll();
-    return waitUntil(news, () => {
+  const untilKnown = (hosts: readonly HostAddress[], since: Millis): Promise<boolean> =>
+    waitUntil(news, () => {
       const current = context();
       if (hosts.every((id) => isKnownSince(current, id, since))) return true;
       return current.now - since > maxReadWait ? false : null;
     });
-  };
 
   const readings = createHostReadings(readForCurrentStep, hasEnded, reportSoon);
   const polls = startChangePolls(session, clock, report);
@@ -85,7 +81,8 @@ export const startInspector = (
     tester: changing?.testTraffic,
     clock,
     context,
-    readAgain,
+    read: readings.read,
+    untilKnown,
     onResult: report,
   });
 
@@ -95,7 +92,7 @@ export const startInspector = (
     /** `isRetry`: a person has asked for it, and gets a new test and a new login. */
     inspect: ({ hosts, testsFor, renews }: EffectOf<'inspect'>, isRetry: boolean): void => {
       if (isRetry) traffic.invalidate();
-      // The test comes first, so that a host which it reads is known to it without a second reading.
+      // The test comes first, so that the readings and the poll below are new enough for it.
       if (testsFor) void traffic.test(testsFor, renews);
       readings.read(hosts, renews);
       polls.poll({ renews, isRetry });

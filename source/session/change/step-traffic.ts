@@ -2,6 +2,7 @@ import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
 import { isPathAsTested } from '../../change/checks/network/tested-path.ts';
 import type { StepTraffic } from '../../change/steps/action.ts';
+import { hostsToRead } from '../../change/steps/reads.ts';
 import { type Step, trafficOf } from '../../change/steps/step.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
@@ -17,8 +18,9 @@ type StepTrafficParts = {
   readonly tester: TrafficTester | undefined;
   readonly clock: Clock;
   readonly context: () => CheckContext;
-  /** Reads and polls these hosts again. Resolves with whether all have answered in time. */
-  readonly readAgain: (hosts: readonly HostAddress[]) => Promise<boolean>;
+  readonly read: (hosts: readonly HostAddress[]) => void;
+  /** Waits until these hosts have been read and polled at `since` or later. Resolves with false if that takes too long. */
+  readonly untilKnown: (hosts: readonly HostAddress[], since: Millis) => Promise<boolean>;
   readonly onResult: () => void;
 };
 
@@ -44,20 +46,33 @@ const isSameRequest = (a: Request, b: Request): boolean =>
   a.only === b.only && a.hosts.join() === b.hosts.join();
 
 /** Runs the traffic tests of a change's steps, one at a time, and calls `onResult` after each. */
-export const createStepTraffic = ({ tester, clock, context, readAgain, onResult }: StepTrafficParts) => {
+export const createStepTraffic = ({
+  tester,
+  clock,
+  context,
+  read,
+  untilKnown,
+  onResult,
+}: StepTrafficParts) => {
   let last: CheckContext['traffic'];
   let passed: PassedTest | null = null;
   let disturbedAt = Number.NEGATIVE_INFINITY;
   let isRunning = false;
-  let next: Step | null = null;
+  let next: { readonly step: Step; readonly askedAt: Millis } | null = null;
 
   /** Returns the last test if its result still holds for this step, and otherwise null. */
-  const testThatHolds = async (traffic: StepTraffic): Promise<TrafficTest | null> => {
+  const testThatHolds = async (
+    step: Step,
+    traffic: StepTraffic,
+    askedAt: Millis,
+  ): Promise<TrafficTest | null> => {
     if (passed === null) return null;
     const { request, test, context: tested } = passed;
     const fits = () => isSameRequest(request, requestFor(traffic, context()));
     if (tested.now <= disturbedAt || clock.now() - tested.now > maxTestAge || !fits()) return null;
-    const isRead = await readAgain(traffic.only === undefined ? request.hosts : [traffic.only]);
+    const hosts = traffic.only === undefined ? request.hosts : [traffic.only];
+    read(hosts.filter((id) => !hostsToRead(step).includes(id)));
+    const isRead = await untilKnown(hosts, askedAt);
     return isRead && fits() && isPathAsTested(tested, context(), request.hosts) ? test : null;
   };
 
@@ -70,21 +85,21 @@ export const createStepTraffic = ({ tester, clock, context, readAgain, onResult 
   };
 
   /** Gets a result for the test of a step. With `renews`, a test that runs already is enough, and an earlier one is not. */
-  const test = async (step: Step, renews = false): Promise<void> => {
+  const test = async (step: Step, renews = false, askedAt = clock.now()): Promise<void> => {
     const traffic = trafficOf(step);
     if (tester === undefined || traffic === undefined) return;
     if (isRunning) {
-      if (!renews) next = step;
+      if (!renews) next = { step, askedAt };
       return;
     }
     isRunning = true;
     const at = clock.now();
-    const earlier = traffic.mayReuse && !renews ? await testThatHolds(traffic) : null;
+    const earlier = traffic.mayReuse && !renews ? await testThatHolds(step, traffic, askedAt) : null;
     last = { step: step.id, at, test: earlier ?? (await sendPackets(traffic, tester)) };
     isRunning = false;
     const waiting = next;
     next = null;
-    if (waiting !== null) void test(waiting);
+    if (waiting !== null) void test(waiting.step, false, waiting.askedAt);
     onResult();
   };
 

@@ -30,6 +30,11 @@ import { exampleParams } from './steps.ts';
 
 type Sent = Extract<RunEffect, { kind: 'run' }>;
 
+const withBatch = (effect: Sent): readonly Sent[] => [
+  effect,
+  ...(effect.batch ?? []).map((one) => ({ ...effect, ...one })),
+];
+
 const done: Outcome = { kind: 'exited', code: 0, stdout: '', stderr: '', took: 700 };
 
 const record: LockRecord = {
@@ -74,8 +79,8 @@ export type PlayedChange = ActiveChange & {
   readonly sent: HumanEvent[];
   /** Seconds go by; everything is looked at in each. */
   pass(seconds?: number): void;
-  /** The command that runs ends so, with what it does to the hosts where it ended well. */
-  ends(outcome?: Outcome): void;
+  /** The command that runs ends so, with what it does to the hosts where it ended well. `exceptions` are by step, for a batch. */
+  ends(outcome?: Outcome, exceptions?: Readonly<Record<string, Outcome>>): void;
   /** Lets time pass and commands end until a person is asked, or it is over. */
   toQuestion(): void;
   /** Lets time pass and commands end until the step at hand is in this phase; confirms whatever comes before. */
@@ -139,14 +144,14 @@ export function playChange(
     run = next;
     model = null;
     for (const effect of effects) {
-      if (!plan && effect.kind !== 'inspect')
-        log = [
-          ...log,
-          buildLogEntry(effect, run, { log, at: stamp().at, resume: 'weave-console resume --cluster prod' }),
-        ];
+      if (!plan && effect.kind !== 'inspect' && effect.kind !== 'evaluate') {
+        const moment = { log, at: stamp().at, resume: 'weave-console resume --cluster prod' };
+        const logged = effect.kind === 'run' ? withBatch(effect) : [effect];
+        log = [...log, ...logged.map((one) => buildLogEntry(one, run, moment))];
+      }
       if (effect.kind !== 'run') continue;
       running = effect;
-      ran.push(effect.step);
+      ran.push(...withBatch(effect).map(({ step }) => step));
     }
     if (run.ended !== null) over();
     for (const listener of listeners) listener();
@@ -191,22 +196,23 @@ export function playChange(
         });
       }
     },
-    ends: (outcome = done) => {
+    ends: (outcome = done, exceptions = {}) => {
       const effect = running;
       if (effect === null) throw new Error('no command runs');
       running = null;
-      if (outcome === done) playsOf(procedure.kind)(stage)(effect);
-      log = [
-        ...log,
-        {
-          kind: 'outcome',
-          ...stamp(),
-          step: effect.step,
-          attempt: effect.attempt,
-          ...loggedOutcome(outcome),
-        },
-      ];
-      tell({ kind: 'outcome', attempt: effect.attempt, outcome });
+      const { attempt } = effect;
+      const outcomes = withBatch(effect).map((one) => {
+        const own = exceptions[one.step] ?? outcome;
+        if (own === done) playsOf(procedure.kind)(stage)(one);
+        log = [...log, { kind: 'outcome', ...stamp(), step: one.step, attempt, ...loggedOutcome(own) }];
+        return { step: one.step, outcome: own };
+      });
+      tell({
+        kind: 'outcome',
+        attempt,
+        outcome: exceptions[effect.step] ?? outcome,
+        batch: outcomes.slice(1),
+      });
     },
     toQuestion: () => {
       for (let turn = 0; turn < 500 && run.ended === null; turn += 1) {
