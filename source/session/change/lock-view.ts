@@ -121,11 +121,16 @@ export const followLock = (
   return view;
 };
 
+const documentState = ({ kind }: LockView) => {
+  if (kind === 'broken') return 'unreadable';
+  return kind === 'too-few' ? 'unknown' : kind;
+};
+
 /** Builds the `lock` field of `status --json`. */
 export const lockDocument = (view: LockView): StatusDocument['lock'] => {
   const record = 'record' in view ? view.record : null;
   return {
-    state: view.kind === 'broken' ? 'unreadable' : view.kind === 'too-few' ? 'unknown' : view.kind,
+    state: documentState(view),
     who: record?.who ?? null,
     own: record === null || !('whose' in view) ? null : view.whose !== 'other',
     procedure: record?.procedure ?? null,
@@ -148,7 +153,7 @@ export const describeLockedChange = (
     ? describeChangeKind(procedure, host, newHosts?.map(nameOf))
     : `${procedure} ${host ?? ''}`.trim();
   const place = (step !== null && formatStepPosition(stepPosition(step))) || 'nothing was changed yet';
-  return `${work}: ${place}${reason === '' ? '' : ` (${reason})`}`;
+  return reason === '' ? `${work}: ${place}` : `${work}: ${place} (${reason})`;
 };
 
 /** A lock that somebody holds or left behind, and whose record is known. */
@@ -222,11 +227,14 @@ export const adviceGivenLock = (
       procedures[suggestedChange.kind].scope === 'cluster') ||
     // A heal stops a whole side, and none of it may start in between.
     (record.procedure === healSplit.kind && (suggestedChange !== undefined || id === 'seeded-apart'));
-  if (lock?.kind === 'held')
-    return isAffected
-      ? msg`${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : hostRef(target)} now: ${how.see} shows it.`
-      : remedy;
-  const resume = msg`A change${target === null ? '' : msg` of ${hostRef(target)}`} is unfinished. Resume it first: ${how.resume}.`;
+  if (lock?.kind === 'held') {
+    if (!isAffected) return remedy;
+    const subject = target === null ? 'the cluster' : hostRef(target);
+    const running = msg`${who} is changing ${subject} now: ${how.see} shows it.`;
+    return isAboutItsHost ? running : msg`Fix it afterwards. ${running}`;
+  }
+  const change = target === null ? 'A change' : msg`A change of ${hostRef(target)}`;
+  const resume = msg`${change} is unfinished. Resume it first: ${how.resume}.`;
   if (isAffected) return resume;
   return severity === 'info' && !suggestedChange ? remedy : msg`${resume} If that doesn't help: ${remedy}`;
 };

@@ -262,7 +262,8 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       if (view.kind === 'held')
         return refuse('A console is still running this change. Nothing was unlocked.', view);
       if (takeover === null) return refuse('There is no unfinished change to unlock.', view);
-      const [before, now] = [shownLockRecord(shown), shownLockRecord(view)];
+      const before = shownLockRecord(shown);
+      const now = shownLockRecord(view);
       if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(lockChangedMessage, view);
       const { cluster } = session.snapshot().view;
       const wrong = validateTakeover(takeover, { typed, reason, cluster });

@@ -57,7 +57,7 @@ export const takeLock = async (
       const failed = 'The cluster could not be locked';
       if (why?.kind === 'too-few') {
         const { have, need, count } = why.ofMembers ?? { ...why, count: mergeVoters(request.peers).length };
-        const counted = `${have} of ${why.ofMembers ? `its ${count} current peers` : count}`;
+        const counted = why.ofMembers ? `${have} of its ${count} current peers` : `${have} of ${count}`;
         return refuseNow(`${failed}: ${counted} can be locked, ${need} are needed.`, why);
       }
       const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;

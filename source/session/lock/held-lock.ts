@@ -65,9 +65,11 @@ export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Mi
   let monotonic = clock.now();
   let wall = clock.wall();
   return () => {
-    const [now, then] = [clock.now(), clock.wall()];
+    const now = clock.now();
+    const then = clock.wall();
     elapsed += Math.max(0, now - monotonic, then - wall);
-    [monotonic, wall] = [now, then];
+    monotonic = now;
+    wall = then;
     return elapsed;
   };
 };
@@ -79,7 +81,8 @@ export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Mi
 export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock): NewLock => {
   const now = suspendAwareClock(clock);
   const channels = new Map<number, LiveChannel>();
-  const [reports, events] = [createEmitter<LockReport>(), createEmitter()];
+  const reports = createEmitter<LockReport>();
+  const events = createEmitter();
   let state = initialState(options);
   let kind = buildLockReport(state, now()).kind;
   let cancelTick = () => {};

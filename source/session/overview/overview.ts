@@ -58,7 +58,8 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
   const isFirstRead = createFirstReadCheck();
   let wasRead = false;
   let lock: { readonly view: LockView; readonly at: Millis } | null = null;
-  let [isReadingLock, isLockDue] = [false, false];
+  let isReadingLock = false;
+  let isLockDue = false;
   const isRead = ({ view, now }: Model): boolean =>
     (wasRead ||= isFirstRead(view, now) && !isLoggingIn(view));
   const lockAge = ({ now }: Model): Millis => now - (lock?.at ?? Number.NEGATIVE_INFINITY);
@@ -66,7 +67,8 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
     const model = session.snapshot();
     if (isReadingLock || !isRead(model) || !mayReadLock(model)) return;
     if (!isLockDue && lockAge(model) < maxLockAge(model.view)) return;
-    [isReadingLock, isLockDue] = [true, false];
+    isReadingLock = true;
+    isLockDue = false;
     void readLock()
       .catch(unreadLock)
       .then((view) => {

@@ -102,11 +102,13 @@ const summarizeSilent = ({ cluster: name, peers }: ClusterView, verdict: Verdict
 };
 
 const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryText => {
-  const [health, quorum] = [describeHealth(view), describeQuorum(view)];
+  const health = describeHealth(view);
+  const quorum = describeQuorum(view);
   const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
   if (worst !== undefined) {
     // The header of a console counts the findings if a title is too long for it. Here the title is wanted.
-    const text = `${health.isCount ? worst.title : health.text}${others.length > 0 ? ` (and ${others.length} more)` : ''}`;
+    const title = health.isCount ? worst.title : health.text;
+    const text = others.length > 0 ? `${title} (and ${others.length} more)` : title;
     if (verdict !== 'no-quorum' || quorum.tone === 'plain') return { tone: health.tone, text };
     return {
       tone: quorum.tone === 'critical' ? 'critical' : health.tone,

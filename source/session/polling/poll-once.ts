@@ -18,7 +18,8 @@ export const pollHostOnce = async (
 ): Promise<HostState> => {
   const id = host.address;
   const after = (result: PollResult) => updateHost(newHostState(host), { kind: 'polled', id, result });
-  const [polling, readings] = [poller.poll(), poller.read()];
+  const polling = poller.poll();
+  const readings = poller.read();
   let result = await polling;
   onPolled?.(after(result));
   const reading = await readings;

@@ -50,9 +50,8 @@ const describeEarlyEnd = (outcome: Outcome, lines: readonly string[]): ChannelSt
   if (wantsPassword(outcome.stderr))
     return { ...failed('it needs root, and sudo wants a password'), wantsPassword: true };
   const output = lastLine(outcome.stderr);
-  return failed(
-    explainShellError(outcome.stderr) ?? `its end of the test did not start${output && ` (${output})`}`,
-  );
+  const detail = output && ` (${output})`;
+  return failed(explainShellError(outcome.stderr) ?? `its end of the test did not start${detail}`);
 };
 
 /** Returns how long the scripts on this many hosts may take to start. All start at once, so a large cluster gets more time. */
@@ -100,7 +99,8 @@ export const openChannel = (
     started,
     ask: async (request, limit = answerTimeout) => {
       if (isGone) return null;
-      [lines, answer] = [[], Promise.withResolvers()];
+      lines = [];
+      answer = Promise.withResolvers();
       channel.write(`${request}\n`);
       const said = await within(limit, Promise.race([answer.promise, channel.ended.then(() => null)]), null);
       isGone = said === null;

@@ -1,4 +1,3 @@
-import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { DropSearch } from '../../cluster/traffic/drop.ts';
@@ -7,10 +6,10 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { parseTestAnswer, type Reach } from '../../remote/traffic.ts';
 import type { TrafficPorts } from './channel.ts';
 import { BROKE_OFF, type Endpoint, openEndpoints, type Participant } from './endpoints.ts';
-import { findDrops, type Trial } from './find-drops.ts';
+import { searchFirewalls } from './search-firewalls.ts';
+import { requestTimeout, type Way } from './way.ts';
 
 type Pair = readonly [from: HostAddress, to: HostAddress];
-type Way = { readonly from: Endpoint; readonly to: Endpoint; reach: Reach };
 
 /** What the ends of one test have found, before it is judged. */
 export type Exchange = {
@@ -25,58 +24,96 @@ export type Exchange = {
   readonly pairs: readonly (Reach & { readonly from: HostAddress; readonly to: HostAddress })[];
 };
 
-/** How many other ends are tested at once, and how long that may take. Each needs 15 s at worst. */
+/** How many other ends are tested at once. */
 const batchSize = 32;
-const batchTimeout: Millis = 25_000;
 
 const UNKNOWN: Reach = { result: 'unknown', rttMs: null, isPingOnly: false };
 
-/** Returns as few of these ways as leave every host with one that it sends on, and one that it receives on. */
-const fewWays = (ways: readonly Way[]): readonly Way[] => [
-  ...new Set(
-    (['from', 'to'] as const).flatMap((side) => [...new Map(ways.map((way) => [way[side], way])).values()]),
-  ),
-];
+/** A test in progress: the ends that still answer, and the latest result of each way and of each end's lookup. */
+type TestState = {
+  readonly alive: Map<HostAddress, Endpoint>;
+  /** By pair. A pair has no way if one of its ends did not start. */
+  readonly ways: ReadonlyMap<Pair, Way>;
+  readonly lookups: Map<Endpoint, DnsResult>;
+};
 
-/** Sends the packets that got lost once more, while the hosts at their ends watch their firewalls. */
-const searchFirewalls = (
-  view: ClusterView,
+const initialState = (ends: readonly Endpoint[], pairs: readonly Pair[]): TestState => {
+  const alive = new Map(ends.map((end) => [end.id, end]));
+  const ways = new Map<Pair, Way>();
+  for (const pair of pairs) {
+    const [from, to] = pair.map((id) => alive.get(id));
+    if (from && to) ways.set(pair, { from, to, reach: UNKNOWN });
+  }
+  return { alive, ways, lookups: new Map() };
+};
+
+const hasBothEnds = ({ alive }: TestState, { from, to }: Way): boolean =>
+  alive.has(from.id) && alive.has(to.id);
+
+const failedWays = (state: TestState): readonly Way[] =>
+  [...state.ways.values()].filter((way) => hasBothEnds(state, way) && isFailure(way.reach.result));
+
+const endsWithoutDns = ({ alive, lookups }: TestState): readonly Endpoint[] =>
+  [...alive.values()].filter((end) => isDnsFailure(lookups.get(end) ?? 'unknown'));
+
+const hasFailure = (state: TestState): boolean =>
+  failedWays(state).length > 0 || endsWithoutDns(state).length > 0;
+
+/** Has one end test these ways, and stores the results. An end that doesn't answer is no longer alive. */
+const testFrom = async (
+  state: TestState,
+  end: Endpoint,
+  ways: readonly Way[],
+  withLookup: boolean,
+): Promise<void> => {
+  const batch = ways.slice(0, batchSize);
+  const targets = batch.map(({ to }) => to.address);
+  if (withLookup) targets.unshift('dns');
+  const limit = targets.length > 0 ? requestTimeout : undefined;
+  const lines = await end.channel.ask(['test', ...targets].join(' '), limit);
+  if (lines === null) {
+    state.alive.delete(end.id);
+    return;
+  }
+  const { reach, dns } = parseTestAnswer(lines);
+  for (const way of batch) way.reach = reach.get(way.to.address) ?? UNKNOWN;
+  if (dns) state.lookups.set(end, dns);
+  if (ways.length > batchSize) await testFrom(state, end, ways.slice(batchSize), false);
+};
+
+/** Tests these ways, and the lookups of the `askers`. Every end must answer, even if it has nothing to test. */
+const testRound = async (
+  state: TestState,
   ways: readonly Way[],
   askers: readonly Endpoint[],
-  ports: TrafficPorts,
-) => {
-  const lost = (is: (reach: Reach) => boolean) => fewWays(ways.filter(({ reach }) => is(reach)));
-  const bursts = [
-    ['ping', 'ping', lost(({ result }) => result === 'none' || result === 'lossy')],
-    ['ping', 'large', lost(({ result }) => result === 'no-large')],
-    [
-      'tcp',
-      'tcp',
-      lost(({ result, isPingOnly }) => result === 'no-tcp' || (result === 'none' && !isPingOnly)),
-    ],
-  ] as const;
-  const trials = bursts.flatMap(([packets, word, some]): Trial | [] => {
-    const send = ([from, own]: [Endpoint, Way[]]) =>
-      from.channel.ask(['send', word, ...own.map(({ to }) => to.address)].join(' '), batchTimeout);
-    return some.length > 0
-      ? { packets, send: () => Promise.all([...Map.groupBy(some, ({ from }) => from)].map(send)) }
-      : [];
-  });
-  const lookUp = () => Promise.all(askers.map(({ channel }) => channel.ask('send lookup dns', batchTimeout)));
-  const ends = [...new Set(bursts.flatMap(([, , some]) => some.flatMap(({ from, to }) => [from, to])))];
-  return findDrops(
-    view,
-    [...new Set([...ends, ...askers])].map(({ id }) => id),
-    {
-      ends: ends.map(({ address }) => address),
-      lookups: new Map(
-        askers.flatMap(({ id, asker, dnsAddress }) => (asker ? [[id, { asker, server: dnsAddress }]] : [])),
-      ),
-      dnsPort: askers[0]?.dnsPort,
-    },
-    askers.length > 0 ? [...trials, { packets: 'lookup', send: lookUp }] : trials,
-    ports,
-  );
+): Promise<void> => {
+  const waysFrom = Map.groupBy(ways, ({ from }) => from);
+  const ends = [...state.alive.values()];
+  await Promise.all(ends.map((end) => testFrom(state, end, waysFrom.get(end) ?? [], askers.includes(end))));
+};
+
+const testEverything = (state: TestState) =>
+  testRound(state, [...state.ways.values()], [...state.alive.values()]);
+
+/** Tests again what has failed, since a busy moment can cost a few packets. Total silence has had three tries already. */
+const retestFailures = (state: TestState) => {
+  const doubtful = failedWays(state).filter(({ reach }) => reach.result !== 'none');
+  return testRound(state, doubtful, endsWithoutDns(state));
+};
+
+const findCauses = (state: TestState, view: ClusterView, ports: TrafficPorts) => {
+  const ways = failedWays(state).filter(({ from, to }) => !from.isStandIn && !to.isStandIn);
+  const askers = endsWithoutDns(state).filter((end) => state.lookups.get(end) === 'silent');
+  return searchFirewalls(view, ways, askers, ports);
+};
+
+const checkEndsAreAlive = (state: TestState) => testRound(state, [], []);
+
+const resultOfPair = (state: TestState, pair: Pair): Exchange['pairs'][number] => {
+  const [from, to] = pair;
+  const way = state.ways.get(pair);
+  const reach = way && hasBothEnds(state, way) ? way.reach : UNKNOWN;
+  return { from, to, ...reach };
 };
 
 /**
@@ -90,73 +127,33 @@ export const exchangePackets = async (
   ports: TrafficPorts,
 ): Promise<Exchange> => {
   const { ready, missing, withTcp, close } = await openEndpoints(hosts, ports, waitFactor(view));
-  const alive = new Map(ready.map((end) => [end.id, end]));
-  const ways = pairs.map(([from, to]) => ({ from: alive.get(from), to: alive.get(to), reach: UNKNOWN }));
-  const isAlive = (way: (typeof ways)[number]): way is Way =>
-    [way.from, way.to].every((end) => end && alive.has(end.id));
-  const lookups = new Map<Endpoint, DnsResult>();
-  const hasNoDns = (end: Endpoint) => isDnsFailure(lookups.get(end) ?? 'unknown');
+  const state = initialState(ready, pairs);
+  let searches: ReadonlyMap<HostAddress, DropSearch> = new Map();
 
-  const round = (isWanted: (reach: Reach) => boolean, withDns: (end: Endpoint) => boolean) => {
-    const wanted = Map.groupBy(
-      ways.filter(isAlive).filter(({ reach }) => isWanted(reach)),
-      ({ from }) => from,
-    );
-    const test = async (end: Endpoint, own = wanted.get(end) ?? [], more = withDns(end) ? ['dns'] : []) => {
-      const batch = own.slice(0, batchSize);
-      const targets = [...more, ...batch.map(({ to }) => to.address)];
-      const lines = await end.channel.ask(
-        ['test', ...targets].join(' '),
-        targets[0] ? batchTimeout : undefined,
-      );
-      if (lines === null) return void alive.delete(end.id);
-      const { reach, dns } = parseTestAnswer(lines);
-      for (const way of batch) way.reach = reach.get(way.to.address) ?? UNKNOWN;
-      if (dns) lookups.set(end, dns);
-      if (own.length > batchSize) await test(end, own.slice(batchSize), []);
-    };
-    return Promise.all([...alive.values()].map((end) => test(end)));
-  };
-  const failing = () => ways.filter(isAlive).filter(({ reach }) => isFailure(reach.result));
-  const hasFailure = () => failing().length > 0 || [...alive.values()].some(hasNoDns);
-
-  const testEverything = () =>
-    round(
-      () => true,
-      () => true,
-    );
-  const checkEndsAreAlive = () =>
-    round(
-      () => false,
-      () => false,
-    );
-
-  await testEverything();
-  // A busy moment can cost a few packets. Total silence has had three tries already.
-  if (hasFailure()) await round(({ result }) => isFailure(result) && result !== 'none', hasNoDns);
-  const searches = hasFailure()
-    ? await searchFirewalls(
-        view,
-        failing().filter(({ from, to }) => !from.isStandIn && !to.isStandIn),
-        [...alive.values()].filter((end) => lookups.get(end) === 'silent'),
-        ports,
-      )
-    : undefined;
-  if (hasFailure()) await checkEndsAreAlive();
+  await testEverything(state);
+  if (hasFailure(state)) await retestFailures(state);
+  if (hasFailure(state)) {
+    searches = await findCauses(state, view, ports);
+    await checkEndsAreAlive(state);
+  }
   await close();
 
+  const resultOfHost = (id: HostAddress): Exchange['hosts'][number] => {
+    const end = state.alive.get(id);
+    const search = searches.get(id);
+    if (end === undefined)
+      return { id, notTested: missing.get(id) ?? BROKE_OFF, dns: 'unknown', isStandIn: false, search };
+    return {
+      id,
+      notTested: null,
+      dns: state.lookups.get(end) ?? 'unknown',
+      isStandIn: end.isStandIn,
+      search,
+    };
+  };
   return {
     withTcp,
-    hosts: hosts.map(({ config: { address: id } }) => {
-      const end = alive.get(id);
-      const notTested = end ? null : (missing.get(id) ?? BROKE_OFF);
-      const dns = (end && lookups.get(end)) ?? 'unknown';
-      return { id, notTested, dns, isStandIn: end?.isStandIn === true, search: searches?.get(id) };
-    }),
-    pairs: pairs.map(([from, to], at) => ({
-      from,
-      to,
-      ...(ways[at] && isAlive(ways[at]) ? ways[at].reach : UNKNOWN),
-    })),
+    hosts: hosts.map(({ config }) => resultOfHost(config.address)),
+    pairs: pairs.map((pair) => resultOfPair(state, pair)),
   };
 };

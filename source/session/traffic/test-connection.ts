@@ -46,10 +46,8 @@ const whyNoAnswer = (outcome: Outcome, { host, container }: ContainerMatch): Mes
   const broken = describeFailedProgram(outcome.stdout.split('\n'));
   if (broken) return broken;
   const error = lastLine(outcome.stderr);
-  return (
-    explainShellError(outcome.stderr) ??
-    msg`the test gave no result on ${hostRef(host)}${error && ` (${error})`}`
-  );
+  const detail = error && ` (${error})`;
+  return explainShellError(outcome.stderr) ?? msg`the test gave no result on ${hostRef(host)}${detail}`;
 };
 
 /** Looks the target up and tries to reach it, from inside a container. If that fails, it searches for the rule. It never rejects. */

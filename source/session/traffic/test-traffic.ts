@@ -52,7 +52,8 @@ export const testTraffic = async (
   request: TrafficRequest = {},
 ): Promise<TrafficTest> => {
   const { clock } = ports;
-  const [began, wall] = [clock.now(), clock.wall()];
+  const began = clock.now();
+  const wall = clock.wall();
   const wanted = request.hosts ?? view.peers.map(({ id }) => id);
   const testable = wanted.filter((id) => whyNotTestable(id, view) === null);
   const failed = (view.traffic?.pairs ?? []).flatMap(({ from, to, result }) =>

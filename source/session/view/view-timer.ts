@@ -1,0 +1,95 @@
+import type { Clock, Millis } from '../../base/time.ts';
+import type { HostEvent, HostState } from '../../host/host-state.ts';
+import { differsOnlyInUsage } from '../../weave/report-summary.ts';
+import type { Model } from '../model.ts';
+import type { HostStates } from './host-states.ts';
+
+/** The time within which answers are collected into one new view. */
+const groupTime: Millis = 50;
+/** How long the view waits after a host's first answer, since the other logins need the processor. A tick ends the wait. */
+const loginPause: Millis = 150;
+/** How often a view is built in any case, since some rules depend on how long something lasts. */
+const tick: Millis = 1000;
+/** The pause before the next view, as a multiple of the time that the last one took. Keys are handled in between. */
+const restFactor = 3;
+
+type Answer = Exclude<HostEvent, { kind: 'polling' }>;
+
+type ViewTimerParts = {
+  readonly clock: Clock;
+  readonly hosts: HostStates;
+  readonly readInterval: Millis;
+  readonly model: () => Model;
+  /** Whether the first polls are still under way. */
+  readonly isOpening: () => boolean;
+  readonly rebuild: () => void;
+};
+
+/** Whether an answer is a reading that was due anyway, or the same report apart from the usage of addresses. */
+const isRoutine = ({ poll, reading }: HostState, answer: Answer, readInterval: Millis): boolean => {
+  if (poll?.kind !== 'report') return false;
+  if (answer.kind === 'polled')
+    return answer.result.kind === 'report' && differsOnlyInUsage(answer.result.report, poll.report);
+  return reading?.kind === answer.reading.kind && answer.reading.at - reading.at > readInterval * 0.8;
+};
+
+/** Decides when a session builds its next view, which is costly in a large cluster. */
+export const startViewTimer = ({ clock, hosts, readInterval, model, isOpening, rebuild }: ViewTimerParts) => {
+  let cancelRebuild: (() => void) | null = null;
+  let restsUntil: Millis = 0;
+  let askedAt = Number.NEGATIVE_INFINITY;
+
+  const rebuildNow = (): void => {
+    cancelRebuild?.();
+    cancelRebuild = null;
+    const started = clock.now();
+    rebuild();
+    const ended = clock.now();
+    restsUntil = ended + Math.min(restFactor * (ended - started), tick);
+  };
+
+  const rebuildIn = (delay: Millis): void => {
+    cancelRebuild?.();
+    cancelRebuild = clock.after(Math.max(delay, restsUntil - clock.now()), rebuildNow);
+  };
+
+  const rebuildSoon = (): void => {
+    if (cancelRebuild === null) rebuildIn(groupTime);
+  };
+
+  const onTick = (): void => {
+    if (cancelRebuild === null || isOpening()) rebuildNow();
+    cancelTick = clock.after(tick, onTick);
+  };
+  let cancelTick = clock.after(tick, onTick);
+
+  const isAnyoneWaiting = (): boolean => {
+    const { inventory, view } = model();
+    // Ticks can't keep such a pace, and `status --watch --json` prints a line for each interval.
+    if (inventory.interval % tick !== 0) return true;
+    return view.change !== null || clock.now() - askedAt < tick;
+  };
+
+  return {
+    rebuildNow,
+    rebuildSoon,
+    /** Notes that somebody has asked for the next answers, so that even routine ones are shown at once. */
+    expectAnswers: (): void => {
+      askedAt = clock.now();
+    },
+    /** Schedules the view that shows an answer. `before` is the state of its host without it. */
+    onAnswer: (before: HostState, answer: Answer): void => {
+      if (!isAnyoneWaiting() && isRoutine(before, answer, readInterval)) return;
+      const isLastOfRound = answer.kind === 'polled' && !hosts.isAnyBeingPolled();
+      const isLogin = answer.kind === 'polled' && isOpening() && before.poll === null;
+      if (isLastOfRound && isOpening()) restsUntil = 0;
+      if (isLastOfRound) rebuildIn(0);
+      else if (isLogin) rebuildIn(loginPause);
+      else rebuildSoon();
+    },
+    stop: (): void => {
+      cancelTick();
+      cancelRebuild?.();
+    },
+  };
+};
