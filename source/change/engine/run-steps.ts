@@ -6,8 +6,8 @@ import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext, CheckRecord } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
-import { hostsToRead } from '../steps/reads.ts';
-import { optionalReason, type Step, trafficOf } from '../steps/step.ts';
+import { hostsToRead, readsExtraFacts } from '../steps/reads.ts';
+import { commandOf, isAlreadyDone, optionalReason, type Step, trafficOf } from '../steps/step.ts';
 import { batchCandidates, captureBatch } from './batch.ts';
 import type { Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 
@@ -170,11 +170,37 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
   );
 };
 
-/** Goes on to the step at `run.at`. One that was sent in a batch keeps the phase that its outcome has given it. */
-const arriveAtStep = (run: Run, now: Millis): RunUpdate => {
+/**
+ * Whether the readings that have just verified the step before, taken `since`, also serve this step of the same group and host.
+ * They do if it has nothing to do, or writes a file: that command refuses a file that has changed since it was read.
+ */
+const canUseReadBack = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
+  const previous = allSteps(run)[run.at - 1];
+  if (step.group === undefined || step.group.id !== previous?.group?.id || step.on !== previous.on)
+    return false;
+  if (context.now - since > maxContextAge || !areHostsReadSince(step, context, since)) return false;
+  if (hostsToRead(step).length === 0 || unreadGroupHosts(run, step).length > 0 || step.isRestore)
+    return false;
+  if (isAlreadyDone(step, { ...context, saved: run.saved })) return true;
+  return commandOf(step)?.file?.diff !== undefined && !readsExtraFacts(step);
+};
+
+/**
+ * Goes on to the step at `run.at`, from one whose last phase was `before`. A step that was sent in a batch keeps the phase that
+ * its outcome has given it.
+ */
+const arriveAtStep = (run: Run, context: CheckContext, before: StepPhase | undefined): RunUpdate => {
+  const { now } = context;
   const step = currentStep(run);
   const phase = run.phases[run.at];
-  if (step === undefined || phase === undefined || phase.phase === 'waiting') return enterStep(run, now);
+  if (step === undefined || phase === undefined) return enterStep(run, now);
+  if (phase.phase === 'waiting') {
+    if (before?.phase !== 'verifying' || !canUseReadBack(run, step, context, before.since))
+      return enterStep(run, now);
+    return withEffects(withPhase(run, { phase: 'checking', since: before.since }), recordEffect(run, step), {
+      kind: 'evaluate',
+    });
+  }
   // The time that an earlier step has spent waiting for a person doesn't count against this one.
   if (phase.phase === 'verifying' && now - phase.since > step.wait.timeout)
     return withEffects(
@@ -200,7 +226,11 @@ export const completeStep = (
   const known = withPhase(run, phase).phases;
   // What the step has saved may add steps after it.
   const phases = run.procedure.steps(saved).map((_, at): StepPhase => known[at] ?? { phase: 'waiting' });
-  const [later, effects] = arriveAtStep({ ...run, phases, saved, at: run.at + 1 }, context.now);
+  const [later, effects] = arriveAtStep(
+    { ...run, phases, saved, at: run.at + 1 },
+    context,
+    run.phases[run.at],
+  );
   // A pause waits until the whole batch has been read back.
   const isInBatch = later.phases[later.at]?.phase === 'verifying';
   if (!run.pausing || isInBatch || later.ended !== null)

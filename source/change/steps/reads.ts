@@ -15,10 +15,16 @@ const stepReads = (step: Step): readonly HostRead[] => [
   ...checkReads([...step.preconditions, ...step.postconditions, ...(commandOf(step)?.retryChecks ?? [])]),
 ];
 
+const isExtraRead = ({ extraFacts = [], entries }: HostRead): boolean =>
+  extraFacts.length > 0 || entries !== undefined;
+
 /** Returns the hosts that must be read again before the checks of this step run. */
 export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
   ...new Set(stepReads(step).flatMap(({ host, mayBeOld }) => (mayBeOld ? [] : host))),
 ]);
+
+/** Whether the step needs more of a host than every reading has. */
+export const readsExtraFacts = (step: Step): boolean => stepReads(step).some(isExtraRead);
 
 /** The reads of each host, with the index of the step and whether that step uses a reading from before its turn. */
 const readsByHost = memoize((steps: readonly Step[]) =>
@@ -27,7 +33,7 @@ const readsByHost = memoize((steps: readonly Step[]) =>
       // Postconditions run early, to show which steps have nothing to do.
       const early = new Set(checkReads(step.postconditions));
       return stepReads(step)
-        .filter(({ extraFacts, entries }) => extraFacts !== undefined || entries !== undefined)
+        .filter(isExtraRead)
         .map((read) => ({ ...read, index, isUsedEarly: read.mayBeOld === true || early.has(read) }));
     }),
     ({ host }) => host,
