@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
+import type { Cleanup } from './cleanup.ts';
 import { CannotMeasure } from './processes.ts';
 import { isLockKnown, type Lines } from './screen-signs.ts';
 import type { Site } from './site/site.ts';
@@ -17,7 +18,7 @@ export const programs = {
 
 /** How a console is started. By default it is the package, in a terminal of 140x40. */
 export type Start = {
-  readonly program?: keyof typeof programs;
+  readonly program?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly terminal?: readonly [columns: number, rows: number];
 };
@@ -28,6 +29,8 @@ export type ConsoleProcess = {
   until(what: string, holds: (lines: Lines) => boolean): Promise<number>;
   /** From writing `key` until the frame has arrived that `isAnswer` recognises, given the one before the key. */
   press(key: string, isAnswer: (now: Lines, before: Lines) => boolean): Promise<number>;
+  type(text: string): void;
+  lines(): Lines;
   /** CPU ms that it has used so far, by the kernel's count. */
   cpu(): number;
   /** The most bytes that were resident so far. */
@@ -35,12 +38,17 @@ export type ConsoleProcess = {
   stop(): Promise<void>;
 };
 
-/** Starts `weave-console` on the cluster of a site. */
-export const startConsole = (
-  site: Site,
-  { program = 'package', env, terminal: [columns, rows] = [140, 40] }: Start = {},
+/** Where a console runs. `patience` is how long `until` waits, in ms. */
+type Surroundings = Required<Omit<Start, 'program'>> & {
+  readonly cleanup: Cleanup;
+  readonly patience: number;
+};
+
+/** Runs a command that opens the console, in a new terminal. */
+export const openConsole = (
+  [file = '', ...args]: readonly string[],
+  { env, terminal: [columns, rows], cleanup, patience }: Surroundings,
 ): ConsoleProcess => {
-  const [file, ...args] = programs[program];
   const terminal = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, scrollback: 0 });
   // A frame comes in several chunks. Between these marks (synchronized output) the screen is half drawn.
   let isDrawing = false;
@@ -50,11 +58,7 @@ export const startConsole = (
       return false;
     });
   const began = performance.now();
-  const pty = spawn(file, [...args, '--config', site.config], {
-    cols: columns,
-    rows,
-    env: { ...site.env, ...env },
-  });
+  const pty = spawn(file, args, { cols: columns, rows, env });
   const watchers = new Set<(arrived: number) => void>();
   let over = false;
   const ended = new Promise<void>((resolve) =>
@@ -108,10 +112,12 @@ export const startConsole = (
     await ended;
     clearTimeout(hard);
   };
-  site.cleanup.add(stop);
+  cleanup.add(stop);
   return {
+    lines,
+    type: (text) => pty.write(text),
     memory: () => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pty.pid}/status`, 'utf8'))?.[1]) * 1024,
-    until: async (what, holds) => (await moment(what, holds, 20_000 + site.hosts.length * 400)) - began,
+    until: async (what, holds) => (await moment(what, holds, patience)) - began,
     press: async (key, isAnswer) => {
       const before = lines();
       const shown = moment(`the answer to ${JSON.stringify(key)}`, (now) => isAnswer(now, before), 5000);
@@ -128,6 +134,18 @@ export const startConsole = (
     stop,
   };
 };
+
+/** Starts `weave-console` on the cluster of a site. */
+export const startConsole = (
+  site: Site,
+  { program = programs.package, env, terminal = [140, 40] }: Start = {},
+): ConsoleProcess =>
+  openConsole([...program, '--config', site.config], {
+    env: { ...site.env, ...env },
+    terminal,
+    cleanup: site.cleanup,
+    patience: 20_000 + site.hosts.length * 400,
+  });
 
 /** Returns the time that a console takes from its start to a screen of which `holds` is true, and stops it. */
 export const timeUntil = async (

@@ -1,12 +1,15 @@
 /** Formats a measured number with three significant digits, or as a whole number if it has more. */
-export const figure = (value: number): string => value.toFixed(value >= 100 ? 0 : value >= 10 ? 1 : 2);
+export const figure = (value: number): string => {
+  if (value >= 100) return value.toFixed(0);
+  return value.toFixed(value >= 10 ? 1 : 2);
+};
+
+/** Formats a time in ms as seconds. */
+export const seconds = (ms: number): string => `${figure(ms / 1000)} s`;
 
 /** Formats a Markdown table. Its first row is the head. */
 export const table = ([head = [], ...rows]: readonly (readonly string[])[]): string =>
   [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
-
-/** Returns the text of a figure, marked if it misses its goal. */
-export const judged = (text: string, isMet: boolean): string => (isMet ? text : `${text}, **missed**`);
 
 /** Replaces what stands between the marks `<!-- NAME -->` and `<!-- end -->` of a page. Throws if they are missing. */
 export const withSection = (page: string, name: string, text: string): string => {

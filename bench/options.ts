@@ -1,14 +1,25 @@
 import { parseArgs } from 'node:util';
 
-export const partNames = ['grid', 'refresh', 'start', 'keys', 'idle', 'growth'] as const;
+export const partNames = [
+  'grid',
+  'refresh',
+  'start',
+  'keys',
+  'idle',
+  'growth',
+  'changes',
+  'add-growth',
+] as const;
 export type PartName = (typeof partNames)[number];
 
-export const usage = `Usage: npm run bench -- [PART...] [--write | --quick] [--json FILE]
+export const usage = `Usage: npm run bench -- [PART...] [--write | --quick] [--earlier FILE] [--rounds N] [--json FILE]
 
-  PART         ${partNames.join(', ')}; by default all
-  --write      put the figures of each part into docs/performance.md
-  --quick      few samples of 25 peers at most, to try the bench itself
-  --json FILE  write every single value there
+  PART            ${partNames.join(', ')}; by default all
+  --write         put the figures of each part into docs/performance.md
+  --quick         few samples of small clusters, to try the bench itself
+  --earlier FILE  dist/cli.js of an earlier build, to compare with in grid and changes
+  --rounds N      how often each contestant of a comparison runs; by default 3
+  --json FILE     write every single value there
 `;
 
 const isPartName = (word: string): word is PartName => partNames.some((name) => name === word);
@@ -19,10 +30,18 @@ export const parseOptions = (args: readonly string[]) => {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
-      options: { write: { type: 'boolean' }, quick: { type: 'boolean' }, json: { type: 'string' } },
+      options: {
+        write: { type: 'boolean' },
+        quick: { type: 'boolean' },
+        earlier: { type: 'string' },
+        rounds: { type: 'string' },
+        json: { type: 'string' },
+      },
     });
     if (!positionals.every(isPartName) || (values.write && values.quick)) return null;
-    return { ...values, parts: positionals.length > 0 ? positionals : partNames };
+    const rounds = Number(values.rounds ?? (values.quick ? 1 : 3));
+    if (!Number.isInteger(rounds) || rounds < 1) return null;
+    return { ...values, rounds, parts: positionals.length > 0 ? positionals : partNames };
   } catch {
     return null;
   }

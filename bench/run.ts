@@ -1,20 +1,33 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Cleanup } from './cleanup.ts';
+import { programs } from './console.ts';
 import { describeMachine } from './machine.ts';
 import { withSection } from './markdown.ts';
 import { type PartName, parseOptions, usage } from './options.ts';
+import { addGrowth } from './parts/add-growth.ts';
+import { changes } from './parts/changes.ts';
 import { grid } from './parts/grid.ts';
 import { growth } from './parts/growth.ts';
 import { idle } from './parts/idle.ts';
 import { keys } from './parts/keys.ts';
-import type { Bench, Part } from './parts/part.ts';
+import type { Bench, Build, Part } from './parts/part.ts';
 import { refresh } from './parts/refresh.ts';
 import { start } from './parts/start.ts';
 import { CannotMeasure, run } from './processes.ts';
 import { withSite } from './site/site.ts';
 
-const parts: Readonly<Record<PartName, Part>> = { grid, refresh, start, keys, idle, growth };
+const parts: Readonly<Record<PartName, Part>> = {
+  grid,
+  refresh,
+  start,
+  keys,
+  idle,
+  growth,
+  changes,
+  'add-growth': addGrowth,
+};
 const inCheckout = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const page = inCheckout('docs/performance.md');
 
@@ -27,6 +40,14 @@ const build = async (script: string, argument: string): Promise<void> => {
   if (code !== 0) throw new CannotMeasure(`${script} failed: ${stderr.trim()}`);
 };
 
+const earlierBuild = async (file: string): Promise<Build> => {
+  const path = resolve(file);
+  const { code, stdout } = await run(process.execPath, [path, '--version'], { limit: 30_000 });
+  if (code !== 0)
+    throw new CannotMeasure(`${file} does not start. Give dist/cli.js of a checkout that is built.`);
+  return { name: `earlier build (${stdout.trim()})`, program: [process.execPath, path] };
+};
+
 const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> => {
   const options = parseOptions(argv);
   if (options === null) {
@@ -35,10 +56,15 @@ const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> 
   }
   // Later, the load is the bench's own.
   const machine = describeMachine();
+  const builds: Build[] = [{ name: 'weave-console', program: programs.package }];
+  if (options.earlier !== undefined) builds.push(await earlierBuild(options.earlier));
   await build('scripts/build.ts', inCheckout('dist'));
   if (options.parts.includes('start')) await build('scripts/build-binary.ts', process.arch);
   const bench: Bench = {
     isQuick: options.quick ?? false,
+    rounds: options.rounds,
+    builds,
+    cleanup,
     withSite: (size, work) => withSite(size, cleanup, work),
   };
   const results: Record<string, unknown> = { machine };
@@ -73,9 +99,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   });
 const tooLong = setTimeout(() => {
   stopping = true;
-  note('not done in 20 minutes: the machine is too busy to measure anything');
+  note('not done in 40 minutes: the machine is too busy to measure anything');
   void cleanup.run().finally(() => process.exit(1));
-}, 1_200_000);
+}, 2_400_000);
 
 try {
   process.exitCode = await main(process.argv.slice(2), cleanup);

@@ -18,3 +18,24 @@ export const each = async <Item, Result>(
 
 export const repeat = <Result>(times: number, measure: () => Promise<Result>): Promise<Result[]> =>
   each(Array.from({ length: times }), measure);
+
+/** One side of a comparison. */
+export type Contestant<Result> = { readonly name: string; readonly measure: () => Promise<Result> };
+
+/**
+ * Runs all contestants in turn in each round, so that whatever else the machine does slows all of them alike. Returns their
+ * results by name.
+ */
+export const inTurns = async <Result>(
+  rounds: number,
+  contestants: readonly Contestant<Result>[],
+): Promise<Record<string, Result[]>> => {
+  const results: Record<string, Result[]> = {};
+  for (let round = 0; round < rounds; round += 1) {
+    for (const { name, measure } of contestants) {
+      results[name] ??= [];
+      results[name].push(await measure());
+    }
+  }
+  return results;
+};

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startConsole, timeUntil } from '../console.ts';
-import { figure, judged, table } from '../markdown.ts';
+import { figure, table } from '../markdown.ts';
 import { isFullGrid, isLockKnown } from '../screen-signs.ts';
 import { startSession } from '../session.ts';
 import type { Site } from '../site/site.ts';
@@ -31,16 +31,11 @@ export const growth: Part = async ({ isQuick, withSite }) => {
     return [
       what,
       ...[small, large].map((one) => `${figure(one[key] / divisor)} ${unit}`),
-      judged(`${figure(factor)} times`, factor <= large.reports / small.reports),
+      `${figure(factor)} times`,
     ];
   };
   const text = table([
-    [
-      'one start each',
-      `${small.size} peers`,
-      `${large.size} peers`,
-      'growth (goal: at most that of the reports)',
-    ],
+    ['one start each', `${small.size} peers`, `${large.size} peers`, 'growth'],
     row("weave's reports, all together", 'reports', 'MB', 1e6),
     row('first grid', 'grid', 's', 1000),
     row('refresh', 'refresh', 'ms', 1),

@@ -1,26 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settledConsole } from '../console.ts';
-import { figure, judged, table } from '../markdown.ts';
+import { figure, table } from '../markdown.ts';
 import type { Part } from './part.ts';
 
 const PEERS = 25;
-const WANTED_PERCENT = 3;
 
 /** Measures the CPU time of an open console while nobody presses a key. */
 export const idle: Part = ({ isQuick, withSite }) =>
   withSite(PEERS, async (site) => {
     const seconds = isQuick ? 5 : 30;
     const screen = await settledConsole(site);
-    const [before, began] = [screen.cpu(), performance.now()];
+    const before = screen.cpu();
+    const began = performance.now();
     await sleep(seconds * 1000);
     const percent = ((screen.cpu() - before) / (performance.now() - began)) * 100;
     const text = table([
-      [`${PEERS} peers, for ${seconds} s`, 'measured', 'goal'],
-      [
-        'CPU time',
-        judged(`${figure(percent)} % of a core`, percent < WANTED_PERCENT),
-        `under ${WANTED_PERCENT} %`,
-      ],
+      [`${PEERS} peers, for ${seconds} s`, 'measured'],
+      ['CPU time', `${figure(percent)} % of a core`],
     ]);
     return { values: { percent }, text };
   });

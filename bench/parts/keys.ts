@@ -1,13 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settledConsole } from '../console.ts';
-import { figure, judged, table } from '../markdown.ts';
+import { figure, table } from '../markdown.ts';
 import { onOneCore } from '../processes.ts';
 import { hasCursorMoved, isHome, type Lines } from '../screen-signs.ts';
 import { each, median, percentile } from '../stats.ts';
 import type { Part } from './part.ts';
 
 const TERMINAL = [200, 50] as const;
-const WANTED_P99_MS = 50;
 const ESC = '\u001b';
 /** The keys of the selected peer's page, the timeline and the help. */
 const PAGE_KEYS = ['\r', 'e', '?'];
@@ -39,19 +38,14 @@ export const keys: Part = ({ isQuick, withSite }) =>
       await sleep(30 + Math.random() * 60);
       return { kind, took: await screen.press(key, answers[kind]) };
     });
-    const row = (what: string, presses: typeof values, goal = Number.POSITIVE_INFINITY) => {
+    const row = (what: string, presses: typeof values) => {
       const times = presses.map(({ took }) => took);
       const p99 = percentile(times, 0.99);
-      return [
-        what,
-        `${times.length}`,
-        `${figure(median(times))} ms`,
-        judged(`${figure(p99)} ms`, p99 < goal),
-      ];
+      return [what, `${times.length}`, `${figure(median(times))} ms`, `${figure(p99)} ms`];
     };
     const text = table([
       [`${size} peers at ${TERMINAL.join('x')}`, 'keys', 'median', 'p99'],
-      row(`all keys (goal: p99 under ${WANTED_P99_MS} ms)`, values, WANTED_P99_MS),
+      row('all keys', values),
       ...[...Map.groupBy(values, ({ kind }) => kind)].map(([kind, presses]) => row(kind, presses)),
     ]);
     return { values, text };

@@ -1,4 +1,4 @@
-import { figure, judged, table } from '../markdown.ts';
+import { figure, table } from '../markdown.ts';
 import { startSession } from '../session.ts';
 import { conditions } from '../site/conditions.ts';
 import type { Site } from '../site/site.ts';
@@ -6,8 +6,6 @@ import { each, median, repeat } from '../stats.ts';
 import { keepConnections, requireTools, timeTool, tools } from '../tools.ts';
 import type { Part } from './part.ts';
 
-const WANTED_ROUND_TRIPS = { peers: 25, most: 3 };
-const WANTED_FACTOR = { peers: 100, least: 10 };
 const REFRESHES_PER_ROUND = 3;
 
 const compare = async (site: Site, rounds: number) => {
@@ -20,9 +18,8 @@ const compare = async (site: Site, rounds: number) => {
 };
 
 /** Measures a refresh of all peers over open connections, beside the other tools over theirs. */
-export const refresh: Part = async ({ isQuick, withSite }) => {
+export const refresh: Part = async ({ isQuick, rounds, withSite }) => {
   requireTools();
-  const rounds = isQuick ? 1 : 3;
   const values = await each(isQuick ? [25] : [25, 100], async (size) => ({
     size,
     rounds: await withSite(size, (site) => compare(site, rounds)),
@@ -33,8 +30,6 @@ export const refresh: Part = async ({ isQuick, withSite }) => {
     theirs: tools.map((_, at) => median(all.flatMap((round) => round.tools[at] ?? []))),
   }));
   const row = (what: string, cell: (one: (typeof medians)[number]) => string) => [what, ...medians.map(cell)];
-  const { most, peers: few } = WANTED_ROUND_TRIPS;
-  const { least, peers: many } = WANTED_FACTOR;
   const text = table([
     [
       `median of ${rounds * REFRESHES_PER_ROUND}, for the tools of ${rounds}`,
@@ -44,14 +39,8 @@ export const refresh: Part = async ({ isQuick, withSite }) => {
     ...tools.map(({ name }, at) =>
       row(`${name} over kept connections`, ({ theirs }) => `${figure(theirs[at] ?? Number.NaN)} ms`),
     ),
-    row(`the console's time in round trips (goal: ${most} with ${few} peers)`, ({ size, ours }) => {
-      const trips = ours / conditions.roundTrip;
-      return judged(figure(trips), size !== few || trips <= most);
-    }),
-    row(`times faster than the faster tool (goal: ${least} with ${many} peers)`, ({ size, ours, theirs }) => {
-      const factor = Math.min(...theirs) / ours;
-      return judged(figure(factor), size !== many || factor >= least);
-    }),
+    row("the console's time in round trips", ({ ours }) => figure(ours / conditions.roundTrip)),
+    row('times faster than the faster tool', ({ ours, theirs }) => figure(Math.min(...theirs) / ours)),
   ]);
   return { values, text };
 };

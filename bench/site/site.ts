@@ -36,7 +36,8 @@ type Login = Pick<Site, 'hosts' | 'sshd' | 'jumpPort' | 'identity'> & { readonly
 
 /** Writes known_hosts, and an ssh_config with a block for each host. Returns the path of the latter. */
 const writeSshConfig = (folder: string, { hosts, sshd, jumpPort, identity, hostKey }: Login): string => {
-  const [file, knownHosts] = [join(folder, 'ssh_config'), join(folder, 'known_hosts')];
+  const file = join(folder, 'ssh_config');
+  const knownHosts = join(folder, 'known_hosts');
   const names = [`[127.0.0.1]:${jumpPort}`, ...hosts.map(({ address }) => `[${address}]:${sshd.port}`)];
   writeFileSync(knownHosts, names.map((name) => `${name} ${hostKey}\n`).join(''));
   const blocks = [

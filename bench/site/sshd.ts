@@ -50,7 +50,8 @@ const privilegeSeparation = (): void => {
 
 /** Makes the keys of the hosts and of the user in `folder`. Returns the user's key file, and the hosts' public key. */
 export const makeKeys = async (folder: string) => {
-  const [hostKey, identity] = [join(folder, 'host_key'), join(folder, 'id')];
+  const hostKey = join(folder, 'host_key');
+  const identity = join(folder, 'id');
   await Promise.all([makeKey(hostKey), makeKey(identity)]);
   return { identity, hostKey: readFileSync(`${hostKey}.pub`, 'utf8').split(' ').slice(0, 2).join(' ') };
 };
@@ -61,7 +62,8 @@ export const startSshd = async (folder: string, role: 'jump' | 'peers', cleanup:
     throw new CannotMeasure(`${binary} is not installed. apt-get install openssh-server openssh-client`);
   const user = userInfo().username;
   const file = (name: string): string => join(folder, name);
-  const [config, logFile] = [file(`${role}.conf`), file(`${role}.log`)];
+  const config = file(`${role}.conf`);
+  const logFile = file(`${role}.log`);
   const port = await freePort();
   writeFileSync(
     config,

@@ -65,7 +65,8 @@ export const round = async (demo: DemoCluster, screen: Screen, number: number) =
   const ids = stage.peers.map(({ host }) => host.id);
   const [hung = '', rebooted = '', killed = '', left = '', right = ''] = world.dice.shuffle(ids);
   // The menu of faults has only the first and last hosts.
-  const [muted, dropped] = [ids.at(number % 3), ids.at(-1 - (number % 3))];
+  const muted = ids.at(number % 3);
+  const dropped = ids.at(-1 - (number % 3));
 
   replaceJobs(demo, number);
   await faults.run(`mute ${muted}`);

@@ -10,7 +10,7 @@ import { startDemo } from '../../source/demo/cluster.ts';
 import { openScreen } from '../../test/support/program/pty.ts';
 import buildPrograms from '../../test/support/runner/build-programs.ts';
 import { describeMachine } from '../machine.ts';
-import { judged, table, withSection } from '../markdown.ts';
+import { table, withSection } from '../markdown.ts';
 import { conditions } from '../site/conditions.ts';
 import { round, SPEED, untilHealthy } from './round.ts';
 import { FEWEST_ROUNDS, lowest, measures, type Sample, shown, verdictOf } from './verdict.ts';
@@ -91,7 +91,7 @@ for (let minute = 1; minute <= minutes; minute++) {
 const verdict = verdictOf(samples);
 const section = `${table([
   ['', 'after the warm-up', 'at the end', 'goal'],
-  ...verdict.map(({ name, from, to, goal, passes }) => [name, from, judged(to, passes), goal]),
+  ...verdict.map(({ name, from, to, goal, passes }) => [name, from, passes ? to : `${to}, **failed**`, goal]),
 ])}
 
 Measured by \`npm run soak -- --minutes ${minutes} --peers ${peers} --containers ${containers}\` on ${machine}.`;

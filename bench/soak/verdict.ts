@@ -40,7 +40,8 @@ const slopeOf = (values: readonly number[]): number =>
 export const verdictOf = (samples: readonly Sample[]) => {
   const third = Math.floor(samples.length / 3);
   const warm = samples.slice(third);
-  const [first, last] = [warm[0], warm.at(-1)];
+  const first = warm[0];
+  const last = warm.at(-1);
   if (samples.length < FEWEST_ROUNDS || first === undefined || last === undefined)
     throw new RangeError(`a verdict needs ${FEWEST_ROUNDS} rounds`);
   const settled = lowest(samples.slice(-third));

@@ -1,0 +1,80 @@
+import { addressOn } from '../../scripts/lab/network.ts';
+import { environmentFile, unitFile } from '../../scripts/lab/weave.ts';
+import { addByGuide, removeByGuide } from '../change/guide.ts';
+import { type RealCluster, startRealCluster, WEAVE_VERSION } from '../change/real-cluster.ts';
+import { timeChange } from '../change/time-change.ts';
+import type { Cleanup } from '../cleanup.ts';
+import { seconds, table } from '../markdown.ts';
+import { CannotMeasure } from '../processes.ts';
+import { inTurns, median } from '../stats.ts';
+import type { Build, Part } from './part.ts';
+
+/** A way to add or remove the spare host. It returns how long that took, in ms. */
+type Method = (change: 'add' | 'remove') => Promise<number>;
+
+const byConsole =
+  ({ lab, spare }: RealCluster, { program }: Build, cleanup: Cleanup): Method =>
+  (change) =>
+    timeChange(
+      lab.onWorkstation([...program, change, spare, '--peers', addressOn('login', 1)]),
+      lab.home,
+      cleanup,
+    );
+
+const byGuide =
+  (cluster: RealCluster): Method =>
+  async (change) => {
+    const began = performance.now();
+    await (change === 'add' ? addByGuide(cluster) : removeByGuide(cluster));
+    return performance.now() - began;
+  };
+
+/** Throws unless the spare host is in the file and among the links of every peer, or else of none. */
+const requireResult = async ({ peers, spare, ssh }: RealCluster, isPeer: boolean): Promise<void> => {
+  const checkPeer = async (peer: string) => {
+    const output = await ssh(peer, `cat ${environmentFile} && curl -fsS 127.0.0.1:6784/status/connections`);
+    const lines = output.split('\n').filter((line) => line.includes(spare));
+    const isListed = lines.some((line) => line.startsWith('PEERS='));
+    const isLinked = lines.some((line) => line.includes(' established '));
+    if (isListed !== isPeer || isLinked !== isPeer)
+      throw new CannotMeasure(`the change has not reached ${peer}:\n${output}`);
+  };
+  await Promise.all(peers.map(checkPeer));
+};
+
+/** Adds the spare host, removes it, and leaves it as it was for the next contestant. */
+const addAndRemove = async (cluster: RealCluster, method: Method) => {
+  const { spare, ssh } = cluster;
+  const add = await method('add');
+  // With its first address the new peer gets a range, which it must hand over when it leaves.
+  await ssh(spare, 'weave expose && weave hide');
+  await requireResult(cluster, true);
+  const remove = await method('remove');
+  await requireResult(cluster, false);
+  await ssh(
+    spare,
+    `rm -f ${environmentFile}* ${unitFile} && systemctl daemon-reload && systemctl reset-failed`,
+  );
+  return { add, remove };
+};
+
+/** Measures `add` and `remove` with real weave, beside the commands of Weave's guide. */
+export const changes: Part = async ({ isQuick, rounds, builds, cleanup }) => {
+  const size = isQuick ? 3 : 5;
+  const cluster = await startRealCluster(size, cleanup);
+  const contestant = (name: string, method: Method) => ({
+    name,
+    measure: () => addAndRemove(cluster, method),
+  });
+  const values = await inTurns(rounds, [
+    ...builds.map((build) => contestant(build.name, byConsole(cluster, build, cleanup))),
+    contestant("the guide's commands over SSH", byGuide(cluster)),
+  ]).finally(() => cluster.lab.destroy());
+  const rows = Object.entries(values).map(([name, times]) => [
+    name,
+    seconds(median(times.map(({ add }) => add))),
+    seconds(median(times.map(({ remove }) => remove))),
+  ]);
+  const head = [`${size} peers with weave ${WEAVE_VERSION}, median of ${rounds}`, 'add', 'remove'];
+  return { values, text: table([head, ...rows]) };
+};
