@@ -65,6 +65,8 @@ it.each<Case>([
   ['the rollback of an MTU', 'peers 2 spares 0', 'ran:unit-restart#2+1s restore sender', 'set-mtu anna'],
   ['heal', 'peers 5 spares 0 apart', '', 'heal anna'],
   ['move', 'peers 3 spares 0 moved', '', 'move anna h3'],
+  ['add, with edits on three peers at once', 'peers 4', '', 'add anna h5'],
+  ['remove, with edits on three peers at once', 'peers 5 spares 0', '', 'remove anna h2'],
   ['add of three', 'peers 2 spares 3', '', 'add anna h3,h4,h5'],
   ['replace of a living peer', 'peers 2', '', 'replace anna h2,h3'],
   ['replace of a dead peer', 'peers 3', '0s die h3', 'replace anna h3,h4'],

@@ -98,8 +98,8 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     return call(machine, 'systemctl', 'start', '--', unit);
   },
   'bridge-mtu': ({ host }, [, , , , mtu]) => {
-    const usual = host.path.hasFastdp ? 1376 : 65_535;
-    if (host.bridge !== null) host.path.mtu = mtu === 'default' ? usual : Number(mtu);
+    if (host.bridge !== null)
+      host.path.mtu = mtu !== 'default' ? Number(mtu) : host.path.hasFastdp ? 1376 : 65_535;
     return result(0);
   },
   'weave-connect': weave,

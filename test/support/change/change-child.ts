@@ -25,6 +25,7 @@ export type ChildTask = {
   /** Where it dies; behind that step it dies, too, in case the step was not run. */
   readonly die: { readonly step: string; readonly when: Moment; readonly by?: 'SIGSTOP' } | null;
   readonly expects: readonly string[];
+  readonly confirmsGroups?: boolean;
   /** Hosts that its config lacks. */
   readonly unknown?: readonly string[];
 };
@@ -74,18 +75,23 @@ const resume = async (service: ChangeService, change: ChangeRequest): Promise<Ac
 };
 
 const run = async (task: ChildTask): Promise<void> => {
-  let at = '';
   const die = (step: string, when: Moment | 'behind') => end(step, when, task.die?.by);
   const dies = (step: string, when: Moment): boolean => task.die?.step === step && task.die.when === when;
   const behind = (step: string): boolean => {
     const ids = maintenance.snapshot().steps.map(({ id }) => id);
     return task.die !== null && ids.indexOf(step) > ids.indexOf(task.die.step);
   };
-  const watched = (shell: ChangingShell): ChangingShell => ({
+  const stepRunningOn = (host: string): string => {
+    const { run, steps } = maintenance.snapshot();
+    const running = steps.filter((_, index) => run.phases[index]?.phase === 'running');
+    return (running.find(({ on }) => on === host) ?? running[0])?.id ?? '';
+  };
+  const watched = (on: string, shell: ChangingShell): ChangingShell => ({
     open: (command, onLine) => shell.open(command, onLine),
     change: async (command, options) => {
       if (command.name === 'lock-release' && task.die?.when === 'release') die(task.die.step, 'release');
       if (!command.name.startsWith('fenced-')) return shell.change(command, options);
+      const at = stepRunningOn(on);
       if (dies(at, 'intent')) die(at, 'intent');
       if (dies(at, 'sent') || dies(at, 'running')) await tell({ kind: 'sending', step: at });
       const outcome = await shell.change(command, options);
@@ -94,7 +100,7 @@ const run = async (task: ChildTask): Promise<void> => {
       return outcome;
     },
   });
-  const { session, service, close } = openConsole({ ...task, onChange: (_on, shell) => watched(shell) });
+  const { session, service, close } = openConsole({ ...task, onChange: watched });
   // The fast clock shortens the service's own wait to less than the logins take on a busy machine.
   await waitUntil(session, () => session.snapshot().view.peers.every(({ host }) => host.poll) || null);
   let maintenance: ActiveChange;
@@ -107,8 +113,8 @@ const run = async (task: ChildTask): Promise<void> => {
   await tell({ kind: 'began' });
   const { last: _, ...driven } = await drive(maintenance, {
     expects: task.expects,
+    confirmsGroups: task.confirmsGroups,
     onReady: (step) => {
-      at = step;
       if (behind(step)) die(step, 'behind');
       if (dies(step, 'ready')) die(step, 'ready');
     },

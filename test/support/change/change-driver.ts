@@ -19,6 +19,8 @@ export type Human = {
   readonly pausesAt?: string;
   /** What to do about a step that stays uncertain: try it again, or stop there. */
   readonly uncertain?: 'retry' | 'stop';
+  /** Whether one answer confirms a whole group, as on the screen. By default each step is confirmed alone. */
+  readonly confirmsGroups?: boolean;
   /** Called when a step is about to be confirmed, with its id. */
   readonly onReady?: (step: string) => void;
   readonly onRunning?: (step: string) => void;
@@ -139,6 +141,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
           maintenance.send({
             kind: 'confirmed',
             confirmationId: phase.confirmationId,
+            group: human.confirmsGroups,
             ...(step.confirmWord !== undefined ? { typed: step.confirmWord } : {}),
           });
           if (stuck) fail('It could not be confirmed.');

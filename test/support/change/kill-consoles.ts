@@ -25,10 +25,12 @@ export const killConsoles = async (
   {
     expects = [],
     unknown,
+    confirmsGroups,
     onNews,
   }: {
     readonly expects?: readonly string[];
     readonly unknown?: readonly string[];
+    readonly confirmsGroups?: boolean;
     readonly onNews?: (news: ChildNews) => void;
   } = {},
 ): Promise<{ readonly killed: readonly string[]; readonly end: Extract<Ended, { kind: 'ended' }> }> => {
@@ -48,6 +50,7 @@ export const killConsoles = async (
       die,
       expects,
       unknown,
+      confirmsGroups,
     } as const;
     const ended = await runConsole(site, task, onNews);
     if (ended.kind === 'killed') killed.push(ended.at);

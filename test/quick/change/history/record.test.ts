@@ -61,7 +61,7 @@ const lockOf = (
 const paused = (): PlayedChange => {
   const stage = addStage();
   stage.reports[host('h2')] = { ...traced('18-golden-add/0-before', 'h2'), version: '2.8.0' };
-  const change = adding({ stage }).until(list('h2'), 'running');
+  const change = adding({ stage }).until(list('h2'), 'ready').until(list('h2'), 'running');
   change.send({ kind: 'pause' });
   change.toQuestion();
   return change;
