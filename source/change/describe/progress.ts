@@ -52,7 +52,8 @@ const progressLines = (phase: StepPhase | undefined): readonly DraftLine[] => {
 /** Returns the symbol for the progress of a host whose steps have these indexes. */
 const hostMark = ({ phases, at }: Run, indexes: readonly number[]): string => {
   if (indexes.every((index) => phases[index]?.phase === 'skipped')) return '–';
-  return indexes.every((index) => index < at) ? '✔' : indexes.some((index) => index <= at) ? '◐' : '·';
+  if (indexes.every((index) => index < at)) return '✔';
+  return indexes.every((index) => phases[index]?.phase === 'waiting') ? '·' : '◐';
 };
 
 /** Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between two hosts. */
@@ -72,7 +73,8 @@ export const runningPanel = (
   const hosts = group.map(({ on, mark }) => `${mark} ${hostName(run, on)}`);
   const done = group.filter(({ mark }) => mark === '✔').length;
   const title = group.length > 0 ? msg`${stage?.title}: ${done} of ${group.length} done` : step.title;
-  const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
+  const isInBatch = run.phases.some(({ phase }, index) => index > run.at && phase !== 'waiting');
+  const after = group.length > 0 && !isInBatch && step.on !== null ? hostName(run, step.on) : 'this step';
   const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
     'busy',

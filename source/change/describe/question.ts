@@ -75,6 +75,12 @@ const failureLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
   ]);
 };
 
+/** Says in which order these steps on several hosts run. */
+const describeOrder = (steps: readonly Step[]): string => {
+  const batched = steps.filter((one) => commandOf(one)?.batch !== undefined);
+  return batched.length > 2 ? 'all at once after the first' : 'one after the other';
+};
+
 /** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel => {
   const isTyped = step.confirmWord !== undefined;
@@ -105,7 +111,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
         ? panelAction('yes', step.action.when, step.label ?? step.action.when)
         : panelAction(
             'yes',
-            msg`${lowerFirst(title)}${many ? ', one after the other' : ''}`,
+            many ? msg`${lowerFirst(title)}, ${describeOrder(group)}` : lowerFirst(title),
             answerLabel(run, step, group),
           ),
       ...(many

@@ -187,17 +187,15 @@ export const changes = {
   typed: () => removing().until('disable', 'ready'),
   running: () =>
     then(adding().until(list, 'ready'), yes, (one) => {
-      for (let turn = 0; turn < 2; turn += 1) {
-        one.ends();
-        one.pass(2);
-      }
+      one.ends();
+      one.pass(2);
     }),
   verifying: () =>
     then(
       removing().until('reset', 'ready'),
       yes,
       (one) => one.ends(),
-      (one) => one.pass(12),
+      (one) => one.pass(4),
     ),
   failed: () =>
     then(adding().until(list, 'ready'), yes, (one) => one.ends(ended(65, 'the file was changed meanwhile'))),

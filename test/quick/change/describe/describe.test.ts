@@ -20,10 +20,13 @@ it('asks for those hosts of a group at once that were shown together', () => {
     const { lines, actions } = describeChange({ ...run, phases }, steps, now, { ticket: '' });
     return [lines[0]?.text, actions[0]?.does];
   };
-  expect(asks()).toEqual(['Update PEERS on 5 peers?', 'update PEERS on 5 peers, one after the other']);
+  expect(asks()).toEqual([
+    'Update PEERS on 5 peers?',
+    'update PEERS on 5 peers, all at once after the first',
+  ]);
   expect(asks(`list:${host('h3')}`)).toEqual([
     'Update PEERS on 4 peers?',
-    'update PEERS on 4 peers, one after the other',
+    'update PEERS on 4 peers, all at once after the first',
   ]);
   expect(asks(...['h2', 'h3', 'h4', 'h5'].map((name) => `list:${host(name)}`))[1]).toMatch(
     /^add .* to PEERS on h1$/,
