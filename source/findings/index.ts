@@ -71,7 +71,8 @@ export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, 
 /** Returns what these finders report, without what a running change causes, and without the effects of an earlier finding. */
 const runFinders = (context: FindingContext, some: readonly Finder[]): readonly RawFinding<FindingId>[] => {
   const all = some.flatMap((find) => find(context));
-  const [explained, down] = [new Set<HostAddress>(), new Set(findMoves(context).map(({ host }) => host))];
+  const explained = new Set<HostAddress>();
+  const down = new Set(findMoves(context).map(({ host }) => host));
   return all.filter(({ id, severity, peers, suggestedChange, culprits = peers }) => {
     const { suppressedBy, isUnreachable } = traitsOf({ id });
     const isIn = (set: ReadonlySet<HostAddress>) =>
@@ -124,7 +125,10 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
 
 /** Returns all findings in the order in which a person should work on them: worst first, but effects after all other problems. */
 export const findingsInWorkOrder = (view: ClusterView): readonly Finding[] => {
-  const rank = ({ severity, isEffect }: Finding) => (severity === 'info' ? 2 : isEffect ? 1 : 0);
+  const rank = ({ severity, isEffect }: Finding) => {
+    if (severity === 'info') return 2;
+    return isEffect ? 1 : 0;
+  };
   return collectFindings(view).toSorted((a, b) => rank(a) - rank(b));
 };
 
@@ -163,6 +167,30 @@ const fittingTitle = ({ title, namelessTitle = title }: Finding, length: number)
   return namelessTitle.length < Math.min(title.length, length + 5) ? namelessTitle : undefined;
 };
 
+/** Returns the headline for a cluster with nothing worse than notes. It says what is not known yet. */
+const describeWithoutProblems = (view: ClusterView): StatusText => {
+  // Most findings leave out the hosts that a running change is about.
+  const changing = changedHosts(view.change);
+  const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');
+  if (target) {
+    const state =
+      currentHost(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;
+    return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
+  }
+  if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };
+  const late = collectFindings(view).flatMap(({ id, peers }) => (id === 'reading-timed-out' ? peers : []));
+  if (late.length > 0) {
+    const hosts =
+      late.length > 3 ? plural(late.length, 'host') : late.map((id) => displayName(view, id)).join(' ');
+    return { tone: 'good', text: `healthy, but reading ${hosts} ran out of time`, short: 'healthy so far' };
+  }
+  const upgrade = upgradeProgress(view.peers);
+  if (upgrade !== null) return { tone: 'good', text: `upgrade: ${upgrade}` };
+  return uncheckedPeers(view).length + untestedFilters(view).length > 0
+    ? { tone: 'good', text: 'healthy, firewall not checked', short: 'healthy so far' }
+    : { tone: 'good', text: 'healthy' };
+};
+
 /** Returns the headline for the health of the cluster: its worst problem, or `healthy`. `isCount`: it only counts the findings, or their hosts. */
 export const describeHealth = (view: ClusterView): StatusText & { readonly isCount?: boolean } => {
   if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
@@ -172,36 +200,15 @@ export const describeHealth = (view: ClusterView): StatusText & { readonly isCou
   if (split)
     return { tone: 'critical', text: split.length <= MAX_HEADLINE ? split : 'SPLIT', short: 'SPLIT' };
   const [mostSevere] = open;
-  if (mostSevere === undefined) {
-    // Most findings leave out the hosts that a running change is about.
-    const changing = changedHosts(view.change);
-    const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');
-    if (target) {
-      const state =
-        currentHost(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;
-      return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
-    }
-    if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };
-    const late = collectFindings(view).flatMap(({ id, peers }) => (id === 'reading-timed-out' ? peers : []));
-    if (late.length > 0) {
-      const hosts =
-        late.length > 3 ? plural(late.length, 'host') : late.map((id) => displayName(view, id)).join(' ');
-      return { tone: 'good', text: `healthy, but reading ${hosts} ran out of time`, short: 'healthy so far' };
-    }
-    const upgrade = upgradeProgress(view.peers);
-    if (upgrade !== null) return { tone: 'good', text: `upgrade: ${upgrade}` };
-    return uncheckedPeers(view).length + untestedFilters(view).length > 0
-      ? { tone: 'good', text: 'healthy, firewall not checked', short: 'healthy so far' }
-      : { tone: 'good', text: 'healthy' };
-  }
+  if (mostSevere === undefined) return describeWithoutProblems(view);
   const title = fittingTitle(mostSevere, MAX_HEADLINE);
   const count = plural(open.length, 'finding');
+  const { namelessTitle } = mostSevere;
+  const isNamelessShorter = title && namelessTitle && namelessTitle.length < title.length;
   return {
     tone: mostSevere.severity,
     text: title ?? count,
-    ...(mostSevere.namelessTitle &&
-      title &&
-      mostSevere.namelessTitle.length < title.length && { nameless: mostSevere.namelessTitle }),
+    ...(isNamelessShorter && { nameless: namelessTitle }),
     short: fittingTitle(mostSevere, MAX_SHORT_HEADLINE) ?? count,
     ...(title !== mostSevere.title && { isCount: true }),
   };

@@ -34,11 +34,14 @@ const reportUnexplainedLinks = (context: FindingContext, links: readonly Missing
   const ports = waitsForUdp
     ? describeUdpPorts(context, causes)
     : `${firewallPorts(findWeavePort(context, ...causes))} between these hosts`;
+  const evidence = waitsForUdp
+    ? 'TCP connects, but no UDP heartbeat has come through yet.'
+    : 'Weave runs at both ends. The cause is not known yet.';
   return findingAbout(causes, {
     id: 'link-missing',
     symptom: 'no-link',
     title: describeMissingLinks(context, links),
-    because: `${waitsForUdp ? 'TCP connects, but no UDP heartbeat has come through yet.' : 'Weave runs at both ends. The cause is not known yet.'}${describeDetour(context, links)}`,
+    because: `${evidence}${describeDetour(context, links)}`,
     remedy: `A new link needs a few seconds. If this stays, open ${ports}.`,
   });
 };
@@ -113,29 +116,34 @@ const reportByState = (context: FindingContext, ids: readonly HostAddress[]): re
   );
 };
 
-/**
- * Completes the findings, so that each peer that isn't ready is named by one. A peer is added to the finding that explains
- * its state. If there is none, its symptom is reported at once: most causes take time to prove, and `status` looks only
- * once.
- */
-export const withSymptoms = (context: FindingContext, found: readonly Found[]): readonly Found[] => {
-  const { changing, missingLinks } = context;
-  const unready = membersWhere(
-    context,
-    (peer) => peer.state !== 'ready' && (changing.includes(peer.id) || !isTooEarly(peer, context.at)),
-  );
-  if (unready.length === 0) return found;
-  const causes = found.filter(explainsLinks);
+/** Groups the missing links by the finding that explains them, or undefined. Those of a running change are left out. */
+const groupLinksByCause = ({ changing, missingLinks }: FindingContext, causes: readonly Found[]) => {
   const causeOf = ({ ends, atFault }: MissingLink) =>
     causes.find(({ id, peers, culprits = peers }) =>
       traitsOf({ id }).isLinkFault
         ? atFault.every((end) => peers.includes(end))
         : ends.some((end) => culprits.includes(end)),
     );
-  const links = Map.groupBy(
+  return Map.groupBy(
     missingLinks.filter(({ atFault }) => atFault.some((id) => !changing.includes(id))),
     causeOf,
   );
+};
+
+/**
+ * Completes the findings, so that each peer that isn't ready is named by one. A peer is added to the finding that explains
+ * its state. If there is none, its symptom is reported at once: most causes take time to prove, and `status` looks only
+ * once.
+ */
+export const withSymptoms = (context: FindingContext, found: readonly Found[]): readonly Found[] => {
+  const { changing } = context;
+  const unready = membersWhere(
+    context,
+    (peer) => peer.state !== 'ready' && (changing.includes(peer.id) || !isTooEarly(peer, context.at)),
+  );
+  if (unready.length === 0) return found;
+  const causes = found.filter(explainsLinks);
+  const links = groupLinksByCause(context, causes);
   const all = [
     ...found,
     ...reportUnexplainedLinks(context, links.get(undefined) ?? []),

@@ -4,7 +4,7 @@ import { reportAddressShortage } from './addresses/address-shortage.ts';
 import { reportNotPrimed } from './addresses/not-primed.ts';
 import { reportSeededApart } from './addresses/split.ts';
 import { reportUnreachableOwners } from './addresses/unreachable-owners.ts';
-import { reportDrift, reportUnconfiguredPeers } from './config/drift.ts';
+import { reportDrift } from './config/drift.ts';
 import {
   reportLaunchOutsideUnit,
   reportUneditableLists,
@@ -12,6 +12,7 @@ import {
 } from './config/launch-setup.ts';
 import { reportPendingRange, reportPendingSettings } from './config/pending-settings.ts';
 import { reportStartObstacles } from './config/start-failures.ts';
+import { reportUnconfiguredPeers } from './config/unconfigured-peers.ts';
 import type { FindingContext, RawFinding } from './finding.ts';
 import { reportMovedPeers } from './membership/moved-peers.ts';
 import { reportDuplicateHosts, reportNameCollisions } from './membership/name-collisions.ts';

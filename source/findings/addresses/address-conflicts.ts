@@ -5,6 +5,7 @@ import { groupByOwnership } from '../../cluster/ipam/owners.ts';
 import { isProvenConflict, type RingConflict } from '../../cluster/ipam/ring-conflicts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
+  type Advice,
   excerpt,
   type FindingContext,
   inConfigOrder,
@@ -30,6 +31,42 @@ const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] 
   return !lasts && !minority.includes(old) && minority.some((id) => linked.includes(id));
 };
 
+/** Returns the peers whose data about a range is probably the wrong one. */
+const suspectsOf = (
+  context: FindingContext,
+  { kind, token, peers: owners }: RingConflict,
+): readonly HostAddress[] => {
+  // Here the majority may be wrong: only the owner has the newest data at first.
+  if (kind === 'stuck') return owners;
+  const minority = minorityAbout(context, token);
+  if (minority.length > 0) return minority;
+  return kind === 'two-owners'
+    ? context.space.rings.flatMap(({ observers }) => observers)
+    : owners.slice(0, 1);
+};
+
+/** Advises a reset only once it is certain that there is a conflict, and which side is the smaller one. */
+const adviseOnConflict = (
+  context: FindingContext,
+  conflict: RingConflict | undefined,
+  isCertain: boolean,
+): Advice => {
+  if (!isCertain)
+    return {
+      remedy:
+        'Check again in a minute: a running change looks the same. Make no other change until this is gone.',
+    };
+  if (conflict && isSpreading(context, conflict))
+    return {
+      remedy:
+        'Make no other change. Check again in a minute: the other peers may not know the new owner yet.',
+    };
+  return {
+    remedy: 'Make no other change. Reset weave on the smaller side only. Its containers lose the network.',
+    suggestedChange: conflict && suggestChange(resetPeer.kind, minorityAbout(context, conflict.token)[0]),
+  };
+};
+
 /**
  * Reports that the peers disagree on who owns addresses, so that two containers may get the same one. If gossip only fails
  * to update some peers, the finding is a warning about old address data.
@@ -48,15 +85,6 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
     ...conflicts.flatMap((conflict) => conflict.peers),
     ...refusals.map(({ from }) => from),
   ]);
-  const wrong = conflicts.flatMap(({ kind, token, peers: owners }) => {
-    // Here the majority may be wrong: only the owner has the newest data at first.
-    if (kind === 'stuck') return owners;
-    const minority = minorityAbout(context, token);
-    if (minority.length > 0) return minority;
-    return kind === 'two-owners'
-      ? context.space.rings.flatMap(({ observers }) => observers)
-      : owners.slice(0, 1);
-  });
   const isOnlyOld = refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck');
   // Gossip stops at a cut network before weave notices it. The missing links are the finding then.
   if (isOnlyOld && context.missingLinks.some(({ ends }) => ends.some((id) => peers.includes(id)))) return [];
@@ -71,23 +99,14 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
       remedy: msg`Do not reset any peer. Restart weave on ${listHosts(peers)}, one after the other: each gets the new data when it connects.`,
       suggestedChange: suggestRestart(peers[0]),
     };
-  const mustWait = first !== undefined && isSpreading(context, first);
   return {
     id: 'ring-divergence',
     severity: isCertain ? 'critical' : 'warning',
     peers,
-    culprits: conflicts.length === 0 ? peers : wrong,
+    culprits: conflicts.length === 0 ? peers : conflicts.flatMap((one) => suspectsOf(context, one)),
     title: msg`${isCertain ? 'Address conflict' : 'Possible address conflict'}: ${listHosts(peers)}`,
     because: msg`${because} Two containers can get the same address.`,
-    remedy: !isCertain
-      ? 'Check again in a minute: a running change looks the same. Make no other change until this is gone.'
-      : mustWait
-        ? 'Make no other change. Check again in a minute: the other peers may not know the new owner yet.'
-        : 'Make no other change. Reset weave on the smaller side only. Its containers lose the network.',
-    suggestedChange:
-      isCertain && first && !mustWait
-        ? suggestChange(resetPeer.kind, minorityAbout(context, first.token)[0])
-        : undefined,
+    ...adviseOnConflict(context, first, isCertain),
   };
 };
 

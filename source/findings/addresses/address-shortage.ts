@@ -18,10 +18,9 @@ const explainWaits = (context: FindingContext, waiting: readonly Member[], fullR
   if (fullRange !== null) return { because: [...sentences, fullRange].join(' '), remedy: FREE_SOME };
   if (waits.some(({ subnet }) => isSubnetFull(context, subnet)))
     return { because: sentences.join(' '), remedy: FREE_SUBNET };
+  const noneFree = 'Weave has no free address there, and no other peer has given it one yet.';
   return {
-    because: [...sentences, 'Weave has no free address there, and no other peer has given it one yet.'].join(
-      ' ',
-    ),
+    because: [...sentences, noneFree].join(' '),
     remedy:
       'If this stays, their subnet is full, or the peers with free addresses are unreachable: weave status ipam.',
   };

@@ -23,21 +23,21 @@ const adviseOnQuorum = (context: FindingContext, { id, facts }: Member, { remedy
   const rightLists = ruleHosts(context, peerListRule, 'ok');
   const [source] = rightLists;
   const then = 'Then restart weave there, and prime again.';
-  if (source === undefined || !ruleFailsOn(context, peerListRule, [id]))
+  if (source === undefined || !ruleFailsOn(context, peerListRule, [id])) {
+    const onlyNeedsRestart = rightLists.includes(id) && configuredConsensus(facts) === null;
     return {
-      remedy:
-        rightLists.includes(id) && configuredConsensus(facts) === null
-          ? msg`PEERS on ${hostRef(id)} is right now. Restart weave there, and prime again.`
-          : remedy,
+      remedy: onlyNeedsRestart
+        ? msg`PEERS on ${hostRef(id)} is right now. Restart weave there, and prime again.`
+        : remedy,
       suggestedChange: suggestRestart(id),
     };
+  }
   const byHand = adviseEditByHand(context, [id]);
-  return byHand
-    ? { remedy: msg`${byHand} ${then}` }
-    : {
-        remedy: msg`Sync the config to correct PEERS on ${hostRef(id)}. ${then}`,
-        suggestedChange: suggestChange(syncConfig.kind, source),
-      };
+  if (byHand) return { remedy: msg`${byHand} ${then}` };
+  return {
+    remedy: msg`Sync the config to correct PEERS on ${hostRef(id)}. ${then}`,
+    suggestedChange: suggestChange(syncConfig.kind, source),
+  };
 };
 
 /** Reports that prime on this peer needs the wrong number of peers. */
@@ -54,43 +54,67 @@ const reportWrongQuorum = (context: FindingContext, peer: Member) => {
   });
 };
 
+/** Reports that nobody has run prime. */
+const reportIdle = (context: FindingContext) => {
+  if (context.quorum.ipam.phase !== 'idle') return [];
+  const { configured, cliques } = context.quorum.mesh;
+  const idle = membersWhere(context, ({ report }) => report !== null);
+  return findingAbout(idle, {
+    id: 'not-primed',
+    subject: [],
+    title: 'Not primed yet',
+    because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
+    remedy: 'When all peers are up, run weave prime on one of them.',
+    // Prime on a peer outside the largest group may wait forever.
+    suggestedChange: suggestChange(primePeer.kind, idle.find((id) => cliques[0]?.includes(id)) ?? idle[0]),
+  });
+};
+
+/** Reports that prime on the `electors` waits for more peers. */
+const reportWaitingPrime = (
+  context: FindingContext,
+  electors: readonly Member[],
+  hasWrongQuorum: boolean,
+) => {
+  const { phase, quorum, known } = context.quorum.ipam;
+  if (phase !== 'awaiting-consensus' || quorum === null || known === null || known >= quorum) return [];
+
+  const waiting = electors.map(({ id }) => id);
+  const absent = membersWhere(context, ({ id }) => !electors.some(({ reported }) => reported?.sees.has(id)));
+  const finding = {
+    id: 'awaiting-consensus',
+    title: `Prime is waiting: ${known} of ${quorum} needed peers up`,
+    because:
+      absent.length > 0
+        ? msg`${listHosts(waiting)} can't see ${listHosts(absent)}.`
+        : msg`${listHosts(waiting)} sees all peers, and still counts ${known}.`,
+  } as const;
+
+  const { configured } = context.quorum.mesh;
+  const waitsForever = hasWrongQuorum && quorum > configured;
+  if (waitsForever)
+    return findingAbout(waiting, {
+      ...finding,
+      remedy: `Correct the quorum first: the cluster has only ${configured} peers.`,
+      isEffect: true,
+    });
+
+  const stopped = absent.find((id) => findMember(context, id)?.state === 'stopped');
+  const missing = absent.length > 0 ? listHosts(absent) : 'the missing peers';
+  return findingAbout(waiting, {
+    ...finding,
+    remedy: msg`Start or reconnect ${missing}. The prime then finishes by itself.`,
+    suggestedChange: suggestRestart(stopped) ?? suggestChange(primePeer.kind, waiting[0]),
+  });
+};
+
 /** Reports that no addresses are allocated: nobody ran prime, prime waits for peers, or it has the wrong quorum. */
 export const reportNotPrimed = (context: FindingContext) => {
-  const { peers } = context;
-  const { phase, quorum, known } = context.quorum.ipam;
-  const { configured, cliques } = context.quorum.mesh;
-  const electors = peers.filter(({ ipam }) => ipam.phase === 'awaiting-consensus');
-  const waiting = electors.map(({ id }) => id);
-  const idle = phase === 'idle' ? membersWhere(context, ({ report }) => report !== null) : [];
-  const isShort = phase === 'awaiting-consensus' && quorum !== null && known !== null && known < quorum;
-  const absent = membersWhere(context, ({ id }) => !electors.some(({ reported }) => reported?.sees.has(id)));
-  const stopped = absent.find((id) => findMember(context, id)?.state === 'stopped');
+  const electors = context.peers.filter(({ ipam }) => ipam.phase === 'awaiting-consensus');
   const wrongQuorums = electors.flatMap((peer) => reportWrongQuorum(context, peer));
-  const waitsForever = isShort && quorum > configured && wrongQuorums.length > 0;
   return [
-    ...findingAbout(idle, {
-      id: 'not-primed',
-      subject: [],
-      title: 'Not primed yet',
-      because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
-      remedy: 'When all peers are up, run weave prime on one of them.',
-      // Prime on a peer outside the largest group may wait forever.
-      suggestedChange: suggestChange(primePeer.kind, idle.find((id) => cliques[0]?.includes(id)) ?? idle[0]),
-    }),
-    ...findingAbout(isShort ? waiting : [], {
-      id: 'awaiting-consensus',
-      title: `Prime is waiting: ${known} of ${quorum} needed peers up`,
-      because:
-        absent.length > 0
-          ? msg`${listHosts(waiting)} can't see ${listHosts(absent)}.`
-          : msg`${listHosts(waiting)} sees all peers, and still counts ${known}.`,
-      ...(waitsForever
-        ? { remedy: `Correct the quorum first: the cluster has only ${configured} peers.`, isEffect: true }
-        : {
-            remedy: msg`Start or reconnect ${absent.length > 0 ? listHosts(absent) : 'the missing peers'}. The prime then finishes by itself.`,
-            suggestedChange: suggestRestart(stopped) ?? suggestChange(primePeer.kind, waiting[0]),
-          }),
-    }),
+    ...reportIdle(context),
+    ...reportWaitingPrime(context, electors, wrongQuorums.length > 0),
     ...wrongQuorums,
   ];
 };

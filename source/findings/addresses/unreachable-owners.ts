@@ -13,6 +13,7 @@ import type { RemovedPeer } from '../../cluster/members/removed-peers.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
+  type Advice,
   adviceWithCommands,
   type FindingContext,
   findingAbout,
@@ -46,7 +47,8 @@ const isJoining = (
     peers.flatMap(({ id, reported }) =>
       reported && from.includes(id) ? to.map((end) => ({ reported, end })) : [],
     );
-  const [out, back] = [across(part, main), across(main, part)];
+  const out = across(part, main);
+  const back = across(main, part);
   const isIn = (links: typeof out, states: readonly LinkState[]) =>
     links.some(({ reported, end }) => states.includes(reported.states.get(end) ?? 'none'));
   const sees = (links: typeof out) => links.some(({ reported, end }) => reported.sees.has(end));
@@ -95,9 +97,37 @@ export const isPartition = ({ id, severity }: Pick<RawFinding, 'id' | 'severity'
 const alreadyRemovedAdvice = ({ run }: RemovedPeer): string =>
   `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
 
+/** Returns what to do about owners that are down. The hosts in `known` are theirs, and those in `silent` may be. */
+const adviseOnDownOwners = (
+  { removed, peers, quorum }: FindingContext,
+  owners: readonly UnreachableOwner[],
+  { known, silent }: Record<'known' | 'silent', readonly HostAddress[]>,
+): Advice => {
+  // rmpeer must not run twice for a name.
+  const marked = removed.find((one) => owners.some(({ name }) => name === one.name));
+  if (marked) return { remedy: alreadyRemovedAdvice(marked) };
+
+  // Several missing peers may be a partition, and so may one of two.
+  const { majorityState, cliques } = quorum.mesh;
+  const isOnlyOne =
+    owners.length === 1 && majorityState === 'held' && cliques[0]?.length === peers.length - 1;
+  const suggestedChange = isOnlyOne ? suggestChange(removeDeadPeer.kind, known[0]) : undefined;
+  const other = known[0] ?? silent[0];
+  const isLastOfTwo = peers.length === 2 && owners.length === 1 && other !== undefined;
+  if (isLastOfTwo)
+    return {
+      remedy: msg`Check the host itself: it may only be cut off. If it is dead for good: ${consoleCommand('remove-dead', hostRef(other))}.`,
+      suggestedChange,
+    };
+  return {
+    remedy: 'Fix the host or its network. If it is dead for good, remove or replace it.',
+    suggestedChange,
+  };
+};
+
 /** Reports owners of addresses that no peer can reach. */
 const reportDownOwners = (context: FindingContext, owners: readonly UnreachableOwner[]): Found | [] => {
-  const { directory, peers } = context;
+  const { directory } = context;
   const known = inConfigOrder(context, owners.map(directory.byOwner));
   // `reportStoppedPeers` covers this already.
   if (known.length === owners.length && known.every((id) => findMember(context, id)?.state === 'stopped'))
@@ -109,19 +139,17 @@ const reportDownOwners = (context: FindingContext, owners: readonly UnreachableO
     ({ nickname, host }) => unknown.length > 0 && nickname === null && host.lastReading === null,
   );
   const nicknames = unknown.map(({ name, nickname }) => nickname || name);
+  // With as many silent members as unknown owners, they are taken for the same hosts.
   const isMatch = silent.length === unknown.length;
   const who = listNames([...known.map(hostRef), ...(isMatch ? silent.map(hostRef) : nicknames)]);
-  const [it, is, owns] = owners.length === 1 ? ['it', 'is', 'It owns'] : ['them', 'are', 'They own'];
+  const { it, is, owns } =
+    owners.length === 1
+      ? { it: 'it', is: 'is', owns: 'It owns' }
+      : { it: 'them', is: 'are', owns: 'They own' };
   const alias = isMatch && nicknames.length > 0 ? ` Weave calls ${it} ${listNames(nicknames)}.` : '';
   const poll = owners.length === 1 ? findMember(context, known[0])?.host.poll : null;
   const refuses = poll?.kind === 'silent' && poll.why.kind === 'refused';
-  // rmpeer must not run twice for a name.
-  const marked = context.removed.find((one) => owners.some(({ name }) => name === one.name));
-  const [other] = [...known, ...silent];
-  const { majorityState, cliques } = context.quorum.mesh;
-  const isOnlyOne =
-    owners.length === 1 && majorityState === 'held' && cliques[0]?.length === peers.length - 1;
-  const isLastOfTwo = peers.length === 2 && owners.length === 1 && other !== undefined;
+  const mayBeOn = refuses ? msg` ${who} refuses SSH, so it may still be powered on.` : '';
   return {
     id: 'owner-unreachable',
     severity: 'warning',
@@ -129,14 +157,8 @@ const reportDownOwners = (context: FindingContext, owners: readonly UnreachableO
     subject: [...known, ...(isMatch ? silent : unknown.map(({ name }) => name))],
     symptom: 'down',
     title: msg`${who} ${is} down`,
-    because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${refuses ? msg` ${who} refuses SSH, so it may still be powered on.` : ''}`,
-    remedy: marked
-      ? alreadyRemovedAdvice(marked)
-      : isLastOfTwo
-        ? msg`Check the host itself: it may only be cut off. If it is dead for good: ${consoleCommand('remove-dead', hostRef(other))}.`
-        : 'Fix the host or its network. If it is dead for good, remove or replace it.',
-    // Several missing peers may be a partition, and so may one of two.
-    suggestedChange: suggestChange(removeDeadPeer.kind, !marked && isOnlyOne ? known[0] : undefined),
+    because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${mayBeOn}`,
+    ...adviseOnDownOwners(context, owners, { known, silent }),
   };
 };
 
@@ -169,11 +191,33 @@ const reportOldName = (context: FindingContext, old: OldName): Found => {
   };
 };
 
+/** Reports peers that own no addresses, and reach nobody who does. `gone` are the owners that may be dead. */
+const reportPeersWithoutAddresses = (context: FindingContext, gone: readonly UnreachableOwner[]) => {
+  const { directory } = context;
+  const [main = [], ...parts] = context.quorum.mesh.cliques;
+  const removals = gone.map((owner) =>
+    consoleCommand('remove-dead', hostRef(directory.byOwner(owner) ?? owner.name)),
+  );
+  const alone = membersWhere(context, ({ ipam }) => ipam.phase === 'owners-unreachable');
+  const isCutOff = parts.length > 0 && !alone.some((id) => main.includes(id));
+  return findingAbout(alone, {
+    id: 'all-owners-unreachable',
+    severity: isCutOff ? 'warning' : 'critical',
+    title: msg`${listHosts(alone)} can't get any addresses`,
+    because: isCutOff
+      ? msg`It is cut off from ${listHosts(main)} and owns none.`
+      : 'All owners of addresses are gone.',
+    remedy:
+      isCutOff || removals.length === 0
+        ? 'Fix the network, and wait.'
+        : adviceWithCommands('If the old owners are dead for good, remove each:', removals),
+  });
+};
+
 /** Reports owners of addresses that are cut off by a partition, down, or gone. Nobody can hand out their addresses. */
 export const reportUnreachableOwners = (context: FindingContext) => {
   const { directory, reports } = context;
-  const [main = [], ...parts] = context.quorum.mesh.cliques;
-  const up = new Set([main, ...parts].flat());
+  const up = new Set(context.quorum.mesh.cliques.flat());
   const old = findOldNames(context).filter(({ isSure }) => isSure);
   // An owner that is no member, and that some peers still see, is not down.
   const lost = findUnreachableOwners(reports).filter(
@@ -182,27 +226,12 @@ export const reportUnreachableOwners = (context: FindingContext) => {
       (directory.byOwner(owner) !== null || reportsSeeingPeer(reports, owner.name).length === 0),
   );
   const isUp = (owner: UnreachableOwner) => up.has(directory.byRef(owner) ?? '');
-  const [cutOff, dead] = [lost.filter(isUp), lost.filter((owner) => !isUp(owner))];
-  const removals = [...dead, ...old].map((owner) =>
-    consoleCommand('remove-dead', hostRef(directory.byOwner(owner) ?? owner.name)),
-  );
-  const alone = membersWhere(context, ({ ipam }) => ipam.phase === 'owners-unreachable');
-  const isCutOff = parts.length > 0 && !alone.some((id) => main.includes(id));
+  const cutOff = lost.filter(isUp);
+  const dead = lost.filter((owner) => !isUp(owner));
   return [
     ...(cutOff.length > 0 ? reportPartition(context, cutOff) : []),
     ...(dead.length > 0 ? [reportDownOwners(context, dead)].flat() : []),
     ...old.map((one) => reportOldName(context, one)),
-    ...findingAbout(alone, {
-      id: 'all-owners-unreachable',
-      severity: isCutOff ? 'warning' : 'critical',
-      title: msg`${listHosts(alone)} can't get any addresses`,
-      because: isCutOff
-        ? msg`It is cut off from ${listHosts(main)} and owns none.`
-        : 'All owners of addresses are gone.',
-      remedy:
-        isCutOff || removals.length === 0
-          ? 'Fix the network, and wait.'
-          : adviceWithCommands('If the old owners are dead for good, remove each:', removals),
-    }),
+    ...reportPeersWithoutAddresses(context, [...dead, ...old]),
   ];
 };

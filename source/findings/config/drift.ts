@@ -1,18 +1,10 @@
 import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import {
-  consoleCommand,
-  hostRef,
-  joinMessages,
-  type Message,
-  msg,
-  uniqueMessages,
-} from '../../base/text/message.ts';
+import { consoleCommand, joinMessages, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { restartAllTogether } from '../../change/procedures/restart-together.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import type { Severity } from '../../cluster/describe/peer-status.ts';
-import { findMoves } from '../../cluster/members/moves.ts';
 import { findNewcomers } from '../../cluster/members/newcomers.ts';
 import {
   CLOCK_LIMIT,
@@ -26,20 +18,25 @@ import {
 } from '../../cluster/rules/consistency-rules.ts';
 import { encryptionRule, passwordInUseRule, passwordRule } from '../../cluster/rules/password-rules.ts';
 import { activePeerListRule, peerListRule } from '../../cluster/rules/peer-list-rules.ts';
-import { describeProblems, failedResults, hostsInState, type Rule } from '../../cluster/rules/rule.ts';
-import { isIpv4 } from '../../host/address.ts';
+import {
+  describeProblems,
+  failedResults,
+  hostsInState,
+  type Rule,
+  type RuleResult,
+} from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { upgradeProgress } from '../../host/release.ts';
 import { adoptionObstacle } from '../../host/startup/peer-list-obstacles.ts';
 import type { ConnectionFault } from '../../weave/peer-report.ts';
 import {
   type Advice,
+  type BrokenLink,
   type FindingContext,
   type Fix,
   findingAbout,
   linkErrorText,
   peersAtFault,
-  type RawFinding,
   ruleFailsOn,
   ruleHosts,
   SUGGEST_SYNC,
@@ -136,36 +133,120 @@ const STILL_TO_COME = {
   suggestedChange: undefined,
 } as const;
 
-const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof alarms)[number], 'id'>) => {
-  const { rule, id, severity, refused, suggestedChange } = alarm;
+/** What is known about a rule that fails. */
+type Difference = {
+  readonly alarm: Alarm;
+  readonly results: readonly RuleResult[];
+  /** The hosts for which the rule fails, and those for which it holds. */
+  readonly differing: readonly HostAddress[];
+  readonly usual: readonly HostAddress[];
+  /** The peers to blame: those that differ, or else those whose links are refused. */
+  readonly peers: readonly HostAddress[];
+  /** A link that weave refuses because of it. */
+  readonly refusal: BrokenLink | undefined;
+  readonly severity: Severity;
+  /** Whether the password keeps the peers from linking. */
+  readonly isLockedOut: boolean;
+  /** Whether the hosts that differ are a majority that has not joined yet. A sync would go by them. */
+  readonly isOutvoted: boolean;
+  readonly isAboutLists: boolean;
+};
+
+const usualSeverity = (context: FindingContext, { severity }: Alarm): Severity =>
+  typeof severity === 'string' ? severity : severity(context);
+
+/** Collects the evidence for an alarm from the hosts and from their links; null if there is none. */
+const findDifference = (context: FindingContext, alarm: Alarm): Difference | null => {
+  const { rule, refused } = alarm;
   const results = context.results.get(rule.id) ?? [];
   const differing = hostsInState(results, 'problem');
-  const usual = hostsInState(results, 'ok');
-  // A sync goes by the majority, so it doesn't help where that has not joined the cluster yet.
-  const newcomers =
-    rule === startAtBootRule || rule === passwordInUseRule ? [] : findNewcomers(context.reports);
-  const isOutvoted =
-    differing.length > usual.length && usual.length > 0 && differing.every((id) => newcomers.includes(id));
-  if (isOutvoted && rule === activePeerListRule) return [];
-  // `reportUneditableLists` covers these: a sync has no list to copy.
-  const isAboutLists = differing.length > 0 && (rule === peerListRule || rule === activePeerListRule);
-  const canSync = () => context.peers.some(({ facts }) => facts && !adoptionObstacle(facts));
-  if (isAboutLists && (lacksFullList(context) || (rule === peerListRule && !canSync()))) return [];
-  if (rule === activePeerListRule && onlyFollowsFiles(context)) return [];
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
-  const [example] = refusals;
   const shutOut = refused === 'password' ? lockedOut(context) : [];
-  const peers = [differing, shutOut].find(({ length }) => length > 0) ?? peersAtFault(context, refusals);
-  const isCut = example !== undefined || shutOut.length > 0;
-  const level = isCut ? 'critical' : typeof severity === 'string' ? severity : severity(context);
-  const isLockedOut = isCut && refused === 'password';
-  const isByPassword = isLockedOut && differing.length === 0;
-  const because = joinMessages([
-    ...describeProblems(rule, results),
-    ...(example ? [msg`${linkErrorText(example)}.`] : []),
-    ...(isByPassword && !example ? ['Weave runs there with another password than on the other peers.'] : []),
-  ]);
-  const upgrade = rule === versionRule && !example ? upgradeProgress(context.peers) : null;
+  const unlinked = shutOut.length > 0 ? shutOut : peersAtFault(context, refusals);
+  const peers = differing.length > 0 ? differing : unlinked;
+  if (peers.length === 0) return null;
+
+  const usual = hostsInState(results, 'ok');
+  const goesByMajority = rule !== startAtBootRule && rule !== passwordInUseRule;
+  const newcomers = goesByMajority ? findNewcomers(context.reports) : [];
+  const areAllNew = differing.every((id) => newcomers.includes(id));
+  const cutsLinks = refusals.length > 0 || shutOut.length > 0;
+  return {
+    alarm,
+    results,
+    differing,
+    usual,
+    peers,
+    refusal: refusals[0],
+    severity: cutsLinks ? 'critical' : usualSeverity(context, alarm),
+    isLockedOut: cutsLinks && refused === 'password',
+    isOutvoted: areAllNew && usual.length > 0 && differing.length > usual.length,
+    isAboutLists: rule === peerListRule || rule === activePeerListRule,
+  };
+};
+
+/** Whether another finding covers a difference between lists: that about the files, or `reportUneditableLists`. */
+const isReportedElsewhere = (
+  context: FindingContext,
+  { alarm, isAboutLists, isOutvoted }: Difference,
+): boolean => {
+  if (!isAboutLists) return false;
+  if (lacksFullList(context)) return true;
+  if (alarm.rule === activePeerListRule) return isOutvoted || onlyFollowsFiles(context);
+  const hasListToCopy = context.peers.some(({ facts }) => facts && !adoptionObstacle(facts));
+  return !hasListToCopy;
+};
+
+const titleOf = ({ alarm: { rule }, results, peers }: Difference): Message => {
+  const headline = rule.headline ?? `${rule.subject} differs`;
+  const title = msg`${headline} on ${listHosts(peers)}`;
+  if (rule !== activePeerListRule) return title;
+  // Events show only the title, so it has the reason if all peers have the same.
+  const [reason, other] = uniqueMessages(failedResults(results).map((one) => one.reason));
+  return reason && !other ? msg`${title}: ${reason}` : title;
+};
+
+const evidenceOf = ({ alarm, results, refusal, isLockedOut, differing }: Difference): Message => {
+  const sentences: Message[] = [...describeProblems(alarm.rule, results)];
+  if (refusal) sentences.push(msg`${linkErrorText(refusal)}.`);
+  else if (isLockedOut && differing.length === 0)
+    sentences.push('Weave runs there with another password than on the other peers.');
+  return joinMessages(sentences);
+};
+
+/** Returns the change that the alarm suggests, if it helps here. */
+const usualFix = ({ alarm: { rule, suggestedChange }, severity, differing }: Difference): Fix | undefined => {
+  if (suggestedChange === undefined) return undefined;
+  // With an old list in use, a restart only helps if the file is right.
+  if (rule === activePeerListRule && severity !== 'info') return undefined;
+  return suggestChange(suggestedChange, suggestedChange === restartPeer.kind ? differing[0] : null);
+};
+
+const adviseOnDifference = (context: FindingContext, difference: Difference): Advice => {
+  const { alarm, peers, usual } = difference;
+  const isTogether = alarm.id === 'password-mismatch' && needsRestartTogether(context);
+  const restartTogether = isTogether ? suggestChange(restartAllTogether.kind, null) : undefined;
+  if (difference.isOutvoted)
+    return {
+      remedy: msg`Correct it on ${listHosts(peers)} to match ${listHosts(usual)}, then restart weave there.`,
+      suggestedChange: restartTogether,
+    };
+  if (isTogether) return { remedy: passwordInUseRule.action, suggestedChange: restartTogether };
+
+  const usualAdvice = { remedy: alarm.rule.action, suggestedChange: usualFix(difference) };
+  if (difference.isLockedOut) return adviseOnLockedOutPeers(context, peers) ?? usualAdvice;
+  if (difference.isAboutLists) return adviseOnLists(context, alarm.rule, peers) ?? usualAdvice;
+  return usualAdvice;
+};
+
+const reportFailedRule = (context: FindingContext, alarm: (typeof alarms)[number]) => {
+  const difference = findDifference(context, alarm);
+  if (difference === null || isReportedElsewhere(context, difference)) return [];
+  const { rule, id } = alarm;
+  const { peers, severity, refusal } = difference;
+  const because = evidenceOf(difference);
+
+  const upgrade = rule === versionRule && !refusal ? upgradeProgress(context.peers) : null;
   if (upgrade !== null)
     return findingAbout(peers, {
       id,
@@ -174,32 +255,17 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm & Pick<(typeof a
       because,
       remedy: msg`Go on with ${consoleCommand('upgrade')}, or roll back with ${consoleCommand('upgrade', '--back')}.`,
     });
-  const isTogether = id === 'password-mismatch' && needsRestartTogether(context);
-  // Events show only the title.
-  const [reason, other] = uniqueMessages(
-    rule === activePeerListRule ? failedResults(results).map((one) => one.reason) : [],
-  );
+
+  const isStillToCome = difference.isAboutLists && isMendedByChange(context, rule);
+  const advice = isStillToCome ? STILL_TO_COME : adviseOnDifference(context, difference);
   return findingAbout(peers, {
     id,
-    severity: level,
+    severity,
     subject: [rule.id, ...peers],
     setting: rule.headline === undefined ? rule.subject : undefined,
-    title: msg`${rule.headline ?? `${rule.subject} differs`} on ${listHosts(peers)}${reason && !other ? msg`: ${reason}` : ''}`,
+    title: titleOf(difference),
     because,
-    remedy: isOutvoted
-      ? msg`Correct it on ${listHosts(peers)} to match ${listHosts(usual)}, then restart weave there.`
-      : isTogether
-        ? passwordInUseRule.action
-        : rule.action,
-    // With an old list in use, a restart only helps if the file is right.
-    suggestedChange: isTogether
-      ? suggestChange(restartAllTogether.kind, null)
-      : suggestedChange && !isOutvoted && (rule !== activePeerListRule || level === 'info')
-        ? suggestChange(suggestedChange, suggestedChange === restartPeer.kind ? differing[0] : null)
-        : undefined,
-    ...(isLockedOut && !isOutvoted && !isTogether && adviseOnLockedOutPeers(context, peers)),
-    ...(isAboutLists && !isOutvoted && adviseOnLists(context, rule, peers)),
-    ...(isAboutLists && isMendedByChange(context, rule) && STILL_TO_COME),
+    ...advice,
   });
 };
 
@@ -212,34 +278,3 @@ export const reportDrift = memoize((context: FindingContext) => {
   const [first] = found.filter(({ id }) => id === 'password-mismatch');
   return found.filter((one) => one.id !== 'password-mismatch' || one === first);
 });
-
-/** Returns a hint for a config that a colleague's move has left behind: it has one lost host, and lacks one peer. */
-const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): Message => {
-  const lost = spares.filter(({ id, host }) => isIpv4(id) && host.reading?.kind !== 'facts');
-  const [[from], [to = '']] = [lost, lacking];
-  return from && lost.length === 1 && lacking.length === 1 && isIpv4(to)
-    ? msg` If it is the new address of ${hostRef(from.id)}: ${consoleCommand('move', hostRef(from.id), to)}.`
-    : '';
-};
-
-/** Reports peers that PEERS names, but that the config of this console doesn't have. */
-export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'list-drift'> | [] => {
-  const { missingInConfig, elsewhere, quorum } = context;
-  const hosts = missingInConfig.hosts.filter(
-    (id) => !elsewhere.has(id) && !findMoves(context).some(({ from }) => from === id),
-  );
-  if (hosts.length === 0) return [];
-  const { majorityState, connected, configured, majority } = quorum.mesh;
-  const isShort = majorityState !== 'held' && missingInConfig.count > 0;
-  const [it, is] = hosts.length === 1 ? ['it', 'is'] : ['them', 'are'];
-  const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';
-  return {
-    id: 'list-drift',
-    severity: isShort ? 'warning' : 'info',
-    peers: [],
-    subject: ['not-in-config', ...hosts],
-    title: msg`${listHosts(hosts)} ${is} not in the config here`,
-    because: `${where} names ${it}.${isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : ''}`,
-    remedy: msg`Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
-  };
-};

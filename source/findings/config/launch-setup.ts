@@ -63,11 +63,11 @@ export const reportUneditableLists = (context: FindingContext) => {
   const { peers } = context;
   const unclear = groupObstacles(peers.map(({ id, facts }) => [id, facts && manualFixObstacle(facts)]));
   const movable = groupObstacles(peers.map(({ id, facts }) => [id, facts && adoptionObstacle(facts)]));
-  const isOpen =
+  const onlyLacksFullList =
     movable.length + unclear.length === 0 &&
     peers.every(({ facts }) => !facts?.setup?.platform) &&
     lacksFullList(context);
-  const reasons = isOpen ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }] : movable;
+  const reasons = onlyLacksFullList ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }] : movable;
   const toAdopt = reasons.flatMap(({ hosts }) => hosts);
   return [
     ...unclear.flatMap(({ hosts, because, remedy }) =>
@@ -97,48 +97,59 @@ const restartsByDocker = ({ container }: Member): boolean => (container?.restart
 const allowsRestarts = ({ facts }: Member): boolean =>
   facts !== null && launchOption(facts, 'no-restart') === null;
 
-/** Reports peers where weave was started by hand, where Docker restarts it, or whose unit has `Restart=` unlike others. */
-export const reportLaunchOutsideUnit = (context: FindingContext) => {
-  const byHand = membersWhere(context, (peer) => {
-    const { unit, facts } = peer;
-    const isOff = unit?.active === 'inactive' || unit?.active === 'failed';
-    const isExpected =
-      facts && (analyzeStartup(facts).mode === 'ended' || analyzeStartup(facts).list.kind === 'no-unit');
-    return isOff && isRunning(peer) && !isExpected && !(restartsByDocker(peer) && allowsRestarts(peer));
+/** Whether weave runs although its unit doesn't, and the way in which the host starts weave doesn't explain that. */
+const wasLaunchedByHand = (peer: Member): boolean => {
+  const { unit, facts } = peer;
+  const isUnitOff = unit?.active === 'inactive' || unit?.active === 'failed';
+  if (!isUnitOff || !isRunning(peer)) return false;
+  if (restartsByDocker(peer) && allowsRestarts(peer)) return false;
+  const startup = facts && analyzeStartup(facts);
+  return startup?.mode !== 'ended' && startup?.list.kind !== 'no-unit';
+};
+
+const reportLaunchByHand = (context: FindingContext) => {
+  const byHand = membersWhere(context, wasLaunchedByHand);
+  const isOff = findMember(context, byHand[0])?.unit?.enabled !== 'enabled';
+  return findingAbout(byHand, {
+    id: 'launched-by-hand',
+    // If no host has the unit, this is on purpose.
+    severity: context.peers.some(hasUnit) ? 'warning' : 'info',
+    title: msg`Weave was started by hand on ${listHosts(byHand)}`,
+    because: `Its unit is not active, so ${isOff ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
+    remedy: adviceWithCommands('At a good moment, stop it and start it by its unit, on one host at a time:', [
+      'weave stop',
+      `systemctl start ${unitOn(context, byHand[0])}`,
+    ]),
+    suggestedChange: suggestRestart(context.peers.some(hasUnit) ? byHand[0] : undefined),
   });
+};
+
+const reportRestartsByUnit = (context: FindingContext) => {
   const restarting = membersWhere(context, (peer) => hasUnit(peer) && (peer.unit?.restart || 'no') !== 'no');
+  // If all units are the same, this is on purpose.
+  if (restarting.length === context.peers.filter(hasUnit).length) return [];
+  return findingAbout(restarting, {
+    id: 'restart-policy',
+    severity: 'info',
+    subject: ['unit', ...restarting],
+    title: msg`Automatic restarts of weave on ${listHosts(restarting)}`,
+    because: 'The unit has Restart=, unlike the others.',
+    remedy: 'Set Restart=no in the unit.',
+    suggestedChange: SUGGEST_SYNC,
+  });
+};
+
+const reportRestartsByDocker = (context: FindingContext) => {
   const docker = context.peers.filter((peer) => hasUnit(peer) && restartsByDocker(peer));
   // `adopt` adds the option where it edits the unit.
   const byUnit = docker.filter(
     (peer) => allowsRestarts(peer) && !(peer.facts && adoptionObstacle(peer.facts)),
   );
-  const byLaunch = docker.filter((peer) => !allowsRestarts(peer) && !byHand.includes(peer.id));
+  const byLaunch = docker.filter((peer) => !allowsRestarts(peer) && !wasLaunchedByHand(peer));
   const facts = byUnit[0]?.facts;
   const launch = facts && analyzeStartup(facts).launch?.directive;
   const restarts = { id: 'restart-policy', severity: 'info' } as const;
-  const isOff = findMember(context, byHand[0])?.unit?.enabled !== 'enabled';
   return [
-    ...findingAbout(byHand, {
-      id: 'launched-by-hand',
-      // If no host has the unit, this is on purpose.
-      severity: context.peers.some(hasUnit) ? 'warning' : 'info',
-      title: msg`Weave was started by hand on ${listHosts(byHand)}`,
-      because: `Its unit is not active, so ${isOff ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
-      remedy: adviceWithCommands(
-        'At a good moment, stop it and start it by its unit, on one host at a time:',
-        ['weave stop', `systemctl start ${unitOn(context, byHand[0])}`],
-      ),
-      suggestedChange: suggestRestart(context.peers.some(hasUnit) ? byHand[0] : undefined),
-    }),
-    // If all units are the same, this is on purpose.
-    ...findingAbout(restarting.length < context.peers.filter(hasUnit).length ? restarting : [], {
-      ...restarts,
-      subject: ['unit', ...restarting],
-      title: msg`Automatic restarts of weave on ${listHosts(restarting)}`,
-      because: 'The unit has Restart=, unlike the others.',
-      remedy: 'Set Restart=no in the unit.',
-      suggestedChange: SUGGEST_SYNC,
-    }),
     ...findingAbout(byUnit, {
       ...restarts,
       title: msg`Docker restarts weave on ${listHosts(byUnit)}`,
@@ -157,3 +168,10 @@ export const reportLaunchOutsideUnit = (context: FindingContext) => {
     }),
   ];
 };
+
+/** Reports peers where weave was started by hand, where Docker restarts it, or whose unit has `Restart=` unlike others. */
+export const reportLaunchOutsideUnit = (context: FindingContext) => [
+  ...reportLaunchByHand(context),
+  ...reportRestartsByUnit(context),
+  ...reportRestartsByDocker(context),
+];

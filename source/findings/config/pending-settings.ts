@@ -66,14 +66,23 @@ const wouldBeCutOff = (context: FindingContext, ids: readonly HostAddress[]): bo
   ruleFailsOn(context, passwordInUseRule, ids) ||
   reportPendingRange(context).some(({ peers }) => peers.some((id) => ids.includes(id)));
 
+/** Returns the advice for settings that a restart of these peers must not apply; null if a restart is fine. */
+const whyNotToRestart = (
+  context: FindingContext,
+  found: readonly PendingSetting[],
+  ids: readonly HostAddress[],
+): Message | null => {
+  const caution = CAUTIONS.find(({ keys }) => found.some(({ key }) => keys.includes(key)));
+  if (caution) return caution.remedy;
+  if (wouldBeCutOff(context, ids))
+    return 'First correct the IP range or the password there: a start would apply that, too.';
+  return null;
+};
+
 /** Reports running peers whose launch options or variables are different in their files. */
 export const reportPendingSettings = (context: FindingContext) =>
   groupPeers(context.peers, settingsOf).flatMap(({ found, ids }) => {
-    const caution =
-      CAUTIONS.find(({ keys }) => found.some(({ key }) => keys.includes(key)))?.remedy ??
-      (wouldBeCutOff(context, ids)
-        ? 'First correct the IP range or the password there: a start would apply that, too.'
-        : null);
+    const caution = whyNotToRestart(context, found, ids);
     const values = found.map(
       ({ name, running, next }) => `${name} is ${running} in the running weave, and will be ${next}.`,
     );

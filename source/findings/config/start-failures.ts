@@ -74,7 +74,8 @@ const routeOverlapObstacle = (host: AnyHost, range: string | null): Obstacle | n
 /** Returns an obstacle if a stopped host has old weave data. A member with a unit is meant to keep its data. */
 const leftoverObstacle = (host: AnyHost): Obstacle | null => {
   const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, true);
-  if (parts.length === 0 || !isOff(host) || ('state' in host && host.unit?.load !== 'not-found')) return null;
+  const isMemberWithUnit = 'state' in host && host.unit?.load !== 'not-found';
+  if (parts.length === 0 || !isOff(host) || isMemberWithUnit) return null;
   return possibleObstacle(
     () => `It still has ${parts.join(', ')}, and with it the old name and addresses.`,
     'If nobody needs it, run there before weave starts:',
@@ -86,18 +87,18 @@ const reportUnresolvableNames = (context: FindingContext) => {
   const [first] = groupObstacles(
     context.peers.map(({ id, facts }) => [id, nameObstacle(facts?.file.unresolved ?? [])]),
   );
-  const peers = membersWhere(
-    context,
-    ({ id, facts, container }) =>
-      refusals.some(({ from }) => from === id) ||
-      (facts?.file.unresolved.length ?? 0) > 0 ||
-      (container?.status !== 'running' &&
-        facts?.fatalLogLines.some((words) => / lookup /.test(words)) === true),
-  );
+  const peers = membersWhere(context, ({ id, facts, container }) => {
+    if (refusals.some(({ from }) => from === id)) return true;
+    if (facts === null) return false;
+    const diedOfLookup =
+      container?.status !== 'running' && facts.fatalLogLines.some((words) => / lookup /.test(words));
+    return diedOfLookup || facts.file.unresolved.length > 0;
+  });
+  const weaveSays = refusals[0] ? `Weave says: ${excerpt(refusals[0].info)}. ` : '';
   return findingAbout(peers, {
     id: 'list-unresolvable',
     title: msg`A name in PEERS doesn't resolve on ${listHosts(peers)}`,
-    because: msg`${refusals[0] ? `Weave says: ${excerpt(refusals[0].info)}. ` : ''}${first?.because ?? 'Weave dies at its next start there.'}`,
+    because: msg`${weaveSays}${first?.because ?? 'Weave dies at its next start there.'}`,
     remedy: 'Use addresses in PEERS, or fix name resolution there.',
     suggestedChange: ruleFailsOn(context, peerListRule, peers) ? SUGGEST_SYNC : undefined,
   });

@@ -32,19 +32,22 @@ const diagnoseVacancy = (view: ClusterView, test: ConnectionTest, address: strin
   const dead = deadNames(view).find(
     (one) => one.address === address && findDnsName([one.name], request.name),
   );
+  const source = lookup.server === null ? "The container's /etc/hosts" : `The name server ${lookup.server}`;
+  const advice = dead
+    ? repairOn([dead.host], {
+        advice: msg`To remove it, run on ${hostRef(dead.host)}:`,
+        commands: [removeNameCommand(dead)],
+      })
+    : { remedy: 'Remove that address from the name.' };
   return {
     cause: 'wrong-name',
     title: `${request.name} leads to ${address}, which no running container has`,
-    because: `${lookup.server === null ? "The container's /etc/hosts" : `The name server ${lookup.server}`} has that address for the name, and nothing answers there.`,
-    ...(dead
-      ? repairOn([dead.host], {
-          advice: msg`To remove it, run on ${hostRef(dead.host)}:`,
-          commands: [removeNameCommand(dead)],
-        })
-      : { remedy: 'Remove that address from the name.' }),
+    because: `${source} has that address for the name, and nothing answers there.`,
+    ...advice,
   };
 };
 
+/** Diagnoses a container that doesn't listen on the port; null if it does, or if its ports are not known. */
 const diagnoseListeners = (
   { request: { port } }: ConnectionTest,
   { owner, listeners, address }: Suspect,
@@ -53,64 +56,97 @@ const diagnoseListeners = (
   const bound = listeners.flatMap((one) => (one.port === port ? one.address : []));
   if (bound.some((one) => ['0.0.0.0', '::', address].includes(one))) return null;
   const { name } = owner.container;
+  const title = msg`Nothing listens on ${address}:${port} in ${name} on ${hostRef(owner.host)}`;
+  if (bound.length > 0) {
+    const isLoopback = bound.every((one) => one === '::1' || one.startsWith('127.'));
+    return {
+      cause: 'not-listening',
+      title,
+      because: `Port ${port} is open only on ${isLoopback ? 'loopback: ' : ''}${bound.join(' and ')}.`,
+      remedy: `Make the service listen on 0.0.0.0, or on ${address}.`,
+    };
+  }
   const ports = [...new Set(listeners.map((one) => one.port))].sort((a, b) => a - b).map(String);
-  const isLoopback = bound.every((one) => one === '::1' || one.startsWith('127.'));
   return {
     cause: 'not-listening',
-    title: msg`Nothing listens on ${address}:${port} in ${name} on ${hostRef(owner.host)}`,
-    ...(bound.length > 0
-      ? {
-          because: `Port ${port} is open only on ${isLoopback ? 'loopback: ' : ''}${bound.join(' and ')}.`,
-          remedy: `Make the service listen on 0.0.0.0, or on ${address}.`,
-        }
-      : {
-          because:
-            ports.length > 0
-              ? `The TCP ports of ${name} are: ${listNames(ports)}.`
-              : `${name} listens on no TCP port.`,
-          remedy: adviceWithCommands('Check the port, and read the log of the service there:', [
-            `docker logs --tail 20 ${name}`,
-          ]),
-        }),
+    title,
+    because:
+      ports.length > 0
+        ? `The TCP ports of ${name} are: ${listNames(ports)}.`
+        : `${name} listens on no TCP port.`,
+    remedy: adviceWithCommands('Check the port, and read the log of the service there:', [
+      `docker logs --tail 20 ${name}`,
+    ]),
   };
 };
 
-const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspect): Diagnosis => {
-  const { from, port } = test.request;
-  const { address, result, answersArp, owner, listeners } = suspect;
-  const lost = owner || answersArp ? undefined : findExposed(view, address).find(({ isLost }) => isLost);
+/** Diagnoses a target that is not on the network, or to whose host there is no path; otherwise null. */
+const diagnoseAbsence = (view: ClusterView, test: ConnectionTest, suspect: Suspect): Diagnosis | null => {
+  const { address, result, answersArp, owner, exposedBy } = suspect;
+  if (answersArp) return null;
+  const lost = owner ? undefined : findExposed(view, address).find(({ isLost }) => isLost);
   if (lost) return { cause: 'no-path', ...describeLostExposure(view, lost) };
   const isOnWeave = owner !== undefined || rangesOverlap(address, view.space.range ?? '');
-  const obstacle =
-    isOnWeave && !answersArp && result !== 'open' ? whyNoPath(view, from, address, owner) : null;
+  if (!isOnWeave) return null;
+  const obstacle = result === 'open' ? null : whyNoPath(view, test.request.from, address, owner);
   if (obstacle) return noPath(test, obstacle);
-  if (isOnWeave && !owner && !suspect.exposedBy && answersArp === false)
-    return diagnoseVacancy(view, test, address);
+  if (!owner && !exposedBy && answersArp === false) return diagnoseVacancy(view, test, address);
+  return null;
+};
+
+const onlyPingsFail = (
+  { request: { from } }: ConnectionTest,
+  { address }: Suspect,
+  pingRule: Diagnosis | null,
+): Diagnosis => ({
+  cause: 'rule',
+  answer: 'works',
+  title: `Only ICMP is blocked between ${from.container.name} and ${address}`,
+  because: joinMessages([
+    'Pings get no answer, but the target answers TCP.',
+    ...(pingRule ? [pingRule.because] : []),
+  ]),
+  remedy: 'Nothing needs to be done, unless an application uses ping.',
+});
+
+const refusedBySomebody = ({ request: { from } }: ConnectionTest, { address }: Suspect): Diagnosis => ({
+  cause: 'rule',
+  answer: 'unknown',
+  title: `${address} doesn't answer the pings of ${from.container.name}`,
+  because: 'TCP is refused, either by the target or by a firewall that could not be watched.',
+  remedy: 'Test again with a port on which the target listens.',
+});
+
+/** Says what is known about a failure whose cause was not found. */
+const unexplained = (test: ConnectionTest, suspect: Suspect): Diagnosis => {
+  const { from, port } = test.request;
+  const { address, result, answersArp, owner, listeners } = suspect;
+  const listens = listeners !== null && diagnoseListeners(test, suspect) === null;
+  const aboutPort = listens ? `Something listens on port ${port}. ` : '';
+  const aboutPath = answersArp ? 'The address answers ARP, so there is a path. ' : '';
+  return {
+    cause: 'unexplained',
+    title: `${address} ${result === 'refused' ? 'refuses' : "doesn't answer"} ${from.container.name}`,
+    because: msg`${aboutPort}${aboutPath}${describeSearches(test)}`,
+    remedy: owner
+      ? `A packet filter inside ${owner.container.name} or ${from.container.name} may be the cause. Check their own rules and routes.`
+      : "Check the target, the network that leads to it, and the container's own packet filter.",
+  };
+};
+
+/** Diagnoses the address that has failed. It looks at the path first, then at rules, packet loss and listeners. */
+const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspect): Diagnosis => {
+  const { port } = test.request;
+  const { address, result, answersArp, owner } = suspect;
+  const absence = diagnoseAbsence(view, test, suspect);
+  if (absence) return absence;
 
   const tcpRule = result === 'open' ? null : blameRule(view, test, 'tcp');
   const pingRule = port === null ? blameRule(view, test, 'ping') : null;
   const isAnswered = result === 'open' || (result === 'refused' && tcpRule === null);
   const isOwnAnswer = result === 'open' || sawAllRules(view, test);
   if (port === null && isAnswered)
-    return {
-      cause: 'rule',
-      ...(isOwnAnswer
-        ? {
-            answer: 'works',
-            title: `Only ICMP is blocked between ${from.container.name} and ${address}`,
-            because: joinMessages([
-              'Pings get no answer, but the target answers TCP.',
-              ...(pingRule ? [pingRule.because] : []),
-            ]),
-            remedy: 'Nothing needs to be done, unless an application uses ping.',
-          }
-        : {
-            answer: 'unknown',
-            title: `${address} doesn't answer the pings of ${from.container.name}`,
-            because: 'TCP is refused, either by the target or by a firewall that could not be watched.',
-            remedy: 'Test again with a port on which the target listens.',
-          }),
-    };
+    return isOwnAnswer ? onlyPingsFail(test, suspect, pingRule) : refusedBySomebody(test, suspect);
   // Without ARP nothing passes. The trace counts it among the pings.
   const rule = answersArp === false ? blameRule(view, test, 'ping', 'tcp', 'link') : (pingRule ?? tcpRule);
   if (rule) return rule;
@@ -130,15 +166,7 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
       because: msg`It is no container of the cluster, so its ports can't be read. ${describeSearches(test)}`,
       remedy: 'Start the service there. If it runs, a firewall at that end rejects the connection.',
     };
-  const listens = listeners !== null && diagnoseListeners(test, suspect) === null;
-  return {
-    cause: 'unexplained',
-    title: `${address} ${result === 'refused' ? 'refuses' : "doesn't answer"} ${from.container.name}`,
-    because: msg`${listens ? `Something listens on port ${port}. ` : ''}${answersArp ? 'The address answers ARP, so there is a path. ' : ''}${describeSearches(test)}`,
-    remedy: owner
-      ? `A packet filter inside ${owner.container.name} or ${from.container.name} may be the cause. Check their own rules and routes.`
-      : "Check the target, the network that leads to it, and the container's own packet filter.",
-  };
+  return unexplained(test, suspect);
 };
 
 /** Corrects the diagnosis that there is no path, if another address of the name answers. Some clients get through then. */
@@ -158,6 +186,17 @@ const givenOtherAddresses = (
 
 /** The MTU of a bridge for sleeve, which carries nothing while weave is stopped. Fast datapath may go on. */
 const SLEEVE_MTU = 65_535;
+
+/** Diagnoses a test that could not run because weave is stopped at its source, if that also cuts the path. */
+const diagnoseStoppedSource = (view: ClusterView, test: ConnectionTest): Diagnosis | null => {
+  const { from, named } = test.request;
+  const peer = view.peers.find(({ id }) => id === from.host);
+  if (!test.notTested || peer?.state !== 'stopped' || !named[0]) return null;
+  const path = currentFacts(peer.host)?.path;
+  if (!path || bridgeMtu(path) !== SLEEVE_MTU) return null;
+  const apart = whyHostsAreApart(view, from, named[0]);
+  return apart ? noPath(test, apart) : null;
+};
 
 /** Returns why a connection fails; null if it works, or if nothing is known. */
 export const diagnoseConnection = (view: ClusterView, test: ConnectionTest): Diagnosis | null => {
@@ -180,12 +219,5 @@ export const diagnoseConnection = (view: ClusterView, test: ConnectionTest): Dia
       because: 'Connections open and then hang, unless a firewall drops only large pings.',
       remedy: msg`To test with TCP, and find the cause: ${consoleCommand('traffic')}`,
     };
-  const peer = view.peers.find(({ id }) => id === request.from.host);
-  const path = peer?.state === 'stopped' && test.notTested ? currentFacts(peer.host)?.path : undefined;
-  const apart =
-    path &&
-    bridgeMtu(path) === SLEEVE_MTU &&
-    request.named[0] &&
-    whyHostsAreApart(view, request.from, request.named[0]);
-  return apart ? noPath(test, apart) : null;
+  return diagnoseStoppedSource(view, test);
 };

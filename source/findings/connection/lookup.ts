@@ -28,14 +28,15 @@ const diagnoseServer = (view: ClusterView, test: ConnectionTest, { result, serve
     ({ host, containers }) => host === from.host && containers.some(({ id }) => id === from.container.id),
   );
   if (missing) return { cause: 'wrong-name', ...describeMissingNameServer(missing) };
-  return (
-    blameRule(view, test, 'lookup') ?? {
-      cause: 'unexplained',
-      title: `${from.container.name} can't look up ${name}`,
-      because: msg`Its name server ${server} ${result === 'silent' ? "doesn't answer" : 'answers with an error'}. ${describeSearches(test)}`,
-      remedy: `Check that server and those that it forwards to, and the container's own packet filter.${named.length > 0 ? ' Only weaveDNS knows the name: weave dns-args prints its address.' : ''}`,
-    }
-  );
+  const rule = blameRule(view, test, 'lookup');
+  if (rule) return rule;
+  const hint = named.length > 0 ? ' Only weaveDNS knows the name: weave dns-args prints its address.' : '';
+  return {
+    cause: 'unexplained',
+    title: `${from.container.name} can't look up ${name}`,
+    because: msg`Its name server ${server} ${result === 'silent' ? "doesn't answer" : 'answers with an error'}. ${describeSearches(test)}`,
+    remedy: `Check that server and those that it forwards to, and the container's own packet filter.${hint}`,
+  };
 };
 
 /** Finds the entry of weaveDNS for a name: that of a container, of an exposed host, or of an outside service. */
@@ -74,13 +75,31 @@ const explainUnregistered = (
   if (dns?.listenAddress === null)
     return { because: msg`${because} It is turned off there.`, remedy: "Use the container's address." };
   const domain = dns?.domain ?? 'weave.local';
+  const fullName = `${shortName(name)}.${domain}`;
   const advice = container.dnsNames?.length ? 'Use that name. Or, to add this one' : 'To add the name';
   return {
     because,
     ...repairOn([host], {
       advice: msg`${advice}, run on ${hostRef(host)}:`,
-      commands: [`weave dns-add ${container.name} -h ${quote(`${shortName(name)}.${domain}`)}`],
+      commands: [`weave dns-add ${container.name} -h ${quote(fullName)}`],
     }),
+  };
+};
+
+/** Explains a name that nothing in the cluster is known to have. */
+const explainUnknownName = (view: ClusterView, name: string, server: string | null): Explanation => {
+  const search = findContainers(view, name);
+  const similar = search.matches.flatMap(({ container }) => container.dnsNames ?? []);
+  const advice =
+    search.unknown.length > 0
+      ? 'The container may be on a peer that could not be searched, so check that peer first.'
+      : 'Check the spelling, and that the container runs.';
+  return {
+    because: joinMessages([
+      `Its name server ${server} has no such name.`,
+      ...describeSearchGaps(view, search),
+    ]),
+    remedy: similar.length > 0 ? `${advice} Similar names: ${listNames(similar)}` : advice,
   };
 };
 
@@ -120,19 +139,7 @@ const explainMissingName = (
       because: msg`${off.name} on ${hostRef(off.host)} is stopped.`,
       remedy: `Start it in the way that it was started before. To see why it has stopped, run there: docker logs --tail 20 ${off.name}`,
     };
-  const search = findContainers(view, name);
-  const similar = search.matches.flatMap(({ container }) => container.dnsNames ?? []);
-  const advice =
-    search.unknown.length > 0
-      ? 'The container may be on a peer that could not be searched, so check that peer first.'
-      : 'Check the spelling, and that the container runs.';
-  return {
-    because: joinMessages([
-      `Its name server ${server} has no such name.`,
-      ...describeSearchGaps(view, search),
-    ]),
-    remedy: similar.length > 0 ? `${advice} Similar names: ${listNames(similar)}` : advice,
-  };
+  return explainUnknownName(view, name, server);
 };
 
 /** Diagnoses a lookup that has found no address. */

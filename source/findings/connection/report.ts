@@ -9,6 +9,7 @@ import { renderForView } from '../../cluster/describe/names.ts';
 import { collectFindings, type Finding } from '../index.ts';
 import { traitsOf } from '../table.ts';
 import { diagnoseConnection } from './diagnose.ts';
+import type { Diagnosis } from './diagnosis.ts';
 import { describeLoss } from './ends.ts';
 
 const HEADLINES = {
@@ -45,6 +46,24 @@ const RESULTS = {
   unknown: 'was not tested',
 };
 
+/** Names who has an address, in brackets after a space; nothing if that is not known. */
+const describeOwner = (view: ClusterView, address: string): Message => {
+  const holders = holdersOf(view, address);
+  if (holders.length > 0) return msg` (${describeHolders(holders)})`;
+  const [owner] = findContainers(view, address).matches;
+  return owner ? msg` (${owner.container.name} on ${hostRef(owner.host)})` : '';
+};
+
+const describeAttempt = (
+  view: ClusterView,
+  { address, result }: NonNullable<ConnectionTest['attempts']>[number],
+  port: number | null,
+): Message => {
+  const havePingsFailed = port === null && !reachedTarget(result, port) && result !== 'unknown';
+  const pings = havePingsFailed ? "doesn't answer pings, and " : '';
+  return msg`${formatTarget({ name: address, port })}${describeOwner(view, address)} ${pings}${RESULTS[result]}.`;
+};
+
 const describeSteps = (
   view: ClusterView,
   { request, lookup, attempts = [], farAddresses = [], losses = [], notTested }: ConnectionTest,
@@ -55,25 +74,11 @@ const describeSteps = (
     steps.push(`${name} is the id of a container, so its address is tested.`);
   if (lookup && lookup.result !== 'found' && attempts.length > 0)
     steps.push(`${from.container.name} can't look up ${name}, so the address of that container is tested.`);
-  if (lookup?.result === 'found')
-    steps.push(
-      `${name} is ${listNames(lookup.addresses)}, says ${lookup.server === null ? '/etc/hosts' : `the name server ${lookup.server}`}.`,
-    );
-  for (const { address, result } of attempts) {
-    const holders = holdersOf(view, address);
-    const [owner] = findContainers(view, address).matches;
-    const whose =
-      holders.length > 0
-        ? describeHolders(holders)
-        : owner && msg`${owner.container.name} on ${hostRef(owner.host)}`;
-    const pings =
-      port === null && !reachedTarget(result, port) && result !== 'unknown'
-        ? "doesn't answer pings, and "
-        : '';
-    steps.push(
-      msg`${formatTarget({ name: address, port })}${whose && msg` (${whose})`} ${pings}${RESULTS[result]}.`,
-    );
+  if (lookup?.result === 'found') {
+    const source = lookup.server === null ? '/etc/hosts' : `the name server ${lookup.server}`;
+    steps.push(`${name} is ${listNames(lookup.addresses)}, says ${source}.`);
   }
+  for (const attempt of attempts) steps.push(describeAttempt(view, attempt, port));
   if (farAddresses.length > 0)
     steps.push(
       `${from.container.name} is in no subnet with ${listNames(farAddresses)}. Most resolvers prefer the near address; a client that doesn't must wait for its timeout.`,
@@ -81,43 +86,36 @@ const describeSteps = (
   steps.push(...losses.filter(({ pings }) => pings.lost > 0).map(describeLoss));
   if (attempts.length > 0 && (lookup?.addresses.length ?? 0) > attempts.length + farAddresses.length)
     steps.push(`Only the first ${attempts.length} addresses were tested.`);
-  const isStopped = view.peers.some(({ id, state }) => id === from.host && state === 'stopped');
-  if (notTested)
-    steps.push(
-      endSentence(
-        msg`Not tested: ${isStopped ? msg`the test needs weave's container, which is stopped on ${hostRef(from.host)}` : notTested}`,
-      ),
-    );
+  if (notTested) {
+    const isStopped = view.peers.some(({ id, state }) => id === from.host && state === 'stopped');
+    const why = isStopped
+      ? msg`the test needs weave's container, which is stopped on ${hostRef(from.host)}`
+      : notTested;
+    steps.push(endSentence(msg`Not tested: ${why}`));
+  }
   return steps;
 };
 
 /** Findings that say nothing about the path. If one is about an end of the connection, the diagnosis has it. */
 const OF_SINGLE_CONTAINERS: readonly Finding['id'][] = ['container-address-duplicate', 'name-server-missing'];
 
-/** Draws the conclusion from a test. A fault of the path comes with the findings about its hosts, which have the repair. */
-export const reportConnection = (view: ClusterView, test: ConnectionTest): ConnectionReport => {
-  const { from, named } = test.request;
-  const diagnosis = diagnoseConnection(view, test);
-  const answer = diagnosis?.answer ?? diagnosis?.cause ?? (test.notTested ? 'unknown' : 'works');
-  const peers = [
-    ...new Set([from, ...(test.suspect ? [test.suspect.owner ?? from] : named)].map(({ host }) => host)),
-  ];
-  const own = (diagnosis ? [diagnosis] : []).map(
-    ({ cause, answer: lesser, title, because, ...advice }): Finding => ({
-      id: `connection-${cause}`,
-      key: `connection-${cause}`,
-      severity: lesser ? 'info' : 'critical',
-      peers,
-      title: renderForView(view, title),
-      because: renderForView(view, because),
-      ...advice,
-    }),
-  );
-  const related = (
-    answer === 'no-path' || answer === 'no-large' || answer === 'unreliable'
-      ? collectFindings({ ...view, traffic: undefined })
-      : []
-  ).filter((finding) => {
+const toFinding = (
+  view: ClusterView,
+  { cause, answer: lesser, title, because, ...advice }: Diagnosis,
+  peers: Finding['peers'],
+): Finding => ({
+  id: `connection-${cause}`,
+  key: `connection-${cause}`,
+  severity: lesser ? 'info' : 'critical',
+  peers,
+  title: renderForView(view, title),
+  because: renderForView(view, because),
+  ...advice,
+});
+
+/** Returns the findings that can explain a fault of the path between these peers. */
+const findingsAboutPath = (view: ClusterView, peers: Finding['peers']): readonly Finding[] =>
+  collectFindings({ ...view, traffic: undefined }).filter((finding) => {
     const { isAboutTraffic, isLinkFault, isStop, isUnreachable } = traitsOf(finding);
     return (
       (isAboutTraffic || isLinkFault || isStop || isUnreachable) &&
@@ -126,8 +124,24 @@ export const reportConnection = (view: ClusterView, test: ConnectionTest): Conne
       finding.peers.some((id) => peers.includes(id))
     );
   });
+
+const verdictOf = (answer: ConnectionReport['answer']): ConnectionReport['verdict'] => {
+  if (answer === 'works') return 'ok';
+  return answer === 'unknown' ? 'unknown' : 'failed';
+};
+
+/** Draws the conclusion from a test. A fault of the path comes with the findings about its hosts, which have the repair. */
+export const reportConnection = (view: ClusterView, test: ConnectionTest): ConnectionReport => {
+  const { from, named } = test.request;
+  const diagnosis = diagnoseConnection(view, test);
+  const answer = diagnosis?.answer ?? diagnosis?.cause ?? (test.notTested ? 'unknown' : 'works');
+  const targets = test.suspect ? [test.suspect.owner ?? from] : named;
+  const peers = [...new Set([from, ...targets].map(({ host }) => host))];
+  const own = diagnosis ? [toFinding(view, diagnosis, peers)] : [];
+  const isPathFault = answer === 'no-path' || answer === 'no-large' || answer === 'unreliable';
+  const related = isPathFault ? findingsAboutPath(view, peers) : [];
   return {
-    verdict: answer === 'works' ? 'ok' : answer === 'unknown' ? answer : 'failed',
+    verdict: verdictOf(answer),
     answer,
     headline: renderForView(
       view,

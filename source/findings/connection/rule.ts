@@ -46,6 +46,19 @@ export const blameRule = (view: ClusterView, test: ConnectionTest, ...kinds: rea
     return drops.length > 0 ? { id, ...diagnoseDrops(view, id, drops, flow) } : [];
   });
   if (found.length === 0) return null;
+  const diagnosis = {
+    cause: 'rule' as const,
+    title: msg`The firewall of ${listHosts(found)} stops the ${suspect ? 'packets' : 'lookups'} of ${request.from.container.name}`,
+    because: joinMessages(
+      found.map(({ id, because }) => (found.length > 1 ? msg`On ${hostRef(id)}: ${because}` : because)),
+    ),
+  };
+  const canRepair = flow && found.every(({ commands }) => commands?.length);
+  if (!canRepair)
+    return {
+      ...diagnosis,
+      remedy: 'Unless that is meant, add an exception for these packets before that rule.',
+    };
   const repairs = found.map(({ id, commands, afterwards }) =>
     repairOn([id], {
       advice: msg`Unless that is meant, let only these packets pass on ${hostRef(id)}:`,
@@ -54,16 +67,8 @@ export const blameRule = (view: ClusterView, test: ConnectionTest, ...kinds: rea
     }),
   );
   return {
-    cause: 'rule' as const,
-    title: msg`The firewall of ${listHosts(found)} stops the ${suspect ? 'packets' : 'lookups'} of ${request.from.container.name}`,
-    because: joinMessages(
-      found.map(({ id, because }) => (found.length > 1 ? msg`On ${hostRef(id)}: ${because}` : because)),
-    ),
-    ...(flow && found.every(({ commands }) => commands?.length)
-      ? {
-          remedy: joinMessages([...repairs.map(({ remedy }) => remedy), ONLY_THIS_ADDRESS]),
-          repair: repairs.flatMap(({ repair = [] }) => repair),
-        }
-      : { remedy: 'Unless that is meant, add an exception for these packets before that rule.' }),
+    ...diagnosis,
+    remedy: joinMessages([...repairs.map(({ remedy }) => remedy), ONLY_THIS_ADDRESS]),
+    repair: repairs.flatMap(({ repair = [] }) => repair),
   };
 };

@@ -62,8 +62,10 @@ export const findSchema = z
 export type FindDocument = z.infer<typeof findSchema>;
 
 /** Returns the result of a search. A container is "not found" only if all peers were searched. */
-export const searchResult = ({ matches, unknown }: ContainerSearch): FindDocument['result'] =>
-  matches.length > 0 ? 'found' : unknown.length > 0 ? 'unknown' : 'not-found';
+export const searchResult = ({ matches, unknown }: ContainerSearch): FindDocument['result'] => {
+  if (matches.length > 0) return 'found';
+  return unknown.length > 0 ? 'unknown' : 'not-found';
+};
 
 /** Makes the output of `find --json`. `at` is the current time in ISO 8601. */
 export const findDocument = (view: ClusterView, search: ContainerSearch, at: string): FindDocument => {

@@ -80,6 +80,7 @@ export const findingDocument = (view: ClusterView, finding: Finding): StatusDocu
 function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDocument['peers'][number] {
   const { poll, reading } = peer.host;
   const { facts, container, unit } = currentHost(peer.host);
+  const whyNoFacts = reading?.kind === 'none' && reading.why.kind === 'no-shell' ? 'no-shell' : 'none';
   return {
     address: peer.id,
     nickname: peer.nickname,
@@ -87,7 +88,7 @@ function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDoc
     state: peer.state,
     hostname: facts?.hostname || null,
     reach: poll?.kind ?? 'silent',
-    facts: facts ? 'read' : reading?.kind === 'none' && reading.why.kind === 'no-shell' ? 'no-shell' : 'none',
+    facts: facts ? 'read' : whyNoFacts,
     trouble:
       poll?.kind === 'silent'
         ? { kind: poll.why.kind, text: textWithCountdown(poll.why), layer: poll.why.layer }

@@ -11,26 +11,28 @@ export const reportMovedPeers = (context: FindingContext) =>
     const who = nickname || name;
     const isInConfig = context.peers.some(({ id, report }) => id === host && report !== null);
     const isSpare = context.spares.some(({ id }) => id === host);
+    const move = isSure ? 'Move' : `If ${who} was at the old address, move`;
+    const andConfig = host === from ? ', and the config here' : '';
     const common = {
       severity: 'warning',
       peers: [host],
       subject: ['moved', from, to],
 
-      remedy: `${isSure ? 'Move' : `If ${who} was at the old address, move`} ${who} to ${to}. That corrects PEERS on all hosts${host === from ? ', and the config here' : ''}.`,
+      remedy: `${move} ${who} to ${to}. That corrects PEERS on all hosts${andConfig}.`,
       suggestedChange: { kind: movePeer.kind, target: null, args: [from, to] },
     } as const;
-    return isInConfig || isSpare
-      ? ({
-          ...common,
-          id: isSpare ? 'not-in-peers' : 'list-drift',
-          title: `PEERS names ${from}, which is no peer, and lacks ${who}`,
-          because: `${who} is linked from ${to}, and no weave answers at ${from}.`,
-        } as const)
-      : ({
-          ...common,
-          id: isSure ? 'unseen' : 'not-in-config',
-          aliases: isSure ? undefined : [from, who],
-          title: `${who} is ${isSure ? '' : 'probably '}now at ${to}`,
-          because: `Nothing answers at ${from}, and ${who} is linked from ${to}.`,
-        } as const);
+    if (isInConfig || isSpare)
+      return {
+        ...common,
+        id: isSpare ? 'not-in-peers' : 'list-drift',
+        title: `PEERS names ${from}, which is no peer, and lacks ${who}`,
+        because: `${who} is linked from ${to}, and no weave answers at ${from}.`,
+      } as const;
+    return {
+      ...common,
+      id: isSure ? 'unseen' : 'not-in-config',
+      aliases: isSure ? undefined : [from, who],
+      title: `${who} is ${isSure ? '' : 'probably '}now at ${to}`,
+      because: `Nothing answers at ${from}, and ${who} is linked from ${to}.`,
+    } as const;
   });

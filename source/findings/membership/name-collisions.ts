@@ -37,7 +37,8 @@ const findCollisions = (context: FindingContext): ReadonlyMap<PeerName, readonly
   return new Map(
     [...found]
       .map(([name, ids]) => [name, inConfigOrder(context, ids)] as const)
-      .filter(([name, ids]) => ids.length > (refused.has(name) ? 0 : 1)),
+      // A refusal proves a second host, even if the config lacks it.
+      .filter(([name, ids]) => ids.length > 1 || (ids.length === 1 && refused.has(name))),
   );
 };
 
@@ -55,12 +56,13 @@ export const reportNameCollisions = (context: FindingContext): readonly RawFindi
     const copy = leastLinkedPeer(context, peers);
     const { facts } = findMember(context, copy) ?? {};
     const { advice, commands } = cloneAdvice(facts, peers.length > 1 ? hostRef(copy) : 'the newer host');
+    const who = peers.length > 1 ? listHosts(peers) : msg`${listHosts(peers)} and another host`;
     return {
       id: 'name-collision',
       severity: 'critical',
       peers,
       subject: [name, ...peers],
-      title: msg`Same peer name: ${peers.length > 1 ? listHosts(peers) : msg`${listHosts(peers)} and another host`}`,
+      title: msg`Same peer name: ${who}`,
       because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave treats them as one peer (${name}).`,
       remedy: adviceWithCommands(msg`${advice} Run there:`, commands),
     };

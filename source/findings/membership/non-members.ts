@@ -45,21 +45,30 @@ export const reportStalePeers = (context: FindingContext) => {
 };
 
 /** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
-const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Spare | undefined) =>
-  findingAbout(host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume ? [host] : [], {
+const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Spare | undefined) => {
+  const wouldStartStale = host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume;
+  if (!wouldStartStale) return [];
+  return findingAbout([host], {
     id: 'removed-came-back',
     title: msg`${nickname || hostRef(address)} can start again with stale data`,
     because: 'It was removed, but still has its old data, and weave starts at boot there.',
     remedy: msg`Reset ${hostRef(address)} before weave starts there.`,
     suggestedChange: suggestChange(resetPeer.kind, address),
   });
+};
+
+const nameReturnedPeer = ({ isMember, address, name, nickname }: ReturnedPeer) => {
+  if (isMember) return hostRef(address);
+  if (address === NO_HOST) return name;
+  return nickname || hostRef(address);
+};
 
 const reportReturnedPeer = (
   back: ReturnedPeer,
   isHost: (id: HostAddress) => boolean,
 ): RawFinding<'removed-came-back'> => {
-  const { name, nickname, address, at, run, marked, seenBy } = back;
-  const who = back.isMember ? hostRef(address) : address === NO_HOST ? name : nickname || hostRef(address);
+  const { name, address, at, run, marked, seenBy } = back;
+  const who = nameReturnedPeer(back);
   const peers = [...new Set([address, ...seenBy])].filter(isHost);
   const finding = { id: 'removed-came-back', peers, culprits: [address], subject: [name] } as const;
   if (!back.isStale)
@@ -130,13 +139,15 @@ export const reportUnlistedHosts = (context: FindingContext) => {
   });
 };
 
-/** Reports live peers in the mesh that the config of this console doesn't have. */
-export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-config'> | [] => {
+/** Whether the peer name of a member is not known, so that any peer in the mesh may be that member. */
+const hasNamelessMember = ({ peers }: FindingContext): boolean => peers.some(({ name }) => name === null);
+
+/** Returns the peers in the mesh that are no host of the config, and that no other finding covers. */
+const findStrangers = (context: FindingContext) => {
   const { directory, removed, outside, peers, missingInConfig, change } = context;
-  const { hosts: listed, by } = missingInConfig;
-  const hasNameless = peers.some(({ name }) => name === null);
+  const listed = missingInConfig.hosts;
   const unreadSpareOf = createEntryResolver(outside.filter(({ lastReading }) => lastReading === null));
-  const found = findUnknownPeers(
+  return findUnknownPeers(
     peers.flatMap(({ report }) => report ?? []),
     new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
   ).filter(({ name, nickname, address }) => {
@@ -145,7 +156,7 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-
     // Without an address, it may be a member whose name is not known or was another one.
     const isMember =
       address === null
-        ? hasNameless || peers.some((peer) => peer.nickname === nickname)
+        ? hasNamelessMember(context) || peers.some((peer) => peer.nickname === nickname)
         : directory.byEndpoint(weaveEndpoint(address)) !== null;
     const isSpare = outside.some(
       ({ peer, lastReport, lastReading }) =>
@@ -159,15 +170,23 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-
       !isMember && !isSpare && !isUnreadSpare && !listed.includes(address ?? '') && !listed.includes(nickname)
     );
   });
+};
+
+/** Reports live peers in the mesh that the config of this console doesn't have. */
+export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-config'> | [] => {
+  const { peers } = context;
+  const { hosts: listed, by } = context.missingInConfig;
+  const found = findStrangers(context);
   if (found.length === 0) return [];
   // Hosts that have not joined may outvote the PEERS of the only real peer in the config.
   const named = new Set(
     peers.flatMap(({ facts, report }) => (report && hasRing(report) && launchPeers(facts)) || []),
   );
   const isNamed = found.every(({ address, nickname }) => named.has(address ?? '') || named.has(nickname));
+  const isSurelyUnlisted = by === 'files' && listed.length === 0 && !hasNamelessMember(context) && !isNamed;
   return {
     id: 'not-in-config',
-    severity: by === 'files' && listed.length === 0 && !hasNameless && !isNamed ? 'critical' : 'warning',
+    severity: isSurelyUnlisted ? 'critical' : 'warning',
     peers: [],
     subject: found.map(({ name }) => name),
     aliases: found.flatMap(({ name, nickname, address }) => [name, nickname, address ?? []].flat()),
@@ -191,11 +210,12 @@ export const reportOtherClusters = (context: FindingContext) => {
     const listing = membersWhere(context, ({ facts }) =>
       (launchPeers(facts) ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
     );
+    const andPeers = listing.length === 0 ? '' : msg`, and out of PEERS on ${listHosts(listing)}`;
     return findingAbout(ids, {
       id: 'other-cluster',
       title: msg`${hostRef(ids[0])} is in another cluster, with ${listHosts(hosts[0][1])}`,
       because: 'Its PEERS names no peer of this cluster. This console changes nothing there.',
-      remedy: msg`Take ${ids.length === 1 ? 'it' : listHosts(ids)} out of this config${listing.length === 0 ? '' : msg`, and out of PEERS on ${listHosts(listing)}`}.`,
+      remedy: msg`Take ${ids.length === 1 ? 'it' : listHosts(ids)} out of this config${andPeers}.`,
     });
   });
 };

@@ -50,9 +50,8 @@ function helpFor(polls: readonly (PollResult | null)[]): string {
 
 const pollErrorText = (context: FindingContext, id: HostAddress | undefined): Message => {
   const poll = findMember(context, id)?.host.poll;
-  if (poll?.kind === 'silent' && poll.why.message) return poll.why.message;
-  const text = poll?.kind === 'silent' ? poll.why.text : poll?.kind === 'garbled' ? poll.why : '';
-  return endSentence(clean(text, 1000));
+  if (poll?.kind === 'silent') return poll.why.message || endSentence(clean(poll.why.text, 1000));
+  return endSentence(poll?.kind === 'garbled' ? clean(poll.why, 1000) : '');
 };
 
 /** Reports that the cluster is still to be created. */
@@ -93,11 +92,33 @@ const hasUnitFailed = (peer: Member): boolean => {
 const lacksDocker = ({ state, facts }: Member): boolean =>
   state === 'stopped' && facts !== null && isDockerDown(facts);
 
-/** Reports peers on which Docker is stopped, or weave has failed, was stopped, or is not installed. */
-export const reportStoppedPeers = (context: FindingContext) => {
+const reportStoppedDocker = (context: FindingContext) => {
   const noDocker = membersWhere(context, lacksDocker);
+  const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
+  return findingAbout(noDocker, {
+    ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: 'tcp-refused' }),
+    subject: ['docker', ...noDocker],
+    title: msg`Docker is stopped on ${listHosts(noDocker)}`,
+    because: 'SSH works, but neither Docker nor weave answers.',
+    remedy: adviceWithCommands('Start Docker first, and weave afterwards. Run there:', [START_DOCKER]),
+  });
+};
+
+const reportFailedUnits = (context: FindingContext) => {
   const failed = membersWhere(context, (peer) => hasUnitFailed(peer) && !lacksDocker(peer));
   const first = findMember(context, failed[0]);
+  return findingAbout(failed, {
+    id: 'unit-failed',
+    severity: 'critical',
+    title: msg`Weave failed on ${listHosts(failed)}`,
+    because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
+    remedy: "Read the unit's log there and fix the cause, then start it.",
+    suggestedChange: suggestRestart(failed[0]),
+  });
+};
+
+/** Reports peers on which Docker is stopped, or weave has failed, was stopped, or is not installed. */
+export const reportStoppedPeers = (context: FindingContext) => {
   // Only the first reading of the host tells whether weave failed, was stopped or is not installed.
   const isDown = (peer: Member) =>
     peer.state === 'stopped' &&
@@ -106,23 +127,9 @@ export const reportStoppedPeers = (context: FindingContext) => {
     !lacksDocker(peer);
   const stopped = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) !== false);
   const notInstalled = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) === false);
-  const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
   return [
-    ...findingAbout(noDocker, {
-      ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: 'tcp-refused' }),
-      subject: ['docker', ...noDocker],
-      title: msg`Docker is stopped on ${listHosts(noDocker)}`,
-      because: 'SSH works, but neither Docker nor weave answers.',
-      remedy: adviceWithCommands('Start Docker first, and weave afterwards. Run there:', [START_DOCKER]),
-    }),
-    ...findingAbout(failed, {
-      id: 'unit-failed',
-      severity: 'critical',
-      title: msg`Weave failed on ${listHosts(failed)}`,
-      because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
-      remedy: "Read the unit's log there and fix the cause, then start it.",
-      suggestedChange: suggestRestart(failed[0]),
-    }),
+    ...reportStoppedDocker(context),
+    ...reportFailedUnits(context),
     ...findingAbout(stopped, {
       id: 'tcp-refused',
       subject: ['stopped', ...stopped],

@@ -64,9 +64,21 @@ export const describeDetour = (context: FindingContext, links: readonly MissingL
 export const describeUdpPorts = (context: FindingContext, peers: readonly HostAddress[]): string =>
   `${udpPorts(findWeavePort(context, ...peers))} between these hosts (and ESP if encrypted)`;
 
+const titleOf = (context: FindingContext, links: readonly MissingLink[], causes: readonly HostAddress[]) => {
+  const ends = links.flatMap((link) => link.ends);
+  const peers = inConfigOrder(context, ends);
+  if (links.length === 1) return msg`UDP between ${allHostRefs(peers, ' and ')} is blocked`;
+  const linksOf = Map.groupBy(ends, (id) => id);
+  const hasLostAllLinks = (id: HostAddress) => (linksOf.get(id)?.length ?? 0) >= context.reports.length - 1;
+  if (causes.every(hasLostAllLinks)) return msg`UDP is blocked on ${listHosts(causes)}`;
+  const others = peers.filter((id) => !causes.includes(id));
+  if (causes.length === 1) return msg`UDP between ${listHosts(causes)} and ${listHosts(others)} is blocked`;
+  return msg`UDP is blocked: ${listLinks(context, links)}`;
+};
+
 /** Reports links where TCP connects but UDP is blocked. The title names a host alone only if all its links fail. */
 export const reportBlockedUdp = (context: FindingContext) => {
-  const { missingLinks, reports } = context;
+  const { missingLinks } = context;
   const pairs = blockedPairs(context);
   const known = pairs.map(
     ([from, to]): MissingLink =>
@@ -77,27 +89,13 @@ export const reportBlockedUdp = (context: FindingContext) => {
   // Weave replaces a blocked link every 60 s, so some links of the same host are in another state.
   const alike = missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
   const links = [...new Set([...alike, ...known])];
-  const ends = links.flatMap((link) => link.ends);
-  const linksOf = Map.groupBy(ends, (id) => id);
-  const others = inConfigOrder(context, ends).filter((id) => !causes.includes(id));
-  const affectsWholeHosts =
-    links.length > 1 && causes.every((id) => (linksOf.get(id)?.length ?? 0) >= reports.length - 1);
-  const between =
-    links.length === 1
-      ? allHostRefs(inConfigOrder(context, ends), ' and ')
-      : causes.length === 1
-        ? msg`${listHosts(causes)} and ${listHosts(others)}`
-        : null;
+
   const patience = mayBeStuck(context, pairs)
     ? ' If weave has just restarted, wait a minute first: the link may only be stuck.'
     : '';
   return findingAbout(causes, {
     id: 'udp-blocked',
-    title: affectsWholeHosts
-      ? msg`UDP is blocked on ${listHosts(causes)}`
-      : between === null
-        ? msg`UDP is blocked: ${listLinks(context, links)}`
-        : msg`UDP between ${between} is blocked`,
+    title: titleOf(context, links, causes),
     because: `TCP connects, but UDP heartbeats are lost.${describeDetour(context, links) || " Containers there can't reach the others."}`,
     remedy: `Open ${describeUdpPorts(context, causes)}.${patience}`,
   });

@@ -74,7 +74,9 @@ const formatPairs = ({ directory: { ids } }: FindingContext, links: readonly Mis
 /** Lists links by their ends, as in `h1 to h3, h2 to h4`. After the third it says only how many more there are. */
 export const listLinks = (context: FindingContext, links: readonly MissingLink[]): Message => {
   const pairs = formatPairs(context, links);
-  return msg`${joinMessages(pairs.slice(0, MAX_NAMED_LINKS), ', ')}${pairs.length > MAX_NAMED_LINKS ? ` and ${pairs.length - MAX_NAMED_LINKS} more` : ''}`;
+  const named = joinMessages(pairs.slice(0, MAX_NAMED_LINKS), ', ');
+  const more = pairs.length - MAX_NAMED_LINKS;
+  return more > 0 ? msg`${named} and ${more} more` : named;
 };
 
 /**
@@ -101,7 +103,8 @@ const describeBrokenLinks = (context: FindingContext, links: readonly BrokenLink
 
 /** Whether both peers are known to run with different passwords. Weave may report only a reset connection then. */
 export const differInPassword = (context: FindingContext, a: HostAddress, b: HostAddress): boolean => {
-  const [one, other] = [findMember(context, a), findMember(context, b)];
+  const one = findMember(context, a);
+  const other = findMember(context, b);
   const differ = <T>(ours: T | null | undefined, theirs: T | null | undefined) =>
     ours != null && theirs != null && ours !== theirs;
   return (
@@ -162,14 +165,14 @@ export const isRefused = (
   theirs: readonly HostAddress[],
 ): boolean => {
   const crosses = (a: HostAddress, b: HostAddress) => ours.includes(a) && theirs.includes(b);
-  return (
-    context.brokenLinks.some(
-      ({ fault, from, to }) =>
-        [...REFUSALS, ...OWN_FAULTS].includes(fault) && (crosses(from, to) || crosses(to, from)),
-    ) ||
-    [ours, theirs].some((side) => side.length > 0 && side.every((id) => fullPeers(context).includes(id))) ||
-    ours.some((a) => theirs.some((b) => differInPassword(context, a, b)))
+  const hasRefusal = context.brokenLinks.some(
+    ({ fault, from, to }) =>
+      [...REFUSALS, ...OWN_FAULTS].includes(fault) && (crosses(from, to) || crosses(to, from)),
   );
+  const isFull = (side: readonly HostAddress[]) =>
+    side.length > 0 && side.every((id) => fullPeers(context).includes(id));
+  if (hasRefusal || isFull(ours) || isFull(theirs)) return true;
+  return ours.some((a) => theirs.some((b) => differInPassword(context, a, b)));
 };
 
 /** Returns a test of whether a link has an end in common with a link that has any of these faults. */
@@ -190,15 +193,10 @@ export const reportRefusedLinks = (context: FindingContext) => {
     const [example] = links;
     if (example === undefined) return [];
     const causes = peersAtFault(context, links);
+    const missing = links.map((link) => toMissingLink(context, link));
     return findingAbout(causes, {
       id: 'link-refused',
-      severity:
-        fault === 'other'
-          ? 'warning'
-          : severityOf(
-              context,
-              links.map((link) => toMissingLink(context, link)),
-            ),
+      severity: fault === 'other' ? 'warning' : severityOf(context, missing),
       subject: [fault, ...causes],
       symptom: 'no-link',
       title: describeBrokenLinks(context, links),

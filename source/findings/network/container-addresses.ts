@@ -14,9 +14,11 @@ import { type FindingContext, findingAbout, repairOn } from '../finding.ts';
 /** The most addresses that get a finding each. After a split, hundreds may be in use twice. */
 const MAX_DUPLICATES = 10;
 
+const formatTimes = (count: number): string => (count === 2 ? 'twice' : `${count} times`);
+
 /** Says that several have one address, and what to do. Only a person knows which of them should keep it. */
 export const describeDuplicate = (ip: string, holders: readonly AddressHolder[]) => ({
-  title: `${ip} is in use ${holders.length === 2 ? 'twice' : `${holders.length} times`}`,
+  title: `${ip} is in use ${formatTimes(holders.length)}`,
   because: msg`It is the address of ${describeHolders(holders)}. One of them gets the requests for all.`,
   remedy:
     'Give each its own address: correct the fixed address (WEAVE_CIDR, --ip, weave attach or weave expose), and create that container again.',
@@ -35,17 +37,21 @@ export const reportDuplicateAddresses = (context: FindingContext) =>
 /** Says that a host has lost an address of `weave expose`, and how it gets it back. */
 export const describeLostExposure = (view: ClusterView, { host, cidr, ip }: ExposedAddress) => {
   const holders = holdersOf(view, ip);
-  return {
+  const loss = {
     title: msg`${hostRef(host)} has lost ${ip}, its address of weave expose`,
     because: 'Weave keeps the address for the host, but does not put it on the bridge again after a reboot.',
-    ...(holders.length > 0
-      ? {
-          remedy: msg`It is now the address of ${describeHolders(holders)}, so expose the host at another one.`,
-        }
-      : repairOn([host], {
-          advice: msg`To get it back, run on ${hostRef(host)}, and add that to what runs at boot:`,
-          commands: [`weave expose ${cidr}`],
-        })),
+  };
+  if (holders.length > 0)
+    return {
+      ...loss,
+      remedy: msg`It is now the address of ${describeHolders(holders)}, so expose the host at another one.`,
+    };
+  return {
+    ...loss,
+    ...repairOn([host], {
+      advice: msg`To get it back, run on ${hostRef(host)}, and add that to what runs at boot:`,
+      commands: [`weave expose ${cidr}`],
+    }),
   };
 };
 

@@ -32,8 +32,9 @@ const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers) =
   });
 };
 
-const reportDetached = ({ id }: Host, { detached }: HostContainers) =>
-  findingAbout(detached.length > 0 ? [id] : [], {
+const reportDetached = ({ id }: Host, { detached }: HostContainers) => {
+  if (detached.length === 0) return [];
+  return findingAbout([id], {
     id: 'container-detached',
     title: msg`${listNames(names(detached))} on ${hostRef(id)} ${detached.length === 1 ? 'runs' : 'run'} without weave`,
     because:
@@ -43,14 +44,16 @@ const reportDetached = ({ id }: Host, { detached }: HostContainers) =>
       commands: detached.map(({ name, addresses }) => ['weave attach', ...addresses, name].join(' ')),
     }),
   });
+};
 
 /** Notes containers whose last name was removed. That may be meant, as when one is taken out of a load-balanced name. */
 const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
   const nameless = attached.filter(
     ({ dnsNames, removedDnsNames }) => dnsNames?.length === 0 && removedDnsNames.length > 0,
   );
+  if (nameless.length === 0) return [];
   const removed = nameless.flatMap(({ removedDnsNames }) => removedDnsNames);
-  return findingAbout(nameless.length > 0 ? [id] : [], {
+  return findingAbout([id], {
     id: 'container-name-lost',
     severity: 'info',
     title: msg`${listNames(names(nameless))} on ${hostRef(id)} ${nameless.length === 1 ? 'has' : 'have'} no name in weaveDNS`,
@@ -67,7 +70,8 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
 /** Returns the findings about the containers of one host. There may be hundreds, so they are looked at once for each reading. */
 const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress) => {
   if (!path || !containers?.known) return [];
-  const [host, all] = [{ ...path, id }, containers.value];
+  const host = { ...path, id };
+  const all = containers.value;
   return [...reportBrokenLinks(host, all), ...reportDetached(host, all), ...reportLostNames(host, all)];
 });
 
@@ -76,10 +80,11 @@ export const reportContainerFaults = (context: FindingContext) =>
   trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id));
 
 /** Returns the command that removes a name. `weave dns-remove` knows only those of outside services and of containers that exist. */
-export const removeNameCommand = ({ owner, address, name }: DeadName): string =>
-  owner === 'weave:extern'
-    ? `weave dns-remove ${address} -h ${quote(name)}`
-    : `docker exec weave curl -X DELETE ${quote(`http://127.0.0.1:6784/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`)}`;
+export const removeNameCommand = ({ owner, address, name }: DeadName): string => {
+  if (owner === 'weave:extern') return `weave dns-remove ${address} -h ${quote(name)}`;
+  const url = `http://127.0.0.1:6784/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`;
+  return `docker exec weave curl -X DELETE ${quote(url)}`;
+};
 
 /** Reports names in weaveDNS that lead nowhere. Only the peer that has added a name can remove it. */
 export const reportDeadNames = (context: FindingContext) =>

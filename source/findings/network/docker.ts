@@ -17,8 +17,9 @@ import {
 
 type Host = { readonly id: HostAddress; readonly containers: HostContainers };
 
-const reportLostSocket = ({ id, containers }: Host) =>
-  findingAbout(containers.dockerFaults?.isSocketStale ? [id] : [], {
+const reportLostSocket = ({ id, containers }: Host) => {
+  if (!containers.dockerFaults?.isSocketStale) return [];
+  return findingAbout([id], {
     id: 'docker-lost',
     title: msg`Weave on ${hostRef(id)} has lost Docker`,
     because:
@@ -26,6 +27,7 @@ const reportLostSocket = ({ id, containers }: Host) =>
     remedy: 'Restart weave there.',
     suggestedChange: suggestRestart(id),
   });
+};
 
 /** Reports a host without Docker's network `weave`. That is only a note where no container of the cluster uses the plugin. */
 const reportLostNetwork = (context: FindingContext, { id, containers }: Host, all: readonly Host[]) => {

@@ -53,6 +53,8 @@ const reportFullConntrack = (paths: readonly TrafficPath[]) => {
 
 const wantedMtu = ({ facts }: TrafficPath): number | null => configuredMtu(facts);
 
+const setMtuCommand = (mtu: number | null) => consoleCommand('set', `WEAVE_MTU=${mtu}`);
+
 const NEEDS_NEW_BRIDGE = 'Weave sets the MTU only when it makes the bridge, so a restart does not apply it.';
 
 /** Reports bridges whose MTU differs from that of the other hosts. */
@@ -62,27 +64,30 @@ const reportDifferentMtus = (context: FindingContext) => {
   const paths = groups.flat();
   const wanted = new Set(paths.map(wantedMtu));
   const [asked = null] = wanted.size === 1 ? wanted : [];
+  const smallest = Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []));
   const mtus = groups.map((same) => msg`${bridgeMtu(same[0])} on ${listHosts(same)}`);
   return findingAbout(differing, {
     id: 'mtu-differs',
     title: msg`The bridge on ${listHosts(differing)} has another MTU`,
     because: msg`The MTU is ${joinMessages(mtus, ', and ')}. Large packets between these hosts can get lost.`,
-    remedy: msg`Give all hosts the same MTU: ${consoleCommand('set', `WEAVE_MTU=${asked ?? Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []))}`)}.`,
+    remedy: msg`Give all hosts the same MTU: ${setMtuCommand(asked ?? smallest)}.`,
   });
 };
 
 /** Reports that the files ask for another MTU than the bridges have, unless the bridges differ already. */
 export const reportPendingMtu = (context: FindingContext) => {
   if (groupByMtu(context).length !== 1) return [];
-  const pending = trafficPaths(context).filter(
-    (path) => bridgeMtu(path) !== null && (wantedMtu(path) || bridgeMtu(path)) !== bridgeMtu(path),
-  );
+  const pending = trafficPaths(context).filter((path) => {
+    const current = bridgeMtu(path);
+    const wanted = wantedMtu(path);
+    return current !== null && Boolean(wanted) && wanted !== current;
+  });
   return groupsBy(pending, wantedMtu).flatMap((same) =>
     findingAbout(same, {
       id: 'mtu-pending',
       title: msg`A new MTU takes effect at the next boot of ${listHosts(same)}`,
       because: `The files ask for ${wantedMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
-      remedy: msg`Undo the edit, or apply it on all hosts now: ${consoleCommand('set', `WEAVE_MTU=${wantedMtu(same[0])}`)}.`,
+      remedy: msg`Undo the edit, or apply it on all hosts now: ${setMtuCommand(wantedMtu(same[0]))}.`,
     }),
   );
 };

@@ -122,18 +122,18 @@ const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
     const report = (
       hosts: readonly HostAddress[],
       advice: Pick<RawFinding, 'because' | 'remedy' | 'repair' | 'isEffect'>,
-    ) =>
-      findingAbout(hosts.length === 0 || partners?.length === 0 ? [] : [...hosts, ...(partners ?? [])], {
-        id:
-          failure === 'none' && drops?.some(({ packets }) => packets !== 'link')
-            ? 'forward-blocked'
-            : FAILURE_IDS[failure],
+    ) => {
+      if (hosts.length === 0 || partners?.length === 0) return [];
+      const isForwardingBlocked = failure === 'none' && drops?.some(({ packets }) => packets !== 'link');
+      return findingAbout([...hosts, ...(partners ?? [])], {
+        id: isForwardingBlocked ? 'forward-blocked' : FAILURE_IDS[failure],
         severity: 'critical',
         subject: [`${hosts} to ${partners ?? 'all'}`],
         symptom: failure === 'none' && !partners ? 'cut-off' : undefined,
         title: failureTitle({ failure, hosts, partners }),
         ...advice,
       });
+    };
     if (drops)
       return adviseOnDrops(context, withSameRules(context, found.hosts), drops).flatMap(({ same, advice }) =>
         report(same, {
@@ -165,7 +165,8 @@ const reportDnsFailures = (context: FindingContext, test: TrafficTest) =>
     ),
     (host) => JSON.stringify([host.dns, dropsOf(host, 'lookup')]),
   ).flatMap(([first, ...more]) => {
-    const [drops, ids] = [dropsOf(first, 'lookup'), [first, ...more].map(({ id }) => id)];
+    const drops = dropsOf(first, 'lookup');
+    const ids = [first, ...more].map(({ id }) => id);
     const report = (
       hosts: readonly HostAddress[],
       advice: Pick<RawFinding, 'because' | 'remedy' | 'suggestedChange'>,

@@ -40,23 +40,18 @@ const reportFallbacks = (context: FindingContext) => {
   return groupFallbacks(ends).flatMap(({ host, partners, ends }) => {
     const { because, remedy } = diagnoseFallback(context, ends);
     const [since] = ends.flatMap((end) => loggedFallback(context, end)?.time ?? []).sort();
-    const vain = ends.filter(({ isOneSided }) => isOneSided);
-    const cost =
-      vain.length > 0
-        ? msg`The two ends disagree: ${hostsWithVerb(
-            inConfigOrder(
-              context,
-              vain.map(({ to }) => to),
-            ),
-            'still sends',
-            'still send',
-          )} by fast datapath, so containers can't reach each other over these links.`
-        : COST;
+    const stillSending = ends.filter(({ isOneSided }) => isOneSided).map(({ to }) => to);
+    const isCut = stillSending.length > 0;
+    const whoSends = hostsWithVerb(inConfigOrder(context, stillSending), 'still sends', 'still send');
+    const cost = isCut
+      ? msg`The two ends disagree: ${whoSends} by fast datapath, so containers can't reach each other over these links.`
+      : COST;
+    const onset = since && `Since ${since.slice(0, 19).replace('T', ' ')} UTC. `;
     return findingAbout(inConfigOrder(context, [host, ...partners]), {
       id: 'link-fallback',
-      severity: vain.length > 0 ? 'critical' : 'warning',
+      severity: isCut ? 'critical' : 'warning',
       title: describeFallbacks(host, inConfigOrder(context, partners)),
-      because: msg`${since && `Since ${since.slice(0, 19).replace('T', ' ')} UTC. `}${because} ${cost}`,
+      because: msg`${onset}${because} ${cost}`,
       remedy,
     });
   });
@@ -69,13 +64,11 @@ const clearFlows = (datapath: string): string =>
 const reportStaleFlows = (context: FindingContext) => {
   const stale = staleFlows(context);
   const isBridgeless = trafficPaths(context).some(({ id, kind }) => kind === 'fastdp' && id === stale[0]?.id);
+  const hit = stale.flatMap(({ id, containers }) =>
+    containers ? msg`${listNames(containers)} on ${hostRef(id)}` : [],
+  );
   const unread = stale.filter(({ containers }) => containers === null);
-  const hit = [
-    ...stale.flatMap(({ id, containers }) =>
-      containers ? msg`${listNames(containers)} on ${hostRef(id)}` : [],
-    ),
-    ...(unread.length > 0 ? [msg`containers on ${listHosts(unread)}`] : []),
-  ];
+  if (unread.length > 0) hit.push(msg`containers on ${listHosts(unread)}`);
   const [first, ...more] = groupStaleLinks(context);
   const between =
     first && more.length === 0

@@ -98,26 +98,34 @@ function outcomeOf(turn: readonly LockNote[], last: LockNote, { lock, runningHer
   return { severity: 'warning', text: place === '' ? 'paused' : `paused at ${place}` };
 }
 
+/** Returns the phrases that say how a change ended and who took part, given its first and its last note. */
+function outcomeWithPeople(
+  { text, isFinished }: Outcome,
+  first: LockNote,
+  last: LockNote,
+): readonly string[] {
+  const starter = first.procedure === FORCE_UNLOCK ? [] : [`started by ${first.who}`];
+  if (last.procedure === FORCE_UNLOCK) {
+    const reason = last.reason && ` (${last.reason})`;
+    return [`${text} by ${last.who}${reason}`, ...starter];
+  }
+  if (first.who === last.who) return [text, last.who];
+  if (isFinished) return [`finished by ${last.who}`, ...starter];
+  return [text, `resumed by ${last.who}`, ...starter];
+}
+
 /** Returns the entry of one change, dated by the last thing that is known of it. `notes` are in the order of their epochs. */
 function changeEntry(sources: ChangeSources, notes: Group<LockNote>, skew: number): Entry | [] {
-  const [first, last] = [notes[0], notes.at(-1) ?? notes[0]];
+  const first = notes[0];
+  const last = notes.at(-1) ?? notes[0];
   const turn = notes.filter(({ epoch }) => epoch === last.epoch);
   const exact = turn.flatMap(({ at }) => (at === undefined ? [] : Date.parse(at)));
   const wall = exact.length > 0 ? Math.max(...exact) : Date.parse(last.startedAt) - skew;
   if (!(wall > 0)) return [];
-  const { severity, text, isFinished } = outcomeOf(turn, last, sources);
-  const starter = first.procedure === FORCE_UNLOCK ? [] : [`started by ${first.who}`];
+  const outcome = outcomeOf(turn, last, sources);
   const ticket = notes.find(({ procedure, reason }) => procedure !== FORCE_UNLOCK && reason)?.reason;
-  const parts =
-    last.procedure === FORCE_UNLOCK
-      ? [`${text} by ${last.who}${last.reason && ` (${last.reason})`}`, ...starter]
-      : first.who === last.who
-        ? [text, last.who]
-        : isFinished
-          ? [`finished by ${last.who}`, ...starter]
-          : [text, `resumed by ${last.who}`, ...starter];
-  const details = [...parts, ticket].filter(Boolean).join(', ');
-  return { wall, severity, text: `${titleOf(sources.view, notes)}: ${details}` };
+  const details = [...outcomeWithPeople(outcome, first, last), ticket].filter(Boolean).join(', ');
+  return { wall, severity: outcome.severity, text: `${titleOf(sources.view, notes)}: ${details}` };
 }
 
 /** Returns one entry for each change that the audit logs of the peers, the logs on this machine, or the lock know of. */

@@ -22,32 +22,42 @@ const MIN_LOSS: Millis = 30_000;
 /** Peers notice the same loss within this time of each other, since each waits for its own timeouts. */
 export const NOTICE_TIME: Millis = 90_000;
 
+/** Returns what a `Loss` calls each peer, by its peer name. */
+const identifyPeers = ({
+  peers,
+  reports,
+  memory: { directory },
+}: ClusterView): ReadonlyMap<string, string> => {
+  const byName = new Map<string, string>();
+  // A peer that was down before the console connected has never told its name. The ring still has its nickname.
+  for (const owner of findUnreachableOwners(reports))
+    byName.set(owner.name, directory.byOwner(owner) ?? (owner.nickname || owner.name));
+  for (const { name, id } of peers) if (name !== null) byName.set(name, id);
+  return byName;
+};
+
+/** Returns the times for which one peer was lost, given when a witness lost and found it. Restarts are left out. */
+const lostPeriods = (contacts: readonly { readonly wall: number; readonly isLost: boolean }[]) =>
+  splitIntoRuns(contacts, (_, previous) => previous.isLost).flatMap((run) => {
+    const { wall: from, isLost } = run[0];
+    const to = run.find((one) => !one.isLost)?.wall ?? null;
+    const isRestart = to !== null && to - from < MIN_LOSS;
+    return isLost && !isRestart ? [{ from, to }] : [];
+  });
+
 /** Returns when the members lost each other, by the logs of their weave. */
-export const findLosses = memoize(
-  ({ peers, reports, memory: { directory } }: ClusterView): readonly Loss[] => {
-    // A peer that was down before the console connected has never told its name. The ring still has its nickname.
-    const byName = new Map([
-      ...findUnreachableOwners(reports).map(
-        (owner) => [owner.name, directory.byOwner(owner) ?? (owner.nickname || owner.name)] as const,
-      ),
-      ...peers.flatMap(({ name, id }) => (name === null ? [] : [[name, id] as const])),
-    ]);
-    return peers.flatMap(({ id: witness, host: { history } }) => {
-      const { contacts = [], readAt = 0 } = history?.past ?? {};
-      return [...Map.groupBy(contacts, ({ peer }) => byName.get(peer))].flatMap(([peer, own]) =>
-        peer === undefined || peer === witness
-          ? []
-          : splitIntoRuns(own, (_, previous) => previous.isLost).flatMap((run): Loss | [] => {
-              const [{ wall: from, isLost }] = run;
-              const to = run.find((one) => !one.isLost)?.wall ?? null;
-              return isLost && (to === null || to - from >= MIN_LOSS)
-                ? { witness, peer, from, to, readAt }
-                : [];
-            }),
-      );
-    });
-  },
-);
+export const findLosses = memoize((view: ClusterView): readonly Loss[] => {
+  const byName = identifyPeers(view);
+  const losses: Loss[] = [];
+  for (const { id: witness, host } of view.peers) {
+    const { contacts = [], readAt = 0 } = host.history?.past ?? {};
+    for (const [peer, own] of Map.groupBy(contacts, (contact) => byName.get(contact.peer))) {
+      if (peer === undefined || peer === witness) continue;
+      for (const { from, to } of lostPeriods(own)) losses.push({ witness, peer, from, to, readAt });
+    }
+  }
+  return losses;
+});
 
 type Moment = Pick<Loss, 'witness' | 'peer'> & { readonly wall: number };
 const setKey = (ids: readonly string[]): string => [...new Set(ids)].sort().join(' ');
@@ -67,6 +77,7 @@ const groupBySides = (moments: readonly Moment[]) =>
         witnesses: witnessesOf(same[0]),
         peers: same.map(([{ peer }]) => peer),
       }));
+    // Of two groups that have lost each other, only the first is kept.
     const keys = groups.map(({ peers, witnesses }) => `${setKey(peers)}|${setKey(witnesses)}`);
     return groups.filter(
       ({ peers, witnesses }, at) => !keys.slice(0, at).includes(`${setKey(witnesses)}|${setKey(peers)}`),

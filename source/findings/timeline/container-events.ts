@@ -12,9 +12,9 @@ type Loss = { readonly name: string; readonly lost: readonly string[] };
 const describeLosses = (losses: readonly Loss[], one: string, many: string): readonly string[] => {
   const [first] = losses;
   if (first === undefined) return [];
-  return losses.length === 1
-    ? [`${first.name} lost its ${first.lost.length === 1 ? one : many} ${listNames(first.lost)}`]
-    : [`${listNames(losses.map(({ name }) => name))} lost their ${many}`];
+  if (losses.length > 1) return [`${listNames(losses.map(({ name }) => name))} lost their ${many}`];
+  const noun = first.lost.length === 1 ? one : many;
+  return [`${first.name} lost its ${noun} ${listNames(first.lost)}`];
 };
 
 /** Compares two readings of a host. `isNewFinding` says whether a finding with this id makes the event already. */
@@ -27,10 +27,8 @@ const compareContainers = (
   const lostAddresses = ({ id, addresses }: Container): readonly string[] => {
     const left = attached.get(id)?.addresses;
     // One that has another address was started again in between.
-    if (left !== undefined)
-      return left.every((one) => addresses.includes(one))
-        ? addresses.filter((one) => !left.includes(one))
-        : [];
+    if (left?.some((one) => !addresses.includes(one))) return [];
+    if (left !== undefined) return addresses.filter((one) => !left.includes(one));
     if (now.detached.some((one) => one.id === id)) return isNewFinding('container-detached') ? [] : addresses;
     return now.otherIds.includes(id) && !now.stoppingIds?.includes(id) ? addresses : [];
   };

@@ -60,6 +60,10 @@ export function viewChanges(previous: ClusterView, next: ClusterView): readonly 
   ];
 }
 
+/** Returns whether a majority is linked; null while that is not known, or no peer runs. */
+const knownMajority = ({ mesh: { majorityState, connected } }: ClusterView['quorum']) =>
+  majorityState === 'unknown' || connected === 0 ? null : majorityState;
+
 function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): readonly StyledText[] {
   const now = next.quorum;
   const isNewPhase = before.ipam.phase !== now.ipam.phase;
@@ -73,10 +77,10 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
     return [{ tone: 'good', text }];
   }
   const isProgress = isNewPhase ? isKnown : before.ipam.known !== now.ipam.known;
-  const [had, has] = [before.mesh, now.mesh].map(({ majorityState, connected }) =>
-    majorityState === 'unknown' || connected === 0 ? null : majorityState,
-  );
-  return isProgress || (had && has && had !== has) ? [describeQuorum(next)] : [];
+  const had = knownMajority(before);
+  const has = knownMajority(now);
+  const hasMajorityChanged = had !== null && has !== null && had !== has;
+  return isProgress || hasMajorityChanged ? [describeQuorum(next)] : [];
 }
 
 /**
@@ -84,7 +88,8 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
  * guess.
  */
 function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const [before, now] = [previous.memory.members, next.memory.members];
+  const before = previous.memory.members;
+  const now = next.memory.members;
   if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
   // A move takes the old address out of the config before it is out of PEERS.
   const isMoving = (id: HostAddress) => findMoves(next).some(({ from }) => from === id);
@@ -108,25 +113,32 @@ const ABSENCE_BY_STATE: Readonly<Partial<Record<PeerState | 'down', Absence['kin
   idle: 'back',
 };
 
+/** Describes the state that a peer has just entered, with the error if it has fallen silent. */
+function describeNewState(view: ClusterView, old: PeerView, now: PeerView): StyledText {
+  const isStarting = stateIgnoringLinks(now, view) === 'ready' && peerStatus(now, view) === 'degraded';
+  if (isStarting) {
+    // The reports of the other peers may still be from before its start.
+    const isLinked = now.links.established >= now.links.expected;
+    return isLinked ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'running' };
+  }
+  const { tone, text } = describePeer(now, view);
+  const { poll } = now.host;
+  const hasFallenSilent = now.state === 'silent' && old.state !== 'silent';
+  const error = hasFallenSilent && poll?.kind === 'silent' ? poll.why.text : '';
+  return { tone, text: error ? `${text}. ${error}` : text };
+}
+
 function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
-  const { id, name, version, state, host } = now;
+  const { id, name, version } = now;
   const old = previous.peers.find((peer) => peer.id === id);
   if (old === undefined) return [];
   const events: ViewChange[] = [];
-  const [was, is] = [stateIgnoringLinks(old, previous), stateIgnoringLinks(now, next)];
+  const was = stateIgnoringLinks(old, previous);
+  const is = stateIgnoringLinks(now, next);
   if (was !== is && was !== 'unseen' && is !== 'unseen') {
-    const { tone, text } = describePeer(now, next);
-    const error =
-      state === 'silent' && old.state !== state && host.poll?.kind === 'silent' && host.poll.why.text;
-    // The reports of the other peers may still be from before its start.
-    const isLinked = now.links.established >= now.links.expected;
-    const started: StyledText = isLinked
-      ? { tone: 'good', text: 'ready' }
-      : { tone: 'plain', text: 'running' };
-    const isStarting = is === 'ready' && peerStatus(now, next) === 'degraded';
     const kind = ABSENCE_BY_STATE[is];
     events.push({
-      ...peerEvent(next, id, isStarting ? started : { tone, text: error ? `${text}. ${error}` : text }),
+      ...peerEvent(next, id, describeNewState(next, old, now)),
       ...(kind && { absence: { kind, groups: [[id]] } }),
     });
   }
@@ -145,19 +157,20 @@ function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
 }
 
 function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  if (previous.reports === next.reports) return [];
   const old = new Map(previous.peers.map((peer) => [peer.id, peer]));
   const lacksLinks = (peer?: PeerView) => peer && peer.links.established < peer.links.expected;
   // Peers refuse one with stale data again and again. Its finding is enough.
-  const peers = (previous.reports === next.reports ? [] : next.peers)
+  const peers = next.peers
     .filter((peer) => lacksLinks(peer) || lacksLinks(old.get(peer.id)))
     .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));
   const eventsFor = (isUp: boolean, tone: StyledText['tone'], words: string): readonly ViewChange[] => {
+    const hasChanged = (a: PeerView, b: PeerView) =>
+      isLinkUp(a, b) === isUp && isLinkUp(old.get(a.id), old.get(b.id)) === !isUp;
     const links = peers.flatMap((a, at) =>
       peers
-        .filter(
-          (b, later) =>
-            later > at && isLinkUp(a, b) === isUp && isLinkUp(old.get(a.id), old.get(b.id)) === !isUp,
-        )
+        .slice(at + 1)
+        .filter((b) => hasChanged(a, b))
         .map((b) => [a.id, b.id]),
     );
     if (links.length === 0) return [];

@@ -30,10 +30,11 @@ const findingsWithoutSymptoms = (view: ClusterView): readonly Finding[] =>
 
 /** Returns the events for new findings, for findings that now affect fewer peers, and for solved ones. */
 export function findingChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const [before, now] = [previous, next].map((view) => new Set(findingsWithoutSymptoms(view).map(keyOf)));
-  const ended = findingsWithoutSymptoms(previous).filter((finding) => !now?.has(keyOf(finding)));
+  const before = new Set(findingsWithoutSymptoms(previous).map(keyOf));
+  const now = new Set(findingsWithoutSymptoms(next).map(keyOf));
+  const ended = findingsWithoutSymptoms(previous).filter((finding) => !now.has(keyOf(finding)));
   const added = findingsWithoutSymptoms(next).filter(
-    (finding) => !before?.has(keyOf(finding)) && !isBeingFixed(next, finding),
+    (finding) => !before.has(keyOf(finding)) && !isBeingFixed(next, finding),
   );
   // What the first reading of a host shows is not new.
   const isFirst = isFirstReading(previous, next);
@@ -45,15 +46,20 @@ export function findingChanges(previous: ClusterView, next: ClusterView): readon
   ];
 }
 
+function weightOf(finding: Finding, isAboutAbsence: boolean): ViewChange['weight'] {
+  if (isDanger(finding)) return 'urgent';
+  if (finding.severity !== 'critical' && !isAboutAbsence) return 'minor';
+  return undefined;
+}
+
 function findingChange(finding: Finding, tone: StyledText['tone'], text: string): ViewChange {
-  const { peers, severity } = finding;
+  const { peers } = finding;
   const kind = peers.length > 0 ? traitsOf(finding).absence : undefined;
-  const isMinor = severity !== 'critical' && kind === undefined;
   return {
     ...toViewChange(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text }),
     peers,
     ...(kind && { absence: { kind: tone === 'good' ? 'back' : kind, groups: peers.map((id) => [id]) } }),
-    weight: isDanger(finding) ? 'urgent' : isMinor ? 'minor' : undefined,
+    weight: weightOf(finding, kind !== undefined),
   };
 }
 

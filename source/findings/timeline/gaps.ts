@@ -20,11 +20,18 @@ function hostGaps(host: HostState): readonly Gap[] {
   if (history.problem) return [(who) => `The history of ${who} could not be read: ${history.problem}.`];
   const skew = Math.abs(lastReading?.skew ?? 0);
   const noJournal = history.unit?.noJournal;
-  const journal: Gap = (who) =>
-    `The journal of ${who} is not known: ${noJournal}. Only the last boot, start and stop are shown.`;
-  const clock: Gap = (who) =>
-    `The clock of ${who} is off by ${formatDuration(skew)}. Times from there are corrected by that.`;
-  return [...(noJournal ? [journal] : []), ...(skew > WRONG_CLOCK ? [clock] : [])];
+  const gaps: Gap[] = [];
+  if (noJournal)
+    gaps.push(
+      (who) =>
+        `The journal of ${who} is not known: ${noJournal}. Only the last boot, start and stop are shown.`,
+    );
+  if (skew > WRONG_CLOCK)
+    gaps.push(
+      (who) =>
+        `The clock of ${who} is off by ${formatDuration(skew)}. Times from there are corrected by that.`,
+    );
+  return gaps;
 }
 
 const auditGaps = ({ history: { changes } = {} }: HostState): readonly Gap[] =>

@@ -45,9 +45,11 @@ function withoutLoops(events: readonly HostEvent[]): readonly HostEvent[] {
   return loops
     .filter((loop) => loop.length > 2)
     .reduce((rest, loop) => {
-      const [first, last] = [loop[0], loop.at(-1) as Failure];
+      const first = loop[0];
+      const last = loop.at(-1) as Failure;
       const count = `${loop.length} failures in ${formatDuration(last.wall - first.wall)}`;
-      const [from, to] = [rest.indexOf(first), rest.indexOf(last)];
+      const from = rest.indexOf(first);
+      const to = rest.indexOf(last);
       const boots = rest.slice(from, to).filter(({ kind }) => kind === 'booted');
       const cause = [last.cause, count].filter(Boolean).join('; ');
       return rest.toSpliced(from, to - from + 1, ...boots, { ...last, cause });
@@ -61,7 +63,8 @@ const isRestart = (stop: HostEvent | undefined, start: HostEvent | undefined): b
 export function hostEntries(view: ClusterView, { id, host: { history } }: PeerView): readonly Entry[] {
   const isChanging = view.change ? isTouchedBy(view.change, id) : false;
   return withoutLoops(hostEvents(history)).flatMap((event, index, all): Entry | [] => {
-    const [previous, next] = [all[index - 1], all[index + 1]];
+    const previous = all[index - 1];
+    const next = all[index + 1];
     const entry = (what: string, severity: Entry['severity'] = 'info'): Entry => {
       return { wall: event.wall, severity, peer: id, what, text: `${displayName(view, id)}: ${what}` };
     };

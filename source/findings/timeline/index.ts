@@ -29,10 +29,11 @@ function isPartOf({ from, to }: Outage, kind: Absence['kind'], wall: number): bo
 }
 
 /** Whether the console noticed at `wall` what another peer has logged as this loss. */
-const isNoticeOf = ({ from, to, readAt }: Loss, kind: Absence['kind'], wall: number): boolean =>
-  kind === 'back'
-    ? to !== null && Math.abs(wall - to) <= NOTICE_TIME
-    : kind !== 'stopped' && kind !== 'hung' && wall >= from - NOTICE_TIME && wall <= (to ?? readAt) + SLACK;
+const isNoticeOf = ({ from, to, readAt }: Loss, kind: Absence['kind'], wall: number): boolean => {
+  if (kind === 'stopped' || kind === 'hung') return false;
+  if (kind === 'back') return to !== null && Math.abs(wall - to) <= NOTICE_TIME;
+  return wall >= from - NOTICE_TIME && wall <= (to ?? readAt) + SLACK;
+};
 
 type Seen = TimelineSources['seen'][number];
 
@@ -52,11 +53,10 @@ const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly E
     const { key, title, severity, peers } = finding;
     const wall = firstSeen.get(key);
     if (wall === undefined || severity === 'info' || provenOnset(view, finding, wall) !== null) return [];
+    const sharesPeer = (event: Seen) =>
+      (event.peers ?? [event.peer]).some((id) => id !== null && peers.includes(id));
     const hasEvent = seen.some(
-      (event) =>
-        event.findingKey === key ||
-        (event.wall >= wall - NOTICE_TIME &&
-          (event.peers ?? [event.peer]).some((id) => id !== null && peers.includes(id))),
+      (event) => event.findingKey === key || (event.wall >= wall - NOTICE_TIME && sharesPeer(event)),
     );
     return hasEvent ? [] : { wall, severity, text: `${title} (start not known)` };
   });
