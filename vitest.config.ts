@@ -16,10 +16,13 @@ if (!['sample', 'full'].includes(TEST_DEPTH))
   throw new Error(`TEST_DEPTH must be "sample" or "full", not "${TEST_DEPTH}".`);
 const isSample = TEST_DEPTH === 'sample';
 
-/** Begins with the files that start programs. They mostly wait, so at the end of a run they would leave the cores idle. */
+/** Begins with the longest files, and then those that mostly wait for programs. At the end of a run they would leave the cores idle. */
 class WaitingFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]) {
-    const rank = ({ project }: TestSpecification) => (startsPrograms.includes(project.name) ? 0 : 1);
+    const rank = ({ project, moduleId }: TestSpecification) => {
+      if (moduleId.includes('/test/system/long/')) return 0;
+      return startsPrograms.includes(project.name) ? 1 : 2;
+    };
     return (await super.sort(files)).toSorted((one, other) => rank(one) - rank(other));
   }
 }
