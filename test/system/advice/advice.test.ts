@@ -3,7 +3,7 @@ import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-
 import { takesNewHosts } from '../../../source/change/procedure.ts';
 import { changeKinds, procedures } from '../../../source/change/procedures/index.ts';
 import { findingLines } from '../../../source/cli/status/page.ts';
-import { scenarioNames } from '../../../source/demo/scenario-names.ts';
+import { type ScenarioName, scenarioNames } from '../../../source/demo/scenario-names.ts';
 import { collectFindings, type Finding, findingsInWorkOrder } from '../../../source/findings/index.ts';
 import { findingTable } from '../../../source/findings/table.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
@@ -40,7 +40,8 @@ const everyChange = ({ configured, stage }: Site): readonly ChangeRequest[] => {
   return changeKinds.flatMap((kind) => {
     const spec = procedures[kind];
     const peers = addresses.filter((_, at) => at === 0 || at === addresses.length - 1);
-    const targets = spec.scope === 'cluster' ? [null] : spec.scope === 'spare' ? spare : peers;
+    const hosts = spec.scope === 'spare' ? spare : peers;
+    const targets = spec.scope === 'cluster' ? [null] : hosts;
     const newHosts = takesNewHosts(spec, 0) ? [] : spare;
     return spec.isChosen
       ? []
@@ -126,18 +127,16 @@ describe('if two peers are called web, a person accepts that in the plan, and th
   });
 });
 
+const openScenario = async (name: ScenarioName): Promise<Site> => {
+  const site = await openSite(name);
+  await site.pass(60_000);
+  await site.testTraffic();
+  return site;
+};
+
 describe('the advice of all findings and blocked plans helps in the scenario', () => {
   it.each(sampleEvery(4, scenarioNames))('%s', (name) =>
-    keepsPromises(
-      async () => {
-        const site = await openSite(name);
-        await site.pass(60_000);
-        await site.testTraffic();
-        return site;
-      },
-      scenarios[name],
-      true,
-    ),
+    keepsPromises(() => openScenario(name), scenarios[name], true),
   );
 });
 
@@ -156,15 +155,17 @@ it('a plan of the wrong change names the right one, and that runs', async () => 
   }
 });
 
+const openFault = async (verb: string): Promise<Site> => {
+  const site = await openSite('containers', 3);
+  await site.complete(site.faults.run(verb === 'cut' ? verb : `${verb} h2`));
+  await site.pass(120_000);
+  await site.testTraffic();
+  return site;
+};
+
 describe('the advice of all findings helps after the fault', () => {
   it.each(sampleEvery(2, Object.entries(faults)))('%s', (verb, row) =>
-    keepsPromises(async () => {
-      const site = await openSite('containers', 3);
-      await site.complete(site.faults.run(verb === 'cut' ? verb : `${verb} h2`));
-      await site.pass(120_000);
-      await site.testTraffic();
-      return site;
-    }, row),
+    keepsPromises(() => openFault(verb), row),
   );
 });
 
@@ -183,34 +184,48 @@ it('lists a cause before its effect, although the effect is worse', async () => 
 
 const incidents = { ...mistakes, ...mishaps };
 
+const openIncident = async ({
+  on = 'healthy',
+  peers = 3,
+  make,
+  after = 120_000,
+  tests,
+}: (typeof incidents)[string]): Promise<Site> => {
+  const site = await openSite(on, peers);
+  await site.complete(Promise.resolve(make(site.stage, site)));
+  await site.pass(after);
+  if (tests === 'traffic') await site.testTraffic();
+  else site.connection = tests ?? null;
+  return site;
+};
+
 describe('the advice of all findings helps after', () => {
-  it.each(sampleEvery(3, Object.entries(incidents)))(
-    '%s',
-    (_, { on = 'healthy', peers = 3, make, after = 120_000, tests, row }) =>
-      keepsPromises(async () => {
-        const site = await openSite(on, peers);
-        await site.complete(Promise.resolve(make(site.stage, site)));
-        await site.pass(after);
-        if (tests === 'traffic') await site.testTraffic();
-        else site.connection = tests ?? null;
-        return site;
-      }, row),
+  it.each(sampleEvery(3, Object.entries(incidents)))('%s', (_, incident) =>
+    keepsPromises(() => openIncident(incident), incident.row),
   );
 });
 
-describe('there is a row', () => {
-  it("for each fault in the demo's menu", async () => {
-    const site = await openSite('containers', 3);
-    site.close();
-    const verbs = site.faults.items().map(({ id }) => id.replace(/ .*/, ''));
-    expect([...new Set(verbs)].sort()).toEqual(Object.keys(faults).sort());
-  });
+it("there is a row for each fault in the demo's menu", async () => {
+  const site = await openSite('containers', 3);
+  site.close();
+  const verbs = site.faults.items().map(({ id }) => id.replace(/ .*/, ''));
+  expect([...new Set(verbs)].sort()).toEqual(Object.keys(faults).sort());
+});
 
-  it("for each finding, except the one that only says what this program can't change", () => {
-    const rows = [scenarios, faults]
-      .flatMap((all) => Object.values(all))
-      .concat(Object.values(incidents).map(({ row }) => row));
-    const followed = new Set(rows.flat().map((one) => one.replace(/:.*/, '')));
-    expect([...followed, 'unsupported-setup'].sort()).toEqual(Object.keys(findingTable).sort());
+describe('a cluster produces the finding', () => {
+  const situations = [
+    ...Object.values(incidents).map((one) => ({ row: one.row, open: () => openIncident(one) })),
+    ...Object.entries(faults).map(([verb, row]) => ({ row, open: () => openFault(verb) })),
+    ...scenarioNames.map((name) => ({ row: scenarios[name], open: () => openScenario(name) })),
+  ];
+
+  // No simulated host runs Kubernetes. test/quick/remote/platform.test.ts produces that finding.
+  it.each(Object.keys(findingTable).filter((id) => id !== 'unsupported-setup'))('%s', async (id) => {
+    const situation = situations.find(({ row }) => row.some((one) => one.startsWith(`${id}:`)));
+    if (situation === undefined) throw new Error(`No row of situations.ts or mishaps.ts has ${id}.`);
+    const site = await situation.open();
+    const findings = await site.findings();
+    site.close();
+    expect(findings.map((one) => one.id)).toContain(id);
   });
 });
