@@ -10,7 +10,10 @@ import type { ProbeOptions } from '../remote/read-host.ts';
 import type { SavedState } from './saved-state.ts';
 /** One positional argument or option of a procedure's command. */
 export type ArgumentSpec = {
-  /** Its form in the help: `<NAME>`, `[NAME]`, `<NAME...>`, `--name` or `--name <VALUE>`. An option's key is its name in camel case. */
+  /**
+   * Its form in the help: `<NAME>`, `[NAME]`, `<NAME...>`, `--name` or `--name <VALUE>`. An option's key is
+   * its name in camel case.
+   */
   readonly syntax: string;
   readonly description: string;
   /** The options that can't be given together with this one. */
@@ -24,6 +27,10 @@ type ArgumentSpecs = Readonly<Record<string, ArgumentSpec>>;
 /** Arguments as a person typed them, by their keys. A secret is the answer to a prompt, and no declared argument. */
 export type Arguments = Readonly<Record<string, string | readonly string[] | boolean | Secret | undefined>>;
 
+/**
+ * The type of an argument's value, by its syntax: a list, an option with a value, a flag, or a required or
+ * optional word.
+ */
 type ValueOf<Syntax> = Syntax extends `${string}...${string}`
   ? readonly string[]
   : Syntax extends `--${string} <${string}>`
@@ -34,7 +41,10 @@ type ValueOf<Syntax> = Syntax extends `${string}...${string}`
         ? string
         : string | undefined;
 
-/** The parameters of one change in their stored form. The `secret` is never stored, so a resumed change lacks it, and may have a `substitute`. */
+/**
+ * The parameters of one change in their stored form. The `secret` is never stored, so a resumed change lacks
+ * it, and may have a `substitute`.
+ */
 export type StoredParams = {
   readonly saved: SavedState;
   readonly secret?: Secret;
@@ -58,7 +68,10 @@ export type Prompt = {
   readonly toArguments: (answer: string) => Arguments;
 };
 
-/** Reads and identifies the weave scripts that arguments name. Both functions throw UsageProblem for any other content. */
+/**
+ * Reads and identifies the weave scripts that arguments name. Both functions throw UsageProblem for any other
+ * content.
+ */
 export type ScriptReader = {
   /** Reads the script at this path. Returns null if the word is no path. */
   readonly readFile: (
@@ -75,7 +88,10 @@ export type Lookups = {
   readonly passwords: PasswordSource;
   /** Finds a host by its address or name. Throws UsageProblem if there is none. */
   readonly findHost: (word: string) => HostConfig;
-  /** Makes `[USER@]HOST` readable without adding it to the cluster. It is missing where no other host can be reached. */
+  /**
+   * Makes `[USER@]HOST` readable without adding it to the cluster. It is missing where no other host can be
+   * reached.
+   */
   readonly reachHost?: (destination: string) => Promise<HostConfig>;
   readonly readHost: (host: HostConfig, options: ProbeOptions) => Promise<HostReading>;
   /** Runs a command that prints a script, and returns that text or why it failed. */
@@ -85,7 +101,10 @@ export type Lookups = {
   ) => Promise<{ text: string } | { problem: string }>;
 };
 
-/** How a procedure gets its parameters. Functions throw UsageProblem for bad input. Most procedures use `defineParams`. */
+/**
+ * How a procedure gets its parameters. Functions throw UsageProblem for bad input. Most procedures use
+ * `defineParams`.
+ */
 export type ParamsSpec<Params> = {
   readonly args: ArgumentSpecs;
   /** A sentence that lists the forms of the command, for the error about a surplus word. */
@@ -107,7 +126,10 @@ export type ParamsSpec<Params> = {
   readonly resolveFromView?: (args: Arguments, view: ClusterView) => StoredParams;
   /** Returns the parameters, or undefined if a lock record doesn't have valid ones. */
   readonly restore: (stored: StoredParams) => Params | undefined;
-  /** Returns the change of address that these parameters make. The console reaches the host at the new one from the plan on. */
+  /**
+   * Returns the change of address that these parameters make. The console reaches the host at the new one
+   * from the plan on.
+   */
   readonly addressChange?: (stored: StoredParams) => AddressChange | undefined;
   /** Returns the arguments that would start the same change again. */
   readonly toArguments: (saved: SavedState) => Arguments;
@@ -143,17 +165,47 @@ export const assignWords = (specs: ArgumentSpecs | undefined, words: readonly st
   return { args, rest };
 };
 
+/** Returns the value of an argument as a list of texts. It is empty if the argument was not given. */
+function toWords(value: Arguments[string]): readonly string[] {
+  if (value === undefined || value === false) return [];
+  return Array.isArray(value) ? value.map(String) : [String(value)];
+}
+
+/** Returns the value of an argument from what `toWords` has made of it. */
+function fromWords(spec: ArgumentSpec, words: readonly string[]): Arguments[string] {
+  const isFlag = isOption(spec) && !spec.syntax.includes(' ');
+  if (isFlag) return words.length > 0;
+  return isList(spec) ? words : words[0];
+}
+
 /** Returns arguments as the words of a command line. */
 export const formatArguments = (specs: ArgumentSpecs | undefined, args: Arguments): readonly string[] =>
   Object.entries(specs ?? {}).flatMap(([key, spec]) => {
     const value = args[key];
+    if (value === undefined || value === false) return [];
     const flag = isOption(spec) ? spec.syntax.split(' ', 1) : [];
-    if (value === undefined || value === false || (Array.isArray(value) && value.length === 0)) return [];
-    return [...flag, ...(value === true ? [] : [value].flat().map(String))];
+    if (value === true) return flag;
+    const words = toWords(value);
+    return words.length === 0 ? [] : [...flag, ...words];
   });
 
 /** The longest value that a lock record keeps whole. */
 const MAX_LENGTH = 255;
+
+/** Throws UsageProblem if a required argument is missing, or if a lock record can't store a value as it is. */
+function validateWords({ syntax }: ArgumentSpec, words: readonly string[]): void {
+  if (syntax.startsWith('<') && words.length === 0)
+    throw new UsageProblem(`The argument ${syntax.slice(1, -1)} is missing.`);
+  const wrong = words.find((word) => clean(word, MAX_LENGTH) !== word);
+  if (wrong === undefined) return;
+  const fault =
+    wrong.length > MAX_LENGTH
+      ? `more than ${MAX_LENGTH} characters`
+      : 'a line break or another control character';
+  // Only the name is shown: what follows `=` may be a secret that was given to the wrong command.
+  const name = /^(\w{1,64})=/.exec(wrong)?.[1] ?? syntax.replace(/ .*|[<>[\].]/g, '');
+  throw new UsageProblem(`The value of ${name} has ${fault}. Nothing was changed.`);
+}
 
 /**
  * Declares parameters that follow from the arguments alone. The arguments are saved in the log and the lock record, so
@@ -166,35 +218,11 @@ export const defineParams = <const Specs extends ArgumentSpecs, Params>(declared
 }): ParamsSpec<Params> => {
   const specs = Object.entries(declared.args);
   const save = (args: Arguments): SavedState =>
-    Object.fromEntries(
-      specs.map(([key]) => [
-        `arg:${key}`,
-        [args[key] ?? []].flat().flatMap((value) => (value === false ? [] : String(value))),
-      ]),
-    );
+    Object.fromEntries(specs.map(([key]) => [`arg:${key}`, toWords(args[key])]));
   const toArguments = (saved: SavedState): Arguments =>
-    Object.fromEntries(
-      specs.map(([key, spec]) => {
-        const values = saved[`arg:${key}`] ?? [];
-        const isFlag = isOption(spec) && !spec.syntax.includes(' ');
-        return [key, isFlag ? values.length > 0 : isList(spec) ? values : values[0]];
-      }),
-    );
+    Object.fromEntries(specs.map(([key, spec]) => [key, fromWords(spec, saved[`arg:${key}`] ?? [])]));
   const parse = (saved: SavedState): Params => {
-    for (const [key, { syntax }] of specs) {
-      const values = saved[`arg:${key}`] ?? [];
-      if (syntax.startsWith('<') && values.length === 0)
-        throw new UsageProblem(`The argument ${syntax.slice(1, -1)} is missing.`);
-      const wrong = values.find((value) => clean(value, MAX_LENGTH) !== value);
-      if (wrong === undefined) continue;
-      const fault =
-        wrong.length > MAX_LENGTH
-          ? `more than ${MAX_LENGTH} characters`
-          : 'a line break or another control character';
-      // Only the name is shown: what follows `=` may be a secret that was given to the wrong command.
-      const name = /^(\w{1,64})=/.exec(wrong)?.[1] ?? syntax.replace(/ .*|[<>[\].]/g, '');
-      throw new UsageProblem(`The value of ${name} has ${fault}. Nothing was changed.`);
-    }
+    for (const [key, spec] of specs) validateWords(spec, saved[`arg:${key}`] ?? []);
     return declared.parse(toArguments(saved) as Parameters<typeof declared.parse>[0]);
   };
   const resolve = (args: Arguments): StoredParams => {

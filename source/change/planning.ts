@@ -23,7 +23,10 @@ import { requireHost } from './steps/step.ts';
 /** The configured hosts of a cluster, and its current state. */
 type KnownCluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
 
-/** Whether a host outside the cluster has neither weave's container nor its volume, and only current peers own addresses. */
+/**
+ * Whether a host outside the cluster has neither weave's container nor its volume, and only current peers own
+ * addresses.
+ */
 const hasNoWeaveData = (id: HostAddress, { peers, outside, space }: ClusterView): boolean => {
   const host = outside.find(({ peer }) => peer.address === id);
   if (host?.reading?.kind !== 'facts') return false;
@@ -41,26 +44,29 @@ const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): 
   if (!inventory.hosts.some(({ address }) => address === id))
     return msg`${hostRef(id)} is not in the config here.`;
   const partners = view.elsewhere.get(id)?.map((one) => hostDisplayName(view, one));
-  return partners
-    ? `${nameWithAddress(view, id)} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`
-    : null;
+  if (!partners) return null;
+  return `${nameWithAddress(view, id)} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
 };
 
-/** Returns why these hosts can't be added: one is named twice, is a peer already, or belongs elsewhere. Null if they can. */
+/**
+ * Returns why these hosts can't be added: one is named twice, is a peer already, or belongs elsewhere. Null
+ * if they can.
+ */
 const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): Message | null => {
   const { inventory, view } = known;
   const isPeer = (id: HostAddress) => view.peers.some((peer) => peer.id === id);
-  const reason = (id: HostAddress, at: number): Message | null => {
-    if (ids.indexOf(id) < at) return `${nameWithAddress(view, id)} is named twice.`;
+  for (const [index, id] of ids.entries()) {
+    if (ids.indexOf(id) < index) return `${nameWithAddress(view, id)} is named twice.`;
     const twin = view.duplicates.find((same) => same.includes(id))?.find((other) => other !== id);
-    if (twin !== undefined && !isPeer(id))
-      return msg`${hostRef(id)} and ${hostRef(twin)} are the same machine${isPeer(twin) ? ', which is a peer already' : ''}.`;
-    return (
-      foreignHostReason(id, known) ??
-      (isPeer(id) ? `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.` : null)
-    );
-  };
-  return ids.map(reason).find((why) => why !== null) ?? null;
+    if (twin !== undefined && !isPeer(id)) {
+      const note = isPeer(twin) ? ', which is a peer already' : '';
+      return msg`${hostRef(id)} and ${hostRef(twin)} are the same machine${note}.`;
+    }
+    const foreign = foreignHostReason(id, known);
+    if (foreign !== null) return foreign;
+    if (isPeer(id)) return `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.`;
+  }
+  return null;
 };
 
 /** Returns why the peer `old` can't be replaced by the host `next`, or null if it can. */
@@ -71,9 +77,8 @@ const replacementReason = (old: HostAddress, next: HostAddress, known: KnownClus
   if (peer === undefined)
     return msg`${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. To add a host: ${consoleCommand('add', hostRef(next))}`;
   if (next !== old) return newHostsReason([next], known);
-  return runsWeave(peer.host)
-    ? `${name} can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`
-    : null;
+  if (!runsWeave(peer.host)) return null;
+  return `${name} can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`;
 };
 
 /** Does the work of `impossibleReason`, and leaves its message to be rendered. */
@@ -96,22 +101,26 @@ const findImpossibleReason = (
   if (scope === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
-  if (targetsOldName(kind, target))
-    return findOldNames(view).some(({ name }) => name === target)
-      ? null
-      : msg`${hostRef(target)} is in use, or owns no addresses.`;
+  if (targetsOldName(kind, target)) {
+    if (findOldNames(view).some(({ name }) => name === target)) return null;
+    return msg`${hostRef(target)} is in use, or owns no addresses.`;
+  }
   if (!takesNewHosts(procedures[kind], newHosts.length))
     return `${command}: ${newHosts.length === 0 ? 'which new host?' : 'too many hosts.'}`;
+
   if (scope === 'spare') return newHostsReason([target, ...newHosts], known);
   const foreignHost = foreignHostReason(target, known);
   if (foreignHost !== null) return foreignHost;
   if (newHosts[0] !== undefined) return replacementReason(target, newHosts[0], known);
+
   const isMember = view.peers.some(({ id }) => id === target);
   const name = nameWithAddress(view, target);
   if (!isMember && scope === 'member')
     return msg`${name} is not a peer of ${cluster}. To add it: ${consoleCommand('add', hostRef(target))}`;
-  if (!isMember && effect !== undefined && hasNoWeaveData(target, view))
-    return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${effect === 'resets' ? 'reset' : 'remove'}.`;
+  if (!isMember && effect !== undefined && hasNoWeaveData(target, view)) {
+    const verb = effect === 'resets' ? 'reset' : 'remove';
+    return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${verb}.`;
+  }
   if (effect === 'removes' && isMember && view.peers.length === 1)
     return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
   return null;
@@ -121,9 +130,14 @@ const findImpossibleReason = (
  * Returns why this kind of change can't apply to this target, such as adding a host that is a peer already. Null if it
  * can.
  */
-export const impossibleReason = (...given: Parameters<typeof findImpossibleReason>): string | null => {
-  const why = findImpossibleReason(...given);
-  return why && render(why, { clusterOptions: given[2].view.naming });
+export const impossibleReason = (
+  kind: ChangeKind,
+  target: HostAddress | null,
+  known: KnownCluster,
+  newHosts: readonly HostAddress[] = [],
+): string | null => {
+  const why = findImpossibleReason(kind, target, known, newHosts);
+  return why && render(why, { clusterOptions: known.view.naming });
 };
 
 /**
@@ -169,8 +183,9 @@ const polledContext = memoize((view: ClusterView): CheckContext => {
 });
 
 /**
- * Returns why a change is impossible or its pre-check would block, judged only by polled data, or null. An unknown result
- * counts only if the check is mandatory and its host was read. Without a target, the procedure's default target is used.
+ * Returns why a change is impossible or its pre-check would block, judged only by polled data, or null. An
+ * unknown result counts only if the check is mandatory and its host was read. Without a target, the
+ * procedure's default target is used.
  */
 export const preCheckBlockReason = (
   view: ClusterView,
@@ -192,9 +207,13 @@ export const preCheckBlockReason = (
   const plan = planChange(kind, id, cluster, params);
   if (typeof plan === 'string') return findImpossibleReason(kind, id, cluster);
   const [first] = plan.steps(plan.initialState);
-  const results = runChecks(first?.preconditions.filter((one) => !one.onlyInPlan) ?? [], polledContext(view));
+  const results = runChecks(
+    first?.preconditions.filter((condition) => !condition.onlyInPlan) ?? [],
+    polledContext(view),
+  );
   const refusal = results.find(
-    (one) => one.level === 'block' || (one.level === 'unknown' && one.mandatory && !one.unread),
+    (result) =>
+      result.level === 'block' || (result.level === 'unknown' && result.mandatory && !result.unread),
   );
   return refusal?.because ?? null;
 };

@@ -43,13 +43,16 @@ export type Checklist = {
   /** The choice that the plan offers. It opens the plan again with `args` in place of the same arguments. */
   readonly choice?: { readonly does: string; readonly label: string; readonly args: Arguments };
   /**
-   * The steps that undo the unfinished change, to which a person can switch at any step. They begin with the same pre-check,
-   * which doesn't run again.
+   * The steps that undo the unfinished change, to which a person can switch at any step. They begin with the
+   * same pre-check, which doesn't run again.
    */
   readonly rollback?: Pick<Checklist, 'title' | 'steps'> & {
     /** Whether the state before the change is one to go back to. */
     readonly isPossible: (saved: SavedState) => boolean;
-    /** Whether a failed start of weave on these hosts speaks against the change itself, so that the rollback is asked at once. */
+    /**
+     * Whether a failed start of weave on these hosts speaks against the change itself, so that the rollback
+     * is asked at once.
+     */
     readonly isCalledFor: (context: CheckContext, started: readonly HostAddress[]) => boolean;
   };
   /** What a person must remember when the change is done. */
@@ -60,7 +63,10 @@ export type Checklist = {
   readonly target?: HostAddress | null;
   /** The hosts that the change may read and change. By default these are the members and the target. */
   readonly hosts?: readonly HostConfig[];
-  /** The hosts besides the target whose weave data the change deletes. The traffic test before the change leaves them out. */
+  /**
+   * The hosts besides the target whose weave data the change deletes. The traffic test before the change
+   * leaves them out.
+   */
   readonly resetHosts?: readonly HostAddress[];
   /** The address that the config here gets at the end. That is worth a run even if no peer needs a change. */
   readonly addressChange?: AddressChange;
@@ -104,11 +110,17 @@ type Declaration<Kind extends string, Params> = {
   readonly key?: { readonly name: string; readonly isOffered?: (view: ClusterView) => boolean };
   /** The flag that selects this procedure instead of the other one with the same command. */
   readonly variant?: { readonly flag: string } & Omit<ArgumentSpec, 'syntax'>;
-  /** Whether this procedure runs instead of the first one with the same command, judged by its hosts, their state and its arguments. */
+  /**
+   * Whether this procedure runs instead of the first one with the same command, judged by its hosts, their
+   * state and its arguments.
+   */
   readonly isChosen?: (asked: NamedHosts & { readonly args?: Arguments }, view: ClusterView) => boolean;
   /** The command's name in earlier releases, which still works. */
   readonly alias?: string;
-  /** Set if earlier releases took the command's name for that of a cluster. A cluster with this name still opens by it. */
+  /**
+   * Set if earlier releases took the command's name for that of a cluster. A cluster with this name still
+   * opens by it.
+   */
   readonly yieldsToCluster?: true;
   /** Which hosts it works with, if these are not the peers. */
   readonly members?: MemberSelection;
@@ -118,7 +130,10 @@ type Declaration<Kind extends string, Params> = {
   readonly runsWithoutMajority?: true;
   /** Set if it needs no systemd unit, and so also works where Kubernetes or a Docker plugin starts weave. */
   readonly worksOnAnyPlatform?: true;
-  /** Set if it tests no traffic, because it starts and stops nothing and also runs where nobody can accept a warning. */
+  /**
+   * Set if it tests no traffic, because it starts and stops nothing and also runs where nobody can accept a
+   * warning.
+   */
   readonly testsNoTraffic?: true;
   /** Set if a new change of this kind does only the work that a paused one has left. */
   readonly isIncremental?: true;
@@ -143,14 +158,19 @@ type HostScope<Params> = {
   readonly defaultTarget?: (view: ClusterView) => HostAddress | undefined;
 };
 
-/** The declaration of a procedure. The command line, `plan`, keys, lock, resume, history and rehearsal all work from it. */
+/**
+ * The declaration of a procedure. The command line, `plan`, keys, lock, resume, history and rehearsal all
+ * work from it.
+ */
 export type ProcedureSpec<Kind extends string = string, Params = unknown> = Declaration<Kind, Params> &
   (ClusterScope<Params> | HostScope<Params>);
 
 /** Whether a procedure works with this many hosts after its target. */
 export const takesNewHosts = (spec: ProcedureSpec, count: number): boolean => {
   const wanted = spec.scope === 'cluster' ? undefined : spec.newHosts;
-  return wanted === 'several' ? count > 0 : count === (wanted === 'one' ? 1 : 0);
+  if (wanted === 'several') return count > 0;
+  if (wanted === 'one') return count === 1;
+  return count === 0;
 };
 
 /** Declares a procedure, with the type of its parameters inferred. List the result in `procedures/index.ts`. */

@@ -31,7 +31,10 @@ export const containersOn = (context: CheckContext, id: HostAddress): HostContai
   return containers?.known ? containers.value : undefined;
 };
 
-/** Returns who has each address on the weave network. Of a host that both the change and polling have read, the later reading counts. */
+/**
+ * Returns who has each address on the weave network. Of a host that both the change and polling have read,
+ * the later reading counts.
+ */
 const holdersByAddress = memoize(({ view, readings }: CheckContext) => {
   const holders = view.peers.flatMap(({ id, host: { lastReading: polled } }) => {
     const own = readings.get(id);
@@ -62,7 +65,7 @@ export const findAdditions = (context: CheckContext, id: HostAddress): Additions
     bridgeAddresses = [],
   } = containersOn(context, id) ?? {};
   const names = dnsEntries.flatMap((entry) => {
-    const owner = attached.find((one) => one.id === entry.owner);
+    const owner = attached.find((container) => container.id === entry.owner);
     if (owner && hasAddress(owner, entry.address))
       return isSameName(entry.name, owner.hostName) ? [] : { ...entry, holder: owner.id };
     const isOrphan = isContainerId(entry.owner) && !owner && !otherIds.includes(entry.owner);
@@ -82,7 +85,10 @@ type MissingAdditions = {
   readonly taken: Additions;
 };
 
-/** Returns a name with the address that its container has now, in the same subnet. After a reboot that may be another one. */
+/**
+ * Returns a name with the address that its container has now, in the same subnet. After a reboot that may be
+ * another one.
+ */
 const followContainer = (name: AddedName, { attached }: HostContainers): AddedName => {
   const container = attached.find(({ id }) => id === name.owner && id === name.holder);
   if (!container || hasAddress(container, name.address)) return name;
@@ -107,7 +113,7 @@ export const findMissingAdditions = (
   const toExpose = lostAddresses.filter((cidr) => !isTaken(cidr));
   const takenAddresses = lostAddresses.filter(isTaken);
 
-  const running = new Set([...now.attached.map((one) => one.id), ...now.otherIds]);
+  const running = new Set([...now.attached.map((container) => container.id), ...now.otherIds]);
   const judge = ({ owner, address, holder }: AddedName): keyof MissingAdditions => {
     const holders = holdersOf(context, address);
     if (holders.some((one) => one.holder !== holder)) return 'taken';
@@ -119,7 +125,7 @@ export const findMissingAdditions = (
   const keyOf = ({ name, address }: DnsEntry) => `${name.toLowerCase()} ${address}`;
   const present = new Set(entries.map(keyOf));
   const lostNames = before.names
-    .map((one) => followContainer(one, now))
+    .map((entry) => followContainer(entry, now))
     .filter((one) => !present.has(keyOf(one)));
   const { restorable = [], waiting = [], taken = [] } = Object.groupBy(lostNames, judge);
   return {

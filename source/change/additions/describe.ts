@@ -34,10 +34,10 @@ const commandsFor = (
   const attached = containersOn(context, id)?.attached ?? [];
   const target = ({ owner, holder, address }: AddedName): string => {
     if (!isContainerId(owner)) return address;
-    const container = attached.find((one) => one.id === owner)?.name ?? owner;
+    const container = attached.find((container) => container.id === owner)?.name ?? owner;
     return holder === owner ? container : `${address} ${container}`;
   };
-  const forNames = names.map((one) => `weave dns-add ${target(one)} -h ${quote(one.name)}`);
+  const forNames = names.map((entry) => `weave dns-add ${target(entry)} -h ${quote(entry.name)}`);
   return [...exposed.map((cidr) => `weave expose ${cidr}`), ...new Set(forNames)];
 };
 
@@ -61,7 +61,10 @@ export const describeAtRisk = (byHost: ReadonlyMap<HostAddress, Additions>): rea
   ];
 };
 
-/** Describes what a host lacks of the additions that it had before the change, with the commands that bring them back. */
+/**
+ * Describes what a host lacks of the additions that it had before the change, with the commands that bring
+ * them back.
+ */
 export const describeLostAdditions = (context: CheckContext, id: HostAddress): readonly Message[] => {
   const before = savedAdditions(context.saved, id);
   const host = hostRef(id);

@@ -42,15 +42,15 @@ import {
   savedAdditions,
 } from './saved-additions.ts';
 
-const stopsWeave = (one: Step): boolean => ['stops', 'restarts'].includes(commandOf(one)?.weave ?? '');
-const startsWeave = (one: Step): boolean => ['starts', 'restarts'].includes(commandOf(one)?.weave ?? '');
+const stopsWeave = (step: Step): boolean => ['stops', 'restarts'].includes(commandOf(step)?.weave ?? '');
+const startsWeave = (step: Step): boolean => ['starts', 'restarts'].includes(commandOf(step)?.weave ?? '');
 
 const saveEach = (ids: readonly HostAddress[], save: (id: HostAddress) => SavedState): SavedState =>
   Object.assign({}, ...ids.map(save));
 
-const readingNames = (one: Step, ids: readonly HostAddress[]): Step => ({
-  ...one,
-  reads: [...(one.reads ?? []), ...readsOn(ids, 'names')],
+const withNameReads = (step: Step, ids: readonly HostAddress[]): Step => ({
+  ...step,
+  reads: [...(step.reads ?? []), ...readsOn(ids, 'names')],
 });
 
 /** Returns the hosts on which these steps stop weave and start it again. */
@@ -61,9 +61,9 @@ const restartedHosts = (steps: readonly Step[]): readonly HostAddress[] => {
 
 /** Whether the bridge may go, with its addresses: by a reset, or by manual work while weave is stopped. */
 const mayLoseBridge = (steps: readonly Step[]): boolean =>
-  steps.some((one, at) => {
-    const followsStop = commandOf(steps[at - 1])?.weave === 'stops';
-    return commandOf(one)?.weave === 'resets' || (one.action.kind === 'human' && followsStop);
+  steps.some((step, index) => {
+    const followsStop = commandOf(steps[index - 1])?.weave === 'stops';
+    return commandOf(step)?.weave === 'resets' || (step.action.kind === 'human' && followsStop);
   });
 
 /** Returns what each host would lose by these steps. */
@@ -81,20 +81,29 @@ const findAtRisk = (steps: readonly Step[], context: CheckContext): ReadonlyMap<
 /** Returns the lines of a plan about the names and addresses that its steps lose and restore. */
 export const describeRestores = (steps: readonly Step[], context: CheckContext): readonly Message[] => {
   const atRisk = findAtRisk(steps, context);
-  const toSave = (one: Step) =>
-    saveEach(stepHosts(one), (id) => saveAdditions(atRisk.get(id) ?? NO_ADDITIONS, id));
+  const toSave = (step: Step) =>
+    saveEach(stepHosts(step), (id) => saveAdditions(atRisk.get(id) ?? NO_ADDITIONS, id));
   const isCrowded = atRisk.size > 0 && steps.filter(stopsWeave).map(toSave).some(crowdsLockRecord);
-  const caution =
-    'They may be too many for the lock to hold, so a resume could lose some. Save weave status dns first.';
-  const untold = restartedHosts(steps).filter((id) => {
+  const withoutNameList = restartedHosts(steps).filter((id) => {
     const { dns, dnsEntries } = containersOn(context, id) ?? {};
     return dns?.listenAddress && dnsEntries === undefined;
   });
-  const doubt = msg`Weave on ${listHosts(untold)} doesn't list its names. Any of weave dns-add will be lost.`;
-  return [...describeAtRisk(atRisk), ...(untold.length > 0 ? [doubt] : []), ...(isCrowded ? [caution] : [])];
+  const lines: Message[] = [...describeAtRisk(atRisk)];
+  if (withoutNameList.length > 0)
+    lines.push(
+      msg`Weave on ${listHosts(withoutNameList)} doesn't list its names. Any of weave dns-add will be lost.`,
+    );
+  if (isCrowded)
+    lines.push(
+      'They may be too many for the lock to hold, so a resume could lose some. Save weave status dns first.',
+    );
+  return lines;
 };
 
-/** Returns a host's additions as saved state. Those that an earlier attempt has saved stay, since it may have lost them. */
+/**
+ * Returns a host's additions as saved state. Those that an earlier attempt has saved stay, since it may have
+ * lost them.
+ */
 const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
   const before = savedAdditions(context.saved, id);
   const now = findAdditions(context, id);
@@ -112,13 +121,12 @@ const captureAdditions = (context: CheckContext, id: HostAddress): SavedState =>
 const namesAreKnown = (ids: readonly HostAddress[]): Check =>
   check('names-known', 'The names to restore are known', (context) => {
     const open = ids.filter((id) => lookUpHost(context, id).report && !containersOn(context, id)?.dnsEntries);
-    return open.length === 0
-      ? null
-      : inconclusive(msg`The names on ${listHosts(open)} can't be read now, and would be lost.`);
+    if (open.length === 0) return null;
+    return inconclusive(msg`The names on ${listHosts(open)} can't be read now, and would be lost.`);
   });
 
 /** Makes a step save the additions of these hosts before it stops weave, so that the lock record has them by then. */
-const capturing = (stop: Step, ids: readonly HostAddress[], saved: SavedState): Step => {
+const withCapture = (stop: Step, ids: readonly HostAddress[], saved: SavedState): Step => {
   const action = commandOf(stop);
   if (!action || ids.length === 0) return stop;
   const saveBefore = (context: CheckContext): SavedState => ({
@@ -127,7 +135,7 @@ const capturing = (stop: Step, ids: readonly HostAddress[], saved: SavedState): 
   });
   const unsaved = ids.filter((id) => additionsState.read(saved, id).count === 0);
   const preconditions = [...stop.preconditions, ...(unsaved.length > 0 ? [namesAreKnown(unsaved)] : [])];
-  return { ...readingNames(stop, ids), preconditions, action: { ...action, saveBefore } };
+  return { ...withNameReads(stop, ids), preconditions, action: { ...action, saveBefore } };
 };
 
 const missingOn = (context: CheckContext, id: HostAddress) =>
@@ -145,9 +153,8 @@ const additionsAreBack = (ids: readonly HostAddress[]): Check =>
           const missing = missingOn(context, id);
           if (missing === null)
             return inconclusive(msg`Which names and addresses ${hostRef(id)} has is not known.`);
-          return countAdditions(missing.restorable) === 0
-            ? null
-            : msg`${hostRef(id)} lacks ${listAdditions(missing.restorable)}.`;
+          if (countAdditions(missing.restorable) === 0) return null;
+          return msg`${hostRef(id)} lacks ${listAdditions(missing.restorable)}.`;
         }),
       ),
   );
@@ -201,8 +208,11 @@ const restoreStep = (
   });
 };
 
-/** Returns the step that starts weave, and `restore` after it. They are one question, unless a reboot may do the start. */
-const withSequel = (start: Step, restore: Step): readonly Step[] => {
+/**
+ * Returns the step that starts weave, and `restore` after it. They are one question, unless a reboot may do
+ * the start.
+ */
+const followedByRestore = (start: Step, restore: Step): readonly Step[] => {
   const own = { id: start.id, title: () => start.title, label: () => start.label ?? start.title };
   const group = start.group ?? (commandOf(start)?.weave === 'restarts' ? own : undefined);
   const undo = group ? start.undo : restore.undo;
@@ -215,8 +225,9 @@ const withSequel = (start: Step, restore: Step): readonly Step[] => {
 };
 
 /**
- * Adds to the steps of a change what keeps the names of `weave dns-add` and the addresses of `weave expose`. They are saved before
- * weave stops, and restored after its start. Names whose containers a person had to bring back follow before the final check.
+ * Adds to the steps of a change what keeps the names of `weave dns-add` and the addresses of `weave expose`.
+ * They are saved before weave stops, and restored after its start. Names whose containers a person had to
+ * bring back follow before the final check.
  */
 export const withRestoreSteps = (
   steps: readonly Step[],
@@ -241,12 +252,19 @@ export const withRestoreSteps = (
     .map((host) => restoreStep(`names-late:${host.address}`, [host], peers, saved));
   const notStoppedYet = new Set(restarted);
   // A second stop must not put a step behind the first, which is done by then.
-  const mayCapture = (id: HostAddress) => notStoppedYet.delete(id) || restoresAdditions(saved, id);
+  const mayCapture = (id: HostAddress) => {
+    const isFirstStop = notStoppedYet.delete(id);
+    return isFirstStop || restoresAdditions(saved, id);
+  };
   return steps.flatMap((given, index) => {
     if (index === 0) return alsoSaving(given, planRestores);
-    if (given.id === FINAL_CHECK_ID) return [...lateSteps, readingNames(given, hostAddresses(restoring))];
-    const one = stopsWeave(given) ? capturing(given, stepHosts(given).filter(mayCapture), saved) : given;
-    const own = startsWeave(one) ? restoring.filter(({ address }) => stepHosts(one).includes(address)) : [];
-    return own.length === 0 ? one : withSequel(one, restoreStep(`names-after-${one.id}`, own, peers, saved));
+    if (given.id === FINAL_CHECK_ID) return [...lateSteps, withNameReads(given, hostAddresses(restoring))];
+    const current = stopsWeave(given)
+      ? withCapture(given, stepHosts(given).filter(mayCapture), saved)
+      : given;
+    if (!startsWeave(current)) return current;
+    const started = restoring.filter(({ address }) => stepHosts(current).includes(address));
+    if (started.length === 0) return current;
+    return followedByRestore(current, restoreStep(`names-after-${current.id}`, started, peers, saved));
   });
 };

@@ -7,7 +7,10 @@ import { type AddedName, type Additions, countAdditions } from './additions.ts';
 
 /** What a change saves about the additions of each host. */
 export const additionsState = defineState({
-  /** How many there were at the stop. It is 0 before that, and missing for a host that needs no step to restore them. */
+  /**
+   * How many there were at the stop. It is 0 before that, and missing for a host that needs no step to
+   * restore them.
+   */
   count: numberField('added'),
   /** Lines of `HOLDER OWNER ADDRESS NAME...`. */
   names: listField('added-names'),

@@ -28,11 +28,17 @@ export type CheckContext = {
   readonly saved: SavedState;
   /** The hosts where our lock is not held now, and why. It is missing while a change is only planned. */
   readonly unlocked?: ReadonlyMap<HostAddress, string>;
-  /** When a person confirmed each manual step in this session, by step id. It is missing while a change is only planned. */
+  /**
+   * When a person confirmed each manual step in this session, by step id. It is missing while a change is
+   * only planned.
+   */
   readonly doneByHand?: ReadonlyMap<string, Millis>;
 };
 
-/** The outcome of a check. A person must accept a `warn`. `unknown` means that it could not be checked, and blocks, too. */
+/**
+ * The outcome of a check. A person must accept a `warn`. `unknown` means that it could not be checked, and
+ * blocks, too.
+ */
 export type CheckLevel = 'pass' | 'warn' | 'block' | 'unknown';
 
 type CheckResult = {
@@ -45,9 +51,15 @@ type CheckResult = {
   readonly about?: Secret;
   /** What a warning is about, if its text may change while that stays true. It then stays accepted. */
   readonly fact?: string;
-  /** Set for a warning that a reviewed plan can't foresee, such as which containers run. It is no difference from that plan. */
+  /**
+   * Set for a warning that a reviewed plan can't foresee, such as which containers run. It is no difference
+   * from that plan.
+   */
   readonly varies?: true;
-  /** Set if the change is not meant for this case at all. Other failures then only follow from that, and are not shown. */
+  /**
+   * Set if the change is not meant for this case at all. Other failures then only follow from that, and are
+   * not shown.
+   */
   readonly isWrongChange?: true;
   /** Set if the result is unknown only because the host has not been read yet. */
   readonly unread?: true;
@@ -100,7 +112,10 @@ export type CheckIssue = CheckResult | Message | null;
 export const pass = (because: Message): CheckResult => ({ level: 'pass', because });
 /** Returns a result that a person must accept before the step goes on. */
 export const warn = (because: Message): CheckResult => ({ level: 'warn', because });
-/** Returns the warning that a host is away. One that is off fails now with a timeout and now without a route, which is no news. */
+/**
+ * Returns the warning that a host is away. One that is off fails now with a timeout and now without a route,
+ * which is no news.
+ */
 export const warnOfAbsence = (because: Message): CheckResult => ({ ...warn(because), fact: 'absent' });
 /** Returns a result that stops the step. */
 export const block = (because: Message): CheckResult => ({ level: 'block', because });
@@ -112,13 +127,13 @@ export const inconclusive = (because: Message): CheckResult => ({ level: 'unknow
 export const unreadResult = (because: Message): CheckResult => ({ ...inconclusive(because), unread: true });
 
 /** Returns the result with the commands that mend it by hand on the host `on`, each on a line of its own. */
-export const withCommands = (result: CheckResult, on: string, commands: readonly string[]): CheckResult =>
-  commands.length === 0
-    ? result
-    : {
-        ...result,
-        details: [...(result.details ?? []), msg`Run on ${hostRef(on)}:${commandLines(commands)}`],
-      };
+export const withCommands = (result: CheckResult, on: string, commands: readonly string[]): CheckResult => {
+  if (commands.length === 0) return result;
+  return {
+    ...result,
+    details: [...(result.details ?? []), msg`Run on ${hostRef(on)}:${commandLines(commands)}`],
+  };
+};
 
 /** Whether an issue is only a sentence, which blocks. */
 export const isSentence = (issue: CheckIssue): issue is Message =>
@@ -138,9 +153,12 @@ export const check = (id: string, title: Message, run: (context: CheckContext) =
 type Reads = readonly (HostAddress | HostRead)[];
 
 /** Returns the check with more hosts and facts that must be read before it runs. */
-export const withReads = (reads: Reads, one: Check): Check => ({
-  ...one,
-  reads: [...(one.reads ?? []), ...reads.map((read) => (typeof read === 'string' ? { host: read } : read))],
+export const withReads = (reads: Reads, original: Check): Check => ({
+  ...original,
+  reads: [
+    ...(original.reads ?? []),
+    ...reads.map((read) => (typeof read === 'string' ? { host: read } : read)),
+  ],
 });
 
 /** Returns a read of each of these hosts, with these extra facts. */
@@ -154,14 +172,17 @@ export const checkOn = (reads: Reads, ...given: Parameters<typeof check>): Check
   withReads(reads, check(...given));
 
 /** Returns the check with the host in its id, for a step that has the same check for several hosts. */
-export const checkOfHost = (host: HostAddress, one: Check): Check => ({ ...one, id: `${one.id}:${host}` });
+export const checkOfHost = (host: HostAddress, original: Check): Check => ({
+  ...original,
+  id: `${original.id}:${host}`,
+});
 
 /** Returns the check as one that nobody can override. */
-export const mandatory = (one: Check): Check => ({ ...one, mandatory: true });
+export const mandatory = (original: Check): Check => ({ ...original, mandatory: true });
 /** Returns the check as one that findings ignore, because polling doesn't read what it needs. */
-export const onlyInPlan = (one: Check): Check => ({ ...one, onlyInPlan: true });
+export const onlyInPlan = (original: Check): Check => ({ ...original, onlyInPlan: true });
 /** Returns the check as one that a plan can run on the predicted result of earlier steps. */
-export const predictable = (one: Check): Check => ({ ...one, predictable: true });
+export const predictable = (original: Check): Check => ({ ...original, predictable: true });
 /** Creates a check that nobody can override. */
 export const mandatoryCheck: typeof check = (...given) => mandatory(check(...given));
 
@@ -171,11 +192,11 @@ export const mandatoryCheckOn: typeof checkOn = (...given) => mandatory(checkOn(
 /** Returns the check, changed so that it passes without running while `isMoot` is true. */
 export const passesIf = (
   isMoot: (context: CheckContext) => boolean,
-  one: Check,
-  because = one.title,
+  original: Check,
+  because = original.title,
 ): Check => ({
-  ...one,
-  run: (context) => (isMoot(context) ? pass(because) : one.run(context)),
+  ...original,
+  run: (context) => (isMoot(context) ? pass(because) : original.run(context)),
 });
 
 /**
@@ -198,27 +219,30 @@ export const checkFactory =
 /** Returns the check with its results of one level changed by `amend`. */
 export const amendResults = (
   level: CheckLevel,
-  one: Check,
+  original: Check,
   amend: (result: CheckResult) => CheckResult,
 ): Check => ({
-  ...one,
+  ...original,
   run: (context) => {
-    const result = one.run(context);
+    const result = original.run(context);
     return result.level === level ? amend(result) : result;
   },
 });
 
 /** Returns the check with its warnings turned into results of the given level. */
-export const warningsAs = (level: 'pass' | 'block', one: Check): Check =>
-  amendResults('warn', one, ({ because }) => ({ level, because }));
+export const warningsAs = (level: 'pass' | 'block', original: Check): Check =>
+  amendResults('warn', original, ({ because }) => ({ level, because }));
 
 const MAX_SENTENCES = 5;
 const LEVELS_BY_SEVERITY: readonly CheckLevel[] = ['block', 'unknown', 'warn'];
 
-/** Merges issues into one result with the worst level and their sentences, the worst first. Returns null if all pass. */
+/**
+ * Merges issues into one result with the worst level and their sentences, the worst first. Returns null if
+ * all pass.
+ */
 export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null => {
   const results = issues.flatMap((issue) => (issue === null ? [] : asResult(issue)));
-  const failures = LEVELS_BY_SEVERITY.flatMap((level) => results.filter((one) => one.level === level));
+  const failures = LEVELS_BY_SEVERITY.flatMap((level) => results.filter((result) => result.level === level));
   const [first] = failures;
   if (!first) return null;
   const sentences = uniqueMessages(failures.map(({ because }) => because));

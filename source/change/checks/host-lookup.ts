@@ -40,7 +40,10 @@ export type CheckedHost = Host & {
   readonly state: HostState | null;
 };
 
-/** The text for each kind of connection problem. It is fixed, because a warning that a person accepted must not change. */
+/**
+ * The text for each kind of connection problem. It is fixed, because a warning that a person accepted must
+ * not change.
+ */
 const silenceTexts: Readonly<Record<ConnectionProblemKind, string>> = {
   refused: 'connection refused',
   timeout: 'no answer in time',
@@ -54,8 +57,12 @@ const silenceTexts: Readonly<Record<ConnectionProblemKind, string>> = {
 };
 
 /** Says why weave doesn't answer. A refusal by SSH is named as such, because it doesn't mean that weave is stopped. */
-const describeSilence = ({ kind, layer }: ConnectionProblem): string =>
-  `${kind === 'refused' && layer === 'ssh' ? 'SSH ' : ''}${silenceTexts[kind]}`;
+function describeSilence(poll: HostState['poll']): string | null {
+  if (poll?.kind === 'garbled') return 'bad reply';
+  if (poll?.kind !== 'silent') return null;
+  const { kind, layer } = poll.why;
+  return kind === 'refused' && layer === 'ssh' ? `SSH ${silenceTexts[kind]}` : silenceTexts[kind];
+}
 
 const checkedHost = (
   context: CheckContext,
@@ -68,8 +75,7 @@ const checkedHost = (
   const poll = state?.poll && context.now - state.poll.at <= maxReportAge ? state.poll : null;
   return {
     ...createHost({ id, report: poll?.kind === 'report' ? poll.report : null, facts, skew }),
-    silence:
-      poll?.kind === 'silent' ? describeSilence(poll.why) : poll?.kind === 'garbled' ? 'bad reply' : null,
+    silence: describeSilence(poll),
     problem: reading?.kind === 'none' ? reading.why : null,
     lastFacts: facts ?? state?.lastReading?.facts ?? null,
     name: state?.lastReport?.report.name || (byOthers?.name ?? null),
@@ -87,7 +93,8 @@ const indexHosts = memoize((context: CheckContext) => {
   for (const id of context.readings.keys()) if (!hosts.has(id)) hosts.set(id, checkedHost(context, id));
   const states = [...hosts.values()].flatMap(({ id, state }) => {
     const reading = context.readings.get(id);
-    return state && reading?.kind === 'facts' ? { ...state, lastReading: reading } : (state ?? []);
+    if (state === null) return [];
+    return reading?.kind === 'facts' ? { ...state, lastReading: reading } : state;
   });
   return { hosts, hostOf: createEntryResolver(states) };
 });
@@ -111,10 +118,10 @@ export const whyNotRead = ({ problem }: CheckedHost): string =>
   problem === null ? 'not checked yet.' : endSentence(problem.text);
 
 /** Returns the result of a check that can't decide, because the host can't be read or has not been read yet. */
-export const unreadableHostIssue = (host: CheckedHost): CheckIssue =>
-  (host.problem === null ? unreadResult : inconclusive)(
-    msg`${hostRef(host.id)} can't be read: ${whyNotRead(host)}`,
-  );
+export const unreadableHostIssue = (host: CheckedHost): CheckIssue => {
+  const text = msg`${hostRef(host.id)} can't be read: ${whyNotRead(host)}`;
+  return host.problem === null ? unreadResult(text) : inconclusive(text);
+};
 
 /** Runs `run` on the facts of a host. Returns an unknown result if the host was not read. */
 export const checkHostFacts = (
@@ -126,7 +133,10 @@ export const checkHostFacts = (
   return host.facts === null ? unreadableHostIssue(host) : run(host.facts);
 };
 
-/** Runs `run` on the facts of each of these hosts, and merges the issues. A host that was not read gives an unknown result. */
+/**
+ * Runs `run` on the facts of each of these hosts, and merges the issues. A host that was not read gives an
+ * unknown result.
+ */
 export const checkFactsOfEach = (
   context: CheckContext,
   ids: readonly HostAddress[],
@@ -145,12 +155,15 @@ export const hostsWhere = (
 ): readonly HostAddress[] => ids.filter((id) => factsOfHosts(context, [id]).some((facts) => test(facts, id)));
 
 /**
- * Creates a check of one host's facts: `hostCheck(host, id, title, (facts) => issue)`. Its result is unknown if the host
- * was not read.
+ * Creates a check of one host's facts: `hostCheck(host, id, title, (facts) => issue)`. Its result is unknown
+ * if the host was not read.
  */
 export const hostCheck = checkFactory(checkHostFacts, (id) => [id]);
 
-/** Whether neither the unit nor the container of weave runs on the host, according to its facts. Null if that is unknown. */
+/**
+ * Whether neither the unit nor the container of weave runs on the host, according to its facts. Null if that
+ * is unknown.
+ */
 export const isWeaveStopped = (context: CheckContext, id: HostAddress): boolean | null => {
   const { unit, container } = lookUpHost(context, id);
   if (unit === null || container === null) return null;
@@ -167,19 +180,16 @@ export const addressAndHostname = (context: CheckContext, id: HostAddress): read
 };
 
 /**
- * Returns the name that a person types to confirm an action on a host: the label for `own` or its host name. If that name is shared
- * with another peer or has unusual characters, returns the address.
+ * Returns the name that a person types to confirm an action on a host: the label for `own` or its host name.
+ * If that name is shared with another peer or has unusual characters, returns the address.
  */
 export const confirmationName = (context: CheckContext, id: HostAddress, own?: string): string => {
   const host = lookUpHost(context, id);
   const name = own ?? (host.nickname || (host.lastFacts?.hostname ?? ''));
-  const isShared = context.view.peers.some(
-    (peer) =>
-      peer.id !== id &&
-      [peer.host.lastReport?.report.nickname, lookUpHost(context, peer.id).lastFacts?.hostname].includes(
-        name,
-      ),
-  );
+  const hasName = (peer: PeerView) =>
+    peer.host.lastReport?.report.nickname === name ||
+    lookUpHost(context, peer.id).lastFacts?.hostname === name;
+  const isShared = context.view.peers.some((peer) => peer.id !== id && hasName(peer));
   return /^[\w.-]+$/.test(name) && !isShared ? labelOfName(context.view, name) : id;
 };
 

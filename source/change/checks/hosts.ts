@@ -36,18 +36,16 @@ export const checkEachHost = (
 ): Check =>
   checkOn(hosts, id, title, (context) => {
     const asked = hosts.length === 1 ? hosts : readableHosts(context, hosts);
-    return asked.length === 0
-      ? unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''))
-      : mergeIssues(asked.map((host) => run(context, host)));
+    if (asked.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''));
+    return mergeIssues(asked.map((host) => run(context, host)));
   });
 
 /** Returns an issue of the given level if the host can't be read, with `more` appended to its sentence. */
 const unreachableIssue = (context: CheckContext, id: HostAddress, level = block, more = ''): CheckIssue => {
   const host = lookUpHost(context, id);
   if (host.facts !== null) return null;
-  return host.problem === null
-    ? unreadResult(msg`${hostRef(id)} was not checked yet.`)
-    : level(msg`${hostRef(id)} can't be reached: ${whyNotRead(host)}${more}`);
+  if (host.problem === null) return unreadResult(msg`${hostRef(id)} was not checked yet.`);
+  return level(msg`${hostRef(id)} can't be reached: ${whyNotRead(host)}${more}`);
 };
 
 /** Checks that every host can be reached and read. */
@@ -119,12 +117,15 @@ export const weaveFullyRemoved = (id: HostAddress): Check =>
     ]),
   );
 
-/** Checks that the clocks of the hosts agree. A difference is a warning, and blocks if weave would refuse links for it. */
+/**
+ * Checks that the clocks of the hosts agree. A difference is a warning, and blocks if weave would refuse
+ * links for it.
+ */
 export const clocksInSync = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'clock', clockRule.title, (context) => {
     const asked = readableHosts(context, ids);
     const result = checkRule(clockRule, asked, { level: warn }).run(context);
-    return clockSpread(asked.map((id) => lookUpHost(context, id))) >= CLOCK_LIMIT
-      ? msg`${result.because} Weave refuses a link if the clocks differ by more than 15 min.`
-      : result;
+    if (clockSpread(asked.map((id) => lookUpHost(context, id))) >= CLOCK_LIMIT)
+      return msg`${result.because} Weave refuses a link if the clocks differ by more than 15 min.`;
+    return result;
   });

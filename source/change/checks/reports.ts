@@ -28,12 +28,14 @@ export const noAnswerIssue = (
 ): CheckIssue => {
   const { report, silence } = lookUpHost(context, id);
   if (report !== null) return null;
-  return silence === null
-    ? unreadResult(msg`Weave on ${hostRef(id)} was not checked just now.`)
-    : level(msg`Weave on ${hostRef(id)} doesn't answer: ${silence}.${more}`);
+  if (silence === null) return unreadResult(msg`Weave on ${hostRef(id)} was not checked just now.`);
+  return level(msg`Weave on ${hostRef(id)} doesn't answer: ${silence}.${more}`);
 };
 
-/** Returns a function that creates checks of one peer's report. `level` makes the result if that peer doesn't answer. */
+/**
+ * Returns a function that creates checks of one peer's report. `level` makes the result if that peer doesn't
+ * answer.
+ */
 export const peerCheck = (level: typeof block) =>
   checkFactory<HostAddress, HostReport['report']>((context, id, run) => {
     const { report } = lookUpHost(context, id);
@@ -76,9 +78,8 @@ export const checkAllReports = (
   run: (reports: readonly HostReport[]) => CheckIssue,
 ): CheckIssue => {
   const silent = findSilentPeers(context, presentPeers(context, others));
-  return silent.length > 0
-    ? inconclusive(msg`${hostsWithVerb(silent, "doesn't", "don't")} answer now.`)
-    : checkAvailableReports(context, presentPeers(context, others), run);
+  if (silent.length > 0) return inconclusive(msg`${hostsWithVerb(silent, "doesn't", "don't")} answer now.`);
+  return checkAvailableReports(context, presentPeers(context, others), run);
 };
 
 /**

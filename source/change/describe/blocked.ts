@@ -12,6 +12,7 @@ import {
   line,
   lockHintLines,
   type Panel,
+  type PanelAction,
   panel,
   panelAction,
   rollbackAction,
@@ -22,15 +23,22 @@ import { titleOfChange } from './titles.ts';
 import { warningsPanel } from './warnings.ts';
 
 /** How many failed checks the panel shows. */
-const MOST_SENTENCES = 4;
+const MAX_SHOWN_CHECKS = 4;
 
 /** Returns one result for each different text, which by default is its explanation. */
 export const distinctResults = (
   checks: readonly CheckRecord[],
-  textOf = (one: CheckRecord) => one.because,
-) => [...new Map(checks.map((one) => [messageKey(textOf(one)), one])).values()];
+  textOf = (result: CheckRecord) => result.because,
+): readonly CheckRecord[] => {
+  const byText = new Map<string, CheckRecord>();
+  for (const result of checks) byText.set(messageKey(textOf(result)), result);
+  return [...byText.values()];
+};
 
-/** Whether a blocking check already tells the user what to run: a weave-console command, or shell commands for a host. */
+/**
+ * Whether a blocking check already tells the user what to run: a weave-console command, or shell commands for
+ * a host.
+ */
 export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
   blocks.some(({ because, details }) => details !== undefined || hasPart(because, 'command'));
 
@@ -44,47 +52,63 @@ export type BlockedOptions = {
   readonly likelyCause?: LikelyCause;
 };
 
+/** Whether a run is still a plan: it has not taken the lock. */
+const isPlan = (run: Run): boolean => run.lock.kind === 'none';
+
+/** Whether a blocking check names a host whose login waits for a person's answer. */
+function waitsForLogin({ context }: Run, blocks: readonly CheckRecord[]): boolean {
+  if (context === null) return false;
+  const hosts = blocks.flatMap(({ because }) => hostsIn(because));
+  return hosts.some((id) => lookUpHost(context, id).problem?.waitsFor === 'person');
+}
+
+function headline(run: Run, step: Step): Message {
+  const startedPeer = trafficOf(step)?.only;
+  if (startedPeer) return msg`Weave runs on ${hostRef(startedPeer)}, but its traffic is not proved`;
+  const title = isPlan(run) ? titleOfChange(run) : step.title;
+  return msg`${title}: not possible now`;
+}
+
+/** Returns the panel's text: what is blocked, why, and what happens next. */
+function blockedLines(run: Run, step: Step, blocks: readonly CheckRecord[], likelyCause?: LikelyCause) {
+  const reasons = distinctReasons(blocks, run.context);
+  const shown = reasons.slice(0, MAX_SHOWN_CHECKS);
+  const lines = [
+    line(headline(run, step), { tone: 'critical', label: '✖ ' }),
+    '',
+    ...detailLines(shown.flatMap(resultTexts)),
+  ];
+  if (isPlan(run) && likelyCause && !hasOwnAdvice(shown)) {
+    const cause = likelyCause(reasons);
+    if (cause.length > 0) lines.push('', ...detailLines(cause));
+  }
+  lines.push(...lockHintLines(run, reasons.flatMap(resultTexts)));
+  const next = isPlan(run) ? 'Nothing runs before you start it.' : 'When it is fixed, you are asked again.';
+  lines.push('', `Checked every few seconds. ${next}`);
+  return lines;
+}
+
+function blockedActions(run: Run, step: Step, blocks: readonly CheckRecord[]): readonly PanelAction[] {
+  const actions: PanelAction[] = [];
+  const canOverride = blocks.some(({ mandatory }) => !mandatory);
+  if (canOverride)
+    actions.push(panelAction('override', 'override (asks for a reason and the cluster name)', 'override'));
+  if (!isPlan(run)) actions.push(...skipAction(run, step));
+  actions.push(...choiceAction(run), ...rollbackAction(run, step));
+  actions.push(panelAction('check', 'check now'), leaveAction(run));
+  return actions;
+}
+
 /** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, its warnings. */
 export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: BlockedOptions): DraftPanel => {
-  const open = currentUnresolvedChecks(run);
-  const isPlan = run.lock.kind === 'none';
-  const leave = leaveAction(run);
-  const blocks = open.filter(({ level }) => level !== 'warn');
+  const blocks = currentUnresolvedChecks(run).filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warningsPanel(run, fits);
-  const asksPerson = (id: string) =>
-    run.context && lookUpHost(run.context, id).problem?.waitsFor === 'person';
-  if (blocks.some(({ because }) => hostsIn(because).some(asksPerson)))
-    return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
-  const shown = distinctReasons(blocks, run.context);
-  const explanations = shown.map(resultTexts);
-  const cause = isPlan && !hasOwnAdvice(shown.slice(0, MOST_SENTENCES)) ? (likelyCause?.(shown) ?? []) : [];
-  const started = trafficOf(step)?.only;
-  const headline = started
-    ? msg`Weave runs on ${hostRef(started)}, but its traffic is not proved`
-    : msg`${isPlan ? titleOfChange(run) : step.title}: not possible now`;
+  if (waitsForLogin(run, blocks))
+    return panel('busy', 'logging in', ['The checks go on after the login.'], [leaveAction(run)]);
   return panel(
     'bad',
-    isPlan ? ['blocked', 'nothing was changed'] : 'blocked',
-    [
-      line(headline, { tone: 'critical', label: '✖ ' }),
-      '',
-      ...detailLines(explanations.slice(0, MOST_SENTENCES).flat()),
-      ...(cause.length === 0 ? [] : ['', ...detailLines(cause)]),
-      ...lockHintLines(run, explanations.flat()),
-      '',
-      isPlan
-        ? 'Checked every few seconds. Nothing runs before you start it.'
-        : 'Checked every few seconds. When it is fixed, you are asked again.',
-    ],
-    [
-      ...(blocks.some(({ mandatory }) => !mandatory)
-        ? [panelAction('override', 'override (asks for a reason and the cluster name)', 'override')]
-        : []),
-      ...(isPlan ? [] : skipAction(run, step)),
-      ...choiceAction(run),
-      ...rollbackAction(run, step),
-      panelAction('check', 'check now'),
-      leave,
-    ],
+    isPlan(run) ? ['blocked', 'nothing was changed'] : 'blocked',
+    blockedLines(run, step, blocks, likelyCause),
+    blockedActions(run, step, blocks),
   );
 };

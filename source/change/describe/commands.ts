@@ -26,8 +26,8 @@ const scriptLines = (text: string): readonly PanelLine[] =>
   text.split('\n').map((one) => verbatimLine(clean(one)));
 
 /**
- * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. The name is undefined
- * for the remaining arguments, which the script takes as a list.
+ * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. The name
+ * is undefined for the remaining arguments, which the script takes as a list.
  */
 export const argumentNames = ({ script, args }: Command): readonly (string | undefined)[] => {
   const names = (script.match(/^\w+=\$\d.*/gm) ?? []).flatMap((text) =>
@@ -44,8 +44,8 @@ const argumentLines = (command: Command): readonly PanelLine[] =>
   );
 
 /**
- * Returns the command lines of a step, with the placeholders SCRIPT and LOCK_CHECK for its two scripts. The list is empty
- * if the step has no known command.
+ * Returns the command lines of a step, with the placeholders SCRIPT and LOCK_CHECK for its two scripts. The
+ * list is empty if the step has no known command.
  */
 const describeInvocation = (run: Run, step: Step) =>
   (run.context ? stepCommands(step, run.context) : []).flatMap(({ on, command }) => {
@@ -60,28 +60,30 @@ const describeInvocation = (run: Run, step: Step) =>
 /** Builds the sections with the command lines and scripts of `steps`. Identical ones are shown once. */
 const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {
   const calls = steps.flatMap((step) => describeInvocation(run, step));
-  return [
-    ...groupsBy(calls, ({ command }) => command.script).flatMap((same) => [
-      ...groupsBy(same, ({ sent }) => sent).map((sameLine) => {
-        const [{ command, sent }] = sameLine;
-        const input = describeInput(command).map((text) => indentedLine(text));
-        return {
-          title: `COMMAND LINE ON ${formatStepHosts(run, sameLine)}`,
-          lines: [
-            verbatimLine(clean(sent)),
-            indentedLine('Arguments of SCRIPT:'),
-            ...argumentLines(command),
-            ...input,
-          ],
-        };
-      }),
-      { title: 'SCRIPT', lines: scriptLines(same[0].command.script) },
-    ]),
-    ...calls.slice(0, 1).map(({ lockCheck }) => ({
+  const sections: Section[] = [];
+  for (const sameScript of groupsBy(calls, ({ command }) => command.script)) {
+    for (const sameLine of groupsBy(sameScript, ({ sent }) => sent)) {
+      const [{ command, sent }] = sameLine;
+      const input = describeInput(command).map((text) => indentedLine(text));
+      sections.push({
+        title: `COMMAND LINE ON ${formatStepHosts(run, sameLine)}`,
+        lines: [
+          verbatimLine(clean(sent)),
+          indentedLine('Arguments of SCRIPT:'),
+          ...argumentLines(command),
+          ...input,
+        ],
+      });
+    }
+    sections.push({ title: 'SCRIPT', lines: scriptLines(sameScript[0].command.script) });
+  }
+  const [first] = calls;
+  if (first)
+    sections.push({
       title: 'LOCK_CHECK: runs SCRIPT only while you hold the lock',
-      lines: scriptLines(lockCheck),
-    })),
-  ];
+      lines: scriptLines(first.lockCheck),
+    });
+  return sections;
 };
 
 /** Describes a group of steps for people: its title, its purpose and its effects. */
@@ -93,33 +95,38 @@ const summaryLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>
     .map((step) => indentedLine(`The command for ${formatStepHosts(run, [step])} is not known yet.`)),
 ];
 
+/** Returns the steps that the page covers, grouped by stage. */
+function coveredSteps(run: Run): readonly (readonly Step[])[] {
+  const stages = buildStages(run);
+  if (run.at === 0) return stagesToConfirm(stages).map(({ steps }) => steps);
+  const current = stages.find(({ last }) => last >= run.at);
+  if (current === undefined) return [];
+  const all = allSteps(run);
+  return [current.steps.filter((step) => all.indexOf(step) >= run.at)];
+}
+
 /**
- * Builds the page that shows what the rest of the current stage does, first for people and then exactly as it is sent.
- * While the run is at its first step, the page covers all stages that the operator confirms. `output`: what the change's
- * commands have printed so far.
+ * Builds the page that shows what the rest of the current stage does, first for people and then exactly as it
+ * is sent. While the run is at its first step, the page covers all stages that the operator confirms.
+ * `output`: what the change's commands have printed so far.
  */
 export const commandSections = (
   given: Run,
   output: readonly string[] = [],
 ): readonly Section<PanelLine>[] => {
   const run = withPlannedState(given);
-  const all = allSteps(run);
-  const stages = buildStages(run);
-  const groups =
-    run.at === 0
-      ? stagesToConfirm(stages).map(({ steps }) => steps)
-      : stages
-          .filter(({ last }) => last >= run.at)
-          .slice(0, 1)
-          .map(({ steps }) => steps.filter((step) => all.indexOf(step) >= run.at));
+  const groups = coveredSteps(run);
   const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => verbatimLine(text)) };
   const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
   const summaries = groups.flatMap((steps) => summaryLines(run, steps));
-  return [
-    { title: '', lines: groups.length === 0 ? [line('Nothing more is sent.')] : summaries },
-    ...(hasRun ? [printed] : []),
+  const summary = { title: '', lines: groups.length === 0 ? [line('Nothing more is sent.')] : summaries };
+  const details = [
     { title: 'NEW FILES', lines: collapsedFileLines(run, groups.flat()) },
     ...scriptSections(run, groups.flat()),
-    ...(hasRun ? [] : [printed]),
-  ].flatMap(({ title, lines }) => (lines.length > 0 ? { title, lines: renderPanelLines(run, lines) } : []));
+  ];
+  // Once the command has run, its output matters more than its script.
+  const sections = hasRun ? [summary, printed, ...details] : [summary, ...details, printed];
+  return sections
+    .filter(({ lines }) => lines.length > 0)
+    .map(({ title, lines }) => ({ title, lines: renderPanelLines(run, lines) }));
 };

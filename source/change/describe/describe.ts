@@ -16,6 +16,15 @@ import { planPanel } from './plan.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
 
+/** Says what is being checked before a step. */
+function checkingText(run: Run, step: Step) {
+  if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
+  if (run.at === 0) return 'Checking all hosts once more before the first step.';
+  if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
+  const title = currentStage(run)?.title ?? step.title;
+  return msg`Checking before the next step: ${lowerFirst(title)}`;
+}
+
 /** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
 const currentStepPanel = (
   before: Run,
@@ -41,14 +50,7 @@ const currentStepPanel = (
     // While a group is confirmed, the picture stays the same from host to host.
     if (run.confirmedGroup !== null && stage && run.at > stage.first && hostCount(stage.steps) > 1)
       return runningPanel(run, step, stage, null);
-    const text = isPlan
-      ? 'Checking whether this is possible. Nothing is changed.'
-      : run.at === 0
-        ? 'Checking all hosts once more before the first step.'
-        : trafficOf(step)
-          ? 'Testing with real packets whether containers can reach other hosts.'
-          : msg`Checking before the next step: ${lowerFirst(stage?.title ?? step.title)}`;
-    return panel('busy', 'checking', [text], [leave]);
+    return panel('busy', 'checking', [checkingText(run, step)], [leave]);
   };
   switch (phase.phase) {
     case 'ready':
@@ -58,9 +60,9 @@ const currentStepPanel = (
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':
-      return run.confirmedGroup !== null && phase.checks.length === 0
-        ? runningPanel(run, step, stage, now - phase.since)
-        : verifyingPanel(run, step, phase, now);
+      if (run.confirmedGroup !== null && phase.checks.length === 0)
+        return runningPanel(run, step, stage, now - phase.since);
+      return verifyingPanel(run, step, phase, now);
     case 'uncertain':
       return uncertainPanel(run, step, phase);
     case 'failed':
@@ -83,7 +85,10 @@ type PanelOptions = BlockedOptions & {
   evidence?: () => ChangeEvidence;
 };
 
-/** Builds the panel that shows the state of a change or plan: its question, its progress, what blocks it, or its result. */
+/**
+ * Builds the panel that shows the state of a change or plan: its question, its progress, what blocks it, or
+ * its result.
+ */
 export const describeChange = (
   run: Run,
   steps: readonly Step[],

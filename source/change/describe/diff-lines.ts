@@ -7,8 +7,8 @@ export const diffLine = (text: string): PanelLine =>
 
 /** Builds the panel lines of a diff. Where a list of peers doesn't fit, they name only the peers that come and go. */
 export const diffLines = ({ lines, peerLists }: FileDiff): readonly PanelLine[] =>
-  lines.map((text, at) => {
-    const list = peerLists.find(({ first, count }) => at >= first && at < first + count);
+  lines.map((text, index) => {
+    const list = peerLists.find(({ first, count }) => index >= first && index < first + count);
     if (!list) return diffLine(text);
     const { variable, removed, added, first, count } = list;
     const summary = [
@@ -16,5 +16,5 @@ export const diffLines = ({ lines, peerLists }: FileDiff): readonly PanelLine[] 
       ...added.map((peer) => `+ ${variable}: add ${peer}`),
     ];
     const columns = Math.max(...lines.slice(first, first + count).map(({ length }) => length));
-    return { ...diffLine(text), narrow: { columns, lines: at === first ? summary.map(diffLine) : [] } };
+    return { ...diffLine(text), narrow: { columns, lines: index === first ? summary.map(diffLine) : [] } };
   });

@@ -30,7 +30,7 @@ const stepDiffLines = (run: Run, step: Step): readonly string[] =>
 
 /** Whether a step writes a long, new, well-known file. Only its line count is shown; the command page has its lines. */
 const isCollapsedFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
-  wellKnownFileName(run, step) !== null && diff.length > 8 && diff.every((one) => one.startsWith('+'));
+  wellKnownFileName(run, step) !== null && diff.length > 8 && diff.every((text) => text.startsWith('+'));
 
 /** Returns what the well-known file that a step writes is called, or null if it writes none. */
 const wellKnownFileName = ({ context }: Run, step: Step): string | null =>
@@ -68,20 +68,29 @@ export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['s
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
   }));
 
+/**
+ * Returns the lines that say where a group of steps has its effect. A single command on the only host of
+ * `all` needs none.
+ */
+function effectHeading(run: Run, group: Group<Step>, all: readonly Step[]): readonly DraftLine[] {
+  const [first] = group;
+  const receivers = new Set(group.flatMap((step) => receivingHosts(step, run.context)));
+  const hosts = renderForRun(run, allHostRefs(receivers));
+  if (commandOf(first)?.file?.diff) {
+    const each = group.length > 1 ? ', the same change on each' : '';
+    return [indentedLine(`${shownPath(run, first)} on ${hosts}${each}:`), line('')];
+  }
+  if (group.length === 1 && hostCount(all) <= 1) return [];
+  const together = first.on === null && receivers.size > 1 ? ', at the same time' : '';
+  return [indentedLine(`on ${hosts}${together}:`)];
+}
+
 /** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. */
 export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>
   groupByEffect(run, steps).flatMap((same) => {
     const [first] = same;
     const effect = stepEffectLines(run, first);
-    const receivers = [...new Set(same.flatMap((one) => receivingHosts(one, run.context)))];
-    const hosts = renderForRun(run, allHostRefs(receivers));
-    const together = first.on === null && receivers.length > 1 ? ', at the same time' : '';
-    const each = same.length > 1 ? ', the same change on each' : '';
-    const head = commandOf(first)?.file?.diff
-      ? [indentedLine(`${shownPath(run, first)} on ${hosts}${each}:`), line('')]
-      : same.length > 1 || hostCount(steps) > 1
-        ? [indentedLine(`on ${hosts}${together}:`)]
-        : [];
+    const head = effectHeading(run, same, steps);
     // A host whose command isn't known yet is still named.
     const needsNoHeading =
       head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);
@@ -92,7 +101,6 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLin
 export const collapsedFileLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>
   steps.flatMap((step) => {
     const diff = stepDiffLines(run, step);
-    return isCollapsedFile(run, step, diff)
-      ? [line(`${shownPath(run, step) ?? ''} on ${formatStepHosts(run, [step])}:`), ...diff.map(diffLine)]
-      : [];
+    if (!isCollapsedFile(run, step, diff)) return [];
+    return [line(`${shownPath(run, step) ?? ''} on ${formatStepHosts(run, [step])}:`), ...diff.map(diffLine)];
   });

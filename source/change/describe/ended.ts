@@ -13,36 +13,46 @@ import {
 } from './panel.ts';
 import { formatLabeledValue, type LabeledValue, recordFacts } from './record.ts';
 
+type Ending = { readonly kind: Panel['kind']; readonly title: string; readonly advice?: string };
+
+const stopped: Ending = {
+  kind: 'good',
+  title: 'stopped',
+  advice: 'The lock was released. There is nothing to resume.',
+};
+const finishedWithProblems: Ending = { kind: 'warning', title: 'finished with problems' };
+
 /** The panel's kind, title and advice for each way in which a change can end. */
-const endings: Readonly<
-  Record<ChangeRecord['end'], readonly [kind: Panel['kind'], title: string, advice?: string]>
-> = {
-  finished: ['good', 'done'],
-  untouched: ['good', 'stopped', 'The lock was released. There is nothing to resume.'],
-  unwatched: ['good', 'stopped', 'The lock was released. There is nothing to resume.'],
-  resting: [
-    'good',
-    'paused',
-    'Other changes can run now. U goes on with the upgrade; upgrade --back rolls it back.',
-  ],
-  paused: ['warning', 'paused', 'Nobody can start another change until somebody resumes this one:'],
-  'moved-on': ['good', 'handed over', 'This log ends at the pause. l shows the lock.'],
-  'lost-lock': [
-    'bad',
-    'lock lost',
-    'Somebody else may be changing the cluster now. Nothing more was run from here.',
-  ],
-  open: ['warning', 'not finished'],
+const endings: Readonly<Record<ChangeRecord['end'], Ending>> = {
+  finished: { kind: 'good', title: 'done' },
+  untouched: stopped,
+  unwatched: stopped,
+  resting: {
+    kind: 'good',
+    title: 'paused',
+    advice: 'Other changes can run now. U goes on with the upgrade; upgrade --back rolls it back.',
+  },
+  paused: {
+    kind: 'warning',
+    title: 'paused',
+    advice: 'Nobody can start another change until somebody resumes this one:',
+  },
+  'moved-on': { kind: 'good', title: 'handed over', advice: 'This log ends at the pause. l shows the lock.' },
+  'lost-lock': {
+    kind: 'bad',
+    title: 'lock lost',
+    advice: 'Somebody else may be changing the cluster now. Nothing more was run from here.',
+  },
+  open: { kind: 'warning', title: 'not finished' },
 };
 
 /** Returns the rows for a finished change: what was changed, and what was skipped. */
 const doneFacts = ({ steps, opened, doneElsewhere }: ChangeRecord): readonly LabeledValue[] => {
   const wasSentElsewhere = (title: string) => opened.handover?.mayHaveRun.includes(title) === true;
-  const changed = steps.filter(({ title, hosts, confirmed, wasDone, wasSkipped }) =>
-    wasDone
-      ? hosts.length + confirmed.length > 0 || wasSentElsewhere(title)
-      : hosts.length > 0 && !wasSkipped,
-  );
+  const changed = steps.filter(({ title, hosts, confirmed, wasDone, wasSkipped }) => {
+    if (wasDone) return hosts.length + confirmed.length > 0 || wasSentElsewhere(title);
+    return hosts.length > 0 && !wasSkipped;
+  });
   const leftOut = steps
     .filter(({ wasSkipped }) => wasSkipped)
     .map(({ title, wasDone }) => (wasDone ? `${title} (in part)` : title));
@@ -65,55 +75,51 @@ const undoLines = ({ undo }: ChangeRecord): readonly DraftLine[] =>
     return index === 0 ? factLine(['Undo', one.text]) : line(one.text, { indent: 16 });
   });
 
+/** Returns the headline of an ended change, and the problems that it left. */
+function resultLines({
+  title,
+  result,
+  problems,
+  end,
+  isProved,
+}: ChangeRecord): readonly (string | DraftLine)[] {
+  const headline = `${titleWithoutAddresses(title)}: ${result}.`;
+  if (problems) {
+    const details = problems.lines.map((detail) =>
+      detail.isCommand ? verbatimLine(formatLine(detail)) : detail.text,
+    );
+    return [line(headline, { tone: 'warning', label: '▲ ' }), '', ...details];
+  }
+  if (end !== 'finished') return [headline];
+  return [line(isProved ? `${headline} Containers can talk.` : headline, { tone: 'good', label: '✔ ' })];
+}
+
 /**
  * Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change.
  * `keepsLog` is false in a rehearsal, whose log is discarded.
  */
 export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel => {
-  const { problems } = record;
-  const [kind, title, advice] = problems
-    ? (['warning', 'finished with problems'] as const)
-    : endings[record.end];
+  const { problems, resume, managed } = record;
+  const { kind, title, advice } = problems ? finishedWithProblems : endings[record.end];
   const adviceLines = advice === undefined ? [] : ['', advice];
   const isDone = record.end === 'finished';
-  const headline = `${titleWithoutAddresses(record.title)}: ${record.result}.`;
-  const facts: readonly LabeledValue[] = [
-    ...recordFacts(record),
-    ...(isDone && record.endedBy === undefined ? doneFacts(record) : []),
-    ['Log', !keepsLog ? 'not kept after the rehearsal' : `weave-console history show ${record.opened.run}`],
-  ];
-  return panel(
-    kind,
-    title,
-    [
-      problems
-        ? line(headline, { tone: 'warning', label: '▲ ' })
-        : isDone
-          ? line(`${headline}${record.isProved ? ' Containers can talk.' : ''}`, {
-              tone: 'good',
-              label: '✔ ',
-            })
-          : headline,
-      ...(problems
-        ? ['', ...problems.lines.map((one) => (one.isCommand ? verbatimLine(formatLine(one)) : one.text))]
-        : []),
-      // Long names may push the end of the panel to a second page.
-      ...(record.resume === undefined ? [] : [...adviceLines, verbatimLine(record.resume)]),
-      '',
-      ...facts.map(factLine),
-      ...(isDone ? undoLines(record) : []),
-      ...(record.resume === undefined ? adviceLines : []),
-      ...(record.managed
-        ? ['', `${record.managed.advice}:`, ...record.managed.lines.map((text) => verbatimLine(text))]
-        : []),
-    ],
-    [
-      panelAction(
-        'copy',
-        record.end === 'paused' ? 'copy this for a colleague' : 'copy this for the ticket',
-        'copy',
-      ),
-      panelAction('close', 'back to the dashboard', 'dashboard'),
-    ],
-  );
+
+  const facts = [...recordFacts(record)];
+  if (isDone && record.endedBy === undefined) facts.push(...doneFacts(record));
+  const log = keepsLog ? `weave-console history show ${record.opened.run}` : 'not kept after the rehearsal';
+  facts.push(['Log', log]);
+
+  const lines = [...resultLines(record)];
+  // How to resume comes first, because long names may push the end of the panel to a second page.
+  if (resume !== undefined) lines.push(...adviceLines, verbatimLine(resume));
+  lines.push('', ...facts.map(factLine));
+  if (isDone) lines.push(...undoLines(record));
+  if (resume === undefined) lines.push(...adviceLines);
+  if (managed) lines.push('', `${managed.advice}:`, ...managed.lines.map((text) => verbatimLine(text)));
+
+  const copy = record.end === 'paused' ? 'copy this for a colleague' : 'copy this for the ticket';
+  return panel(kind, title, lines, [
+    panelAction('copy', copy, 'copy'),
+    panelAction('close', 'back to the dashboard', 'dashboard'),
+  ]);
 };

@@ -125,6 +125,10 @@ export const panel = (
 /** Renders a panel with the names of the change's hosts. */
 export const renderPanel = (run: Run, draft: DraftPanel): Panel => {
   const withNames = (text: Message) => render(text, runNames(run));
+  const withoutNames = (text: Message) =>
+    render(text, { host: () => '' })
+      .replace(/ +/g, ' ')
+      .trim();
   return {
     ...draft,
     title: withNames(draft.title),
@@ -133,11 +137,7 @@ export const renderPanel = (run: Run, draft: DraftPanel): Panel => {
       action,
       does: withNames(does),
       label: withNames(label),
-      nameless:
-        nameless ??
-        render(label, { host: () => '' })
-          .replace(/ +/g, ' ')
-          .trim(),
+      nameless: nameless ?? withoutNames(label),
     })),
     below: renderPanelLines(run, draft.below),
   };
@@ -162,11 +162,13 @@ export const leaveAction = (run: Run): PanelAction => {
 export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] => {
   if (canRestore(run))
     return [panelAction('back', 'roll back: restore the old files and settings', 'roll back')];
-  return canRollBack(run)
-    ? [panelAction('back', msg`end the upgrade, and plan the rollback of ${hostRef(on)}`, 'roll back')]
-    : [];
+  if (!canRollBack(run)) return [];
+  return [panelAction('back', msg`end the upgrade, and plan the rollback of ${hostRef(on)}`, 'roll back')];
 };
-/** Returns the action that opens a plan again with the choice that it offers; empty if it offers none, or has started. */
+/**
+ * Returns the action that opens a plan again with the choice that it offers; empty if it offers none, or has
+ * started.
+ */
 export const choiceAction = ({ procedure: { choice }, lock }: Run): readonly PanelAction[] =>
   choice && lock.kind === 'none' ? [panelAction('choice', choice.does, choice.label)] : [];
 /** The action that discards a plan. */
@@ -183,11 +185,16 @@ export const skipAction = (run: Run, step: Step, many = false): readonly PanelAc
 };
 
 /**
- * Returns lines that explain that this change's lock blocks the other change that `advice` suggests. Empty for a plan,
- * or if `advice` suggests none. With `canGoOn` they advise to finish this change, and otherwise to leave it. The hint is
- * kept out of the check's text, because a warning whose text changes must be accepted again.
+ * Returns lines that explain that this change's lock blocks the other change that `advice` suggests. Empty
+ * for a plan, or if `advice` suggests none. With `canGoOn` they advise to finish this change, and otherwise
+ * to leave it. The hint is kept out of the check's text, because a warning whose text changes must be
+ * accepted again.
  */
-export const lockHintLines = (run: Run, advice: readonly Message[], canGoOn = false): readonly string[] => {
+export const lockHintLines = (
+  run: Run,
+  advice: readonly Message[],
+  { canGoOn = false } = {},
+): readonly string[] => {
   if (run.lock.kind === 'none' || !advice.some((text) => hasPart(text, 'command', 'change'))) return [];
   const leave = needsNoResume(run)
     ? 'Free it first: p.'

@@ -31,23 +31,26 @@ const stageSummary = (run: Run, { steps }: Stage): string => {
   const [first] = steps;
   if (first?.action.kind === 'human') return optionalReason(first, run.context) === null ? '' : 'optional';
   // Several commands on one host are too long for a line.
-  if (
-    first?.group?.isTurn ||
-    (commandOf(first)?.weave === 'stops' && steps.some((one) => commandOf(one)?.weave === 'starts'))
-  )
-    return '';
-  return (first && run.context && stepCommand(first, run.context)?.says) ?? '';
+  const restarts =
+    commandOf(first)?.weave === 'stops' && steps.some((step) => commandOf(step)?.weave === 'starts');
+  if (first?.group?.isTurn || restarts) return '';
+  if (!first || !run.context) return '';
+  return stepCommand(first, run.context)?.says ?? '';
 };
 
-/** Returns the rows of a plan, one per stage. The turns at the end of a rolling change share a row, so that it fits 24 lines. */
+/**
+ * Returns the rows of a plan, one per stage. The turns at the end of a rolling change share a row, so that it
+ * fits 24 lines.
+ */
 const planRows = (run: Run, stages: readonly Stage[]) => {
-  const from = stages.findLastIndex(({ steps }) => !steps[0]?.group?.isTurn) + 1;
-  const later = stages.slice(from + 1).flatMap(({ steps }) => steps[0]?.on ?? []);
-  return stages.slice(0, from + 1).map((stage, index) => {
-    const isShared = index === from && later.length > 0;
+  const firstTurn = stages.findLastIndex(({ steps }) => !steps[0]?.group?.isTurn) + 1;
+  const laterHosts = stages.slice(firstTurn + 1).flatMap(({ steps }) => steps[0]?.on ?? []);
+  return stages.slice(0, firstTurn + 1).map((stage, index) => {
+    const isShared = index === firstTurn && laterHosts.length > 0;
+    const title = isShared ? msg`${stage.title}, then ${allHostRefs(laterHosts)}` : stage.title;
     return {
-      number: `${index + 1}${isShared ? `-${stages.length}` : ''}`,
-      title: renderForRun(run, msg`${stage.title}${isShared ? msg`, then ${allHostRefs(later)}` : ''}`),
+      number: isShared ? `${index + 1}-${stages.length}` : `${index + 1}`,
+      title: renderForRun(run, title),
       work: stageSummary(run, stage),
       mark: isIrreversible(run, stage.steps) ? ` (${IRREVERSIBLE})` : '',
     };
@@ -60,56 +63,67 @@ export const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: R
   ...((context && aboutHosts?.(context)) ?? []),
 ];
 
-/** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
-export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
-  const stages = stagesToConfirm(buildStages(run));
+/** Returns the numbered steps of a plan, each with its file or command beside it if there is room. */
+function stepLines(run: Run, stages: readonly Stage[]) {
   const rows = planRows(run, stages);
   const widest = Math.max(...rows.map(({ title }) => width(title)));
   // Two columns must fit a terminal of 80.
   const isBeside = widest + Math.max(...rows.map(({ work }) => width(work))) <= 64;
+  const numberWidth = rows.at(-1)?.number.length ?? 0;
+  return rows.map(({ number, title, work, mark }) => {
+    const padding = ' '.repeat(widest - width(title));
+    const suffix = isBeside ? `${padding}   ${work}` : mark;
+    return line(`${number.padStart(numberWidth)}  ${title}${suffix}`.trimEnd(), { indent: 2, keep: true });
+  });
+}
+
+/** Counts the results of the pre-check: `40 checks passed, 1 warning accepted`. */
+function countResults(run: Run): string {
   const phase = run.phases[0];
   const checks = phase?.phase === 'ready' ? phase.checks : [];
   const passed = checks.filter(({ level }) => level === 'pass').length;
   const accepted = groupWarnings(checks).length;
   const overridden = checks.filter(isBlocking).length;
-  const facts = [
-    `${passed} checks passed`,
-    ...(accepted === 0 ? [] : [`${plural(accepted, 'warning')} accepted`]),
-    ...(overridden === 0 ? [] : [`${overridden} overridden`]),
-  ];
+  const counts = [`${passed} checks passed`];
+  if (accepted > 0) counts.push(`${plural(accepted, 'warning')} accepted`);
+  if (overridden > 0) counts.push(`${overridden} overridden`);
+  return counts.join(', ');
+}
+
+/** Whether a change edits the config on this machine. It is then worth starting even if no peer needs a step. */
+const changesLocalConfig = (run: Run): boolean => run.procedure.addressChange !== undefined;
+
+/** Says how often a person will be asked. */
+function describeConfirmations(run: Run, stages: readonly Stage[]): string {
+  if (stages.length === 0)
+    return changesLocalConfig(run) ? 'No peer needs a change.' : 'No change is needed.';
+  if (stages.length === 1) return 'You confirm this step.';
   const turns = stages.filter(({ steps }) => steps[0]?.group?.isTurn).length;
   const rest = turns > 1 ? ', or all the rest at once after the first peer' : '';
-  const isLocal = run.procedure.addressChange !== undefined;
-  const confirms = [isLocal ? 'No peer needs a change.' : 'No change is needed.', 'You confirm this step.'][
-    stages.length
+  return `You confirm each of the ${stages.length} steps${rest}.`;
+}
+
+/** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
+export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
+  const stages = stagesToConfirm(buildStages(run));
+  const lines = [
+    line(`${fullTitle(run)}?`, { keep: true }),
+    ...aboutLines(run).map((text) => line(text)),
+    '',
+    ...stepLines(run, stages),
+    '',
+    line(`${countResults(run)}. ${describeConfirmations(run, stages)}`, { label: '✔ ' }),
   ];
-  return panel(
-    'plan',
-    ['plan', 'nothing has changed yet'],
-    [
-      line(`${fullTitle(run)}?`, { keep: true }),
-      ...aboutLines(run).map((text) => line(text)),
-      '',
-      ...rows.map(({ title, ...row }) => {
-        const number = row.number.padStart(rows.at(-1)?.number.length ?? 0);
-        const work = isBeside ? `${' '.repeat(widest - width(title))}   ${row.work}` : row.mark;
-        return line(`${number}  ${title}${work}`.trimEnd(), { indent: 2, keep: true });
-      }),
-      '',
-      line(`${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps${rest}.`}`, {
-        label: '✔ ',
-      }),
-      ...(ticket === null ? [] : [`Ticket or reason: ${ticket || 'none'}`]),
-    ],
-    stages.length === 0 && !isLocal
-      ? [cancelAction]
-      : [
-          panelAction('yes', 'start (locks out other changes)', 'start'),
-          ...choiceAction(run),
-          panelAction('ticket', 'enter a ticket', 'ticket'),
-          cancelAction,
-        ],
-  );
+  if (ticket !== null) lines.push(`Ticket or reason: ${ticket || 'none'}`);
+
+  const hasWork = stages.length > 0 || changesLocalConfig(run);
+  const allActions = [
+    panelAction('yes', 'start (locks out other changes)', 'start'),
+    ...choiceAction(run),
+    panelAction('ticket', 'enter a ticket', 'ticket'),
+    cancelAction,
+  ];
+  return panel('plan', ['plan', 'nothing has changed yet'], lines, hasWork ? allActions : [cancelAction]);
 };
 
 /** Returns the exact command of a step as its host would run it, or a line that says why there is none. */
@@ -149,17 +163,16 @@ const checkSummaryLines = (
   ];
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
     shown.filter((one) => one.level === level).flatMap((one) => resultLines(sign, one));
+
+  const lines = [...sentences('block', '✖ blocked:'), ...sentences('unknown', '? not known:')];
+  if (failed.length > 0 && !hasOwnAdvice(shown)) lines.push(...below(likelyCause(shown)));
+  for (const { shown: warning, alsoOf } of groupWarnings(checks)) {
+    lines.push(...resultLines('▲ warning:', warning));
+    if (alsoOf.length > 0) lines.push(...below([msg`The same is true of ${allHostRefs(alsoOf)}.`]));
+  }
   const passed = checks.filter(({ level }) => level === 'pass').length;
-  return [
-    ...sentences('block', '✖ blocked:'),
-    ...sentences('unknown', '? not known:'),
-    ...(failed.length === 0 || hasOwnAdvice(shown) ? [] : below(likelyCause(shown))),
-    ...groupWarnings(checks).flatMap(({ shown: warning, alsoOf }) => [
-      ...resultLines('▲ warning:', warning),
-      ...(alsoOf.length === 0 ? [] : below([msg`The same is true of ${allHostRefs(alsoOf)}.`])),
-    ]),
-    `✔ ${passed === checks.length ? '' : `${passed} of `}${checks.length} checks passed`,
-  ];
+  const count = passed === checks.length ? `${passed}` : `${passed} of ${checks.length}`;
+  return [...lines, `✔ ${count} checks passed`];
 };
 
 /** Runs the preconditions of the first step, without the state that this step saves: nobody has accepted that yet. */
@@ -176,14 +189,31 @@ export const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
 /** Says whom a stage cuts off, whether it can be undone, and which word confirms it. */
 const riskLines = (run: Run, { steps }: Stage): readonly Message[] => {
   const word = steps.find(({ confirmWord }) => confirmWord !== undefined)?.confirmWord;
-  const weight = [
-    isIrreversible(run, steps) && "This can't be undone.",
-    word && `You type ${word} to confirm.`,
-  ];
-  return [describeOutage(run, steps) ?? '', weight.filter(Boolean).join(' ')].filter((text) => text !== '');
+  const cautions: string[] = [];
+  if (isIrreversible(run, steps)) cautions.push("This can't be undone.");
+  if (word) cautions.push(`You type ${word} to confirm.`);
+  return [describeOutage(run, steps) ?? '', cautions.join(' ')].filter((text) => text !== '');
 };
 
-/** Returns the lines that `plan` prints: what blocks the change now, and what each step does. With `columns`, sentences are wrapped. */
+/** Returns what `plan` prints of one stage: its title, its diffs and commands, and its risks. */
+function stageLines(run: Run, stages: readonly Stage[], stage: Stage, say: Printer): readonly string[] {
+  const number = stageNumber(stages, stage) ?? ' ';
+  const note = stage.note === '' ? '' : ` (${stage.note})`;
+  const lines = [...say(msg`${number}  ${stage.title}${note}`)];
+  const knownSteps = stage.steps.filter((step) => hasKnownEffect(run, step));
+  for (const { text, keep } of effectLines(run, knownSteps)) {
+    if (text === '') continue;
+    if (keep) lines.push(`       ${renderForRun(run, text)}`.trimEnd());
+    else lines.push(...say(text, '     '));
+  }
+  for (const text of riskLines(run, stage)) lines.push(...say(text, '     '));
+  return lines;
+}
+
+/**
+ * Returns the lines that `plan` prints: what blocks the change now, and what each step does. With `columns`,
+ * sentences are wrapped.
+ */
 export const planPage = (
   procedure: Procedure,
   context: CheckContext,
@@ -207,18 +237,7 @@ export const planPage = (
     '',
     ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause, say),
     '',
-    ...stages.flatMap((stage) => [
-      ...say(msg`${stageNumber(stages, stage) ?? ' '}  ${stage.title}${stage.note && ` (${stage.note})`}`),
-      ...effectLines(
-        run,
-        stage.steps.filter((step) => hasKnownEffect(run, step)),
-      )
-        .filter(({ text }) => text !== '')
-        .flatMap(({ text, keep }) =>
-          keep ? `       ${renderForRun(run, text)}`.trimEnd() : say(text, '     '),
-        ),
-      ...riskLines(run, stage).flatMap((text) => say(text, '     ')),
-    ]),
+    ...stages.flatMap((stage) => stageLines(run, stages, stage, say)),
     ...remaining.flatMap((text) => ['', ...say(msg`Left out: ${text}`)]),
     ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),
   ];
@@ -232,9 +251,12 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
   return procedure.steps(saved).flatMap((step) => {
     if (isLeftOut(step, run.context ?? context)) return [`# (left out) ${render(step.title)}`, ''];
     const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
-    const unnumbered = step.action.kind === 'check-only' ? '(automatic)' : '(no change needed)';
+    const isCheck = step.action.kind === 'check-only';
+    const unnumbered = isCheck ? '(automatic)' : '(no change needed)';
+    const position = number > 0 ? `${number}/${stages.length}` : unnumbered;
+    const hosts = isCheck ? '' : ` [on ${stepHosts(step).join(' ')}]`;
     return [
-      `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${render(step.title)}${step.action.kind === 'check-only' ? '' : ` [on ${stepHosts(step).join(' ')}]`}`,
+      `# ${position} ${render(step.title)}${hosts}`,
       ...commandLines(procedure, step, { ...context, saved }),
       '',
     ];

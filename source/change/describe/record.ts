@@ -18,8 +18,10 @@ export const formatIsoMinute = (iso: string): string => iso.slice(0, 16).replace
 const isoDay = (iso: string): string => iso.slice(0, 10);
 
 /** Formats an ISO time as `03:02:41`, with its date if that isn't the day on which the change began. */
-const formatRecordTime = ({ opened }: ChangeRecord, iso: string): string =>
-  iso.slice(isoDay(iso) === isoDay(opened.at) ? 11 : 0, 19).replace('T', ' ');
+function formatRecordTime({ opened }: ChangeRecord, iso: string): string {
+  const dateAndTime = iso.slice(0, 19).replace('T', ' ');
+  return isoDay(iso) === isoDay(opened.at) ? dateAndTime.slice('YYYY-MM-DD '.length) : dateAndTime;
+}
 
 /** Formats a summary row as two aligned columns. */
 export const formatLabeledValue = ([name, value]: LabeledValue): string => `${name.padEnd(14)}${value}`;
@@ -35,18 +37,17 @@ export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover):
 
 /** Returns a summary row for each accepted warning. */
 export const warningFacts = (accepted: readonly string[]): readonly LabeledValue[] =>
-  accepted.map((text, at) => [accepted.length === 1 ? 'Warnings' : `Warning ${at + 1}`, text]);
+  accepted.map((text, index) => [accepted.length === 1 ? 'Warnings' : `Warning ${index + 1}`, text]);
 
 /** Returns the summary rows that every view of a change record begins with: who, when, why, warnings and progress. */
 export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
   const none = opened.how === 'new' ? 'none accepted' : 'none on record here';
+  const times = `${formatRecordTime(record, opened.at)} to ${formatRecordTime(record, endedAt)}`;
+  const earlier = opened.how === 'new' ? '' : '; it began earlier, in another log';
   return withoutEmptyValues([
     ['Who', people.join(', resumed by ')],
-    [
-      'When',
-      `${isoDay(opened.at)}, ${formatRecordTime(record, opened.at)} to ${formatRecordTime(record, endedAt)} UTC${opened.how === 'new' ? '' : '; it began earlier, in another log'}`,
-    ],
+    ['When', `${isoDay(opened.at)}, ${times} UTC${earlier}`],
     ['Reason', opened.reason || 'none given'],
     ['Plan file', opened.plan ?? ''],
     ...warningFacts(accepted.length > 0 ? accepted : [none]),
@@ -73,17 +74,24 @@ const timeline = ({ steps, turns, opened }: ChangeRecord) =>
 type Confirmed = RecordedStep['confirmed'][number];
 
 /** Says who confirmed which question, and when. */
-const describeConfirmation = (record: ChangeRecord, { at, who, question, typed, only }: Confirmed): string =>
-  `${who} confirmed "${question}" at ${formatRecordTime(record, at)}${only ? `, only for ${only}` : ''}${typed ? `, and typed ${typed}` : ''}`;
+const describeConfirmation = (
+  record: ChangeRecord,
+  { at, who, question, typed, only }: Confirmed,
+): string => {
+  let text = `${who} confirmed "${question}" at ${formatRecordTime(record, at)}`;
+  if (only) text += `, only for ${only}`;
+  if (typed) text += `, and typed ${typed}`;
+  return text;
+};
 
 /** Returns the diffs and commands that were shown with a confirmed question. */
 const shownLines = ({ shown }: Confirmed): readonly string[] =>
-  shown.flatMap(({ hosts, file, lines }) => [
-    ...(hosts.some(Boolean)
-      ? [`${file ?? ''} on ${hosts.join(' ')}${lines.length > 0 ? ':' : ''}`.trim()]
-      : []),
-    ...lines,
-  ]);
+  shown.flatMap(({ hosts, file, lines }) => {
+    if (!hosts.some(Boolean)) return lines;
+    const colon = lines.length > 0 ? ':' : '';
+    const place = `${file ?? ''} on ${hosts.join(' ')}${colon}`;
+    return [place.trim(), ...lines];
+  });
 
 /** Says where the commands of a step were sent, and which checks verified its result. */
 const verificationLines = (step: RecordedStep): readonly string[] => {
@@ -110,39 +118,45 @@ const openEndFacts = ({ end, resume, opened: { clusterOptions } }: ChangeRecord)
   return end === 'open' && resume === undefined ? [['Now', render(advice, { clusterOptions })]] : [];
 };
 
+/** Formats one step for a terminal: its result, then what was confirmed, sent and verified. */
+function stepLines(record: ChangeRecord, step: RecordedStep): readonly string[] {
+  const asked = step.confirmed.flatMap((answer) => [
+    describeConfirmation(record, answer),
+    ...shownLines(answer),
+  ]);
+  const commands = step.commands.map((command) => `$ ${command}`).filter((line) => !asked.includes(line));
+  const output = step.fine ? [] : step.output.flatMap((text) => text.split('\n'));
+  const details = [...asked, ...commands, ...output, ...verificationLines(step)];
+  return [
+    `${formatRecordTime(record, step.at)}  ${step.title}: ${step.result}`,
+    ...details.map((line) => `            ${line}`),
+  ];
+}
+
 /** Formats the record of a change as lines for a terminal. */
-export const changePage = (record: ChangeRecord): readonly string[] =>
-  [
-    heading(record),
-    ...withoutEmptyValues([
-      ...recordFacts(record),
-      ...openEndFacts(record),
-      ['Continue', record.resume ?? ''],
-    ]).map((fact) => `  ${formatLabeledValue(fact)}`),
-    ...(record.problems ? ['', ...record.problems.lines.map(formatLine)] : []),
-    '',
-    ...timeline(record).flatMap((step) => {
-      if ('text' in step) return `${formatRecordTime(record, step.at)}  ${step.text}`;
-      const asked = step.confirmed.flatMap((one) => [describeConfirmation(record, one), ...shownLines(one)]);
-      const details = [
-        ...asked,
-        ...step.commands.map((command) => `$ ${command}`).filter((line) => !asked.includes(line)),
-        ...(step.fine ? [] : step.output.flatMap((text) => text.split('\n'))),
-        ...verificationLines(step),
-      ];
-      return [
-        `${formatRecordTime(record, step.at)}  ${step.title}: ${step.result}`,
-        ...details.map((line) => `            ${line}`),
-      ];
-    }),
-    ...(record.undo.length > 0 ? ['', 'Undo', ...record.undo.map((one) => `  ${formatLine(one)}`)] : []),
-    ...managedFilesAdvice(record),
-  ].map((line) => clean(line));
+export function changePage(record: ChangeRecord): readonly string[] {
+  const facts = withoutEmptyValues([
+    ...recordFacts(record),
+    ...openEndFacts(record),
+    ['Continue', record.resume ?? ''],
+  ]);
+  const lines = [heading(record), ...facts.map((fact) => `  ${formatLabeledValue(fact)}`), ''];
+  if (record.problems) lines.push(...record.problems.lines.map(formatLine), '');
+  for (const entry of timeline(record)) {
+    if ('text' in entry) lines.push(`${formatRecordTime(record, entry.at)}  ${entry.text}`);
+    else lines.push(...stepLines(record, entry));
+  }
+  if (record.undo.length > 0) lines.push('', 'Undo', ...record.undo.map((line) => `  ${formatLine(line)}`));
+  lines.push(...managedFilesAdvice(record));
+  return lines.map((line) => clean(line));
+}
 
 /** Wraps `text` in a Markdown code span that no backtick in it can end. */
 const codeSpan = (text: string): string => {
   const line = clean(text);
-  const fence = '`'.repeat(Math.max(1, ...[...line.matchAll(/`+/g)].map(([run]) => run.length + 1)));
+  const backtickRuns = line.match(/`+/g) ?? [];
+  const longestRun = Math.max(0, ...backtickRuns.map((run) => run.length));
+  const fence = '`'.repeat(longestRun + 1);
   const space = /^`|`$/.test(line) ? ' ' : '';
   return `${fence}${space}${line}${space}${fence}`;
 };
@@ -156,7 +170,10 @@ const ENTITY = /&(?=#?\w+;)/g;
 const escapeMarkdown = (text: string): string =>
   text.replace(/[\\`*_{}[\]<>#~!$]/g, '\\$&').replace(ENTITY, '\\&');
 
-/** Formats a URL so that Markdown shows it byte for byte. It isn't escaped: a backslash would become part of the link. */
+/**
+ * Formats a URL so that Markdown shows it byte for byte. It isn't escaped: a backslash would become part of
+ * the link.
+ */
 const markdownLink = (url: string): string =>
   /^www\./i.test(url) || url.search(ENTITY) >= 0 ? codeSpan(url) : `<${url}>`;
 
@@ -164,12 +181,14 @@ const markdownLink = (url: string): string =>
 const markdownText = (text: string): string =>
   clean(text)
     .split(URL_IN_TEXT)
-    .map((part, at) => (at % 2 === 1 ? markdownLink(part) : escapeMarkdown(part)))
+    .map((part, index) => (index % 2 === 1 ? markdownLink(part) : escapeMarkdown(part)))
     .join('');
 
 /** Formats a row of a Markdown table. Only in a table does `|` need a backslash, even in code and links. */
-const markdownRow = (...cells: readonly string[]): string =>
-  `|${cells.map((cell) => (cell === '' ? ' ' : ` ${cell.replaceAll('|', '\\|')} `)).join('|')}|`;
+const markdownRow = (...cells: readonly string[]): string => {
+  const padded = cells.map((cell) => (cell === '' ? ' ' : ` ${cell.replaceAll('|', '\\|')} `));
+  return `|${padded.join('|')}|`;
+};
 
 /** Formats a title and an indented code block. */
 const markdownBlock = (title: string, lines: readonly string[]): readonly string[] => [
@@ -179,38 +198,44 @@ const markdownBlock = (title: string, lines: readonly string[]): readonly string
   '',
 ];
 
+/** Formats the steps, pauses and resumes of a change as a table. */
+function markdownTimeline(record: ChangeRecord): readonly string[] {
+  const rows = timeline(record).map((entry) => {
+    const time = formatRecordTime(record, entry.at);
+    if ('text' in entry) return markdownRow(time, markdownText(entry.text), '');
+    const step = [markdownText(entry.title), ...entry.commands.map(codeSpan)].join('<br>');
+    const result = [entry.result, ...verificationLines(entry)].map(markdownText).join('<br>');
+    return markdownRow(time, step, result);
+  });
+  return ['| time | step | result |', '|---|---|---|', ...rows, ''];
+}
+
 /** Formats the record of a change as lines of Markdown, for a ticket. */
-export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
-  `# ${markdownText(heading(record))}`,
-  '',
-  ...[...recordFacts(record), ...openEndFacts(record)].map(
-    ([name, value]) => `- **${name}:** ${markdownText(value)}`,
-  ),
-  ...(record.resume === undefined ? [] : [`- **Continue:** ${codeSpan(record.resume)}`]),
-  '',
-  ...(record.undo.length === 0 ? [] : markdownBlock('Undo', record.undo.map(formatLine))),
-  ...(record.problems ? markdownBlock('Still to do', record.problems.lines.map(formatLine)) : []),
-  '| time | step | result |',
-  '|---|---|---|',
-  ...timeline(record).map((step) => {
-    if ('text' in step) return markdownRow(formatRecordTime(record, step.at), markdownText(step.text), '');
-    const did = [markdownText(step.title), ...step.commands.map(codeSpan)].join('<br>');
-    return markdownRow(
-      formatRecordTime(record, step.at),
-      did,
-      [step.result, ...verificationLines(step)].map(markdownText).join('<br>'),
-    );
-  }),
-  '',
-  ...record.steps.flatMap(({ confirmed }) =>
-    confirmed.flatMap((one) => markdownBlock(describeConfirmation(record, one), shownLines(one))),
-  ),
-  ...record.exact.flatMap(({ at, on, command }) =>
-    markdownBlock(`${formatRecordTime(record, at)}, sent to ${on}`, cleanLines(command, 1000, 4000)),
-  ),
-  `Log ${codeSpan(record.opened.run)} on ${markdownText(record.opened.host)}, weave-console ${markdownText(record.opened.version)}.`,
-  ...(record.managed ? ['', ...markdownBlock(record.managed.advice, record.managed.lines).slice(0, -1)] : []),
-];
+export function changeMarkdown(record: ChangeRecord): readonly string[] {
+  const { resume, undo, problems, managed } = record;
+  const lines = [`# ${markdownText(heading(record))}`, ''];
+  for (const [name, value] of [...recordFacts(record), ...openEndFacts(record)]) {
+    lines.push(`- **${name}:** ${markdownText(value)}`);
+  }
+  if (resume !== undefined) lines.push(`- **Continue:** ${codeSpan(resume)}`);
+  lines.push('');
+  if (undo.length > 0) lines.push(...markdownBlock('Undo', undo.map(formatLine)));
+  if (problems) lines.push(...markdownBlock('Still to do', problems.lines.map(formatLine)));
+
+  lines.push(...markdownTimeline(record));
+  for (const answer of record.steps.flatMap(({ confirmed }) => confirmed)) {
+    lines.push(...markdownBlock(describeConfirmation(record, answer), shownLines(answer)));
+  }
+  for (const { at, on, command } of record.exact) {
+    const title = `${formatRecordTime(record, at)}, sent to ${on}`;
+    lines.push(...markdownBlock(title, cleanLines(command, 1000, 4000)));
+  }
+
+  const { run, host, version } = record.opened;
+  lines.push(`Log ${codeSpan(run)} on ${markdownText(host)}, weave-console ${markdownText(version)}.`);
+  if (managed) lines.push('', ...markdownBlock(managed.advice, managed.lines).slice(0, -1));
+  return lines;
+}
 
 /** Summarises a rehearsed change from its log: result, duration, confirmations, accepted warnings and failures. */
 export const rehearsalLines = (log: readonly JournalEntry[]): readonly string[] => {
@@ -222,8 +247,9 @@ export const rehearsalLines = (log: readonly JournalEntry[]): readonly string[] 
   const failures = log.flatMap((entry) =>
     entry.kind === 'not-verified' || entry.kind === 'uncertain' ? `Went wrong: ${entry.why}` : [],
   );
+  if (failures.length === 0) failures.push('No step failed.');
   return [
     `${title}: ${result}. It took ${took} and ${plural(count, 'confirmation')}.`,
-    ...[...accepted, ...(failures.length > 0 ? failures : ['No step failed.'])].map((line) => `  ${line}`),
+    ...[...accepted, ...failures].map((line) => `  ${line}`),
   ];
 };

@@ -18,7 +18,10 @@ import {
 } from './panel.ts';
 import { titleOfChange } from './titles.ts';
 
-/** One warning as a person sees it: a sentence, the other hosts of which it is true, and all results that it stands for. */
+/**
+ * One warning as a person sees it: a sentence, the other hosts of which it is true, and all results that it
+ * stands for.
+ */
 type Warning = {
   readonly shown: CheckRecord;
   readonly alsoOf: readonly string[];
@@ -31,31 +34,38 @@ export const groupWarnings = (checks: readonly CheckRecord[]): readonly Warning[
     checks.filter(({ level }) => level === 'warn'),
     (one) => resultKey(one),
   );
+  // Each distinct warning has one pattern for each host that it names: its text with that host blanked out.
   const variants = distinct.flatMap((results) => {
     const hosts = new Set(resultTexts(results[0]).flatMap(hostsIn));
     return [...hosts].map((host) => ({ results, host, pattern: resultKey(results[0], host) }));
   });
   const byPattern = Map.groupBy(variants, ({ pattern }) => pattern);
-  const left = new Set(distinct);
-  return distinct.flatMap((results) => {
-    if (!left.delete(results)) return [];
-    const [alike = []] = variants
-      .filter((one) => one.results === results)
-      .map(({ pattern }) => (byPattern.get(pattern) ?? []).filter((one) => left.has(one.results)))
-      .sort(largestFirst);
-    for (const one of alike) left.delete(one.results);
-    return {
+
+  const warnings: Warning[] = [];
+  const ungrouped = new Set(distinct);
+  const ungroupedWith = (pattern: string) =>
+    (byPattern.get(pattern) ?? []).filter((variant) => ungrouped.has(variant.results));
+  for (const results of distinct) {
+    if (!ungrouped.has(results)) continue;
+    ungrouped.delete(results);
+    // Of its patterns, the one that most other warnings share wins.
+    const ownVariants = variants.filter((variant) => variant.results === results);
+    const [alike = []] = ownVariants.map(({ pattern }) => ungroupedWith(pattern)).sort(largestFirst);
+    for (const variant of alike) ungrouped.delete(variant.results);
+    warnings.push({
       shown: results[0],
       alsoOf: alike.map(({ host }) => host),
-      results: [...results, ...alike.flatMap((one) => one.results)],
-    };
-  });
+      results: [...results, ...alike.flatMap((variant) => variant.results)],
+    });
+  }
+  return warnings;
 };
 
 /** Returns a key for all warnings that wait to be accepted. It is empty if there are none. */
 export const openWarningsKey = (run: Run): string =>
   currentUnresolvedChecks(run)
-    .flatMap((one) => (one.level === 'warn' ? resultKey(one) : []))
+    .filter(({ level }) => level === 'warn')
+    .map((result) => resultKey(result))
     .join('\n');
 
 const warningLines = ({ shown, alsoOf }: Warning) => [
@@ -64,26 +74,33 @@ const warningLines = ({ shown, alsoOf }: Warning) => [
   ...(alsoOf.length === 0 ? [] : [indentedLine(msg`The same is true of ${allHostRefs(alsoOf)}.`)]),
 ];
 
+function acceptLabel(count: number): string {
+  if (count === 1) return 'accept';
+  return count === 2 ? 'accept both' : `accept all ${count}`;
+}
+
 /**
- * Builds the panel that shows the open warnings together, and asks to accept them. It has only as many as `fits` allows,
- * so that one key never accepts what isn't on the screen; the others come next.
+ * Builds the panel that shows the open warnings together, and asks to accept them. It has only as many as
+ * `fits` allows, so that one key never accepts what isn't on the screen; the others come next.
  */
 export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => true): DraftPanel => {
   const open = groupWarnings(currentUnresolvedChecks(run));
   const withFirst = (count: number): DraftPanel => {
     const shown = open.slice(0, count);
     const accepts = shown.flatMap(({ results }) => results);
-    const what = count === 1 ? '' : count === 2 ? ' both' : ` all ${count}`;
+    const total = plural(open.length, 'warning');
     const next = count < open.length ? `, and show the other ${open.length - count}` : ' and continue';
     const built = panel(
       'warning',
-      `${count < open.length ? `${count} of ` : ''}${plural(open.length, 'warning')}`,
+      count < open.length ? `${count} of ${total}` : total,
       [
         ...(run.lock.kind === 'none' ? [msg`${titleOfChange(run)}?`, ''] : []),
-        ...shown.flatMap((one, index) => [...(index === 0 ? [] : ['']), ...warningLines(one)]),
-        ...lockHintLines(run, accepts.flatMap(resultTexts), true),
+        ...shown.flatMap((warning, index) =>
+          index === 0 ? warningLines(warning) : ['', ...warningLines(warning)],
+        ),
+        ...lockHintLines(run, accepts.flatMap(resultTexts), { canGoOn: true }),
       ],
-      [panelAction('accept', `accept${what}${next}`, 'accept'), leaveAction(run)],
+      [panelAction('accept', `${acceptLabel(count)}${next}`, 'accept'), leaveAction(run)],
     );
     return { ...built, accepts };
   };

@@ -15,12 +15,14 @@ type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
 /** Classifies a step as done, skipped, not done, or one that may have run. */
 const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof Progress => {
   if (phase?.phase === 'done' || phase?.phase === 'skipped') return phase.phase;
-  return phase?.phase === 'running' || run.sent.has(step.id) || run.doneByHand.has(step.id)
-    ? 'mayHaveRun'
-    : 'notDone';
+  if (phase?.phase === 'running' || run.sent.has(step.id) || run.doneByHand.has(step.id)) return 'mayHaveRun';
+  return 'notDone';
 };
 
-/** Lists the titles of a change's stages by their state. A stage whose steps differ in state is split, and names its hosts. */
+/**
+ * Lists the titles of a change's stages by their state. A stage whose steps differ in state is split, and
+ * names its hosts.
+ */
 export const summarizeProgress = (run: Run): Progress => {
   const all = allSteps(run);
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
@@ -29,19 +31,18 @@ export const summarizeProgress = (run: Run): Progress => {
     ({ steps: [first] }) => !first || !trafficOf(first) || first.id === FINAL_CHECK_ID,
   );
 
-  const titles = (state: keyof Progress) =>
-    shortenForHandover(
-      stages
-        .flatMap(({ title, steps }) => {
-          const part = steps.filter((step) => stepProgress(run, step, phases.get(step)) === state);
-          if (part.length === steps.length) return title;
-          // A title such as "Set the MTU and restart 5 peers" would claim too much for a part of its steps, so these keep their own.
-          return hostCount(part) > 1 && steps.every(({ on }) => on !== null)
-            ? msg`${stepsTitle(run, part)} (${formatStepHosts(run, part)})`
-            : part.map((step) => step.title);
-        })
-        .map((title) => renderForRun(withFullNames(run), title)),
-    );
+  const titles = (state: keyof Progress) => {
+    const messages = stages.flatMap(({ title, steps }) => {
+      const part = steps.filter((step) => stepProgress(run, step, phases.get(step)) === state);
+      if (part.length === steps.length) return title;
+      if (hostCount(part) > 1 && steps.every(({ on }) => on !== null))
+        return msg`${stepsTitle(run, part)} (${formatStepHosts(run, part)})`;
+      // A title such as "Set the MTU and restart 5 peers" would claim too much for a part of its steps, so
+      // these keep their own.
+      return part.map((step) => step.title);
+    });
+    return shortenForHandover(messages.map((title) => renderForRun(withFullNames(run), title)));
+  };
   return {
     done: titles('done'),
     skipped: titles('skipped'),
@@ -61,7 +62,10 @@ export const buildHandover = (run: Run, log: readonly JournalEntry[]): Handover 
   };
 };
 
-/** Returns the handover in a lock record. Earlier releases wrote only the step number, from which one is then derived. */
+/**
+ * Returns the handover in a lock record. Earlier releases wrote only the step number, from which one is then
+ * derived.
+ */
 export const handoverFromLock = ({ who, step }: LockRecord): Handover => {
   if (step?.handover !== undefined) {
     const { people } = step.handover;
@@ -71,11 +75,14 @@ export const handoverFromLock = ({ who, step }: LockRecord): Handover => {
     };
   }
   const { index, of } = step === null ? { index: 0, of: 0 } : stepPosition(step);
-  const steps = (first: number, last: number) =>
-    first > last ? [] : [first === last ? `step ${first}` : `steps ${first} to ${last}`];
+  const steps = (first: number, last: number) => {
+    if (first > last) return [];
+    return [first === last ? `step ${first}` : `steps ${first} to ${last}`];
+  };
   // A step for several hosts may be done on some of them.
   const isBegun = mayHaveChanged({ step }) && index >= 1 && index <= of;
-  const rest = index > of ? ['Final check'] : steps(isBegun ? index + 1 : Math.max(1, index), of);
+  const firstNotDone = isBegun ? index + 1 : Math.max(1, index);
+  const rest = index > of ? ['Final check'] : steps(firstNotDone, of);
   return {
     people: [who],
     done: steps(1, index - 1).map((text) => `${text}, unless skipped`),

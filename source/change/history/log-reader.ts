@@ -29,10 +29,17 @@ export const createLogReader = (log: readonly JournalEntry[]) => {
   const names = loggedHostNames(log);
   const host = (id: HostAddress) => names.get(id) ?? id;
   const argument = (id: HostAddress) => (isPlainName(names, names.get(id)) ? host(id) : id);
-  /** Returns the messages in a field: as they are stored, or else as they are found in the text of an earlier release. */
-  const messages = (entry: EntryWithTexts, field: MessageField): readonly Message[] =>
-    entry.parts?.[field]?.map(toMessage) ??
-    [entry[field] ?? []].flat().map((text) => readLoggedText(names, text));
+  /**
+   * Returns the messages in a field: as they are stored, or else as they are found in the text of an earlier
+   * release.
+   */
+  const messages = (entry: EntryWithTexts, field: MessageField): readonly Message[] => {
+    const stored = entry.parts?.[field];
+    if (stored) return stored.map(toMessage);
+    const value = entry[field] ?? [];
+    const texts = typeof value === 'string' ? [value] : value;
+    return texts.map((text) => readLoggedText(names, text));
+  };
   const say = (message: Message) => render(message, { host, argument });
   return {
     names,

@@ -3,8 +3,8 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { UNDO_PREFIXES, type Undo } from '../steps/undo.ts';
 import { isPlainName } from './plain-name.ts';
 
-// The logs and plans of releases up to 0.3.0 store only sentences, with hosts as addresses, and so do the lock's records on the peers.
-// This is the only place that finds the parts in them again.
+// The logs and plans of releases up to 0.3.0 store only sentences, with hosts as addresses, and so do the
+// lock's records on the peers. This is the only place that finds the parts in them again.
 
 /** The names of hosts by address, as a log has them. */
 export type LoggedNames = ReadonlyMap<HostAddress, string>;
@@ -17,12 +17,17 @@ const BEFORE_ADDRESS =
 /** Matches the text before an argument of this program. */
 const BEFORE_ARGUMENT = /\bweave-console [a-z-]+ (?:--[a-z]+ |\S*\d )?$/;
 
+/** Reads a sentence as a message, in which each address that stands for a known host becomes a reference to it. */
 const readSentence = (names: LoggedNames, text: string): Message => {
   const parts: Message[] = [];
   let end = 0;
-  for (const { 0: whole, 1: word = '', 2: inBrackets = '', index } of text.matchAll(WORD)) {
-    const isNamed = [word, whole].includes(names.get(inBrackets) ?? '');
-    const [address, before] = [isNamed ? inBrackets : word, text.slice(0, index)];
+  for (const match of text.matchAll(WORD)) {
+    const [whole, word = '', inBrackets = ''] = match;
+    const { index } = match;
+    const name = names.get(inBrackets);
+    const isNamed = name === word || name === whole;
+    const address = isNamed ? inBrackets : word;
+    const before = text.slice(0, index);
     if (!names.has(address) || BEFORE_ADDRESS.test(before)) continue;
     if (BEFORE_ARGUMENT.test(before) && !isPlainName(names, names.get(address))) continue;
     parts.push(text.slice(end, index), hostRef(address));
@@ -32,18 +37,26 @@ const readSentence = (names: LoggedNames, text: string): Message => {
 };
 
 /** Reads a text of a log as a message. An indented line is a command. */
-export const readLoggedText = (names: LoggedNames, text: string): Message =>
-  joinMessages(
-    text.split('\n').flatMap((line, at, all) => {
-      if (/^ /.test(line)) return commandLines([line.trim()]);
-      return [/^\S/.test(all[at - 1] ?? '') ? ' ' : '', readSentence(names, line)];
-    }),
-    '',
-  );
+export const readLoggedText = (names: LoggedNames, text: string): Message => {
+  const parts: Message[] = [];
+  let followsSentence = false;
+  for (const line of text.split('\n')) {
+    if (line.startsWith(' ')) parts.push(commandLines([line.trim()]));
+    else parts.push(followsSentence ? ' ' : '', readSentence(names, line));
+    followsSentence = /^\S/.test(line);
+  }
+  return joinMessages(parts, '');
+};
+
+function undoKind(text: string): Undo['kind'] {
+  if (text.startsWith(UNDO_PREFIXES.none)) return 'none';
+  if (text.startsWith(UNDO_PREFIXES.impossible)) return 'impossible';
+  return 'manual';
+}
 
 /** Reads the undo text of a log. */
 export const readLoggedUndo = (names: LoggedNames, text: string): Undo => ({
-  kind: (['none', 'impossible'] as const).find((kind) => text.startsWith(UNDO_PREFIXES[kind])) ?? 'manual',
+  kind: undoKind(text),
   text: readLoggedText(names, text),
 });
 
@@ -57,11 +70,17 @@ export const ANY_CLUSTER_OPTIONS = '{cluster}';
 export const withClusterOptions = (text: string, options?: string): string =>
   text.replaceAll(` ${ANY_CLUSTER_OPTIONS}`, () => (options ? ` ${options}` : ''));
 
-/** Rewords an accepted warning: `Accept only if it is stopped` becomes `Accepted on the condition that it is stopped`. */
+/**
+ * Rewords an accepted warning: `Accept only if it is stopped` becomes
+ * `Accepted on the condition that it is stopped`.
+ */
 export const rewordAsAccepted = (warning: string): string =>
   warning.replace(/\bAccept(?: only)? if /, 'Accepted on the condition that ');
 
-/** Returns the last name and address in the title of a change, such as `Add h6 (10.0.0.16)`. Format 2 first had no other names. */
+/**
+ * Returns the last name and address in the title of a change, such as `Add h6 (10.0.0.16)`. Format 2 first
+ * had no other names.
+ */
 export const nameInTitle = (title = ''): readonly (readonly [HostAddress, string])[] => {
   const [, name, address] = /^(?:.*\) with|\S+(?: dead peer| weave on)?) (.+) \(([^)]+)\)$/.exec(title) ?? [];
   return name === undefined || address === undefined ? [] : [[address, name]];

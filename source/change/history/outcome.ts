@@ -13,8 +13,8 @@ import { ANY_CLUSTER_OPTIONS } from './logged-text.ts';
 import { buildChangeRecord, type ChangeRecord, foreignHandovers } from './record.ts';
 
 /**
- * Returns how to undo a finished change as a whole; undefined if the commands in its log tell that. They don't if it was begun
- * on another machine, so then the steps of the run do.
+ * Returns how to undo a finished change as a whole; undefined if the commands in its log tell that. They
+ * don't if it was begun on another machine, so then the steps of the run do.
  */
 export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Message[] | undefined => {
   if (isRollingBack(run)) return [nothingToUndo('the change was rolled back').text];
@@ -25,7 +25,8 @@ export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Mess
     const phase = run.phases[index];
     if (!run.sent.has(step.id) || (phase?.phase === 'done' && phase.already)) return [];
     // An undo that depends on the host is best known from before the step.
-    const logged = typeof step.undo === 'function' && intents.find((one) => one.step === step.id && one.undo);
+    const logged =
+      typeof step.undo === 'function' && intents.find((intent) => intent.step === step.id && intent.undo);
     const undo = logged ? createLogReader(log).undo(logged) : stepUndo(step, run.context);
     return stepHosts(step).map((on) => ({ ...undo, on }));
   });

@@ -21,14 +21,20 @@ export type ChangeEvidence = {
   readonly lock: ObservedLock;
   /** The audit log of each peer that could be read, oldest note first. */
   readonly audits?: readonly (readonly LockNote[])[];
-  /** Whether this console ran the change and has watched since. That nothing else is known then means that nothing happened. */
+  /**
+   * Whether this console ran the change and has watched since. That nothing else is known then means that
+   * nothing happened.
+   */
   readonly isWatched?: boolean;
 };
 
 /** Whether the log of a change ends before the change did. */
 export const endsEarly = ({ end }: ChangeRecord): boolean => ['paused', 'open', 'lost-lock'].includes(end);
 
-/** Returns the note with which another console ended a change; undefined if none is known, or its own log has the end. */
+/**
+ * Returns the note with which another console ended a change; undefined if none is known, or its own log has
+ * the end.
+ */
 export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeEvidence) => {
   if (!endsEarly(record) || record.release) return record.release;
   const { lock: id } = record.opened;
@@ -93,17 +99,20 @@ const withLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): Ch
   const { end, opened, epoch } = record;
   const { clusterOptions } = opened;
   const holder = lock?.record;
-  if (!holder && lock?.kind !== 'free')
-    return isWatched || record.undo.length === 0
-      ? record
-      : withoutUndo(record, 'Not offered: it is not known whether somebody has gone on with this change.');
+  if (!holder && lock?.kind !== 'free') {
+    if (isWatched || record.undo.length === 0) return record;
+    return withoutUndo(record, 'Not offered: it is not known whether somebody has gone on with this change.');
+  }
   const isSame = holder?.id === opened.lock;
   const isLeft = isSame && lock?.kind === 'left-behind';
   const resume = isLeft ? (record.resume ?? render(consoleCommand('resume'), { clusterOptions })) : undefined;
   if (holder && isSame && holder.epoch <= (epoch ?? holder.epoch))
     return { ...record, resume: resume ?? record.resume };
-  const since = isSame ? `resumed by ${holder?.who}${isLeft ? ', not finished' : ''}` : MOVED_ON;
-  const moved = movedOn(record, `${end === 'paused' ? 'paused' : 'interrupted'}, then ${since}`);
+  let sequel: string = MOVED_ON;
+  if (isSame) sequel = `resumed by ${holder?.who}`;
+  if (isLeft) sequel += ', not finished';
+  const ending = end === 'paused' ? 'paused' : 'interrupted';
+  const moved = movedOn(record, `${ending}, then ${sequel}`);
   // That the lock was lost stays the news, since both consoles may have sent commands.
   return end === 'lost-lock' ? { ...record, undo: moved.undo, resume } : { ...moved, resume };
 };
@@ -114,37 +123,46 @@ const HARMLESS_KINDS: readonly string[] = [restartPeer, restartAllPeers, restart
 );
 const HARMLESS_OUTCOMES: readonly unknown[] = ['untouched', 'rolled-back'];
 
+/** Returns the note of the first change after the one with this lock that may have changed files or members. */
+function findLaterChange(
+  lockId: string,
+  audits: readonly (readonly LockNote[])[],
+  lock: ObservedLock,
+): LockNote | undefined {
+  const later = audits.flatMap((notes) => notes.slice(notes.findLastIndex(({ id }) => id === lockId) + 1));
+  if (lock?.record && lock.record.id !== lockId) later.push(noteOfRecord('taken', lock.record));
+  const isHarmless = ({ id, procedure }: LockNote): boolean => {
+    if (procedure === FORCE_UNLOCK || HARMLESS_KINDS.includes(procedure)) return true;
+    return later.some((end) => end.id === id && HARMLESS_OUTCOMES.includes(end.outcome));
+  };
+  return later.find((note) => !isHarmless(note));
+}
+
 /** Withholds the undo of a change that is over, unless the peers show that no other change has followed it. */
 const withCurrentUndo = (record: ChangeRecord, { lock, audits = [], isWatched }: ChangeEvidence) => {
   if (!record.canBeUndone) return record;
   const { lock: id, run } = record.opened;
-  const witnesses = audits.filter((notes) => notes.some((note) => note.id === id));
-  const later = [
-    ...witnesses.flatMap((notes) => notes.slice(notes.findLastIndex((note) => note.id === id) + 1)),
-    ...(lock?.record && lock.record.id !== id ? [noteOfRecord('taken', lock.record)] : []),
-  ];
-  const next = later.find(
-    (note) =>
-      ![FORCE_UNLOCK, ...HARMLESS_KINDS].includes(note.procedure) &&
-      !later.some((end) => end.id === note.id && HARMLESS_OUTCOMES.includes(end.outcome)),
-  );
+  const auditsWithChange = audits.filter((notes) => notes.some((note) => note.id === id));
+  const next = findLaterChange(id, auditsWithChange, lock);
   if (next !== undefined) {
     const { procedure, target, newHosts, who } = next;
     const what = isChangeKind(procedure) ? describeChangeKind(procedure, target, newHosts) : procedure;
     return withoutUndo(record, `Not offered: it may do harm after a later change by ${who} (${what}).`);
   }
-  if (isWatched || (witnesses.length > 0 && (lock?.kind === 'free' || lock?.record))) return record;
+  if (isWatched || (auditsWithChange.length > 0 && (lock?.kind === 'free' || lock?.record))) return record;
   const doubt = 'It is not known whether the cluster was changed since, so an undo may do harm now.';
   // A change of this console has a plan, which checks the cluster as it is now. A shell command has none.
-  return record.undo.every(({ text, isCommand }) => !isCommand && namesChange(text))
-    ? { ...record, undo: [{ text: `${doubt} When the change ended, it was:` }, ...record.undo] }
-    : withoutUndo(
-        record,
-        render(msg`${doubt} The log has the commands: ${consoleCommand('history', 'show', run, '--json')}`),
-      );
+  const hasNoShellCommands = record.undo.every(({ text, isCommand }) => !isCommand && namesChange(text));
+  if (hasNoShellCommands)
+    return { ...record, undo: [{ text: `${doubt} When the change ended, it was:` }, ...record.undo] };
+  const showLog = consoleCommand('history', 'show', run, '--json');
+  return withoutUndo(record, render(msg`${doubt} The log has the commands: ${showLog}`));
 };
 
-/** Returns the record of a change as it stands now: with its end, whoever ended it, and with no undo that is out of date. */
+/**
+ * Returns the record of a change as it stands now: with its end, whoever ended it, and with no undo that is
+ * out of date.
+ */
 export const reconcileRecord = (record: ChangeRecord, evidence: ChangeEvidence): ChangeRecord => {
   const release = findRelease(record, evidence);
   if (release) return withCurrentUndo(withRelease(record, release), evidence);

@@ -56,7 +56,10 @@ export const addPeer = defineProcedure({
   build: buildChecklist,
 });
 
-/** Adds several hosts in one change. It has a kind of its own, because earlier releases would resume it for one host. */
+/**
+ * Adds several hosts in one change. It has a kind of its own, because earlier releases would resume it for
+ * one host.
+ */
 export const addSeveralPeers = defineProcedure({
   kind: 'add-peers',
   command: 'add',

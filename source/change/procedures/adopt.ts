@@ -100,7 +100,8 @@ const writeUnitStep = (adopted: AdoptedHost): Step => {
   const { run, host, adoptionIn } = adopted;
   const id = host.address;
   const { diff, ...edit } = unitFileEdit(run, host, { path: host.layout?.listIn }, (context) => {
-    const [adoption, own] = [automaticAdoption(adoptionIn(context)), lookUpHost(context, id).facts?.unitFile];
+    const adoption = automaticAdoption(adoptionIn(context));
+    const own = lookUpHost(context, id).facts?.unitFile;
     const file = adoption?.unit ?? { path: null, text: own?.content?.reveal() ?? '' };
     return adoption && { mode: own?.mode, ...file };
   });
@@ -144,12 +145,10 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
     wait: waitUpTo(20_000, { stableFor: 2_000 }),
     undo: (context) => {
       const { unit, container } = lookUpHost(context, id);
-      const commands = [
-        ...(takeOverNeeds(context)?.endsDockerRestarts
-          ? [`docker update --restart=${container?.restartPolicy} weave`]
-          : []),
-        ...(unit?.enabled === 'enabled' ? [] : [`systemctl disable ${unitName(host.unit)}`]),
-      ];
+      const commands: string[] = [];
+      if (takeOverNeeds(context)?.endsDockerRestarts)
+        commands.push(`docker update --restart=${container?.restartPolicy} weave`);
+      if (unit?.enabled !== 'enabled') commands.push(`systemctl disable ${unitName(host.unit)}`);
       return commands.length === 0 ? nothingToUndo() : undoByCommands(id, ...commands);
     },
   });
@@ -173,9 +172,8 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
     optional: 'harmless, the next restart does the same',
     action: commandAction((context) => {
       const missing = missingTargets(context, id);
-      return missing.length > 0 && missing.every(isWeaveAddress)
-        ? weaveConnect(adopted.host, ...missing)
-        : null;
+      if (missing.length > 0 && missing.every(isWeaveAddress)) return weaveConnect(adopted.host, ...missing);
+      return null;
     }),
     postconditions: [
       check(`targets:${id}`, msg`${hostRef(id)} connects to all peers`, (context) => {
@@ -216,9 +214,10 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
           peerList: completePeerList(context, ids),
         }),
     }),
-    ...[listFileStep, writeUnitStep, takeOverStep, connectToAllStep].flatMap((buildStep) =>
-      hosts.map(buildStep),
-    ),
+    ...hosts.map(listFileStep),
+    ...hosts.map(writeUnitStep),
+    ...hosts.map(takeOverStep),
+    ...hosts.map(connectToAllStep),
     finalCheck({
       why: 'Nothing was restarted.',
       preconditions: [
@@ -236,7 +235,10 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   };
 };
 
-/** Makes a cluster uniform: afterwards a unit launches weave on each host, with the complete list of peers from a file. */
+/**
+ * Makes a cluster uniform: afterwards a unit launches weave on each host, with the complete list of peers
+ * from a file.
+ */
 export const adoptCluster = defineProcedure({
   kind: 'adopt',
   command: 'adopt',

@@ -22,94 +22,113 @@ import { reportsCheck } from '../checks/reports.ts';
 import type { NetworkChoice } from './params/create.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password.ts';
 
-/** Returns the parts of `create` that deal with the IP range and the encryption of the new cluster. */
-export const networkParts = (ids: readonly HostAddress[], { range, password }: NetworkChoice) => {
-  const model = (context: CheckContext) =>
-    lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? '').facts;
+/** Returns the facts of the host whose files all others get. */
+const templateFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
+  lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? '').facts;
 
-  const rangeIsFree = (chosen: string): Check =>
-    check('range-free', 'No route overlaps the IP range', (context) =>
-      checkFactsOfEach(context, readableHosts(context, ids), ({ routes }, id) => {
-        const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, chosen)) : [];
-        if (taken.length === 0) return null;
-        return msg`The route to ${listNames(taken)} on ${hostRef(id)} overlaps ${chosen}. Choose another --range.`;
-      }),
-    );
-  const noConflict = mandatoryCheck(
-    'not-set-already',
-    'The hosts set no other range or password',
-    (context) => {
-      const ranged = range
-        ? hostsWhere(context, ids, (facts) => (launchOption(facts, 'ipalloc-range') ?? range) !== range)
-        : [];
-      // After a resume, a password in the files is that of this change.
-      const withPassword = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
-      return mergeIssues([
-        ranged.length === 0
-          ? null
-          : msg`The files on ${listHosts(ranged)} set another IP range. Take it out there, or leave out --range.`,
-        withPassword.length === 0
-          ? null
-          : msg`The files on ${listHosts(withPassword)} set a password already. Take it out there, or create the cluster without a new one.`,
-      ]);
-    },
+type TemplateFacts = ReturnType<typeof templateFacts>;
+
+const rangeIsFree = (ids: readonly HostAddress[], chosen: string): Check =>
+  check('range-free', 'No route overlaps the IP range', (context) =>
+    checkFactsOfEach(context, readableHosts(context, ids), ({ routes }, id) => {
+      const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, chosen)) : [];
+      if (taken.length === 0) return null;
+      return msg`The route to ${listNames(taken)} on ${hostRef(id)} overlaps ${chosen}. Choose another --range.`;
+    }),
   );
-  return {
-    /** Returns the lines of the plan that state range and encryption. */
-    describe: (context: CheckContext): readonly string[] => {
-      const facts = model(context);
-      const encryption = password
-        ? `on, with ${password.isChosen ? 'your' : 'a generated'} password`
-        : nextPassword(facts)
-          ? "on, with the password in the hosts' files"
-          : 'off';
-      return [
-        `IP range: ${range ?? launchOption(facts, 'ipalloc-range') ?? BY_SCRIPT['ipalloc-range']}. It can't be changed later.`,
-        `Encryption: ${encryption}. To change it later, all peers must restart together.`,
-      ];
-    },
-    /** What the record says of the choices. */
-    afterwards:
-      [
-        range && `The IP range is ${range}.`,
-        password && 'Traffic is encrypted. The password is only in the environment file of each peer.',
-      ]
-        .filter(Boolean)
-        .join(' ') || undefined,
-    /** Returns the checks of the pre-check, adapted to the chosen range and password. */
-    preconditions: (usual: readonly Check[]): readonly Check[] => [
-      ...usual.map((one) =>
-        range && one.id === 'range-free' ? { ...one, run: rangeIsFree(range).run } : one,
-      ),
-      ...(range || password ? [withReads(ids, noConflict)] : []),
-      ...(password
-        ? [
-            warnOfShortPassword(password),
-            warnOfSubstitute(password, (context) => Boolean(nextPassword(model(context)))),
-          ]
-        : []),
-    ],
-    /** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
-    edit: (text: string, context: CheckContext): string | null => {
-      const facts = model(context);
-      // An option that came from PEERS is the one that this change has written there.
-      const isInUnit =
-        facts &&
-        analyzeStartup(facts).options.some(
-          ({ option, holder }) => option === 'ipalloc-range' && holder !== 'PEERS',
-        );
-      const ranged = range && !isInUnit ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
-      if (!password || ranged === null || listValue(ranged, 'WEAVE_PASSWORD') !== '') return ranged;
-      const secret = password.secret?.reveal() ?? (nextPassword(facts) || password.substitute?.reveal());
-      return secret ? withVariable(ranged, 'WEAVE_PASSWORD', secret) : null;
-    },
-    /** The checks that the started peers run with what was chosen. They come before the prime, which fixes the range. */
-    results: [
-      ...(range ? [runsWithRange(ids, range)] : []),
-      ...(password ? [linksEncrypted(ids, true)] : []),
-    ],
-  };
-};
+
+const noConflict = (ids: readonly HostAddress[], { range, password }: NetworkChoice): Check =>
+  mandatoryCheck('not-set-already', 'The hosts set no other range or password', (context) => {
+    const ranged = range
+      ? hostsWhere(context, ids, (facts) => (launchOption(facts, 'ipalloc-range') ?? range) !== range)
+      : [];
+    // After a resume, a password in the files is that of this change.
+    const withPassword = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
+    return mergeIssues([
+      ranged.length === 0
+        ? null
+        : msg`The files on ${listHosts(ranged)} set another IP range. Take it out there, or leave out --range.`,
+      withPassword.length === 0
+        ? null
+        : msg`The files on ${listHosts(withPassword)} set a password already. Take it out there, or create the cluster without a new one.`,
+    ]);
+  });
+
+function describeEncryption({ password }: NetworkChoice, facts: TemplateFacts): string {
+  if (password?.isChosen) return 'on, with your password';
+  if (password) return 'on, with a generated password';
+  return nextPassword(facts) ? "on, with the password in the hosts' files" : 'off';
+}
+
+/** Returns the lines of the plan that state range and encryption. */
+function describeNetwork(choice: NetworkChoice, facts: TemplateFacts): readonly string[] {
+  const range = choice.range ?? launchOption(facts, 'ipalloc-range') ?? BY_SCRIPT['ipalloc-range'];
+  return [
+    `IP range: ${range}. It can't be changed later.`,
+    `Encryption: ${describeEncryption(choice, facts)}. To change it later, all peers must restart together.`,
+  ];
+}
+
+/** Returns what the record of the change says of the choices. */
+function noteForRecord({ range, password }: NetworkChoice): string | undefined {
+  const sentences: string[] = [];
+  if (range) sentences.push(`The IP range is ${range}.`);
+  if (password)
+    sentences.push('Traffic is encrypted. The password is only in the environment file of each peer.');
+  return sentences.length > 0 ? sentences.join(' ') : undefined;
+}
+
+/** Returns the `usual` checks of the pre-check, adapted to the chosen range and password. */
+function adaptChecks(
+  usual: readonly Check[],
+  ids: readonly HostAddress[],
+  choice: NetworkChoice,
+): readonly Check[] {
+  const { range, password } = choice;
+  const checks = usual.map((original) =>
+    range && original.id === 'range-free' ? { ...original, run: rangeIsFree(ids, range).run } : original,
+  );
+  if (range || password) checks.push(withReads(ids, noConflict(ids, choice)));
+  if (password) {
+    const isWritten = (context: CheckContext) => Boolean(nextPassword(templateFacts(context, ids)));
+    checks.push(warnOfShortPassword(password), warnOfSubstitute(password, isWritten));
+  }
+  return checks;
+}
+
+/** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
+function withChoices(text: string, { range, password }: NetworkChoice, facts: TemplateFacts): string | null {
+  const options = facts ? analyzeStartup(facts).options : [];
+  // An option that came from PEERS is the one that this change has written there.
+  const isRangeInUnit = options.some(
+    ({ option, holder }) => option === 'ipalloc-range' && holder !== 'PEERS',
+  );
+  const withRange = range && !isRangeInUnit ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
+  if (withRange === null) return null;
+  if (!password || listValue(withRange, 'WEAVE_PASSWORD') !== '') return withRange;
+  const secret = password.secret?.reveal() ?? (nextPassword(facts) || password.substitute?.reveal());
+  return secret ? withVariable(withRange, 'WEAVE_PASSWORD', secret) : null;
+}
+
+/**
+ * Returns the checks that the started peers run with what was chosen. They come before the prime, which fixes
+ * the range.
+ */
+function choicesInUse(ids: readonly HostAddress[], { range, password }: NetworkChoice): readonly Check[] {
+  const checks: Check[] = [];
+  if (range) checks.push(runsWithRange(ids, range));
+  if (password) checks.push(linksEncrypted(ids, true));
+  return checks;
+}
+
+/** Returns the parts of `create` that deal with the IP range and the encryption of the new cluster. */
+export const networkParts = (ids: readonly HostAddress[], choice: NetworkChoice) => ({
+  describe: (context: CheckContext) => describeNetwork(choice, templateFacts(context, ids)),
+  afterwards: noteForRecord(choice),
+  preconditions: (usual: readonly Check[]) => adaptChecks(usual, ids, choice),
+  edit: (text: string, context: CheckContext) => withChoices(text, choice, templateFacts(context, ids)),
+  results: choicesInUse(ids, choice),
+});
 
 /** Checks that the peers that answer run with this IP range. */
 const runsWithRange = (ids: readonly HostAddress[], range: string): Check =>

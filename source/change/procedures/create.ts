@@ -68,7 +68,10 @@ import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
 import { type CreateChoice, choosesNetwork, createParams } from './params/create.ts';
 
-/** Returns the scripts of the hosts if all have one of the same version. Otherwise a person must choose, so none is right. */
+/**
+ * Returns the scripts of the hosts if all have one of the same version. Otherwise a person must choose, so
+ * none is right.
+ */
 const agreedScripts = (context: CheckContext, ids: readonly HostAddress[]): readonly Release[] => {
   const scripts = factsOfHosts(context, ids).map(({ upgrade }) => upgrade?.scripts.installed);
   const versions = new Set(scripts.map((script) => script?.version));
@@ -81,7 +84,10 @@ const chosenScript = ({ weave }: CreateChoice): ScriptSource | undefined => {
   return weave?.source === 'download' ? { address: downloadUrl(weave.release.version) } : undefined;
 };
 
-/** Builds the steps of `create`: install weave, write files and units, start weave everywhere, wait for all links, and prime one peer. */
+/**
+ * Builds the steps of `create`: install weave, write files and units, start weave everywhere, wait for all
+ * links, and prime one peer.
+ */
 const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoice>): Checklist => {
   const ids = hostAddresses(members);
   const network = networkParts(ids, params);
@@ -159,21 +165,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
         waitForLinksStep(ids, present, network.results),
         ...members
           .filter(({ address }) => address === (present[0] ?? ids[0]))
-          .map((host) =>
-            primeStep(host, ids, {
-              // The previous step's checks may be hours old.
-              preconditions: [
-                weaveAnswers(host.address),
-                noRingYet(ids),
-                startedWithAllPeers(ids),
-                allPeersAnswer(ids),
-                fullMesh(ids, block),
-                peersKnowOwnAddress(ids),
-                peerNamesUnique(ids),
-                ...sameNetworkSettings(ids),
-              ],
-            }),
-          ),
+          .map((host) => firstPrimeStep(host, ids)),
         finalCheck({
           why: 'Weave itself needs no quorum after this.',
           preconditions: [
@@ -188,9 +180,24 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
   };
 };
 
+/** Returns the step that primes the new cluster. It repeats the checks of the previous step, which may be hours old. */
+const firstPrimeStep = (host: HostConfig, ids: readonly HostAddress[]): Step =>
+  primeStep(host, ids, {
+    preconditions: [
+      weaveAnswers(host.address),
+      noRingYet(ids),
+      startedWithAllPeers(ids),
+      allPeersAnswer(ids),
+      fullMesh(ids, block),
+      peersKnowOwnAddress(ids),
+      peerNamesUnique(ids),
+      ...sameNetworkSettings(ids),
+    ],
+  });
+
 /**
- * Returns the step fields that let the operator skip an unreachable host, as long as the rest is a majority. From then on
- * the host counts as away.
+ * Returns the step fields that let the operator skip an unreachable host, as long as the rest is a majority.
+ * From then on the host counts as away.
  */
 const skipIfUnreachable = (
   id: HostAddress,
@@ -247,7 +254,8 @@ const firstStartStep = (
 };
 
 /**
- * Returns the step that waits until all peers are linked and ready for the prime. `present` leaves out the skipped hosts.
+ * Returns the step that waits until all peers are linked and ready for the prime. `present` leaves out the
+ * skipped hosts.
  */
 const waitForLinksStep = (
   ids: readonly HostAddress[],
@@ -283,7 +291,10 @@ const waitForLinksStep = (
       }),
   });
 
-/** Creates a cluster: all hosts get the same files, weave starts everywhere, and one peer is primed when all are linked. */
+/**
+ * Creates a cluster: all hosts get the same files, weave starts everywhere, and one peer is primed when all
+ * are linked.
+ */
 export const createCluster = defineProcedure({
   kind: 'bootstrap',
   command: 'create',
@@ -298,8 +309,8 @@ export const createCluster = defineProcedure({
 });
 
 /**
- * Creates a cluster with a chosen IP range, password or network. It has a stored name of its own, because an earlier release would
- * resume it without them.
+ * Creates a cluster with a chosen IP range, password or network. It has a stored name of its own, because an
+ * earlier release would resume it without them.
  */
 export const createClusterWithChoices = {
   ...createCluster,

@@ -8,6 +8,7 @@ import {
   keptSideHasAddresses,
   noStrangerOnResetSide,
   oldDataGone,
+  type Split,
   sideStopped,
   sidesAsPlanned,
   unlessJoined,
@@ -26,11 +27,19 @@ import { checkRule } from '../checks/reports.ts';
 import { lockHeldOn, managedBySystemd, unitRuns, weaveStopped } from '../checks/service/service.ts';
 import { willStart, willStillStart } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
-import { changeState } from '../saved-state.ts';
+import { changeState, type SavedState } from '../saved-state.ts';
 import { completePeerListStep } from '../steps/correct-peer-lists.ts';
 import { comesBackAfterWipe, joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
 import { startWeaveFields, stopStep } from '../steps/restart.ts';
-import { checkStep, finalCheck, hostAddresses, perPeerFields, preCheck, requireHost } from '../steps/step.ts';
+import {
+  checkStep,
+  finalCheck,
+  hostAddresses,
+  perPeerFields,
+  preCheck,
+  requireHost,
+  type Step,
+} from '../steps/step.ts';
 import { type HealParams, healParams } from './params/heal.ts';
 
 /** Returns the fields of a step in the group `name`, which does the same to weave on each peer of the side to reset. */
@@ -42,9 +51,141 @@ const sideFields = (name: string, verb: string, { address }: HostConfig) =>
     (who) => msg`${verb.toLowerCase()} ${who}`,
   );
 
+/** Returns the checks that the kept side has addresses, agrees on them, and is connected. */
+const keptSideChecks = (split: Split) => [
+  keptSideHasAddresses(split),
+  mandatory(sameRing(split.kept, { byTokens: true })),
+  noPartition(split.kept),
+];
+
+/** Returns the restart of a peer of the side to reset: it must join the kept side, while its own side is down. */
+const restartOf = (peer: HostConfig, { kept, reset }: Split) => ({
+  peer,
+  others: kept,
+  absent: reset.filter((id) => id !== peer.address),
+});
+
+function healPreCheck(split: Split): Step {
+  const { kept, reset } = split;
+  const all = [...kept, ...reset];
+  const names = listHosts(reset);
+  return preCheck({
+    why: msg`The kept side must agree, and ${names} must be able to join it.`,
+    preconditions: [
+      sidesAsPlanned(split),
+      ...keptSideChecks(split),
+      noStrangerOnResetSide(split),
+      warnIfLargerSideIsReset(split),
+      ...warnOfAbsentPeers(kept, () => 'It is left alone. If it has the old data, heal again later.'),
+      mandatory(hostsReachable(reset)),
+      ...canRunAsRoot(...reset).filter((one) => one.onlyInPlan),
+      onlyInPlan(dockerRuns(...reset)),
+      combineChecks('under-unit', msg`The unit runs weave on ${names}`, reset.map(managedBySystemd)),
+      peersComeFromFile(reset, { isComplete: false }),
+      ...willStart(reset),
+      warnOfClosedPorts(reset, all),
+      onlyInPlan(reachesRunningPeers(reset, kept)),
+      peerNamesUnique(all),
+      ...sameNetworkSettings(kept),
+      checkRule(passwordRule, all),
+      warnOfContainersAtReset(...reset),
+    ],
+    saveState: (context) =>
+      changeState.write({
+        absentPeers: findSilentPeers(context, kept),
+        confirmWord: confirmationName(context, reset[0] ?? ''),
+      }),
+  });
+}
+
+/** Returns the step in which the operator gives up the containers of the side to reset. */
+function confirmResetStep(split: Split, saved: SavedState): Step {
+  const { reset } = split;
+  const names = listHosts(reset);
+  return checkStep({
+    id: 'give-up-side',
+    title: msg`Confirm the reset of ${names}`,
+    why: 'The next steps stop weave there, delete its data, and start it again.',
+    preconditions: keptSideChecks(split),
+    confirmWord: changeState.read(saved).confirmWord ?? reset[0] ?? '',
+    action: {
+      kind: 'human',
+      instruction: msg`Check that you can do without the containers on ${names}. They lose their weave addresses for good.`,
+      when: msg`${hostsWithVerb(reset, 'is', 'are')} the side to reset`,
+    },
+  });
+}
+
+function stopSideStep(peer: HostConfig, split: Split): Step {
+  const { kept } = split;
+  const id = peer.address;
+  return stopStep(
+    { peer, others: kept },
+    {
+      ...sideFields('stop', 'Stop', peer),
+      why: 'The whole side stops first, so that none of it can hand the old data back.',
+      preconditions: [
+        ...keptSideChecks(split),
+        noStrangerOnResetSide(split),
+        managedBySystemd(id),
+        ...joinAfterWipeChecks(restartOf(peer, split)),
+        ...willStillStart(id),
+        lockHeldOn(id),
+      ],
+      postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, kept)].map((one) =>
+        unlessJoined(id, split, one),
+      ),
+    },
+  );
+}
+
+/** Returns the steps that delete weave's data on each peer of the side. */
+function wipeSideSteps(side: readonly HostConfig[], split: Split): readonly Step[] {
+  const { kept, reset } = split;
+  // After the first reset there is no way back for the side.
+  const restComesBack = combineChecks(
+    'side-comes-back',
+    msg`Weave on ${listHosts(reset)} will start, and join the kept side`,
+    [
+      ...side.slice(1).flatMap((peer) => comesBackAfterWipe(restartOf(peer, split))),
+      warningsAs('pass', reachesRunningPeers(reset, kept)),
+    ],
+  );
+  return side.map((peer, index) =>
+    wipeStep(peer, {
+      ...sideFields('wipe', 'Reset', peer),
+      preconditions: [
+        ...keptSideChecks(split),
+        sideStopped(reset.slice(index), split),
+        ...comesBackAfterWipe(restartOf(peer, split)),
+        ...(index === 0 ? [restComesBack] : []),
+      ],
+      postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
+    }),
+  );
+}
+
+/** Returns the step that starts the peer at `index` of the side. Those before it have joined already. */
+function rejoinStep(peer: HostConfig, index: number, split: Split): Step {
+  const { kept, reset } = split;
+  const restart = { peer, others: [...kept, ...reset.slice(0, index)] };
+  return joinAfterWipeStep(restart, {
+    ...sideFields('start', 'Start', peer),
+    why: 'It joins the kept side, and gets the address data from there.',
+    preconditions: [
+      ...keptSideChecks(split),
+      oldDataGone(reset.slice(index), split),
+      ...joinAfterWipeChecks(restartOf(peer, split)),
+    ],
+    // The final check tests the traffic and lists the containers of the whole side at once.
+    action: { ...startWeaveFields(peer).action, weave: undefined },
+  });
+}
+
 /**
- * Builds the steps of `heal`: complete PEERS, stop the whole side, reset each of its peers, and start one after the other.
- * A peer that comes back empty takes the first address data that it meets, so none starts while old data is left.
+ * Builds the steps of `heal`: complete PEERS, stop the whole side, reset each of its peers, and start one
+ * after the other. A peer that comes back empty takes the first address data that it meets, so none starts
+ * while old data is left.
  */
 const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput<HealParams>): Checklist => {
   const { reset } = params;
@@ -54,118 +195,19 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
   const all = [...kept, ...reset];
   const split = { kept, reset };
   const names = listHosts(reset);
-  const keptIsSound = [
-    keptSideHasAddresses(split),
-    mandatory(sameRing(kept, { byTokens: true })),
-    noPartition(kept),
-  ];
-  const restartOf = (peer: HostConfig) => ({
-    peer,
-    others: kept,
-    absent: reset.filter((id) => id !== peer.address),
-  });
-  const canJoin = (peer: HostConfig) => joinAfterWipeChecks(restartOf(peer));
-  // After the first reset there is no way back for the side.
-  const restComesBack = combineChecks(
-    'side-comes-back',
-    msg`Weave on ${names} will start, and join the kept side`,
-    [
-      ...side.slice(1).flatMap((peer) => comesBackAfterWipe(restartOf(peer))),
-      warningsAs('pass', reachesRunningPeers(reset, kept)),
-    ],
-  );
   return {
     title: 'Heal the split',
     about: [msg`Reset ${names}. Keep ${listHosts(kept)}, where weave keeps running.`],
     hosts: [...staying, ...side],
     resetHosts: reset,
     steps: (saved) => [
-      preCheck({
-        why: msg`The kept side must agree, and ${names} must be able to join it.`,
-        preconditions: [
-          sidesAsPlanned(split),
-          ...keptIsSound,
-          noStrangerOnResetSide(split),
-          warnIfLargerSideIsReset(split),
-          ...warnOfAbsentPeers(kept, () => 'It is left alone. If it has the old data, heal again later.'),
-          mandatory(hostsReachable(reset)),
-          ...canRunAsRoot(...reset).filter((one) => one.onlyInPlan),
-          onlyInPlan(dockerRuns(...reset)),
-          combineChecks('under-unit', msg`The unit runs weave on ${names}`, reset.map(managedBySystemd)),
-          peersComeFromFile(reset, { isComplete: false }),
-          ...willStart(reset),
-          warnOfClosedPorts(reset, all),
-          onlyInPlan(reachesRunningPeers(reset, kept)),
-          peerNamesUnique(all),
-          ...sameNetworkSettings(kept),
-          checkRule(passwordRule, all),
-          warnOfContainersAtReset(...reset),
-        ],
-        saveState: (context) =>
-          changeState.write({
-            absentPeers: findSilentPeers(context, kept),
-            confirmWord: confirmationName(context, reset[0] ?? ''),
-          }),
-      }),
+      healPreCheck(split),
       ...side.map((peer) => completePeerListStep(run, peer, all)),
       ...staying.map((peer) => completePeerListStep(run, peer, all, 'it only dials fewer peers')),
-      checkStep({
-        id: 'give-up-side',
-        title: msg`Confirm the reset of ${names}`,
-        why: 'The next steps stop weave there, delete its data, and start it again.',
-        preconditions: keptIsSound,
-        confirmWord: changeState.read(saved).confirmWord ?? reset[0] ?? '',
-        action: {
-          kind: 'human',
-          instruction: msg`Check that you can do without the containers on ${names}. They lose their weave addresses for good.`,
-          when: msg`${hostsWithVerb(reset, 'is', 'are')} the side to reset`,
-        },
-      }),
-      ...side.map((peer) => {
-        const id = peer.address;
-        return stopStep(
-          { peer, others: kept },
-          {
-            ...sideFields('stop', 'Stop', peer),
-            why: 'The whole side stops first, so that none of it can hand the old data back.',
-            preconditions: [
-              ...keptIsSound,
-              noStrangerOnResetSide(split),
-              managedBySystemd(id),
-              ...canJoin(peer),
-              ...willStillStart(id),
-              lockHeldOn(id),
-            ],
-            postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, kept)].map((one) =>
-              unlessJoined(id, split, one),
-            ),
-          },
-        );
-      }),
-      ...side.map((peer, at) =>
-        wipeStep(peer, {
-          ...sideFields('wipe', 'Reset', peer),
-          preconditions: [
-            ...keptIsSound,
-            sideStopped(reset.slice(at), split),
-            ...comesBackAfterWipe(restartOf(peer)),
-            ...(at === 0 ? [restComesBack] : []),
-          ],
-          postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
-        }),
-      ),
-      ...side.map((peer, at) =>
-        joinAfterWipeStep(
-          { peer, others: [...kept, ...reset.slice(0, at)] },
-          {
-            ...sideFields('start', 'Start', peer),
-            why: 'It joins the kept side, and gets the address data from there.',
-            preconditions: [...keptIsSound, oldDataGone(reset.slice(at), split), ...canJoin(peer)],
-            // The final check tests the traffic and lists the containers of the whole side at once.
-            action: { ...startWeaveFields(peer).action, weave: undefined },
-          },
-        ),
-      ),
+      confirmResetStep(split, saved),
+      ...side.map((peer) => stopSideStep(peer, split)),
+      ...wipeSideSteps(side, split),
+      ...side.map((peer, index) => rejoinStep(peer, index, split)),
       finalCheck({
         preconditions: [
           combineChecks(

@@ -91,10 +91,9 @@ export const describeChangeKind = (
   newHosts: readonly HostAddress[] = [],
 ): string => {
   const { phrase, command, scope } = procedures[kind];
-  return (
-    phrase?.(target, newHosts) ??
-    (scope === 'cluster' ? `run ${command}` : `${command} ${target ?? 'a peer'}`)
-  );
+  if (phrase) return phrase(target, newHosts);
+  if (scope === 'cluster') return `run ${command}`;
+  return `${command} ${target ?? 'a peer'}`;
 };
 
 /** Returns the summary of a running change for the cluster view, which then doesn't report its effects as faults. */

@@ -28,7 +28,10 @@ import { finalCheck, hostAddresses, preCheck, requireHost, type Step, step } fro
 import { undoByHand } from '../steps/undo.ts';
 import { type MoveParams, moveParams } from './params/move.ts';
 
-/** Returns the steps that make a running weave dial the new address instead of the old one. All are confirmed together. */
+/**
+ * Returns the steps that make a running weave dial the new address instead of the old one. All are confirmed
+ * together.
+ */
 const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
   const { from, to } = moved;
   const on = peer.address;
@@ -70,7 +73,10 @@ const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
   ];
 };
 
-/** Builds the steps of `move`: replace the address in PEERS on all peers, and then in what their running weave dials. */
+/**
+ * Builds the steps of `move`: replace the address in PEERS on all peers, and then in what their running weave
+ * dials.
+ */
 const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput<MoveParams>): Checklist => {
   const { from, to, host: id } = params;
   const rest = members.filter(({ address }) => address !== id && address !== from);

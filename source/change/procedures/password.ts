@@ -45,7 +45,70 @@ const passwordState = defineState({
   isOnFirstHost: flagField('password-written'),
 });
 
-/** Builds the steps that write a new password on all peers, or remove it if `password` is null, and restart them together. */
+/**
+ * Returns the functions that find the password to write. A resumed change lacks it, and reads it from the
+ * `first` host.
+ */
+function passwordLookup(run: string, first: string, password: NewPassword | null) {
+  /** Whether the first host has the new password: by the saved state, or because its file differs from the backup. */
+  const hasArrived = (context: CheckContext): boolean => {
+    const { facts } = lookUpHost(context, first);
+    const before = facts && nextPassword(factsAfterEdit(facts, restoreBackup(run)));
+    const differsFromBackup = before !== null && before !== nextPassword(facts);
+    return passwordState.read(context.saved).isOnFirstHost ?? differsFromBackup;
+  };
+  /** Returns the password to write; null to remove it, and undefined if it isn't known now. */
+  const wanted = memoize((context: CheckContext): Secret | null | undefined => {
+    if (password === null) return null;
+    if (password.secret) return password.secret;
+    const written = nextPassword(lookUpHost(context, first).facts);
+    if (written === null) return undefined;
+    if (!hasArrived(context)) return password.substitute;
+    return written ? new Secret(written) : undefined;
+  });
+  return { hasArrived, wanted };
+}
+
+/** Returns the texts of the change that sets a password on the peers `all`. */
+function describeNewPassword({ isChosen }: NewPassword, all: readonly string[]): Omit<Checklist, 'steps'> {
+  const origin = isChosen
+    ? 'The new password is the one that you gave.'
+    : 'The new password is generated, and never shown.';
+  const askPassword = consoleCommand('password', '--ask-password');
+  const turnOff = consoleCommand('password', '--off');
+  return {
+    title: 'Set a new password on all peers',
+    about: [origin, OUTAGE],
+    aboutHosts: (context) => {
+      const reports = all.map((id) => lookUpHost(context, id).report);
+      const notes: string[] = [];
+      if (!reports.some((report) => report?.encryption))
+        notes.push('Encryption is off now. This turns it on.');
+      if (reports.some((report) => report?.hasFastdp))
+        notes.push(
+          'Fast datapath encrypts with ESP (IP protocol 50), which must pass between all hosts. Otherwise their links fall back to the slower sleeve.',
+        );
+      return [...notes, ...describeNoRollback(context, all)];
+    },
+    choice: { does: 'type a password of your own', label: 'own password', args: { askPassword: true } },
+    afterwards:
+      'The password is only in the environment file of each peer. The backups beside it have the old one, if there was one.',
+    undo: msg`${askPassword}, and type the old one from a backup of the environment file. If there was none: ${turnOff}.`,
+  };
+}
+
+/** Returns the texts of the change that removes the password from the peers `all`. */
+const describeRemoval = (all: readonly string[]): Omit<Checklist, 'steps'> => ({
+  title: 'Turn encryption off on all peers',
+  about: [OUTAGE],
+  aboutHosts: (context) => describeNoRollback(context, all),
+  undo: msg`${consoleCommand('password')}.`,
+});
+
+/**
+ * Builds the steps that write a new password on all peers, or remove it if `password` is null, and restart
+ * them together.
+ */
 const buildChecklist = (
   { id: run, members: given }: ProcedureInput,
   password: NewPassword | null,
@@ -54,19 +117,7 @@ const buildChecklist = (
   const members = given.toSorted((a, b) => compareNumerically(a.address, b.address));
   const all = hostAddresses(members);
   const [first = ''] = all;
-  const hasArrived = (context: CheckContext): boolean => {
-    const { facts } = lookUpHost(context, first);
-    const before = facts && nextPassword(factsAfterEdit(facts, restoreBackup(run)));
-    return (
-      passwordState.read(context.saved).isOnFirstHost ?? (before !== null && before !== nextPassword(facts))
-    );
-  };
-  const wanted = memoize((context: CheckContext): Secret | null | undefined => {
-    if (password === null || password.secret) return password?.secret ?? null;
-    const written = nextPassword(lookUpHost(context, first).facts);
-    if (written === null) return undefined;
-    return hasArrived(context) ? (written ? new Secret(written) : undefined) : password.substitute;
-  });
+  const { hasArrived, wanted } = passwordLookup(run, first, password);
   const verb = password ? 'Write the new password' : 'Remove the password';
   const restart = restartTogether(members, 'It would keep the old password, and be cut off.');
   const result = [passwordInUse(all), linksEncrypted(all, password !== null)];
@@ -93,7 +144,10 @@ const buildChecklist = (
         label: password ? 'write new password' : 'remove password',
         why: 'Nothing restarts yet. Until the next step, a peer that reboots is cut off.',
         group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers` },
-        edit: (context) => (wanted(context) === undefined ? null : assignPassword(wanted(context) ?? null)),
+        edit: (context) => {
+          const secret = wanted(context);
+          return secret === undefined ? null : assignPassword(secret);
+        },
         ...(password && {
           editReads: password.secret ? [] : readsOn([first], 'backups'),
           isPrivate: (text, context) =>
@@ -110,31 +164,9 @@ const buildChecklist = (
     }),
     finalCheck({ preconditions: [...restart.finalChecks, ...result] }),
   ];
-  const origin = password?.isChosen
-    ? 'The new password is the one that you gave.'
-    : 'The new password is generated, and never shown.';
+  const texts = password ? describeNewPassword(password, all) : describeRemoval(all);
   return {
-    title: password ? 'Set a new password on all peers' : 'Turn encryption off on all peers',
-    about: password ? [origin, OUTAGE] : [OUTAGE],
-    aboutHosts: (context) => [
-      ...(password && !all.some((id) => lookUpHost(context, id).report?.encryption)
-        ? ['Encryption is off now. This turns it on.']
-        : []),
-      ...(password && all.some((id) => lookUpHost(context, id).report?.hasFastdp)
-        ? [
-            'Fast datapath encrypts with ESP (IP protocol 50), which must pass between all hosts. Otherwise their links fall back to the slower sleeve.',
-          ]
-        : []),
-      ...describeNoRollback(context, all),
-    ],
-    ...(password && {
-      choice: { does: 'type a password of your own', label: 'own password', args: { askPassword: true } },
-      afterwards:
-        'The password is only in the environment file of each peer. The backups beside it have the old one, if there was one.',
-    }),
-    undo: password
-      ? msg`${consoleCommand('password', '--ask-password')}, and type the old one from a backup of the environment file. If there was none: ${consoleCommand('password', '--off')}.`
-      : msg`${consoleCommand('password')}.`,
+    ...texts,
     steps: () => steps,
     rollback: {
       title: 'Roll back the change of the password',
@@ -144,7 +176,10 @@ const buildChecklist = (
   };
 };
 
-/** Turns encryption on or changes the password. Peers with different passwords refuse each other, so all restart together. */
+/**
+ * Turns encryption on or changes the password. Peers with different passwords refuse each other, so all
+ * restart together.
+ */
 export const setPassword = defineProcedure({
   kind: 'password',
   command: 'password',

@@ -24,7 +24,8 @@ import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
 /** Builds the steps of `prime`: check that it can't form a second cluster, run it, and verify the addresses. */
 const buildChecklist = ({ members, target, others }: TargetedInput): Checklist => {
-  const [id, ids] = [target.address, hostAddresses(members)];
+  const id = target.address;
+  const ids = hostAddresses(members);
   const ready = [weaveAnswers(id), atMostOneRing(ids)];
   return {
     title: msg`Prime ${hostRef(id)}`,

@@ -18,7 +18,10 @@ import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from '../steps/rmpeer.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
-/** Builds the steps of `remove-dead`: confirm that the host is dead, write tombstones, run rmpeer, and forget the peer. */
+/**
+ * Builds the steps of `remove-dead`: confirm that the host is dead, write tombstones, run rmpeer, and forget
+ * the peer.
+ */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const id = plan.target.address;
   const ids = hostAddresses(plan.others);

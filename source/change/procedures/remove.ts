@@ -17,7 +17,10 @@ import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 
-/** Builds the steps of `remove`: disable and reset weave on the host, forget it on the other peers, and retire its file. */
+/**
+ * Builds the steps of `remove`: disable and reset weave on the host, forget it on the other peers, and retire
+ * its file.
+ */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const id = plan.target.address;
   const ids = hostAddresses(plan.others);

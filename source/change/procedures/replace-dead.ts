@@ -15,7 +15,10 @@ import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import { type AddressChoice, joinParams } from './params/cluster-address.ts';
 
-/** Version 0.2.0 ran `weave forget` before the start. What it began keeps that order, or a resume would pass over the start. */
+/**
+ * Version 0.2.0 ran `weave forget` before the start. What it began keeps that order, or a resume would pass
+ * over the start.
+ */
 const orderState = defineState({ forgetsLate: flagField('forgets-late') });
 
 /**
@@ -25,9 +28,11 @@ const orderState = defineState({ forgetsLate: flagField('forgets-late') });
  */
 const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
   const { id: run, target, newHosts, others } = plan;
-  const [id, [next = ''], ids] = [target.address, hostAddresses(newHosts), hostAddresses(others)];
+  const id = target.address;
+  const [next = ''] = hostAddresses(newHosts);
+  const ids = hostAddresses(others);
   const isReinstalled = next === id;
-  const ifMoved = <T>(parts: readonly T[]) => (isReinstalled ? [] : parts);
+  const unlessReinstalled = <T>(parts: readonly T[]) => (isReinstalled ? [] : parts);
   const join = joinCluster({
     run,
     members: others,
@@ -36,14 +41,16 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     addressChoice: plan.params,
   });
   const dead = reclaimDeadPeer(plan, isReinstalled);
-  const forget = (saved: SavedState, isLate: boolean) =>
-    (orderState.read(saved).forgetsLate === true) === isLate ? forgetSteps(plan, saved) : [];
+  const forgetEarly = (saved: SavedState) =>
+    orderState.read(saved).forgetsLate ? [] : forgetSteps(plan, saved);
+  const forgetLate = (saved: SavedState) =>
+    orderState.read(saved).forgetsLate ? forgetSteps(plan, saved) : [];
   return {
     title: isReinstalled
       ? msg`Replace ${hostRef(id)} with its new installation`
       : msg`Replace dead peer ${hostRef(id)} with ${hostRef(next)}`,
     aboutHosts: join.describe,
-    hosts: [...others, ...ifMoved([target]), ...join.hosts],
+    hosts: [...others, ...unlessReinstalled([target]), ...join.hosts],
     afterwards: isReinstalled ? undefined : dead.reminder,
     steps: (saved) => [
       preCheck({
@@ -63,17 +70,17 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       }),
       ...join.configure(saved),
       ...dead.steps(saved, join.startChecks(saved)),
-      ...ifMoved([...unlistSteps(plan, saved), ...forget(saved, false)]),
+      ...unlessReinstalled([...unlistSteps(plan, saved), ...forgetEarly(saved)]),
       ...join.start(saved, {
         preconditions: [noPeerSeesDeadHost(id, ids)],
         saveState: (context) => captureReusedName(context, next),
       }),
       ...others.map((peer) => unmarkReusedNameStep(peer, next)),
-      ...ifMoved([...tidyUp(forget(saved, true), join.connect(saved)), dead.disableAgain]),
+      ...unlessReinstalled([...tidyUp(forgetLate(saved), join.connect(saved)), dead.disableAgain]),
       finalCheck({
         preconditions: [
           ...dead.nameIsGone([...others, ...join.hosts]).map(unlessNameReused),
-          ...ifMoved([...dead.hostStaysOut, warnOfOutdatedPeerLists()]),
+          ...unlessReinstalled([...dead.hostStaysOut, warnOfOutdatedPeerLists()]),
           ...join.finalChecks,
         ],
       }),
@@ -90,7 +97,10 @@ const shared = {
   build: buildChecklist,
 } as const;
 
-/** Replaces a dead peer with another host. It is chosen also while the others still see that peer: its pre-check waits. */
+/**
+ * Replaces a dead peer with another host. It is chosen also while the others still see that peer: its
+ * pre-check waits.
+ */
 export const replaceDeadPeer = defineProcedure({
   ...shared,
   kind: 'replace-dead-peer',

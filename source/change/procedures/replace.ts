@@ -17,7 +17,8 @@ import { type AddressChoice, joinParams } from './params/cluster-address.ts';
  */
 const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
   const { id: run, target, newHosts, others } = plan;
-  const [id, [next]] = [target.address, hostAddresses(newHosts)];
+  const id = target.address;
+  const [next] = hostAddresses(newHosts);
   const join = joinCluster({
     run,
     members: [...others, target],
@@ -44,7 +45,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
           ...(others.length > 0 ? [canHandOverAddresses(id, hostAddresses(others))] : []),
           ...join.clusterChecks,
           ...join.hostChecks,
-          ...leave.hostChecks.map((one) => checkOfHost(id, one)),
+          ...leave.hostChecks.map((hostCheck) => checkOfHost(id, hostCheck)),
         ],
         saveState: (context) => ({ ...join.saveState(context), ...leave.saveState(context) }),
       }),
@@ -61,7 +62,10 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
   };
 };
 
-/** Replaces a running peer with another host. For a dead one, the same command runs a procedure of `replace-dead.ts`. */
+/**
+ * Replaces a running peer with another host. For a dead one, the same command runs a procedure of
+ * `replace-dead.ts`.
+ */
 export const replacePeer = defineProcedure({
   kind: 'replace-peer',
   command: 'replace',

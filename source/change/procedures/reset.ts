@@ -55,6 +55,76 @@ import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } f
 import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 
+/** Returns the checks that the other peers form one healthy cluster, so that the target is the one to reset. */
+const otherPeersChecks = (stale: ResetTarget) => [
+  inNoOtherCluster(stale),
+  notLargerSide(stale),
+  othersAgreeOnRing(stale),
+  othersConnected(stale),
+];
+
+function resetPreCheck(target: HostConfig, stale: ResetTarget): Step {
+  const { id, others, member } = stale;
+  const all = [...others, id];
+  return preCheck({
+    why: msg`The other peers must agree, and ${hostRef(id)} must differ from them.`,
+    preconditions: [
+      ...otherPeersChecks(stale),
+      othersAreMajority(stale),
+      dataIsStale(stale),
+      noAddressesOrphaned(stale),
+      ...warnOfAbsentPeers(others, () => 'This change leaves it alone.'),
+      ...canRunAsRoot(id),
+      onlyInPlan(dockerRuns(id)),
+      managedBySystemd(id),
+      lockHeldOn(id),
+      ...(member
+        ? [
+            ...joinAfterWipeChecks({ peer: target, others }),
+            ...willStart([id]),
+            warnOfClosedPorts([id], all),
+            peerNamesUnique(all),
+            ...sameNetworkSettings(all),
+            checkRule(passwordRule, all),
+          ]
+        : [warnIfNoUnit(id), dockerCompatible(id)]),
+      warnOfContainersAtReset(id),
+    ],
+    saveState: (context) => ({
+      ...changeState.write({
+        absentPeers: findSilentPeers(context, others),
+        confirmWord: confirmationName(context, id),
+      }),
+      ...captureBeforeRestart(context, id, others),
+    }),
+  });
+}
+
+/** Returns the final checks for a member, which must be a peer again. */
+function rejoinedChecks({ id, others }: ResetTarget) {
+  const all = [...others, id];
+  return [
+    unitRuns(id),
+    linkedWithAllPeers(id, others),
+    ...clusterSettled(all, sameRing(all, { byTokens: true })),
+    ownersReachable(all),
+  ];
+}
+
+/** Returns the final checks for a removed host, which must stay out. */
+function stayedOutChecks(stale: ResetTarget) {
+  const { id, others } = stale;
+  return [
+    weaveFullyRemoved(id),
+    unitDisabled(id),
+    stoppedPeerGoneFromMesh(id, others),
+    othersAgreeOnRing(stale),
+    noPartition(others),
+    fullMesh(others),
+    noPendingAllocations(others),
+  ];
+}
+
 /**
  * Builds the steps of `reset`: stop weave, delete its data, start it again if the host is a member, and delete its
  * tombstones.
@@ -63,53 +133,18 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const { members, target, others: rest } = plan;
   const id = target.address;
   const others = hostAddresses(rest);
-  const all = [...others, id];
   const member = rest.length < members.length;
   const stale: ResetTarget = { id, others, member };
   const restart = { peer: target, others };
-  const othersAreSound = [inNoOtherCluster, notLargerSide, othersAgreeOnRing, othersConnected].map((of) =>
-    of(stale),
-  );
+  const othersAreSound = otherPeersChecks(stale);
   const disable = disableUnitStep(target, {
     why: 'Otherwise a reboot would bring it back once more.',
     preconditions: [inNoOtherCluster(stale), lockHeldOn(id)],
   });
-  const sameOwners = sameRing(all, { byTokens: true });
   return {
     title: msg`Reset stale peer ${hostRef(id)}`,
     steps: (saved) => [
-      preCheck({
-        why: msg`The other peers must agree, and ${hostRef(id)} must differ from them.`,
-        preconditions: [
-          ...othersAreSound,
-          othersAreMajority(stale),
-          dataIsStale(stale),
-          noAddressesOrphaned(stale),
-          ...warnOfAbsentPeers(others, () => 'This change leaves it alone.'),
-          ...canRunAsRoot(id),
-          onlyInPlan(dockerRuns(id)),
-          managedBySystemd(id),
-          lockHeldOn(id),
-          ...(member
-            ? [
-                ...joinAfterWipeChecks(restart),
-                ...willStart([id]),
-                warnOfClosedPorts([id], all),
-                peerNamesUnique(all),
-                ...sameNetworkSettings(all),
-                checkRule(passwordRule, all),
-              ]
-            : [warnIfNoUnit(id), dockerCompatible(id)]),
-          warnOfContainersAtReset(id),
-        ],
-        saveState: (context) => ({
-          ...changeState.write({
-            absentPeers: findSilentPeers(context, others),
-            confirmWord: confirmationName(context, id),
-          }),
-          ...captureBeforeRestart(context, id, others),
-        }),
-      }),
+      resetPreCheck(target, stale),
       stopStep(restart, {
         why: 'It hands out no more addresses then. The other peers keep running.',
         preconditions: [
@@ -139,24 +174,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           })
         : retireEnvironmentFileStep(plan),
       ...rest.map((peer) => removeTombstonesStep(peer, id)),
-      finalCheck({
-        preconditions: member
-          ? [
-              unitRuns(id),
-              linkedWithAllPeers(id, others),
-              ...clusterSettled(all, sameOwners),
-              ownersReachable(all),
-            ]
-          : [
-              weaveFullyRemoved(id),
-              unitDisabled(id),
-              stoppedPeerGoneFromMesh(id, others),
-              othersAgreeOnRing(stale),
-              noPartition(others),
-              fullMesh(others),
-              noPendingAllocations(others),
-            ],
-      }),
+      finalCheck({ preconditions: member ? rejoinedChecks(stale) : stayedOutChecks(stale) }),
     ],
   };
 };

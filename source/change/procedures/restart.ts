@@ -36,12 +36,16 @@ import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { maintenanceChoice, restartParams } from './params/restart.ts';
 
-/** Builds the steps of `restart`: stop weave on the peer, wait for work on its host if that was chosen, and start weave again. */
+/**
+ * Builds the steps of `restart`: stop weave on the peer, wait for work on its host if that was chosen, and
+ * start weave again.
+ */
 const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }>): Checklist => {
   const { members, target } = plan;
   const { pauseForReboot } = plan.params;
   const id = target.address;
-  const [all, others] = [hostAddresses(members), hostAddresses(plan.others)];
+  const all = hostAddresses(members);
+  const others = hostAddresses(plan.others);
   const restart = { peer: target, others };
   const present = warnOfAbsentPeers(others, () => 'This change leaves it alone.');
   const connected = unlessOnlyPeer(others, noPartition(all));

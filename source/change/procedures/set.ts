@@ -42,60 +42,113 @@ const ROLLOUTS: Readonly<Record<Rollout, string>> = {
   mtu: OUTAGE,
 };
 
-/** Builds the steps of `set`: write the files, do what the settings need, and prove that weave runs with them. */
-const buildChecklist = ({ id: run, members: given, params }: ProcedureInput<SettingsChange>): Checklist => {
-  const { values, rollout } = params;
-  // Whoever resumes may have another order in the config.
-  const members = given.toSorted((a, b) => compareNumerically(a.address, b.address));
-  const all = hostAddresses(members);
+type SetInput = ProcedureInput<SettingsChange>;
+
+/** Names the change for titles: `Set WEAVE_MTU`, or `Unset 3 variables`. */
+function summarize({ values }: SettingsChange): string {
   const names = [...values.keys()];
   const verb = [...values.values()].every((value) => value === null) ? 'Unset' : 'Set';
-  const what = `${verb} ${names.length > 2 ? `${names.length} variables` : names.join(' and ')}`;
-  const mtu = rollout === 'mtu' ? Number(values.get('WEAVE_MTU')) || 'default' : undefined;
-  const unlessSettled = (ids: readonly HostAddress[]) => (saved: SavedState) =>
-    ids.every((id) => setState.read(saved).settled?.includes(id))
-      ? 'weave runs with these settings already'
-      : null;
-  const write = (peer: HostConfig, more: Partial<Step>) =>
-    editSettingsSteps(run, peer, {
-      ...more,
-      ...(rollout !== 'reboot' && { undo: undoByRollback }),
-      name: 'set',
-      title: msg`${what} on ${hostRef(peer.address)}`,
-      label: lowerFirst(what),
-      edit: () => assignVariables(values),
-      typed: values,
-    });
+  return names.length > 2 ? `${verb} ${names.length} variables` : `${verb} ${names.join(' and ')}`;
+}
 
+/** Returns the title of the change. It has the new value, if there is only one and it is short. */
+function changeTitle(change: SettingsChange): string {
+  const [value] = change.values.values();
+  const showsValue = change.values.size === 1 && value && value.length <= 24;
+  return showsValue ? `${summarize(change)} to ${value} on all peers` : `${summarize(change)} on all peers`;
+}
+
+/** Returns the lines of the plan: the new values, how they take effect, and what can't be verified. */
+function describeSettings({ values, rollout }: SettingsChange): readonly string[] {
+  const names = [...values.keys()];
+  const lines = [...values].map(([name, value]) =>
+    value === null ? `${name} is removed.` : `${name}=${value}`,
+  );
+  const reasons = new Set(names.flatMap((name) => weaveSettings.get(name)?.why ?? []));
+  lines.push([...reasons, ROLLOUTS[rollout]].join(' '));
+  const hidden = names.filter((name) => !weaveSettings.get(name)?.shownAs);
+  if (hidden.length > 0)
+    lines.push(
+      `Weave doesn't show ${listNames(hidden)}, so the console verifies only that weave starts from the new file.`,
+    );
+  return lines;
+}
+
+function undoAdvice(names: readonly string[]) {
+  const noun = names.length > 1 ? 'values' : 'value';
+  const unset = consoleCommand('set', '--unset', names.join(' '));
+  return msg`Set the old ${noun} again, which the log has. If there was none: ${unset}`;
+}
+
+/** Returns the MTU that the bridges get; undefined if the change leaves it alone. */
+function newMtu({ values, rollout }: SettingsChange): number | 'default' | undefined {
+  if (rollout !== 'mtu') return undefined;
+  return Number(values.get('WEAVE_MTU')) || 'default';
+}
+
+/** Returns the `autoSkipReason` of a restart of these peers. */
+const unlessSettled = (ids: readonly HostAddress[]) => (saved: SavedState) => {
+  const { settled = [] } = setState.read(saved);
+  return ids.every((id) => settled.includes(id)) ? 'weave runs with these settings already' : null;
+};
+
+/** Returns the steps that write the new values into the files of one peer. */
+function writeSteps({ id: run, params }: SetInput, peer: HostConfig, fields: Partial<Step>): readonly Step[] {
+  const what = summarize(params);
+  return editSettingsSteps(run, peer, {
+    ...fields,
+    ...(params.rollout !== 'reboot' && { undo: undoByRollback }),
+    name: 'set',
+    title: msg`${what} on ${hostRef(peer.address)}`,
+    label: lowerFirst(what),
+    edit: () => assignVariables(params.values),
+    typed: params.values,
+  });
+}
+
+/** Returns the checks and steps of a rollout in which one peer after the other gets its files and is restarted. */
+function rollOutInTurns(input: SetInput, members: readonly HostConfig[]) {
+  const { values, rollout } = input.params;
+  const what = summarize(input.params);
   const mustReboot = rollout === 'reboot';
   const rolling = rollingRestart(members, { pauseForReboot: mustReboot, mustReboot });
   const turn = (peer: HostConfig, steps: readonly Step[]): readonly Step[] => {
-    const [id, [stop]] = [peer.address, steps];
+    const id = peer.address;
+    const [stop] = steps;
     const group = stop?.group && {
       ...stop.group,
       title: () => msg`${what} on ${hostRef(id)} and restart it`,
       label: () => lowerFirst(what),
     };
     // The file waits for the same checks as the stop, so that it isn't left ahead of the running weave.
-    const files = write(peer, {
+    const files = writeSteps(input, peer, {
       why: 'The peer keeps its addresses and its data.',
       group,
       preconditions: rolling.clusterIsHealthy,
     });
     return [
       ...files,
-      ...steps.map((one) => ({
-        ...one,
+      ...steps.map((step) => ({
+        ...step,
         group,
         optional: undefined,
         autoSkipReason: unlessSettled([id]),
         postconditions: [
-          ...one.postconditions,
-          ...(commandOf(one)?.weave === 'starts' ? [valuesInUse([id], values)] : []),
+          ...step.postconditions,
+          ...(commandOf(step)?.weave === 'starts' ? [valuesInUse([id], values)] : []),
         ],
       })),
     ];
   };
+  return { ...rolling, steps: (saved: SavedState) => rolling.steps(saved, turn) };
+}
+
+/** Returns the checks and steps of a rollout in which all peers get their files, and then restart together. */
+function rollOutTogether(input: SetInput, members: readonly HostConfig[]) {
+  const { values } = input.params;
+  const what = summarize(input.params);
+  const mtu = newMtu(input.params);
+  const all = hostAddresses(members);
   const together = restartTogether(members, 'It would keep the old value, and be cut off.');
   const apply = {
     id: 'apply',
@@ -103,7 +156,7 @@ const buildChecklist = ({ id: run, members: given, params }: ProcedureInput<Sett
     label: () => 'set MTU',
   };
   const writeAll = members.flatMap((peer) =>
-    write(peer, {
+    writeSteps(input, peer, {
       group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers` },
     }),
   );
@@ -113,17 +166,29 @@ const buildChecklist = ({ id: run, members: given, params }: ProcedureInput<Sett
     autoSkipReason: unlessSettled(all),
     postconditions: [valuesInUse(all, values)],
   });
-  const togetherSteps = (saved: SavedState): readonly Step[] =>
-    mtu
-      ? [
-          ...writeAll,
-          setMtuStep(members, mtu, { id: 'mtu', group: apply, undo: undoByRollback }),
-          ...withMtuRepair(restartAll, members, mtu, saved),
-        ]
-      : [...writeAll, restartAll];
+  const steps = (saved: SavedState): readonly Step[] => {
+    if (!mtu) return [...writeAll, restartAll];
+    return [
+      ...writeAll,
+      setMtuStep(members, mtu, { id: 'mtu', group: apply, undo: undoByRollback }),
+      ...withMtuRepair(restartAll, members, mtu, saved),
+    ];
+  };
+  return { ...together, steps };
+}
 
+/** Builds the steps of `set`: write the files, do what the settings need, and prove that weave runs with them. */
+const buildChecklist = (input: SetInput): Checklist => {
+  const { id: run, params } = input;
+  const { values, rollout } = params;
+  // Whoever resumes may have another order in the config.
+  const members = input.members.toSorted((a, b) => compareNumerically(a.address, b.address));
+  const all = hostAddresses(members);
+  const names = [...values.keys()];
+  const mtu = newMtu(params);
   const isRolling = rollout === 'restart' || rollout === 'reboot';
-  const restart = isRolling ? rolling : together;
+  const restart = isRolling ? rollOutInTurns(input, members) : rollOutTogether(input, members);
+
   const check = preCheck({
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
@@ -142,43 +207,28 @@ const buildChecklist = ({ id: run, members: given, params }: ProcedureInput<Sett
       }),
     }),
   });
-  const [onlyValue] = values.size === 1 ? values.values() : [];
-  const hidden = names.filter((name) => !weaveSettings.get(name)?.shownAs);
+  const finalChecks = [...restart.finalChecks, valuesInUse(all, values)];
+  if (mtu) finalChecks.push(bridgesHaveMtu(all, mtu));
+  const checklist: Checklist = {
+    title: changeTitle(params),
+    about: describeSettings(params),
+    undo: undoAdvice(names),
+    steps: (saved) => [check, ...restart.steps(saved), finalCheck({ preconditions: finalChecks })],
+  };
+  // There is no rollback then: a restart can't bring back what a reboot has changed.
+  if (rollout === 'reboot') return checklist;
+
   return {
-    title: `${what}${onlyValue && onlyValue.length <= 24 ? ` to ${onlyValue}` : ''} on all peers`,
-    about: [
-      ...[...values].map(([name, value]) => (value === null ? `${name} is removed.` : `${name}=${value}`)),
-      [...new Set(names.flatMap((name) => weaveSettings.get(name)?.why ?? [])), ROLLOUTS[rollout]].join(' '),
-      ...(hidden.length > 0
-        ? [
-            `Weave doesn't show ${listNames(hidden)}, so the console verifies only that weave starts from the new file.`,
-          ]
-        : []),
-    ],
-    undo: msg`Set the old ${names.length > 1 ? 'values' : 'value'} again, which the log has. If there was none: ${consoleCommand('set', '--unset', names.join(' '))}`,
-    steps: (saved) => [
-      check,
-      ...(isRolling ? rolling.steps(saved, turn) : togetherSteps(saved)),
-      finalCheck({
-        preconditions: [
-          ...restart.finalChecks,
-          valuesInUse(all, values),
-          ...(mtu ? [bridgesHaveMtu(all, mtu)] : []),
-        ],
-      }),
-    ],
-    // A restart can't bring back what a reboot has changed.
-    ...(rollout !== 'reboot' && {
-      aboutHosts: (context) => describeNoRollback(context, all),
-      rollback: {
-        ...whenToRollBack,
-        title: `Roll back the change of ${names.join(' and ')}`,
-        steps: (saved) => [
-          check,
-          ...settingsRollbackSteps(run, members, saved, mtu && (setState.read(saved).oldMtu ?? 'default')),
-        ],
-      },
-    }),
+    ...checklist,
+    aboutHosts: (context) => describeNoRollback(context, all),
+    rollback: {
+      ...whenToRollBack,
+      title: `Roll back the change of ${names.join(' and ')}`,
+      steps: (saved) => [
+        check,
+        ...settingsRollbackSteps(run, members, saved, mtu && (setState.read(saved).oldMtu ?? 'default')),
+      ],
+    },
   };
 };
 

@@ -29,49 +29,58 @@ import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
 import { captureTargetChanges, updateTargetsSteps } from '../steps/update-targets.ts';
 
-/** Builds the steps of `sync`: copy the target's environment files and unit to the other peers, and enable weave at boot. */
+/** Returns the pre-check of a copy from the peer `from` to the `others`. `ids` has all peers. */
+const syncPreCheck = (from: string, others: readonly HostConfig[], ids: readonly string[]): Step =>
+  preCheck({
+    why: msg`All hosts get the files of ${hostRef(from)}.`,
+    preconditions: [
+      hostsReachable([from]),
+      ...hostAddresses(others).map(warnIfUnreachable),
+      peersComeFromFile([from]),
+      { ...onlyInPlan(sourceHasFiles(from)), precedesLookAhead: true },
+      systemdReadsCopiedFile(ids, () => from),
+      copyFitsDocker(ids, from),
+      { ...sourceListsAllPeers(from, ids), precedesLookAhead: true },
+      onlyInPlan(
+        combineChecks(
+          'own-values',
+          'Every host keeps the values that are its own',
+          others.map((host) => hasHostSpecificValues(() => from, host, 'all')),
+        ),
+      ),
+      onlyInPlan(encryptionKept(from, ids)),
+    ],
+    saveState: (context) => {
+      const peerList = lookUpHost(context, from).facts?.file.peers ?? [];
+      const absentPeers = ids.filter((id) => lookUpHost(context, id).facts === null);
+      return Object.assign(
+        changeState.write({ absentPeers, peerList }),
+        ...hostAddresses(others).map((id) => captureTargetChanges(context, id, peerList)),
+      );
+    },
+  });
+
+/** The group that makes all copies of environment files one question. */
+const files = {
+  id: 'files',
+  title: (hosts: number) => `Copy the config file to ${hosts} hosts`,
+  label: () => 'copy config file',
+};
+
+/**
+ * Builds the steps of `sync`: copy the target's environment files and unit to the other peers, and enable
+ * weave at boot.
+ */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { id: run, members } = plan;
   const from = plan.target.address;
   const ids = hostAddresses(members);
   const others = plan.others.map((host) => withLayoutOf(host, plan.target));
-  const files = {
-    id: 'files',
-    title: (hosts: number) => `Copy the config file to ${hosts} hosts`,
-    label: () => 'copy config file',
-  };
   return {
     title: msg`Sync config from ${hostRef(from)}`,
     hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
     steps: (saved) => [
-      preCheck({
-        why: msg`All hosts get the files of ${hostRef(from)}.`,
-        preconditions: [
-          hostsReachable([from]),
-          ...hostAddresses(others).map(warnIfUnreachable),
-          peersComeFromFile([from]),
-          { ...onlyInPlan(sourceHasFiles(from)), precedesLookAhead: true },
-          systemdReadsCopiedFile(ids, () => from),
-          copyFitsDocker(ids, from),
-          { ...sourceListsAllPeers(from, ids), precedesLookAhead: true },
-          onlyInPlan(
-            combineChecks(
-              'own-values',
-              'Every host keeps the values that are its own',
-              others.map((host) => hasHostSpecificValues(() => from, host, 'all')),
-            ),
-          ),
-          onlyInPlan(encryptionKept(from, ids)),
-        ],
-        saveState: (context) => {
-          const peerList = lookUpHost(context, from).facts?.file.peers ?? [];
-          const absentPeers = ids.filter((id) => lookUpHost(context, id).facts === null);
-          return Object.assign(
-            changeState.write({ absentPeers, peerList }),
-            ...hostAddresses(others).map((id) => captureTargetChanges(context, id, peerList)),
-          );
-        },
-      }),
+      syncPreCheck(from, others, ids),
       copyEnvironmentFileStep(run, plan.target, {
         from,
         title: msg`Remove the byte order mark on ${hostRef(from)}`,
@@ -121,10 +130,11 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
 };
 
 /** Returns the `optional` text of a host's steps, which says what skipping them means. */
-const skipNote = ({ address: id }: HostConfig, saved: SavedState): Message =>
-  changeState.read(saved).absentPeers?.includes(id)
-    ? msg`${hostRef(id)} is away. When it is back, give it the same files: ${consoleCommand('sync')}`
-    : msg`${hostRef(id)} stays as it is`;
+const skipNote = ({ address: id }: HostConfig, saved: SavedState): Message => {
+  if (changeState.read(saved).absentPeers?.includes(id))
+    return msg`${hostRef(id)} is away. When it is back, give it the same files: ${consoleCommand('sync')}`;
+  return msg`${hostRef(id)} stays as it is`;
+};
 
 /** Returns the step that enables weave at boot on a host, without starting it. */
 const enableUnitStep = (host: HostConfig, saved: SavedState): Step => {

@@ -65,7 +65,10 @@ import { rollbackParams, upgradeParams } from './params/upgrade.ts';
 /** `wasTried`: several peers ran the new version at the pre-check, so nobody is asked to judge a trial. */
 const upgradeState = defineState({ wasTried: flagField('tried') });
 
-/** The restart of one peer in an upgrade. With `isDown` the peer is out of service anyway, so its stop loses nothing. */
+/**
+ * The restart of one peer in an upgrade. With `isDown` the peer is out of service anyway, so its stop loses
+ * nothing.
+ */
 type Turn = Restart & { readonly isDown: boolean };
 
 /** Returns the checks that the peer has the target's script installed and runs its version. */
@@ -81,9 +84,9 @@ const isOnTarget = (context: CheckContext, id: HostAddress, target: TargetReleas
  * Wraps a check so that it passes for a peer that is on the target already. An upgrade can thus start anew at any time,
  * and does only the rest.
  */
-const unlessOnTarget = (id: HostAddress, target: TargetRelease, one: Check): Check =>
-  checkOn([...(one.reads ?? []), ...readsOn([id], 'upgrade')], one.id, one.title, (context) =>
-    isOnTarget(context, id, target) ? null : one.run(context),
+const unlessOnTarget = (id: HostAddress, target: TargetRelease, original: Check): Check =>
+  checkOn([...(original.reads ?? []), ...readsOn([id], 'upgrade')], original.id, original.title, (context) =>
+    isOnTarget(context, id, target) ? null : original.run(context),
   );
 
 /**
@@ -139,14 +142,18 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
   });
   const start = startAsSamePeerStep(turn);
   const what = msg`${isBack ? 'Roll back' : 'Upgrade'} ${hostRef(id)}`;
+  const undoCommand = isBack ? consoleCommand('upgrade') : consoleCommand('upgrade', '--back');
   return [
-    { ...stop, postconditions: stop.postconditions.map((one) => unlessOnTarget(id, target, one)) },
+    {
+      ...stop,
+      postconditions: stop.postconditions.map((condition) => unlessOnTarget(id, target, condition)),
+    },
     swap,
     { ...start, postconditions: [...start.postconditions, ...onTargetChecks(id, target)] },
   ].map((one) => ({
     ...one,
     group: restartGroup(turn, lowerFirst(what), msg`${what} to ${target.version}`),
-    undo: undoByHand(msg`${consoleCommand('upgrade', ...(isBack ? [] : ['--back']))}.`),
+    undo: undoByHand(msg`${undoCommand}.`),
     abandon: { ...one.abandon, rollsBack: !isBack },
   }));
 };
@@ -170,100 +177,128 @@ const trialStep = (id: HostAddress, { version }: TargetRelease): Step =>
     undo: nothingToUndo(),
   });
 
-/**
- * Returns the function that builds the steps that bring each peer in turn to the script at `place`: `weave.new` or
- * `weave.old`.
- */
-const checklistBuilder =
-  (place: TargetRelease['place']) =>
-  ({ members, knownHosts: known, params: upgrade }: ProcedureInput<UpgradeTarget>): Checklist => {
-    const target = { ...upgrade.release, place };
-    const isDown = (id: HostAddress) => upgrade.down.includes(id);
-    // Peers that are down come first, then by address. The config's order won't do, since whoever resumes may have another.
-    const peers = members
-      .filter(({ address }) => address === (upgrade.only ?? address))
-      .sort(
-        ({ address: a }, { address: b }) => Number(isDown(b)) - Number(isDown(a)) || compareNumerically(a, b),
-      );
-    const [all, changed] = [hostAddresses(members), hostAddresses(peers)];
-    const upAfter = (turns: number) =>
-      all.filter((id) => !isDown(id) || changed.slice(0, turns).includes(id));
-    const buildTurn = (peer: HostConfig, turnsBefore: number): Turn => {
-      const up = upAfter(turnsBefore);
-      const rest = all.filter((id) => id !== peer.address);
-      return {
-        peer,
-        others: rest.filter((id) => up.includes(id)),
-        absent: rest.filter((id) => !up.includes(id)),
-        isDown: isDown(peer.address),
-        isTurn: true,
-      };
-    };
-    const turns = peers.map(buildTurn);
-    const source = known.filter(({ address }) => upgrade.source === 'host' && address === upgrade.from);
-    const hosts = [...source, ...members.filter(({ address }) => !hostAddresses(source).includes(address))];
-    const steps = [
-      preCheck({
-        why: `Weave ${target.version} must be able to start on every peer. Until then, no peer is stopped.`,
-        preconditions: [
-          ...targetReleaseCompatible(changed, target),
-          ...strictHealthChecks(upAfter(0)),
-          ...(upAfter(0).length === 0 ? [] : sameNetworkSettings(upAfter(0), { version: false })),
-          checkRule(passwordRule, all),
-          combineChecks(
-            'come-back',
-            'Every peer can be stopped, and comes back as it is',
-            turns.flatMap((turn) => [
-              ...(turn.isDown ? [] : stopChecks(turn)),
-              ...comeBackChecks(buildTurn(turn.peer, 0)),
-            ]),
-          ),
-          ...targetStartChecks(changed, target),
-          warnOfRiskyStart(changed),
-          warnOfClosedPorts(changed, all),
-          warnOfOnlyRelay(changed),
-          hasRoomForImages(changed, imagesOfTarget(target)),
-          ...(place === 'old' ? [targetScriptPresent(changed, target)] : []),
-          withReads(
-            readsOn(changed, 'upgrade'),
-            warnOfContainerOutage(changed, {
-              mayReboot: false,
-              isSpared: (context, id) => isOnTarget(context, id, target),
-            }),
-          ),
-          ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
-        ],
-        saveState: (context) => {
-          const upgraded = changed.filter((id) => isOnTarget(context, id, target));
-          const wasTried = upgraded.length > 1 || undefined;
-          return { ...upgradeState.write({ wasTried }), ...captureBeforeRestarts(context, turns) };
-        },
-      }),
-      ...distributeReleaseSteps(peers, { upgrade, target, donors: hosts }),
-      ...turns.flatMap((turn, index) => [
-        ...turnSteps(turn, target, index === 0 ? changed : [turn.peer.address]),
-        ...(index === 0 && turns.length > 1 && place === 'new' ? [trialStep(turn.peer.address, target)] : []),
-      ]),
-      finalCheck({
-        abandon: { safe: 'always' },
-        preconditions: [
-          ...strictHealthChecks(upAfter(turns.length)),
-          ...changed.flatMap((id) => [runsVersion(id, target), addressesRestored(id, { exactly: true })]),
-        ],
-      }),
-    ];
-    const origin = upgrade.source === 'download' ? downloadUrl(target.version) : describeSource(upgrade);
-    return {
-      title: msg`${place === 'old' ? 'Roll back' : 'Upgrade'} ${upgrade.only ? hostRef(upgrade.only) : 'all peers'} to weave ${target.version}`,
-      about: [
-        ...(place === 'old' ? [] : [msg`From: ${origin}`, `sha256: ${target.digest}`]),
-        describeReleaseDefaults(target),
-      ],
-      target: upgrade.only ?? null,
-      hosts,
-      steps: () => steps,
-    };
+/** Returns the turn of `peer`, at a time when only the peers `up` are expected to run. */
+function buildTurn(peer: HostConfig, all: readonly HostAddress[], up: readonly HostAddress[]): Turn {
+  const rest = all.filter((id) => id !== peer.address);
+  return {
+    peer,
+    others: rest.filter((id) => up.includes(id)),
+    absent: rest.filter((id) => !up.includes(id)),
+    isDown: !up.includes(peer.address),
+    isTurn: true,
   };
+}
+
+/**
+ * Returns the peers to upgrade: those that are down, then the others, each by address. The config's order
+ * won't do, since whoever resumes may have another.
+ */
+function peersInTurnOrder(
+  members: readonly HostConfig[],
+  { only, down }: UpgradeTarget,
+): readonly HostConfig[] {
+  const chosen = members.filter(({ address }) => only === undefined || address === only);
+  const sorted = chosen.toSorted((a, b) => compareNumerically(a.address, b.address));
+  const isDown = ({ address }: HostConfig) => down.includes(address);
+  return [...sorted.filter(isDown), ...sorted.filter((peer) => !isDown(peer))];
+}
+
+/** Returns the pre-check of an upgrade. `up` has those of `all` peers that run before it. */
+function upgradePreCheck(
+  turns: readonly Turn[],
+  target: TargetRelease,
+  all: readonly HostAddress[],
+  up: readonly HostAddress[],
+): Step {
+  const changed = turns.map(({ peer }) => peer.address);
+  return preCheck({
+    why: `Weave ${target.version} must be able to start on every peer. Until then, no peer is stopped.`,
+    preconditions: [
+      ...targetReleaseCompatible(changed, target),
+      ...strictHealthChecks(up),
+      ...(up.length === 0 ? [] : sameNetworkSettings(up, { version: false })),
+      checkRule(passwordRule, all),
+      combineChecks(
+        'come-back',
+        'Every peer can be stopped, and comes back as it is',
+        turns.flatMap((turn) => [
+          ...(turn.isDown ? [] : stopChecks(turn)),
+          ...comeBackChecks(buildTurn(turn.peer, all, up)),
+        ]),
+      ),
+      ...targetStartChecks(changed, target),
+      warnOfRiskyStart(changed),
+      warnOfClosedPorts(changed, all),
+      warnOfOnlyRelay(changed),
+      hasRoomForImages(changed, imagesOfTarget(target)),
+      ...(target.place === 'old' ? [targetScriptPresent(changed, target)] : []),
+      withReads(
+        readsOn(changed, 'upgrade'),
+        warnOfContainerOutage(changed, {
+          mayReboot: false,
+          isSpared: (context, id) => isOnTarget(context, id, target),
+        }),
+      ),
+      ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
+    ],
+    saveState: (context) => {
+      const upgraded = changed.filter((id) => isOnTarget(context, id, target));
+      const wasTried = upgraded.length > 1 || undefined;
+      return { ...upgradeState.write({ wasTried }), ...captureBeforeRestarts(context, turns) };
+    },
+  });
+}
+
+/** Builds the steps that bring each peer in turn to the script at `place`: `weave.new` or `weave.old`. */
+function buildChecklist(
+  { members, knownHosts, params: upgrade }: ProcedureInput<UpgradeTarget>,
+  place: TargetRelease['place'],
+): Checklist {
+  const target = { ...upgrade.release, place };
+  const peers = peersInTurnOrder(members, upgrade);
+  const all = hostAddresses(members);
+  const changed = hostAddresses(peers);
+  /** Returns the peers that run after this many turns. One that was down runs from its own turn on. */
+  const upAfter = (turnCount: number) =>
+    all.filter((id) => !upgrade.down.includes(id) || changed.slice(0, turnCount).includes(id));
+  const turns = peers.map((peer, index) => buildTurn(peer, all, upAfter(index)));
+  const source = knownHosts.filter(({ address }) => upgrade.source === 'host' && address === upgrade.from);
+  const hosts = [...source, ...members.filter(({ address }) => !hostAddresses(source).includes(address))];
+
+  const hasTrial = turns.length > 1 && place === 'new';
+  const stepsOfTurn = (turn: Turn, index: number): readonly Step[] => {
+    if (index > 0) return turnSteps(turn, target, [turn.peer.address]);
+    // The first peer stops only when all peers have the release.
+    const first = turnSteps(turn, target, changed);
+    return hasTrial ? [...first, trialStep(turn.peer.address, target)] : first;
+  };
+  const steps = [
+    upgradePreCheck(turns, target, all, upAfter(0)),
+    ...distributeReleaseSteps(peers, { upgrade, target, donors: hosts }),
+    ...turns.flatMap(stepsOfTurn),
+    finalCheck({
+      abandon: { safe: 'always' },
+      preconditions: [
+        ...strictHealthChecks(upAfter(turns.length)),
+        ...changed.flatMap((id) => [runsVersion(id, target), addressesRestored(id, { exactly: true })]),
+      ],
+    }),
+  ];
+
+  const verb = place === 'old' ? 'Roll back' : 'Upgrade';
+  const who = upgrade.only ? hostRef(upgrade.only) : 'all peers';
+  const origin = upgrade.source === 'download' ? downloadUrl(target.version) : describeSource(upgrade);
+  return {
+    title: msg`${verb} ${who} to weave ${target.version}`,
+    about: [
+      ...(place === 'old' ? [] : [msg`From: ${origin}`, `sha256: ${target.digest}`]),
+      describeReleaseDefaults(target),
+    ],
+    target: upgrade.only ?? null,
+    hosts,
+    steps: () => steps,
+  };
+}
 
 /** Upgrades weave on all peers, one after the other, with a trial on the first. */
 export const upgradeWeave = defineProcedure({
@@ -276,7 +311,7 @@ export const upgradeWeave = defineProcedure({
   key: { name: 'U', isOffered: ({ peers }) => upgradeProgress(peers) !== null },
   effect: 'restarts-all',
   isIncremental: true,
-  build: checklistBuilder('new'),
+  build: (input) => buildChecklist(input, 'new'),
 });
 
 /** Rolls an upgrade back, on all peers or on one: the same steps with the script `weave.old`. */
@@ -294,5 +329,5 @@ export const rollBackUpgrade = defineProcedure({
   params: rollbackParams,
   effect: 'restarts-all',
   isIncremental: true,
-  build: checklistBuilder('old'),
+  build: (input) => buildChecklist(input, 'old'),
 });

@@ -7,15 +7,16 @@ import { displayPath } from '../../host/files/unit-directives.ts';
 import { redactUnit } from '../../host/files/unit-redaction.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
-import { type CheckContext, isBlocking } from '../checks/check.ts';
+import { type CheckContext, type CheckRecord, isBlocking } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { shownPath } from '../describe/effects.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
 import { outageOf } from '../describe/risks.ts';
 import { fullTitle, hostName, runNames } from '../describe/titles.ts';
+import type { Run } from '../engine/run.ts';
 import { buildStages, stageNumber } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
-import { hostAddresses, stepCommands, stepDiff, stepHosts, stepUndo } from '../steps/step.ts';
+import { hostAddresses, type Step, stepCommands, stepDiff, stepHosts, stepUndo } from '../steps/step.ts';
 import type { PlanContent } from './plan-schema.ts';
 
 const stepKinds = { command: 'command', human: 'manual', 'check-only': 'check' } as const;
@@ -49,64 +50,84 @@ const scriptLines = ({ setup }: HostFacts): string[] =>
     key.startsWith('Script') ? describeHiddenNames(value) : [],
   );
 
-/** Returns a plan as data. Its texts name hosts by address, so that they are the same on every machine. */
+/** Renders a message with hosts as addresses, so that it is the same on every machine. */
+const portableText = (run: Run, message: Message): string => render(message, { path: runNames(run).path });
+
+function stepContent(
+  run: Run,
+  context: CheckContext,
+  step: Step,
+  number: number | null,
+): PlanContent['steps'][number] {
+  return {
+    id: step.id,
+    number,
+    title: portableText(run, step.title),
+    kind: stepKinds[step.action.kind],
+    hosts: [...stepHosts(step)],
+    commands: stepCommands(step, context).map(({ on, command }) => ({
+      host: on,
+      says: command.says ?? null,
+      script: command.name,
+      arguments: [...command.args],
+      inputFrom: command.feed?.from ?? null,
+    })),
+    instruction: step.action.kind === 'human' ? portableText(run, step.action.instruction) : null,
+    file: shownPath(run, step) ?? null,
+    diff: [...(stepDiff(step, context)?.lines ?? [])],
+    irreversible: stepUndo(step, context).kind === 'impossible',
+    ...(step.isRestore && { varies: true }),
+  };
+}
+
+function checkContent(run: Run, result: CheckRecord): PlanContent['checks'][number] {
+  const { check, level, because, details = [], varies = false } = result;
+  return {
+    id: check,
+    level,
+    text: portableText(run, because),
+    ...(level === 'warn' && { parts: storedParts(because, { path: runNames(run).path }) }),
+    details: details.map((detail) => portableText(run, detail)),
+    varies,
+  };
+}
+
+function hostContent(run: Run, context: CheckContext, address: string): PlanContent['hosts'][number] {
+  const { report, facts } = lookUpHost(context, address);
+  return {
+    address,
+    name: hostName(run, address),
+    isPeer: context.view.peers.some(({ id }) => id === address),
+    weave: report && { peerName: report.name, version: report.version },
+    files: facts && startupFiles(facts),
+    ...(facts && { scriptLines: scriptLines(facts) }),
+  };
+}
+
+/** Returns a plan as data, for a review and for the comparison before it is applied. */
 export const planContent = (procedure: Procedure, given: CheckContext): PlanContent => {
   const run = plannedRun(procedure, given);
   const context = run.context ?? given;
-  const say = (message: Message) => render(message, { path: runNames(run).path });
   const checks = runFirstPreconditions(procedure, given);
-  const peers = context.view.peers.map(({ id }) => id);
+  const warnings = checks.filter(({ level }) => level === 'warn');
+  const addresses = new Set([...context.view.peers.map(({ id }) => id), ...hostAddresses(procedure.hosts)]);
   const stages = buildStages(run);
   return {
     title: fullTitle(run),
     cluster: context.view.cluster,
     procedure: procedure.kind,
-    about: aboutLines(run).map(say),
+    about: aboutLines(run).map((line) => portableText(run, line)),
     blocked: checks.some(isBlocking),
-    warnings: [...new Set(checks.flatMap(({ level, because }) => (level === 'warn' ? say(because) : [])))],
-    steps: stages.flatMap((stage) =>
-      stage.steps.map((step) => ({
-        id: step.id,
-        number: stageNumber(stages, stage) ?? null,
-        title: say(step.title),
-        kind: stepKinds[step.action.kind],
-        hosts: [...stepHosts(step)],
-        commands: stepCommands(step, context).map(({ on, command }) => ({
-          host: on,
-          says: command.says ?? null,
-          script: command.name,
-          arguments: [...command.args],
-          inputFrom: command.feed?.from ?? null,
-        })),
-        instruction: step.action.kind === 'human' ? say(step.action.instruction) : null,
-        file: shownPath(run, step) ?? null,
-        diff: [...(stepDiff(step, context)?.lines ?? [])],
-        irreversible: stepUndo(step, context).kind === 'impossible',
-        ...(step.isRestore && { varies: true }),
-      })),
-    ),
+    warnings: [...new Set(warnings.map(({ because }) => portableText(run, because)))],
+    steps: stages.flatMap((stage) => {
+      const number = stageNumber(stages, stage) ?? null;
+      return stage.steps.map((step) => stepContent(run, context, step, number));
+    }),
     outages: stages.flatMap((stage) => {
       const outage = outageOf(run, stage.steps);
       return outage ? { step: stageNumber(stages, stage) ?? null, ...outage, hosts: [...outage.hosts] } : [];
     }),
-    checks: checks.map(({ check, level, because, details = [], varies = false }) => ({
-      id: check,
-      level,
-      text: say(because),
-      ...(level === 'warn' && { parts: storedParts(because, { path: runNames(run).path }) }),
-      details: details.map(say),
-      varies,
-    })),
-    hosts: [...new Set([...peers, ...hostAddresses(procedure.hosts)])].map((address) => {
-      const { report, facts } = lookUpHost(context, address);
-      return {
-        address,
-        name: hostName(run, address),
-        isPeer: peers.includes(address),
-        weave: report && { peerName: report.name, version: report.version },
-        files: facts && startupFiles(facts),
-        ...(facts && { scriptLines: scriptLines(facts) }),
-      };
-    }),
+    checks: checks.map((result) => checkContent(run, result)),
+    hosts: [...addresses].map((address) => hostContent(run, context, address)),
   };
 };

@@ -11,7 +11,7 @@ type Step = PlanContent['steps'][number];
 type Check = PlanContent['checks'][number];
 
 /** The most lines that are shown of all differences. */
-const MOST_LINES = 500;
+const MAX_LINES = 500;
 
 /** One difference: what differs, on which host, and its lines as they were and as they are. */
 type Difference = { readonly what: string; readonly on?: string; readonly lines?: readonly string[] };
@@ -49,38 +49,47 @@ const compareFile = (
 
 /** Pairs the items of two lists by their keys. */
 const pair = <T>(was: readonly T[], is: readonly T[], keyOf: (one: T) => string) => {
-  const [before, after] = [Map.groupBy(was, keyOf), Map.groupBy(is, keyOf)];
-  return [...new Set([...before.keys(), ...after.keys()])].map(
-    (key) => [key, before.get(key)?.[0], after.get(key)?.[0]] as const,
-  );
+  const before = Map.groupBy(was, keyOf);
+  const after = Map.groupBy(is, keyOf);
+  const keys = new Set([...before.keys(), ...after.keys()]);
+  return [...keys].map((key) => ({ key, planned: before.get(key)?.[0], current: after.get(key)?.[0] }));
 };
 
-const hostDifferences = (on: string, was?: Host, is?: Host): readonly Difference[] => {
-  if (!was || !is || was.isPeer !== is.isPeer) {
-    if (was?.isPeer || is?.isPeer) return [{ what: is?.isPeer ? 'New peer' : 'No longer a peer', on }];
-    return [{ what: is ? 'New in the change' : 'No longer in the change', on }];
-  }
-  const files = was.files && is.files ? pair(was.files, is.files, ({ path }) => path) : [];
-  const weaveLines = ({ peerName, version }: NonNullable<Host['weave']>) => [
+function weaveDifferences(on: string, was: Host['weave'], is: Host['weave']): readonly Difference[] {
+  const describe = ({ peerName, version }: NonNullable<Host['weave']>) => [
     `peer name ${peerName}`,
     `version ${version}`,
   ];
-  return [
-    ...(was.weave && is.weave
-      ? compareLines({ what: 'Weave differs', on }, weaveLines(was.weave), weaveLines(is.weave))
-      : []),
-    ...(!was.weave === !is.weave
-      ? []
-      : [{ what: `Weave ${is.weave ? 'now answers' : 'no longer answers'}`, on }]),
-    ...(!was.files === !is.files ? [] : [{ what: `${is.files ? 'Can now' : 'Can no longer'} be read`, on }]),
-    ...files.flatMap(([path, old, now]) => {
-      const current = (old?.linesAsUsed && now?.linesAsUsed) ?? now?.lines;
-      return compareFile(path, on, old?.linesAsUsed ?? old?.lines ?? [], current ?? []);
-    }),
-    ...(was.scriptLines && is.scriptLines
-      ? compareFile("A script of weave's unit", on, was.scriptLines, is.scriptLines)
-      : []),
+  if (was && is) return compareLines({ what: 'Weave differs', on }, describe(was), describe(is));
+  if (was) return [{ what: 'Weave no longer answers', on }];
+  if (is) return [{ what: 'Weave now answers', on }];
+  return [];
+}
+
+function fileDifferences(on: string, was: Host['files'], is: Host['files']): readonly Difference[] {
+  if (!was && !is) return [];
+  if (!was) return [{ what: 'Can now be read', on }];
+  if (!is) return [{ what: 'Can no longer be read', on }];
+  return pair(was, is, ({ path }) => path).flatMap(({ key: path, planned, current }) => {
+    // Like is compared with like: a saved plan may lack `linesAsUsed`.
+    if (!planned?.linesAsUsed) return compareFile(path, on, planned?.lines ?? [], current?.lines ?? []);
+    return compareFile(path, on, planned.linesAsUsed, current?.linesAsUsed ?? current?.lines ?? []);
+  });
+}
+
+const hostDifferences = (on: string, was?: Host, is?: Host): readonly Difference[] => {
+  if (is?.isPeer && !was?.isPeer) return [{ what: 'New peer', on }];
+  if (was?.isPeer && !is?.isPeer) return [{ what: 'No longer a peer', on }];
+  if (!is) return [{ what: 'No longer in the change', on }];
+  if (!was) return [{ what: 'New in the change', on }];
+
+  const differences = [
+    ...weaveDifferences(on, was.weave, is.weave),
+    ...fileDifferences(on, was.files, is.files),
   ];
+  if (was.scriptLines && is.scriptLines)
+    differences.push(...compareFile("A script of weave's unit", on, was.scriptLines, is.scriptLines));
+  return differences;
 };
 
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
@@ -99,21 +108,32 @@ const checkDifferences = (reviewed: Reviewed, { checks: is }: PlanContent): read
   return [...onlyIn(is, was, 'The checks now say'), ...onlyIn(was, is, 'The checks no longer say')];
 };
 
-/** Returns what a step does, as lines. With `isExact`, a command has the arguments of its script. */
-const effectOf = (
-  { commands, diff, file, instruction, hosts }: Step,
-  isExact: boolean,
-): readonly string[] => [
-  ...diff,
-  ...(instruction === null ? [] : [instruction]),
-  ...commands.flatMap(({ host, says, script, arguments: words, inputFrom }) => {
-    const exact = [script, ...words, ...(inputFrom === null ? [] : [`< ${inputFrom}`])].join(' ');
-    const line = isExact ? exact : says;
-    return line === null ? [] : `$ ${line}${commands.length > 1 ? `   # ${host}` : ''}`;
-  }),
-  ...(isExact && file !== null ? [`file ${file}`] : []),
-  ...(isExact ? hosts.map((host) => `on ${host}`) : []),
-];
+/**
+ * How much of a step is compared: what the plan shows, or also the arguments of its scripts, its file and its
+ * hosts.
+ */
+type Detail = 'shown' | 'exact';
+
+function commandText(command: Step['commands'][number], detail: Detail): string | null {
+  if (detail === 'shown') return command.says;
+  const words = [command.script, ...command.arguments];
+  if (command.inputFrom !== null) words.push(`< ${command.inputFrom}`);
+  return words.join(' ');
+}
+
+/** Returns what a step does, as lines. */
+function effectOf({ commands, diff, file, instruction, hosts }: Step, detail: Detail): readonly string[] {
+  const lines = [...diff];
+  if (instruction !== null) lines.push(instruction);
+  for (const command of commands) {
+    const text = commandText(command, detail);
+    const hostNote = commands.length > 1 ? `   # ${command.host}` : '';
+    if (text !== null) lines.push(`$ ${text}${hostNote}`);
+  }
+  if (detail === 'shown') return lines;
+  if (file !== null) lines.push(`file ${file}`);
+  return [...lines, ...hosts.map((host) => `on ${host}`)];
+}
 
 const stepDifferences = (was?: Step, is?: Step): readonly Difference[] => {
   // A saved plan can't exempt a step that will run.
@@ -122,35 +142,36 @@ const stepDifferences = (was?: Step, is?: Step): readonly Difference[] => {
     const step = is ?? was;
     // Checks come and go with the steps that they prove.
     if (step === undefined || step.kind === 'check') return [];
-    return [{ what: is ? 'New step' : 'No longer needed', on: step.title, lines: effectOf(step, false) }];
+    return [{ what: is ? 'New step' : 'No longer needed', on: step.title, lines: effectOf(step, 'shown') }];
   }
-  const compare = (isExact: boolean) =>
-    compareLines({ what: 'Step differs', on: is.title }, effectOf(was, isExact), effectOf(is, isExact));
-  const shown = compare(false);
-  return shown.length > 0 ? shown : compare(true);
+  const compare = (detail: Detail) =>
+    compareLines({ what: 'Step differs', on: is.title }, effectOf(was, detail), effectOf(is, detail));
+  const shown = compare('shown');
+  return shown.length > 0 ? shown : compare('exact');
 };
 
 /**
- * Describes how the plan of this moment differs from a reviewed one, as lines to show; none if the reviewed plan holds. Hosts,
- * checks and steps are matched by their ids, so their order is no difference.
+ * Describes how the plan of this moment differs from a reviewed one, as lines to show; none if the reviewed
+ * plan holds. Hosts, checks and steps are matched by their ids, so their order is no difference.
  */
 export const planDifferences = (was: Reviewed, is: PlanContent): readonly string[] => {
-  const names = new Map(
-    [...was.hosts, ...is.hosts].flatMap((one) =>
-      one.name === one.address ? [] : [[one.address, `${one.name} (${one.address})`] as const],
-    ),
-  );
+  const names = new Map<string, string>();
+  for (const { name, address } of [...was.hosts, ...is.hosts]) {
+    if (name !== address) names.set(address, `${name} (${address})`);
+  }
+  const hosts = pair(was.hosts, is.hosts, ({ address }) => address);
+  const steps = pair(was.steps, is.steps, ({ id }) => id);
   const all: readonly Difference[] = [
     ...compareLines({ what: 'The kind of change differs' }, [was.procedure], [is.procedure]),
-    ...pair(was.hosts, is.hosts, ({ address }) => address).flatMap((one) => hostDifferences(...one)),
+    ...hosts.flatMap(({ key, planned, current }) => hostDifferences(key, planned, current)),
     ...checkDifferences(was, is),
-    ...pair(was.steps, is.steps, ({ id }) => id).flatMap(([, old, now]) => stepDifferences(old, now)),
+    ...steps.flatMap(({ planned, current }) => stepDifferences(planned, current)),
   ];
   const shown = groupsBy(all, ({ what, lines }) => JSON.stringify([what, lines])).flatMap((same) => {
     const [{ what, lines = [] }] = same;
     const places = same.flatMap(({ on }) => (on === undefined ? [] : (names.get(on) ?? on)));
     return [`${what}: ${places.join(', ')}`.trimEnd(), ...lines.map((line) => `  ${line}`)];
   });
-  const rest = shown.length > MOST_LINES ? [`And ${shown.length - MOST_LINES} more lines.`] : [];
-  return [...shown.slice(0, MOST_LINES).map((line) => clean(line)), ...rest];
+  const rest = shown.length > MAX_LINES ? [`And ${shown.length - MAX_LINES} more lines.`] : [];
+  return [...shown.slice(0, MAX_LINES).map((line) => clean(line)), ...rest];
 };

@@ -18,7 +18,10 @@ const withHostLists = (parts: readonly Part[]): readonly (string | string[])[] =
   return items.map((item) => (Array.isArray(item) ? item.sort() : item));
 };
 
-/** Returns the words of a text that no rewording changes: numbers, addresses, paths, options and the names of variables. */
+/**
+ * Returns the words of a text that no rewording changes: numbers, addresses, paths, options and the names of
+ * variables.
+ */
 const valuesIn = (text: string): readonly string[] =>
   text
     .split(/[\s,;()"]+/)
@@ -26,8 +29,9 @@ const valuesIn = (text: string): readonly string[] =>
     .map((word) => word.replace(/[.:]$/, ''));
 
 /**
- * Returns the function that gives equal keys to warnings that say the same. Another release may have other words for a warning, so
- * then only its hosts and values count. A plan of 0.3.0 has only texts, so the hosts are then found in those of both plans.
+ * Returns the function that gives equal keys to warnings that say the same. Another release may have other
+ * words for a warning, so then only its hosts and values count. A plan of 0.3.0 has only texts, so the hosts
+ * are then found in those of both plans.
  */
 export const createWarningKey = (reviewed: PlanContent, isSameRelease: boolean) => {
   const hasParts = reviewed.checks.every(({ level, parts }) => level !== 'warn' || parts);

@@ -60,7 +60,10 @@ const correctPeerListStep = (
   });
 };
 
-/** Returns the step that adds to PEERS on one peer those of `members` that it lacks. `optional` says what a skip means. */
+/**
+ * Returns the step that adds to PEERS on one peer those of `members` that it lacks. `optional` says what a
+ * skip means.
+ */
 export const completePeerListStep = (
   run: string,
   peer: HostConfig,
@@ -71,19 +74,20 @@ export const completePeerListStep = (
     const listed = resolvePeerList(context, list);
     const missing = members.filter((id) => !listed.includes(id));
     // Weave needs no entry for the host itself.
-    return missing.every((id) => id === peer.address)
-      ? list
-      : [...list, ...missing.map((id) => listEntryFor(context.view, id))];
+    if (missing.every((id) => id === peer.address)) return list;
+    return [...list, ...missing.map((id) => listEntryFor(context.view, id))];
   };
   return correctPeerListStep(run, peer, complete, { optional, autoSkipReason: skipIfAbsent(peer.address) });
 };
 
 /** Returns the step that replaces a host's old address in PEERS on one peer. The entry keeps its place and its port. */
 export const replaceInPeerListStep = (run: string, peer: HostConfig, { from, to }: AddressChange): Step => {
-  const replace: Correction = (_, list) =>
-    list.some((entry) => hostPart(entry) === from)
-      ? [...new Set(list.map((entry) => (hostPart(entry) === from ? to + portSuffix(entry) : entry)))]
-      : list;
+  const isOld = (entry: string) => hostPart(entry) === from;
+  const replace: Correction = (_, list) => {
+    if (!list.some(isOld)) return list;
+    const replaced = list.map((entry) => (isOld(entry) ? to + portSuffix(entry) : entry));
+    return [...new Set(replaced)];
+  };
   return correctPeerListStep(run, peer, replace, {
     optional: (context) =>
       lookUpHost(context, peer.address).problem &&

@@ -23,8 +23,8 @@ import { disableUnitStep } from './unit.ts';
 const onlyIfGone = 'only if the host will be deleted or reinstalled';
 
 /**
- * Returns the parts of a change in which the other peers take over the addresses of the dead target. `isReinstalled`: a new
- * installation has its address now.
+ * Returns the parts of a change in which the other peers take over the addresses of the dead target.
+ * `isReinstalled`: a new installation has its address now.
  */
 export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isReinstalled = false) => {
   const id = target.address;

@@ -22,7 +22,10 @@ type EditOptions = Partial<Step> & {
   readonly isPrivate?: (text: string, context: CheckContext) => boolean;
   /** The values of the edit that are no secret, which the diff shows. */
   readonly typed?: Assignments;
-  /** What must be read for the edit, besides the usual facts of the host. Its postcondition needs that before the step's turn. */
+  /**
+   * What must be read for the edit, besides the usual facts of the host. Its postcondition needs that before
+   * the step's turn.
+   */
   readonly editReads?: Check['reads'];
 };
 
@@ -36,8 +39,10 @@ export const editSettingsSteps = (
     const id = peer.address;
     const fileOf = (context: CheckContext) => findFile(lookUpHost(context, id).facts, path);
     const text = (context: CheckContext) => {
-      const [{ facts }, file] = [lookUpHost(context, id), fileOf(context)];
-      return (facts && file && edit(context)?.(facts, file)) ?? null;
+      const { facts } = lookUpHost(context, id);
+      const file = fileOf(context);
+      if (!facts || !file) return null;
+      return edit(context)?.(facts, file) ?? null;
     };
     const mustBePrivate = (context: CheckContext) => isPrivate?.(text(context) ?? '', context) === true;
     const { written, action, undo } = environmentFileEdit(run, peer, {
@@ -59,13 +64,13 @@ export const editSettingsSteps = (
       id,
       'private',
       msg`Only its owner can read the file on ${hostRef(id)}`,
-      (_, context) =>
-        !mustBePrivate(context) || fileOf(context)?.mode === '600'
-          ? null
-          : msg`${path} on ${hostRef(id)} doesn't have mode 600.`,
+      (_, context) => {
+        if (!mustBePrivate(context) || fileOf(context)?.mode === '600') return null;
+        return msg`${path} on ${hostRef(id)} doesn't have mode 600.`;
+      },
     );
     return step({
-      id: `${name}${index === 0 ? '' : `-${index + 1}`}:${id}`,
+      id: index === 0 ? `${name}:${id}` : `${name}-${index + 1}:${id}`,
       why: 'Weave reads the file at its next start.',
       on: id,
       undo,
@@ -76,7 +81,10 @@ export const editSettingsSteps = (
     });
   });
 
-/** Returns the steps that bring back the files which the change `run` has replaced. A host that is away may be skipped. */
+/**
+ * Returns the steps that bring back the files which the change `run` has replaced. A host that is away may be
+ * skipped.
+ */
 export const restoreSettingsSteps = (
   run: string,
   members: readonly HostConfig[],
@@ -91,17 +99,17 @@ export const restoreSettingsSteps = (
         edit: () => restoreBackup(run),
         editReads: readsOn([peer.address], 'backups'),
         optional: (context) => awayReason(context, peer.address, run),
-        saveState: (context) =>
-          awayReason(context, peer.address, run) === null
-            ? {}
-            : changeState.write({ absentPeers: [...acceptedAbsentPeers(context), peer.address] }),
+        saveState: (context) => {
+          if (awayReason(context, peer.address, run) === null) return {};
+          return changeState.write({ absentPeers: [...acceptedAbsentPeers(context), peer.address] });
+        },
         ...given,
       }),
     )
     // One question covers all hosts, so the first step reads them all.
-    .map((one, at) => (at > 0 ? one : { ...one, reads: readsOn(hostAddresses(members)) }));
+    .map((one, index) => (index > 0 ? one : { ...one, reads: readsOn(hostAddresses(members)) }));
 
-const awayReason = (context: CheckContext, id: HostAddress, run: string): Message | null =>
-  lookUpHost(context, id).problem === null
-    ? null
-    : msg`${hostRef(id)} is away; before weave starts there, copy back its files that end in .weave-console-${run}`;
+const awayReason = (context: CheckContext, id: HostAddress, run: string): Message | null => {
+  if (lookUpHost(context, id).problem === null) return null;
+  return msg`${hostRef(id)} is away; before weave starts there, copy back its files that end in .weave-console-${run}`;
+};

@@ -50,15 +50,37 @@ type FileEditOptions = {
   readonly text: (context: CheckContext) => string | null;
   /** Returns whether the file gets mode 600 even if it exists with another, because a secret is written into it. */
   readonly isPrivate?: (file: WrittenFile, context: CheckContext) => boolean;
-  /** The values that a person typed, and that are no secret. The diff shows them even if it would hide their variable. */
+  /**
+   * The values that a person typed, and that are no secret. The diff shows them even if it would hide their
+   * variable.
+   */
   readonly typed?: Assignments;
-  /** Returns the model of the new file: the facts whose unit says which variables go to weave, and the file whose mode to use. */
+  /**
+   * Returns the model of the new file: the facts whose unit says which variables go to weave, and the file
+   * whose mode to use.
+   */
   readonly like?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
 
+/** Returns the diff from a file to its new text, with secrets hidden. `facts` say which variables go to weave. */
+function redactedDiff(current: FileState, text: string, facts: HostFacts, typed: Assignments | undefined) {
+  const passed = passedVariables(facts);
+  const before = [...redactEnvironmentFile(current.content?.reveal() ?? '', passed)];
+  if (hasByteOrderMark(current)) before.unshift(BYTE_ORDER_MARK_PART);
+  const after = redactEnvironmentFile(text, passed).map((part) => (typed ? showIfTyped(part, typed) : part));
+  return fileDiff(before, after);
+}
+
+/** Returns the mode for a new file. It is readable by others only if its model is, and its diff hides nothing. */
+function modeOfNewFile(file: WrittenFile, model: FileState | undefined) {
+  if (file.diff.hidden.length > 0) return '600';
+  const mode = model?.mode;
+  return mode === '640' || mode === '644' ? mode : '600';
+}
+
 /**
- * Returns the `action` and `undo` of a step that writes an environment file on a host, and the new file as `written`. All
- * come from the same bytes. `run` is the id of the run, which names the backup.
+ * Returns the `action` and `undo` of a step that writes an environment file on a host, and the new file as
+ * `written`. All come from the same bytes. `run` is the id of the run, which names the backup.
  */
 export const environmentFileEdit = (
   run: string,
@@ -71,31 +93,24 @@ export const environmentFileEdit = (
     return path === undefined ? facts?.file : findFile(facts, path);
   };
   const written = memoize((context: CheckContext): WrittenFile | null => {
-    const [own, facts] = [currentFile(context), like?.(context)?.facts ?? lookUpHost(context, id).facts];
-    const text = own === undefined || own.state === 'unreadable' ? null : buildText(context);
-    if (text === null || !own || !facts) return null;
-    const passed = passedVariables(facts);
-    const before = [
-      ...(hasByteOrderMark(own) ? [BYTE_ORDER_MARK_PART] : []),
-      ...redactEnvironmentFile(own.content?.reveal() ?? '', passed),
-    ];
-    const after = redactEnvironmentFile(text, passed).map((part) =>
-      typed ? showIfTyped(part, typed) : part,
-    );
-    const file = { text: new Secret(text), diff: fileDiff(before, after) };
+    const own = currentFile(context);
+    const facts = like?.(context)?.facts ?? lookUpHost(context, id).facts;
+    if (own === undefined || own.state === 'unreadable') return null;
+    const text = buildText(context);
+    if (text === null || !facts) return null;
+    const file = { text: new Secret(text), diff: redactedDiff(own, text, facts, typed) };
     const { lines } = file.diff;
-    return lines.length > 0 && own.mode && own.mode !== '600' && isPrivate?.(file, context)
-      ? { ...file, diff: { ...file.diff, lines: [...lines, `- (mode ${own.mode})`, '+ (mode 600)'] } }
-      : file;
+    const changesMode = lines.length > 0 && own.mode && own.mode !== '600' && isPrivate?.(file, context);
+    if (!changesMode) return file;
+    return { ...file, diff: { ...file.diff, lines: [...lines, `- (mode ${own.mode})`, '+ (mode 600)'] } };
   });
   const hidesBackup = (context: CheckContext, file: FileState) =>
     [lookUpHost(context, id).facts, like?.(context)?.facts].some((facts) => mustHideBackup(facts, file, run));
   const command = (context: CheckContext): Command<'changes'> | null => {
-    const [newFile, own] = [written(context), currentFile(context)];
+    const newFile = written(context);
+    const own = currentFile(context);
     if (newFile === null || own === undefined) return null;
-    const usual = like?.(context)?.file?.mode;
-    const isShared = newFile.diff.hidden.length === 0 && (usual === '640' || usual === '644');
-    const mode = isPrivate?.(newFile, context) ? 'private' : isShared ? usual : '600';
+    const mode = isPrivate?.(newFile, context) ? 'private' : modeOfNewFile(newFile, like?.(context)?.file);
     return writeEnvironmentFile(
       { environmentFile: own.name, hidesBackup: hidesBackup(context, own) },
       own.digest ?? 'missing',
@@ -105,7 +120,8 @@ export const environmentFileEdit = (
     );
   };
   const predict: CommandAction['predict'] = (facts, context) => {
-    const [newFile, own] = [written(context), currentFile(context)];
+    const newFile = written(context);
+    const own = currentFile(context);
     return newFile && own ? withEnvironmentFile(facts, own.name, newFile.text.reveal()) : null;
   };
   const undo = (context: CheckContext): Undo => {
@@ -113,12 +129,8 @@ export const environmentFileEdit = (
     const name = own?.path ?? path;
     if (name === undefined)
       return undoByHand(msg`On ${hostRef(id)}, copy back the file whose name ends in .weave-console-${run}.`);
-    return undoByCommands(
-      id,
-      ...(own?.state === 'missing'
-        ? [deleteFileCommand(peer, name)]
-        : restoreFileCommands(peer, name, run, own && hidesBackup(context, own))),
-    );
+    if (own?.state === 'missing') return undoByCommands(id, deleteFileCommand(peer, name));
+    return undoByCommands(id, ...restoreFileCommands(peer, name, run, own && hidesBackup(context, own)));
   };
   const diff = (context: CheckContext) => written(context)?.diff ?? null;
   const file = { path: path ?? environmentFile, diff, isCopy };
@@ -132,13 +144,19 @@ export const environmentFileEdit = (
 
 /** What to copy, and any fields of the step that replace the defaults. */
 type FileCopyOptions = Partial<Step> & {
-  /** The source host. With null the file gets only the peer list. An empty string means unknown, so nothing is written. */
+  /**
+   * The source host. With null the file gets only the peer list. An empty string means unknown, so nothing is
+   * written.
+   */
   readonly from: HostAddress | null;
   /** The path of the file. The default is the file with the peer list. */
   readonly path?: string;
   /** Returns the peer list that replaces the one in the copy. */
   readonly list?: (context: CheckContext) => readonly HostAddress[];
-  /** Edits the copied text before it is written; null if it can't. If the file gets WEAVE_PASSWORD, it also gets mode 600. */
+  /**
+   * Edits the copied text before it is written; null if it can't. If the file gets WEAVE_PASSWORD, it also
+   * gets mode 600.
+   */
   readonly edit?: (text: string, context: CheckContext) => string | null;
 };
 
@@ -212,7 +230,10 @@ export const copyExtraEnvironmentFileSteps = (
     }),
   );
 
-/** Returns the step that renames the environment file of a removed host, so that a manual start can't rejoin the cluster. */
+/**
+ * Returns the step that renames the environment file of a removed host, so that a manual start can't rejoin
+ * the cluster.
+ */
 export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): Step => {
   const id = target.address;
   const currentFile = (context: CheckContext) =>
@@ -233,13 +254,9 @@ export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): S
       kind: 'command',
       command: (context) => {
         const file = currentFile(context);
-        return file?.digest
-          ? retireEnvironmentFile(
-              { environmentFile: file.name, hidesBackup: hidesBackup(context) },
-              file.digest,
-              run,
-            )
-          : null;
+        if (!file?.digest) return null;
+        const location = { environmentFile: file.name, hidesBackup: hidesBackup(context) };
+        return retireEnvironmentFile(location, file.digest, run);
       },
       unchanged: fileUnchangedCodes,
       file: { path: target.environmentFile },
@@ -249,15 +266,9 @@ export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): S
       },
     },
     postconditions: [fileRetired(id, target.environmentFile)],
-    undo: (context) =>
-      undoByCommands(
-        id,
-        ...restoreFileCommands(
-          target,
-          currentFile(context)?.path ?? target.environmentFile,
-          run,
-          hidesBackup(context),
-        ),
-      ),
+    undo: (context) => {
+      const path = currentFile(context)?.path ?? target.environmentFile;
+      return undoByCommands(id, ...restoreFileCommands(target, path, run, hidesBackup(context)));
+    },
   });
 };

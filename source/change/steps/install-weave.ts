@@ -93,7 +93,10 @@ const imagesFor = (id: HostAddress, needs: Omit<Needs, 'needImages'>): ImageSet 
   };
 };
 
-/** Compares what the new hosts have with what they need. Returns null if they lack nothing, or no script is known to be right. */
+/**
+ * Compares what the new hosts have with what they need. Returns null if they lack nothing, or no script is
+ * known to be right.
+ */
 const findNeeds = (context: CheckContext, { hosts, rightScripts, template }: Installing): Needs | null => {
   const scripts = rightScripts(context);
   const release = mostCommonRelease(scripts);
@@ -147,11 +150,10 @@ const installScriptStep = (host: HostConfig, release: Release, installing: Insta
       ...canRunAsRoot(id),
       withReads(
         donorReads(donors, { mayBeOld: true }),
-        mandatoryCheck('script-source', 'The script is at hand', (context) =>
-          source(context)
-            ? null
-            : `No host that answers has the script of weave ${release.version}. Pause, then start this change again.`,
-        ),
+        mandatoryCheck('script-source', 'The script is at hand', (context) => {
+          if (source(context)) return null;
+          return `No host that answers has the script of weave ${release.version}. Pause, then start this change again.`;
+        }),
       ),
     ],
     action: commandAction(command, {
@@ -210,8 +212,9 @@ const describeNeeds = (context: CheckContext, needs: Needs): readonly Message[] 
 };
 
 /**
- * Returns the parts of a change that give new hosts weave's script and images. The steps must come before the copy of the
- * files: a resume then starts at the pre-check, so that no lock record decides what a peer's script is.
+ * Returns the parts of a change that give new hosts weave's script and images. The steps must come before the
+ * copy of the files: a resume then starts at the pre-check, so that no lock record decides what a peer's
+ * script is.
  */
 export const installWeave = (installing: Installing) => {
   const { hosts, peers } = installing;
@@ -238,7 +241,10 @@ export const installWeave = (installing: Installing) => {
     });
   });
   return {
-    /** Returns the checks of the pre-check as they apply once the script is installed, and those of the installation. */
+    /**
+     * Returns the checks of the pre-check as they apply once the script is installed, and those of the
+     * installation.
+     */
     preconditions: (checks: readonly Check[]): readonly Check[] => [
       ...checks.map((one): Check => ({ ...one, run: (context) => one.run(afterInstall(context)) })),
       withReads(readsOn(hostAddresses([...peers, ...hosts]), 'upgrade'), canGetImages),

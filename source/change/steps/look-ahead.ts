@@ -33,8 +33,8 @@ export const withPredictedFacts = (
 };
 
 /**
- * Splits steps into batches: consecutive steps of one group, on different hosts. A batch is tried on one context, because
- * otherwise the time would grow with the square of the cluster's size.
+ * Splits steps into batches: consecutive steps of one group, on different hosts. A batch is tried on one
+ * context, because otherwise the time would grow with the square of the cluster's size.
  */
 const splitIntoBatches = (steps: readonly Step[]): readonly (readonly Step[])[] => {
   const batches: Step[][] = [];
@@ -60,53 +60,83 @@ type Forecast = {
   readonly warnings: readonly (CheckRecord & { readonly step: string })[];
 };
 
+/** Returns the result for a step whose effect on its host can't be predicted. */
+function unpredictableResult({ title, on }: Step): CheckRecord {
+  const because = msg`The step "${title}" can't be prepared from what ${hostRef(on)} says.`;
+  return { check: 'command', title, mandatory: true, level: 'unknown', because };
+}
+
 /**
  * Tries the steps on predicted facts, as far as the first failing step on each host, since later
  * failures may follow from it. A host that can't be read is left to other checks.
  */
 const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): Forecast => {
-  const found: CheckRecord[] = [];
+  const refusals: CheckRecord[] = [];
   const warnings: Forecast['warnings'][number][] = [];
   const failedHosts = new Set<HostAddress | null>();
   const absent = acceptedAbsentPeers(start);
-  const canBeTried = ({ on }: Step) =>
-    !failedHosts.has(on) && (on === null ? found.length === 0 : lookUpHost(start, on).facts !== null);
-  const passes = ({ on }: Step, results: readonly CheckRecord[]): boolean => {
+  let context = start;
+
+  const needsTrying = (step: Step): boolean => {
+    const { on } = step;
+    if (failedHosts.has(on)) return false;
+    if (on === null && refusals.length > 0) return false;
+    if (on !== null && lookUpHost(start, on).facts === null) return false;
+    return !(commandOf(step)?.predict && isAlreadyDone(step, context));
+  };
+  const recordFailures = ({ on }: Step, results: readonly CheckRecord[]): void => {
     const refused = results.filter(isBlocking);
     // The steps of a peer that is away may be skipped, so they stop nothing.
-    if (!absent.includes(on ?? '')) found.push(...refused);
+    if (!absent.includes(on ?? '')) refusals.push(...refused);
     if (refused.length > 0) failedHosts.add(on);
-    return refused.length === 0;
   };
-  let context = start;
-  for (const batch of splitIntoBatches(steps)) {
-    const ready = batch.filter((step) => {
-      if (!canBeTried(step) || (commandOf(step)?.predict && isAlreadyDone(step, context))) return false;
+  const recordWarnings = (step: Step, results: readonly CheckRecord[]): void => {
+    if (step.autoSkipReason?.(context.saved) != null) return;
+    for (const result of results) {
+      if (result.level === 'warn') warnings.push({ ...result, step: step.id });
+    }
+  };
+  /** Runs the preconditions of a batch, and returns the steps that pass them. */
+  const tryPreconditions = (batch: readonly Step[]): readonly Step[] => {
+    const ready: Step[] = [];
+    for (const step of batch) {
+      if (!needsTrying(step)) continue;
       const results = runPredictableChecks(step.preconditions, context);
-      if (step.autoSkipReason?.(context.saved) == null)
-        warnings.push(...results.flatMap((one) => (one.level === 'warn' ? { ...one, step: step.id } : [])));
-      return passes(step, results);
-    });
+      recordWarnings(step, results);
+      recordFailures(step, results);
+      if (!results.some(isBlocking)) ready.push(step);
+    }
+    return ready;
+  };
+  /** Returns the facts that the hosts will have after these steps. */
+  const predictFacts = (ready: readonly Step[]): ReadonlyMap<HostAddress, HostFacts> => {
     const changed = new Map<HostAddress, HostFacts>();
     for (const step of ready) {
-      const [{ on, title }, predict] = [step, commandOf(step)?.predict];
-      const { facts } = lookUpHost(context, on ?? '');
-      if (on === null || !predict || !facts) continue;
+      const predict = commandOf(step)?.predict;
+      const { facts } = lookUpHost(context, step.on ?? '');
+      if (step.on === null || !predict || !facts) continue;
       const next = predict(facts, context);
-      const because = msg`The step "${title}" can't be prepared from what ${hostRef(on)} says.`;
-      if (next) changed.set(on, next);
-      else passes(step, [{ check: 'command', title, mandatory: true, level: 'unknown', because }]);
+      if (next) changed.set(step.on, next);
+      else recordFailures(step, [unpredictableResult(step)]);
     }
+    return changed;
+  };
+
+  for (const batch of splitIntoBatches(steps)) {
+    const ready = tryPreconditions(batch);
+    const changed = predictFacts(ready);
     context = withPredictedFacts(context, changed);
-    for (const step of ready)
+    for (const step of ready) {
       if (step.on !== null && changed.has(step.on))
-        passes(step, runPredictableChecks(step.postconditions, context));
+        recordFailures(step, runPredictableChecks(step.postconditions, context));
+    }
   }
-  return { refusals: found, warnings };
+  return { refusals, warnings };
 });
 
 /**
- * A function that returns the steps after the pre-check, and the context with the state that the pre-check would save now.
+ * A function that returns the steps after the pre-check, and the context with the state that the pre-check
+ * would save now.
  */
 export type StepPlanner = (context: CheckContext) => {
   readonly steps: readonly Step[];
@@ -127,21 +157,22 @@ export const createStepPlanner = (
   });
 
 /**
- * Returns the check that all steps after the pre-check would pass on predicted facts. `checks` are the other checks of the
- * pre-check: a failure that they report is not reported twice.
+ * Returns the check that all steps after the pre-check would pass on predicted facts. `checks` are the other
+ * checks of the pre-check: a failure that they report is not reported twice.
  */
 export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): Check =>
   onlyInPlan(
     check('later-steps', 'The later steps pass their checks on the files as planned', (now) => {
-      const found = tryAhead(planned(now)).refusals;
-      if (found.length === 0) return null;
+      const refusals = tryAhead(planned(now)).refusals;
+      if (refusals.length === 0) return null;
       const reported = runChecks(checks, now).filter(isBlocking);
-      if (reported.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
+      if (reported.some((result) => checks.find(({ id }) => id === result.check)?.precedesLookAhead))
+        return null;
       const messageKeys = ({ because, merged = [because] }: CheckRecord) =>
         merged.map((text) => messageKey(text));
-      const isDuplicateOf = (one: CheckRecord) => (other: CheckRecord) =>
-        other.check === one.check || messageKeys(one).every((key) => messageKeys(other).includes(key));
-      return mergeIssues(found.filter((one) => !reported.some(isDuplicateOf(one))));
+      const isDuplicateOf = (result: CheckRecord) => (other: CheckRecord) =>
+        other.check === result.check || messageKeys(result).every((key) => messageKeys(other).includes(key));
+      return mergeIssues(refusals.filter((refusal) => !reported.some(isDuplicateOf(refusal))));
     }),
   );
 
@@ -151,11 +182,12 @@ export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): 
  */
 export const foreseeWarnings = (planned: StepPlanner, now: CheckContext): readonly CheckRecord[] => {
   const { warnings } = tryAhead(planned(now));
+  const isRepeated = (warning: CheckRecord): boolean => {
+    const { about } = warning;
+    if (!about) return false;
+    return warnings.find((other) => other.about?.same(about)) !== warning;
+  };
   return warnings
-    .filter(
-      (one) =>
-        !one.mandatory &&
-        (!one.about || warnings.find(({ about }) => one.about && about?.same(one.about)) === one),
-    )
-    .map(({ step, ...one }) => ({ ...one, check: `${step}/${one.check}` }));
+    .filter((warning) => !warning.mandatory && !isRepeated(warning))
+    .map(({ step, ...result }) => ({ ...result, check: `${step}/${result.check}` }));
 };

@@ -11,7 +11,8 @@ import { defineState, listField, type SavedState } from '../saved-state.ts';
 import type { StepPlanner } from './look-ahead.ts';
 import { commandOf } from './step.ts';
 
-// Handles files that a tool such as Ansible or Puppet writes. Its next run undoes a change, unless the tool gets it, too.
+// Handles files that a tool such as Ansible or Puppet writes. Its next run undoes a change, unless the tool
+// gets it, too.
 
 /** The saved state: the tool's name, then one host, then the managed paths on that host. */
 const managedState = defineState({ managed: listField('managed') });
@@ -20,7 +21,8 @@ const managedState = defineState({ managed: listField('managed') });
 const managedEdits = (planned: StepPlanner, now: CheckContext) => {
   const { steps, context } = planned(now);
   return steps.flatMap((step) => {
-    const [{ on }, file] = [step, commandOf(step)?.file];
+    const { on } = step;
+    const file = commandOf(step)?.file;
     const { lines = [], managedBy: tool } = file?.diff?.(context) ?? {};
     return on && file?.path && tool && lines.length > 0 ? { on, path: displayPath(file.path), tool } : [];
   });
@@ -34,25 +36,30 @@ export const warnOfManagedFiles = (planned: StepPlanner): Check =>
     check('managed-files', 'No configuration management writes the files that change', (context) => {
       const edits = managedEdits(planned, context);
       if (edits.length === 0) return null;
+      const paths = joinDistinct(edits.map(({ path }) => path));
+      const tools = joinDistinct(edits.map(({ tool }) => tool));
       return warn(
-        `${joinDistinct(edits.map(({ path }) => path))}: managed by ${joinDistinct(edits.map(({ tool }) => tool))}, whose next run will undo this change. The record will end with the lines to put there.`,
+        `${paths}: managed by ${tools}, whose next run will undo this change. The record will end with the lines to put there.`,
       );
     }),
   );
 
-/** Returns the saved state that names the tools, the last host with an edited managed file, and the managed paths there. */
+/**
+ * Returns the saved state that names the tools, the last host with an edited managed file, and the managed
+ * paths there.
+ */
 export const captureManagedFiles = (planned: StepPlanner, context: CheckContext): SavedState => {
   const edits = managedEdits(planned, context);
-  const paths = edits.flatMap(({ on, path }) => (on === edits.at(-1)?.on ? path : []));
-  if (edits.length === 0) return {};
-  return managedState.write({
-    managed: [joinDistinct(edits.map(({ tool }) => tool)), edits.at(-1)?.on ?? '', ...new Set(paths)],
-  });
+  const host = edits.at(-1)?.on;
+  if (host === undefined) return {};
+  const paths = new Set(edits.filter(({ on }) => on === host).map(({ path }) => path));
+  const tools = joinDistinct(edits.map(({ tool }) => tool));
+  return managedState.write({ managed: [tools, host, ...paths] });
 };
 
 /**
- * The lines to copy into a configuration management tool, taken from `host`: for each file its path, then the lines that
- * decide how weave starts. Secrets are redacted.
+ * The lines to copy into a configuration management tool, taken from `host`: for each file its path, then the
+ * lines that decide how weave starts. Secrets are redacted.
  */
 export type ManagedLines = { readonly tool: string; readonly host: HostAddress; readonly lines: string[] };
 

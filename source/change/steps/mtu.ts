@@ -22,12 +22,16 @@ export const currentMtu = (context: CheckContext, id: HostAddress): number | nul
 const withOtherMtu = (context: CheckContext, ids: readonly HostAddress[], mtu: Mtu): readonly HostAddress[] =>
   ids.filter((id) => {
     const current = currentMtu(context, id);
-    return current !== null && !(mtu === 'default' ? DEFAULT_MTUS : [mtu]).includes(current);
+    const accepted = mtu === 'default' ? DEFAULT_MTUS : [mtu];
+    return current !== null && !accepted.includes(current);
   });
 
-/** Checks that every bridge has this MTU. A host without a bridge passes: weave's start makes one with the MTU of the files. */
+/**
+ * Checks that every bridge has this MTU. A host without a bridge passes: weave's start makes one with the MTU
+ * of the files.
+ */
 export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check => {
-  const title = `Every bridge has the ${mtu === 'default' ? 'default MTU' : `MTU ${mtu}`}`;
+  const title = mtu === 'default' ? 'Every bridge has the default MTU' : `Every bridge has the MTU ${mtu}`;
   return checkOn(ids, 'mtu', title, (context) => {
     const others = withOtherMtu(context, ids, mtu);
     return mergeIssues([
@@ -62,8 +66,9 @@ export const setMtuStep = (
 };
 
 /**
- * Returns the `restart` that follows a `setMtuStep`, and both steps once more for the hosts whose bridge has another MTU after it.
- * Until that restart, weave's container has the former MTU, and gives it to any bridge that it makes.
+ * Returns the `restart` that follows a `setMtuStep`, and both steps once more for the hosts whose bridge has
+ * another MTU after it. Until that restart, weave's container has the former MTU, and gives it to any bridge
+ * that it makes.
  */
 export const withMtuRepair = (
   restart: Step,

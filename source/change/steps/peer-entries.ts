@@ -80,10 +80,9 @@ export const entriesForJoining = (
     },
     candidates: (on, view) => {
       const ofPeers = new Map(ids.map((id) => [view ? memberEntry(view, id) : id, findWeavePort(view, id)]));
-      const asked = [
-        ...(newIds.includes(on) ? ofPeers.keys() : []),
-        ...(view ? hosts.flatMap((host) => possible(view, host)) : newIds),
-      ];
+      const ofNewHosts = view ? hosts.flatMap((host) => possible(view, host)) : newIds;
+      // A new host tries everybody, and a peer only the new hosts.
+      const asked = newIds.includes(on) ? [...ofPeers.keys(), ...ofNewHosts] : ofNewHosts;
       return new Map(asked.map((entry) => [entry, ofPeers.get(entry) ?? portAfterCopy(view, newIds, ids)]));
     },
     describe: (context) =>

@@ -24,44 +24,48 @@ export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
     });
     if (open.length > 0) return inconclusive(msg`Still checking ${listHosts(open)}.`);
     const reports = answeringPeerReports(context, ids);
-    return reports.length > 0 && reports.every(({ report }) => ringEntries(report).length === 0)
-      ? 'Addresses are not allocated yet.'
-      : sameRing(ids).run(context);
+    if (reports.length > 0 && reports.every(({ report }) => ringEntries(report).length === 0))
+      return 'Addresses are not allocated yet.';
+    return sameRing(ids).run(context);
   });
 
 /** How long prime may take to show in a report, in ms. An earlier poll doesn't prove that it has ended. */
 const primeStartGrace = 20_000;
 
-/** Returns why the prime begun at `since` no longer waits: weave on its host was stopped or restarted. Otherwise null. */
+/**
+ * Returns why the prime begun at `since` no longer waits: weave on its host was stopped or restarted.
+ * Otherwise null.
+ */
 const primeEndedReason = (context: CheckContext, id: HostAddress, since: number): string | null => {
   const poll = lookUpHost(context, id).state?.poll;
   if (!poll || poll.at < since + primeStartGrace) return null;
   const name = fullName(context.view, id);
   if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
     return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;
-  return context.view.peers.find((peer) => peer.id === id)?.state === 'stopped'
-    ? describePrimeStopped(name)
-    : null;
+  if (context.view.peers.find((peer) => peer.id === id)?.state !== 'stopped') return null;
+  return describePrimeStopped(name);
 };
 
-/** Returns what a prime on `id` needs from the operator: start stopped peers to reach the quorum, or fix the listed problems. */
+/**
+ * Returns what a prime on `id` needs from the operator: start stopped peers to reach the quorum, or fix the
+ * listed problems.
+ */
 const neededPrimeHelp = ({ view }: CheckContext, id: HostAddress): Progress['help'] => {
   const election = readElection(view, id);
   if (election === null) return null;
   const { allocated, missing, quorum, up } = election;
   const repair = { text: 'Fix what is listed above' };
   if (election.split || !election.answers || election.phase === 'absent') return repair;
-  const isCutOff = Object.values(allocated).some((ids) => ids.some((one) => missing.includes(one)));
+  const isCutOff = Object.values(allocated).some((ids) => ids.some((host) => missing.includes(host)));
   if (allocated.agree.length > 0) return isCutOff && !election.done ? repair : null;
   const shortfall = (quorum ?? 0) - up;
   if (shortfall <= 0) return null;
   const stopped = stoppedPeers(view);
   if (stopped.length === 0) return repair;
-  const which =
-    shortfall === 1
-      ? allHostRefs(stopped, ' or ')
-      : msg`${shortfall < stopped.length ? `${shortfall} of ` : ''}${allHostRefs(stopped)}`;
-  return { text: msg`Start ${which}`, start: stopped[0] };
+  const [start] = stopped;
+  if (shortfall === 1) return { text: msg`Start ${allHostRefs(stopped, ' or ')}`, start };
+  if (shortfall < stopped.length) return { text: msg`Start ${shortfall} of ${allHostRefs(stopped)}`, start };
+  return { text: msg`Start ${allHostRefs(stopped)}`, start };
 };
 
 /** Returns the state of a prime on `id`. */
@@ -75,7 +79,10 @@ const primeProgress = (context: CheckContext, id: HostAddress): Progress => {
   };
 };
 
-/** Returns the step that runs `weave prime` on `target` and waits until all of `ids` that answer agree on the addresses. */
+/**
+ * Returns the step that runs `weave prime` on `target` and waits until all of `ids` that answer agree on the
+ * addresses.
+ */
 export const primeStep = (
   target: HostConfig,
   ids: readonly HostAddress[],

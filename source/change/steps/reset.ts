@@ -17,8 +17,8 @@ import { type Step, type StepFields, step, waitUpTo } from './step.ts';
 import { cannotUndo, undoByHand } from './undo.ts';
 
 /**
- * Returns the step that deletes weave's data on a host. Its `preconditions` must prove that weave is stopped there: a running
- * one would hand its wrong data to the others.
+ * Returns the step that deletes weave's data on a host. Its `preconditions` must prove that weave is stopped
+ * there: a running one would hand its wrong data to the others.
  */
 export const wipeStep = (
   host: HostConfig,
@@ -50,7 +50,10 @@ export const joinAfterWipeChecks = (restart: Restart): readonly Check[] => [
   dialsPortOfOthers(restart.peer.address, restart.others),
 ];
 
-/** Returns the checks of all that a peer needs to come back. They run just before its data is deleted, which can't be undone. */
+/**
+ * Returns the checks of all that a peer needs to come back. They run just before its data is deleted, which
+ * can't be undone.
+ */
 export const comesBackAfterWipe = (restart: Restart): readonly Check[] =>
   [
     ...joinAfterWipeChecks(restart),

@@ -45,9 +45,10 @@ import { nothingToUndo } from './undo.ts';
 export const OUTAGE = `All containers lose the weave network at the same time, for about ${RESTART_SECONDS.together} s.`;
 
 /**
- * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all` are linked again with
- * their names and addresses. It asks nothing of the links before, so that it can also mend them. A retry leaves out the peers
- * that are back, so that one failed start doesn't cost all containers a second outage.
+ * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all`
+ * are linked again with their names and addresses. It asks nothing of the links before, so that it can also
+ * mend them. A retry leaves out the peers that are back, so that one failed start doesn't cost all containers
+ * a second outage.
  */
 export const restartTogetherStep = (
   hosts: readonly HostConfig[],
@@ -65,9 +66,10 @@ export const restartTogetherStep = (
   );
   const saveBefore = (context: CheckContext) =>
     captureStarts(context, id, action.parallel?.commands(context)?.map(({ on }) => on) ?? ids);
+  const who = ids.length === 1 ? hostRef(ids[0]) : `${ids.length} peers together`;
   return step({
     id,
-    title: msg`Restart weave on ${ids.length === 1 ? hostRef(ids[0]) : `${ids.length} peers together`}`,
+    title: msg`Restart weave on ${who}`,
     label: 'restart together',
     why: 'Each host finishes its restart by itself, even if this console dies.',
     on: null,
@@ -78,10 +80,10 @@ export const restartTogetherStep = (
       combineChecks(
         'back',
         'Every peer runs, with its name and its addresses',
-        ids.flatMap((one) => [
-          unitRuns(one, { atBoot: false }),
-          peerNameUnchanged(one),
-          addressesRestored(one),
+        ids.flatMap((host) => [
+          unitRuns(host, { atBoot: false }),
+          peerNameUnchanged(host),
+          addressesRestored(host),
         ]),
       ),
       allPeersAnswer(all),
@@ -94,7 +96,7 @@ export const restartTogetherStep = (
       timeout: 60_000,
       stableFor: 5_000,
       failFastReason: (context, since) =>
-        ids.map((one) => startFailureReason(one)(context, since)).find(Boolean) ?? null,
+        ids.map((host) => startFailureReason(host)(context, since)).find(Boolean) ?? null,
     },
     undo: nothingToUndo(),
     ...given,
@@ -102,8 +104,8 @@ export const restartTogetherStep = (
 };
 
 /**
- * Returns the parts of a procedure that restarts all peers at the same time. `ifLeftOut` says what would become of a peer that
- * is away.
+ * Returns the parts of a procedure that restarts all peers at the same time. `ifLeftOut` says what would
+ * become of a peer that is away.
  */
 export const restartTogether = (members: readonly HostConfig[], ifLeftOut: string) => {
   const all = hostAddresses(members);

@@ -82,51 +82,54 @@ export const strictHealthChecks = (
   return ids.length === 0 ? [] : [...checks.map((one) => warningsAs('block', one)), peerNamesUnique(ids)];
 };
 
-/** Returns the checks that weave on the peer will find the other peers when it starts, and not form a cluster of its own. */
+/**
+ * Returns the checks that weave on the peer will find the other peers when it starts, and not form a cluster
+ * of its own.
+ */
 export const joinChecks = (
   { peer: { address: id }, others, absent = [] }: Restart,
   needsNoFullList = (_: CheckContext) => false,
-): readonly Check[] => [
-  unitLoaded(id),
-  ...[
-    listsOtherPeers(id, [...others, ...absent]),
-    peerListsComplete([...others, ...absent, id], { only: id }),
-  ].map((one) =>
-    passesIf(needsNoFullList, one, msg`${hostRef(id)} finds its way back into the partial mesh`),
-  ),
-  unitReadsPeerList(id),
-  startsWithSameRange(id),
-];
+): readonly Check[] => {
+  const unlessPartialMesh = (check: Check) =>
+    passesIf(needsNoFullList, check, msg`${hostRef(id)} finds its way back into the partial mesh`);
+  return [
+    unitLoaded(id),
+    unlessPartialMesh(listsOtherPeers(id, [...others, ...absent])),
+    unlessPartialMesh(peerListsComplete([...others, ...absent, id], { only: id })),
+    unitReadsPeerList(id),
+    startsWithSameRange(id),
+  ];
+};
 
 /**
- * Returns the checks that the peer will come back as the same peer, with its addresses. `password: false` leaves out the
- * checks of its password and port.
+ * Returns the checks that the peer will come back as the same peer, with its addresses. `password: false`
+ * leaves out the checks of its password and port.
  */
-export const comeBackChecks = (
-  { peer, peer: { address: id }, others, absent }: Restart,
-  { password = true } = {},
-): readonly Check[] => [
-  ...canRunAsRoot(id),
-  ...joinChecks({ peer, others, absent }, (context) =>
-    rejoinsPartialMesh(context, id, [...others, ...(absent ?? [])]),
-  ),
-  ...(password
-    ? [
-        unlessOnlyPeer(others, onlyInPlan(restartsWithSamePassword(id, others))),
-        dialsPortOfOthers(id, others),
-      ]
-    : []),
-  hasWeaveData(id, others),
-  notRemovedAsDead(id),
-];
+export function comeBackChecks(restart: Restart, { password = true } = {}): readonly Check[] {
+  const { peer, others, absent = [] } = restart;
+  const id = peer.address;
+  const isInPartialMesh = (context: CheckContext) => rejoinsPartialMesh(context, id, [...others, ...absent]);
+  const checks = [...canRunAsRoot(id), ...joinChecks(restart, isInPartialMesh)];
+  if (password) {
+    checks.push(unlessOnlyPeer(others, onlyInPlan(restartsWithSamePassword(id, others))));
+    checks.push(dialsPortOfOthers(id, others));
+  }
+  return [...checks, hasWeaveData(id, others), notRemovedAsDead(id)];
+}
 
-/** Returns the checks that the peer can be stopped: it isn't the only owner of addresses, and systemd manages its weave. */
+/**
+ * Returns the checks that the peer can be stopped: it isn't the only owner of addresses, and systemd manages
+ * its weave.
+ */
 export const stopChecks = ({ peer, others }: Restart): readonly Check[] => [
   notSoleAddressOwner(peer.address, others),
   managedBySystemd(peer.address),
 ];
 
-/** Returns, as saved state, the name and the addresses of each of these peers, which it must have again after its restart. */
+/**
+ * Returns, as saved state, the name and the addresses of each of these peers, which it must have again after
+ * its restart.
+ */
 export const captureBeforeRestarts = (context: CheckContext, turns: readonly Restart[]): SavedState =>
   Object.assign({}, ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)));
 
@@ -138,8 +141,8 @@ export const restartGroup = (
 ): Step['group'] => ({ id: `turn:${id}`, title: () => title, label: () => label, isTurn });
 
 /**
- * Returns the steps that restart one peer. Stop and start are one question, unless `pauseForReboot` puts manual work on the host
- * between them. The given `preconditions` and other fields go to the stop step.
+ * Returns the steps that restart one peer. Stop and start are one question, unless `pauseForReboot` puts
+ * manual work on the host between them. The given `preconditions` and other fields go to the stop step.
  */
 export const restartSteps = (
   restart: Restart,
@@ -218,6 +221,7 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
     : ', or do other work there. To restart only weave, skip this step';
   const warning =
     savedDockerUpdateNotice(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
+  const instruction = msg`Reboot ${hostRef(id)} now${otherwise}.`;
   return step({
     id: stepId('work', restart),
     title: msg`${restart.mustReboot ? 'Reboot' : 'Patch or reboot'} ${hostRef(id)}`,
@@ -225,14 +229,14 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
     why: 'Weave is stopped there. The other peers keep running.',
     on: id,
     optional: 'no reboot is needed',
-    autoSkipReason: (saved) =>
-      hostState.read(saved, id).wasStopped
-        ? msg`weave was stopped on ${hostRef(id)}: it is only started`
-        : null,
+    autoSkipReason: (saved) => {
+      if (!hostState.read(saved, id).wasStopped) return null;
+      return msg`weave was stopped on ${hostRef(id)}: it is only started`;
+    },
     preconditions: [stoppedBeforeReboot(id)],
     action: {
       kind: 'human',
-      instruction: msg`Reboot ${hostRef(id)} now${otherwise}.${warning === null ? '' : ` ${warning}`}`,
+      instruction: warning === null ? instruction : msg`${instruction} ${warning}`,
       when: 'the reboot has begun: wait for it',
     },
     postconditions: [hasRebooted(id)],

@@ -11,8 +11,9 @@ import { commandAction } from './action.ts';
 import { perPeerFields, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
-// A host that takes the place of a dead peer may get the same peer name, as with the same machine id or --name. Nobody knows
-// that before weave runs there. It is safe once rmpeer has run, because the name then owns nothing and the host has no data.
+// A host that takes the place of a dead peer may get the same peer name, as with the same machine id or
+// --name. Nobody knows that before weave runs there. It is safe once rmpeer has run, because the name then
+// owns nothing and the host has no data.
 
 const state = defineState({ isReused: flagField('name-reused') });
 const isReused = ({ saved }: CheckContext): boolean => state.read(saved).isReused === true;
@@ -24,12 +25,12 @@ export const captureReusedName = (context: CheckContext, id: HostAddress): Saved
 };
 
 /** Returns the check, changed so that it passes once a new peer has the removed name. */
-export const unlessNameReused = (one: Check): Check =>
-  passesIf(isReused, one, 'The new peer has the removed peer name');
+export const unlessNameReused = (original: Check): Check =>
+  passesIf(isReused, original, 'The new peer has the removed peer name');
 
 /** Returns the check, changed so that it passes until a new peer has the removed name. */
-const ifNameReused = (one: Check): Check =>
-  passesIf((context) => !isReused(context), one, 'The new peer has another peer name');
+const ifNameReused = (original: Check): Check =>
+  passesIf((context) => !isReused(context), original, 'The new peer has another peer name');
 
 const unmarkCommand = (peer: HostConfig) => (context: CheckContext) => {
   const { peerName } = removalState.read(context.saved);

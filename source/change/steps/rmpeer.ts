@@ -44,8 +44,8 @@ export type Removal = {
 };
 
 /**
- * Returns the saved state for removing the dead peer `id`: its name and ranges, the peer among `ids` that runs rmpeer, the
- * absent peers, and the word that confirms the removal.
+ * Returns the saved state for removing the dead peer `id`: its name and ranges, the peer among `ids` that
+ * runs rmpeer, the absent peers, and the word that confirms the removal.
  */
 export const captureDeadPeer = (
   context: CheckContext,
@@ -70,43 +70,45 @@ export const captureDeadPeer = (
   };
 };
 
+/** Names the dead peer in a sentence. After a reinstallation its host's name alone would mean the new peer. */
+const deadPeerRef = ({ id, isReinstalled }: Removal) =>
+  isReinstalled ? msg`the former ${hostRef(id)}` : hostRef(id);
+
 const CONFIRM_DEAD_ID = 'evidence';
 
 /**
  * Returns the manual step in which the operator confirms that the peer is dead. The console can't tell a dead host from
  * one that is cut off.
  */
-export const confirmDeadStep = ({ id, others, isReinstalled }: Removal, saved: SavedState): Step => {
+export const confirmDeadStep = (removal: Removal, saved: SavedState): Step => {
+  const { id, others, isReinstalled } = removal;
   const { absentPeers = [], confirmWord } = changeState.read(saved);
   // No host stands for the dead peer any more.
-  const isName = isPeerName(id) || isReinstalled;
+  const hasNoHost = isPeerName(id) || isReinstalled;
   const alsoAbsent =
     isReinstalled && absentPeers.length > 0
       ? msg` Weave must be stopped on ${allHostRefs(absentPeers, ' and ')}, too.`
       : '';
-  const instruction = isName
+  const instruction = hasNoHost
     ? msg`Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.${alsoAbsent}`
     : msg`Check ${allHostRefs([id, ...absentPeers], ' and ')} at its own screen or power switch, not over the network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
   return checkStep({
     id: CONFIRM_DEAD_ID,
-    title: msg`Confirm that ${isReinstalled ? 'the former ' : ''}${hostRef(id)} is ${isName ? 'gone' : 'dead'}`,
-    why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses.`,
+    title: msg`Confirm that ${deadPeerRef(removal)} is ${hasNoHost ? 'gone' : 'dead'}`,
+    why: `A ${hasNoHost ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses.`,
     preconditions: noSignOfLife(id, hostAddresses(others)),
     confirmWord: isPeerName(id) ? id : (confirmWord ?? id),
     action: {
       kind: 'human',
       instruction,
-      when: `${isName ? 'it is gone' : 'weave there is stopped'} for good`,
+      when: hasNoHost ? 'it is gone for good' : 'weave there is stopped for good',
     },
   });
 };
 
 /** Returns the step that writes a tombstone for the dead peer on `peer`, so that nobody runs rmpeer for it twice. */
-export const addTombstoneStep = (
-  { run, id, isReinstalled }: Removal,
-  peer: HostConfig,
-  saved: SavedState,
-): Step => {
+export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: SavedState): Step => {
+  const { run, id, isReinstalled } = removal;
   const on = peer.address;
   const { absentPeers: away = [] } = changeState.read(saved);
   // The peer that runs rmpeer can't be skipped: no other one does it instead.
@@ -114,18 +116,19 @@ export const addTombstoneStep = (
     lookUpHost(context, on).problem !== null &&
     on !== removalState.read(saved).executor &&
     !away.includes(on);
+  const skipIfDead = (context: CheckContext) =>
+    hasDied(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null;
   return step({
     ...perPeerFields(
       'mark',
       on,
-      (who) => msg`Mark ${isReinstalled ? 'the former ' : ''}${hostRef(id)} as removed on ${who}`,
+      (who) => msg`Mark ${deadPeerRef(removal)} as removed on ${who}`,
       msg`mark ${hostRef(id)}`,
     ),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
     optional: away.includes(on)
       ? msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`
-      : (context) =>
-          hasDied(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null,
+      : skipIfDead,
     saveState: (context): SavedState =>
       hasDied(context) ? changeState.write({ absentPeers: [...away, on] }) : {},
     preconditions: canRunAsRoot(on),
@@ -146,14 +149,11 @@ export const addTombstoneStep = (
 };
 
 /**
- * Returns the step that runs `weave rmpeer` on the one chosen peer, which takes over the addresses of the dead peer. That can't be
- * undone, so it first checks the `laterNeeds` of the steps after it.
+ * Returns the step that runs `weave rmpeer` on the one chosen peer, which takes over the addresses of the
+ * dead peer. That can't be undone, so it first checks the `laterNeeds` of the steps after it.
  */
-export const rmpeerStep = (
-  { run, id, others, isReinstalled }: Removal,
-  saved: SavedState,
-  laterNeeds: readonly Check[] = [],
-): Step => {
+export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: readonly Check[] = []): Step => {
+  const { run, id, others, isReinstalled } = removal;
   const deadHost = isPeerName(id) ? [] : [id];
   const ids = hostAddresses(others);
   const on = removalState.read(saved).executor ?? ids[0] ?? id;
@@ -173,7 +173,7 @@ export const rmpeerStep = (
       ...deadHost.map((host) => unitDisabled(host, { orAway: true })),
       ...canRunAsRoot(on),
       ...ids
-        .filter((one) => !changeState.read(saved).absentPeers?.includes(one))
+        .filter((host) => !changeState.read(saved).absentPeers?.includes(host))
         .map((one) => tombstoneWritten(one, run)),
       noEarlierRmpeerPending(id, ids, run),
       ...laterNeeds,
@@ -188,16 +188,17 @@ export const rmpeerStep = (
       unchanged: rmpeerNotRunCodes,
       retryChecks: [earlierRmpeerDidNothing(ids)],
       // The weave script prints this with exit code 0.
-      didNothing: (stdout) =>
-        /(?<!\d)0+ IPs taken over from /m.test(stdout) && savedAddressCount({ saved }) > 0
-          ? msg`${hostRef(on)} took over no addresses, and ${hostRef(id)} owned ${savedAddressCount({ saved })}. Check again.`
-          : null,
+      didNothing: (stdout) => {
+        const tookNone = /(?<!\d)0+ IPs taken over from /m.test(stdout);
+        const owned = savedAddressCount({ saved });
+        if (tookNone && owned > 0)
+          return msg`${hostRef(on)} took over no addresses, and ${hostRef(id)} owned ${owned}. Check again.`;
+        return null;
+      },
     },
     postconditions: [addressesTakenOver(id, ids)],
     wait: waitUpTo(60_000, { stableFor: 15_000 }),
     confirmWord: changeState.read(saved).confirmWord ?? id,
-    undo: cannotUndo(
-      msg`If ${isReinstalled ? 'the former ' : ''}${hostRef(id)} ever comes back, reset it before weave starts there.`,
-    ),
+    undo: cannotUndo(msg`If ${deadPeerRef(removal)} ever comes back, reset it before weave starts there.`),
   });
 };

@@ -40,8 +40,9 @@ export const restartWarnings = (id: HostAddress): readonly Check[] => [
 ];
 
 /**
- * Returns the parts of a procedure that restarts every peer in turn. No peer stops before the previous one is back and the
- * cluster is healthy. With `pauseForReboot`, the operator may patch or reboot each host while weave is stopped there.
+ * Returns the parts of a procedure that restarts every peer in turn. No peer stops before the previous one is
+ * back and the cluster is healthy. With `pauseForReboot`, the operator may patch or reboot each host while
+ * weave is stopped there.
  */
 export const rollingRestart = (
   members: readonly HostConfig[],
@@ -52,6 +53,11 @@ export const rollingRestart = (
     (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true, mustReboot }),
   );
   const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all, { exceptSilent: true }));
+  const stepsOfTurn = (turn: Restart, saved: SavedState) => {
+    const skipAdvice = pauseForReboot ? '; skip its other steps, too' : '';
+    const optional = msg`${hostRef(turn.peer.address)} is not restarted${skipAdvice}`;
+    return restartSteps(turn, saved, { optional, preconditions: clusterIsHealthy, pauseForReboot });
+  };
   return {
     /** The checks for the procedure's `preCheck`. */
     preconditions: [
@@ -86,16 +92,7 @@ export const rollingRestart = (
     clusterIsHealthy,
     /** Returns the steps between the pre-check and the final check. `extend` may add to the steps of each peer. */
     steps: (saved: SavedState, extend = (_: HostConfig, steps: readonly Step[]) => steps): readonly Step[] =>
-      turns.flatMap((turn) =>
-        extend(
-          turn.peer,
-          restartSteps(turn, saved, {
-            optional: msg`${hostRef(turn.peer.address)} is not restarted${pauseForReboot ? '; skip its other steps, too' : ''}`,
-            preconditions: clusterIsHealthy,
-            pauseForReboot,
-          }),
-        ),
-      ),
+      turns.flatMap((turn) => extend(turn.peer, stepsOfTurn(turn, saved))),
     /** The checks for the procedure's `finalCheck`. */
     finalChecks: [
       ...clusterIsHealthy,

@@ -17,22 +17,25 @@ import { finalCheck, hostAddresses, type Step } from './step.ts';
 import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
 
 /**
- * What a change saves about its rollback. `wouldSplit` is set if the peers' files differed in the password or the port before
- * the change: peers that restart with these files would refuse each other.
+ * What a change saves about its rollback. `wouldSplit` is set if the peers' files differed in the password or
+ * the port before the change: peers that restart with these files would refuse each other.
  */
 const rollbackState = defineState({ wouldSplit: flagField('old-files-differ') });
 
-const haveFilesThatSplit = (context: CheckContext, ids: readonly HostAddress[]): boolean =>
-  new Set(
-    factsOfHosts(context, ids).map((facts) =>
-      JSON.stringify([nextPassword(facts), launchVariable(facts, 'WEAVE_PORT')]),
-    ),
-  ).size > 1;
+const differInPasswordOrPort = (context: CheckContext, ids: readonly HostAddress[]): boolean => {
+  const settings = factsOfHosts(context, ids).map((facts) =>
+    JSON.stringify([nextPassword(facts), launchVariable(facts, 'WEAVE_PORT')]),
+  );
+  return new Set(settings).size > 1;
+};
 
 /** Whether the files from before the change are a state to go back to. */
 const isRollbackSafe = (saved: SavedState): boolean => !rollbackState.read(saved).wouldSplit;
 
-/** When a change of the settings can be rolled back, and when it should be: weave has not come back on most hosts that got them. */
+/**
+ * When a change of the settings can be rolled back, and when it should be: weave has not come back on most
+ * hosts that got them.
+ */
 export const whenToRollBack = {
   isPossible: isRollbackSafe,
   isCalledFor: (context: CheckContext, started: readonly HostAddress[]): boolean => {
@@ -44,10 +47,10 @@ export const whenToRollBack = {
 };
 
 /** Returns the line of a plan that says why the change will have no rollback; none if it will have one. */
-export const describeNoRollback = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
-  haveFilesThatSplit(context, ids)
-    ? ["The files differ in password or port now, so this change can't be rolled back."]
-    : [];
+export const describeNoRollback = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
+  if (!differInPasswordOrPort(context, ids)) return [];
+  return ["The files differ in password or port now, so this change can't be rolled back."];
+};
 
 /** Returns the `undo` of a step that the rollback undoes. Copying one file back by hand would not be enough. */
 export const undoByRollback = ({ saved }: CheckContext): Undo =>
@@ -57,13 +60,19 @@ export const undoByRollback = ({ saved }: CheckContext): Undo =>
       : 'Finish this change, then make another.',
   );
 
-/** Returns what the pre-check saves for the rollback: when weave was started on each peer, and whether the files agree. */
+/**
+ * Returns what the pre-check saves for the rollback: when weave was started on each peer, and whether the
+ * files agree.
+ */
 export const captureForRollback = (context: CheckContext, ids: readonly HostAddress[]): SavedState => ({
   ...captureStarts(context, 'change', ids),
-  ...rollbackState.write({ wouldSplit: haveFilesThatSplit(context, ids) || undefined }),
+  ...rollbackState.write({ wouldSplit: differInPasswordOrPort(context, ids) || undefined }),
 });
 
-/** Makes the step that restores a file note a peer that has started meanwhile, as by a reboot: it may run with the new file. */
+/**
+ * Makes the step that restores a file note a peer that has started meanwhile, as by a reboot: it may run with
+ * the new file.
+ */
 const savingRestartedPeer = (restore: Step): Step => ({
   ...restore,
   saveState: (context) => {
@@ -78,8 +87,9 @@ const savingRestartedPeer = (restore: Step): Step => ({
 });
 
 /**
- * Returns the steps after the pre-check that roll back a change of the settings, as one question. They restore the old files,
- * and the `oldMtu` if that was changed, and restart the peers that were started since the change began.
+ * Returns the steps after the pre-check that roll back a change of the settings, as one question. They
+ * restore the old files, and the `oldMtu` if that was changed, and restart the peers that were started since
+ * the change began.
  */
 export const settingsRollbackSteps = (
   run: string,
@@ -91,7 +101,7 @@ export const settingsRollbackSteps = (
   const present = members.filter(({ address }) => !absentPeers.includes(address));
   const restarted = present.filter(({ address }) => restartedPeers.includes(address));
   const all = hostAddresses(members);
-  const title = `Restore the old files${restarted.length > 0 ? ' and restart weave' : ''}`;
+  const title = restarted.length > 0 ? 'Restore the old files and restart weave' : 'Restore the old files';
   const shared = {
     why: 'The peers run with the settings from before this change again.',
     group: { id: 'rollback', title: () => title, label: () => 'restore old files' },
@@ -104,14 +114,15 @@ export const settingsRollbackSteps = (
     postconditions: [passwordInUse(hostAddresses(restarted))],
     ...shared,
   });
+  const steps = restoreSettingsSteps(run, members, shared).map(savingRestartedPeer);
+  if (oldMtu === undefined) {
+    steps.push(restart);
+  } else {
+    steps.push(setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared }));
+    steps.push(...withMtuRepair(restart, present, oldMtu, saved));
+  }
   return [
-    ...restoreSettingsSteps(run, members, shared).map(savingRestartedPeer),
-    ...(oldMtu === undefined
-      ? [restart]
-      : [
-          setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared }),
-          ...withMtuRepair(restart, present, oldMtu, saved),
-        ]),
+    ...steps,
     finalCheck({
       preconditions: [
         allPeersAnswer(all),

@@ -2,8 +2,8 @@ import { joinMessages, type Message } from '../../base/text/message.ts';
 import type { Step } from './step.ts';
 
 /**
- * Returns the optional steps at the end of a change as one question. `kinds` has the steps of each kind of work. A skip is
- * explained by the last step, so the one that matters most comes last.
+ * Returns the optional steps at the end of a change as one question. `kinds` has the steps of each kind of
+ * work. A skip is explained by the last step, so the one that matters most comes last.
  */
 export const tidyUp = (...kinds: readonly (readonly Step[])[]): readonly Step[] => {
   const reasons = kinds.flatMap(([first]): Message | readonly [] => first?.why ?? []);

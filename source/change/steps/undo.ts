@@ -16,19 +16,22 @@ import { quote } from '../../remote/quote.ts';
 /** How a step is undone: it leaves nothing to undo, it can't be undone, or a person does what the text says. */
 export type Undo = { readonly kind: 'none' | 'impossible' | 'manual'; readonly text: Message };
 
-/** The first words of an undo text. Earlier logs and the peers' audit log store only the text, so these words are part of their format. */
+/**
+ * The first words of an undo text. Earlier logs and the peers' audit log store only the text, so these words
+ * are part of their format.
+ */
 export const UNDO_PREFIXES = { none: 'Nothing to undo', impossible: 'Not possible' } as const;
 
 /** Returns the undo of a step that leaves nothing to undo. */
-export const nothingToUndo = (reason?: string, advice?: string): Undo => ({
-  kind: 'none',
-  text: `${UNDO_PREFIXES.none}${reason ? `: ${reason}` : ''}.${advice ? ` ${advice}` : ''}`,
-});
+export function nothingToUndo(reason?: string, advice?: string): Undo {
+  const sentence = reason ? `${UNDO_PREFIXES.none}: ${reason}.` : `${UNDO_PREFIXES.none}.`;
+  return { kind: 'none', text: advice ? `${sentence} ${advice}` : sentence };
+}
 
 /** Returns the undo of a step that can't be undone. */
 export const cannotUndo = (advice?: Message): Undo => ({
   kind: 'impossible',
-  text: msg`${UNDO_PREFIXES.impossible}.${advice ? msg` ${advice}` : ''}`,
+  text: advice ? msg`${UNDO_PREFIXES.impossible}. ${advice}` : `${UNDO_PREFIXES.impossible}.`,
 });
 
 /** Returns the undo of a step that a person undoes as the text says. */
@@ -39,18 +42,22 @@ export const undoByCommands = (on: HostAddress, ...commands: readonly string[]):
   undoByHand(msg`On ${hostRef(on)}, as root:${commandLines(commands)}`);
 
 /**
- * Returns how to undo the commands in `done`, the last one first, with one text for the same command on several hosts. If one
- * can't be undone, only that is said: undoing the others would leave the cluster half changed.
+ * Returns how to undo the commands in `done`, the last one first, with one text for the same command on
+ * several hosts. If one can't be undone, only that is said: undoing the others would leave the cluster half
+ * changed.
  */
 export const mergeUndos = (done: readonly (Undo & { readonly on: HostAddress })[]): readonly Message[] => {
   const final = done.findLast(({ kind }) => kind === 'impossible');
   if (final !== undefined) return [final.text];
   const work = done.filter(({ kind }) => kind !== 'none');
-  return groupsBy(work.length > 0 ? work : done, ({ on, text }) =>
-    messageKey(replaceHost(text, on, hostRef(''))),
-  )
-    .map((same) => replaceHost(same[0].text, same[0].on, allHostRefs(new Set(same.map(({ on }) => on)))))
-    .reverse();
+  const shown = work.length > 0 ? work : done;
+  // Texts that differ only in their host form a group.
+  const groups = groupsBy(shown, ({ on, text }) => messageKey(replaceHost(text, on, hostRef(''))));
+  return groups.toReversed().map((group) => {
+    const [first] = group;
+    const hosts = new Set(group.map(({ on }) => on));
+    return replaceHost(first.text, first.on, allHostRefs(hosts));
+  });
 };
 
 /** Returns the command that deletes a file which a step has created on a host. */

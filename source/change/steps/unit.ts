@@ -61,8 +61,13 @@ export const unitFileEdit = (
 ) => {
   const id = host.address;
   const adminUnit = `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
+  /**
+   * Plans the write. `part` is the drop-in or target, if it is one, and `base` the digest that the old file
+   * must have.
+   */
   const edit = memoize((context: CheckContext) => {
-    const [change, { facts, unit }] = [unitChange(context), lookUpHost(context, id)];
+    const change = unitChange(context);
+    const { facts, unit } = lookUpHost(context, id);
     if (change === null || facts === null) return null;
     const part = change.path === null ? undefined : findFile(facts, change.path);
     if (change.path !== null && (!part || part.state === 'unreadable')) return null;
@@ -76,17 +81,16 @@ export const unitFileEdit = (
   const command = (context: CheckContext): Command<'changes'> | null => {
     const planned = edit(context);
     if (!planned?.base) return null;
-    const [text, mode] = [new Secret(planned.text), unitFileMode(planned.mode)];
-    return planned.part
-      ? writeSystemdFile(planned.part.name, planned.base, run, text, mode)
-      : writeUnit(host, planned.base, run, text, mode);
+    const text = new Secret(planned.text);
+    const mode = unitFileMode(planned.mode);
+    if (planned.part) return writeSystemdFile(planned.part.name, planned.base, run, text, mode);
+    return writeUnit(host, planned.base, run, text, mode);
   };
   const predict: CommandAction['predict'] = (facts, context) => {
     const planned = edit(context);
     if (!planned?.base) return null;
-    return planned.part
-      ? withSystemdFile(facts, planned.part.name, planned.text)
-      : withUnitFile(facts, adminUnit, planned.text);
+    if (planned.part) return withSystemdFile(facts, planned.part.name, planned.text);
+    return withUnitFile(facts, adminUnit, planned.text);
   };
   const undo = (context: CheckContext): Undo => {
     const planned = edit(context);
@@ -105,16 +109,17 @@ export const unitFileEdit = (
 };
 
 /**
- * Returns the step that installs a unit on a host that has none: the site's own if one is configured, or the standard one.
+ * Returns the step that installs a unit on a host that has none: the site's own if one is configured, or the
+ * standard one.
  */
 export const installUnitStep = (run: string, host: HostConfig, given: Partial<Step>): Step => {
   const id = host.address;
   const knownAs = () => (host.siteUnit === null ? STANDARD_UNIT_LABEL : `the unit of ${host.siteUnit.path}`);
-  const { action, undo } = unitFileEdit(run, host, { knownAs }, (context) =>
-    lookUpHost(context, id).unit?.load === 'not-found' && hasPlainUnitPaths(host)
-      ? { path: null, text: unitText(host) }
-      : null,
-  );
+  const { action, undo } = unitFileEdit(run, host, { knownAs }, (context) => {
+    if (lookUpHost(context, id).unit?.load === 'not-found' && hasPlainUnitPaths(host))
+      return { path: null, text: unitText(host) };
+    return null;
+  });
   return step({
     id: `unit:${id}`,
     title: msg`Install ${unitName(host.unit)} on ${hostRef(id)}`,
@@ -152,13 +157,12 @@ const copyUnitFileStep = (
     const copy = currentCopy(context);
     if (copy === null) return null;
     const source = path === null ? copy.theirs.unitFile : sourceFile(copy, path);
-    // A target that the source has from a package is not copied.
-    const text =
-      copiedText(copy, path, part) ??
-      (path && source && 'state' in source && source.state === 'missing'
-        ? (findFile(copy.ours, path)?.content?.reveal() ?? '')
-        : null);
-    return text === null ? null : { path, text, mode: source?.mode };
+    const text = copiedText(copy, path, part);
+    if (text !== null) return { path, text, mode: source?.mode };
+    // A target that the source has from a package is not copied: the host keeps its own text.
+    const isFromPackage = source && 'state' in source && source.state === 'missing';
+    if (!path || !isFromPackage) return null;
+    return { path, text: findFile(copy.ours, path)?.content?.reveal() ?? '', mode: source.mode };
   };
   const knownAs = (context: CheckContext) =>
     isStandardUnit(unitChange(context)?.text, host) ? STANDARD_UNIT_LABEL : null;
@@ -197,8 +201,8 @@ export const copyUnitSteps = (
 ];
 
 /**
- * Returns the step that disables weave at boot on `target`. With `orAway` it counts as done if SSH can't reach the host,
- * because the operator has confirmed that the host is dead.
+ * Returns the step that disables weave at boot on `target`. With `orAway` it counts as done if SSH can't
+ * reach the host, because the operator has confirmed that the host is dead.
  */
 export const disableUnitStep = (
   target: HostConfig,
@@ -213,10 +217,10 @@ export const disableUnitStep = (
     preconditions: [...canRunAsRoot(id), ...preconditions],
     action: commandAction(() => unitDisable(target), {
       // `systemctl disable` leaves what was enabled with --runtime.
-      predict: (facts, context) =>
-        lookUpHost(context, id).unit?.enabled === 'enabled'
-          ? withUnitState(facts, { enabled: 'disabled' })
-          : facts,
+      predict: (facts, context) => {
+        if (lookUpHost(context, id).unit?.enabled !== 'enabled') return facts;
+        return withUnitState(facts, { enabled: 'disabled' });
+      },
     }),
     postconditions: [unitDisabled(id, { orAway })],
     undo: undoByCommands(id, `systemctl enable ${unitName(target.unit)}`),

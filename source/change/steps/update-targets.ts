@@ -21,8 +21,9 @@ import { undoByCommands } from './undo.ts';
 const state = defineState({ missing: listField('missing-targets'), stale: listField('stale-targets') });
 
 /**
- * Returns the saved state that says how the targets of the weave on `on` must follow when its PEERS becomes `wanted`. That must
- * not change the mesh: it is told only of peers that it sees already, and forgets only hosts to which it has no link.
+ * Returns the saved state that says how the targets of the weave on `on` must follow when its PEERS becomes
+ * `wanted`. That must not change the mesh: it is told only of peers that it sees already, and forgets only
+ * hosts to which it has no link.
  */
 export const captureTargetChanges = (
   context: CheckContext,
@@ -88,8 +89,8 @@ const group: Step['group'] = {
 /** Returns the steps that make the saved changes to the targets of a peer. Most peers need none. */
 export const updateTargetsSteps = (peer: HostConfig, saved: SavedState): readonly Step[] => {
   const { missing = [], stale = [] } = state.read(saved, peer.address);
-  return [
-    ...(missing.length > 0 ? [connectStep(peer, ...missing)] : []),
-    ...(stale.length > 0 ? [forgetTargetsStep(peer, stale)] : []),
-  ].map((one) => ({ ...one, group }));
+  const steps: Step[] = [];
+  if (missing.length > 0) steps.push({ ...connectStep(peer, ...missing), group });
+  if (stale.length > 0) steps.push({ ...forgetTargetsStep(peer, stale), group });
+  return steps;
 };

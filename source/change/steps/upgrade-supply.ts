@@ -37,7 +37,8 @@ import { hostAddresses, perPeerFields, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 /**
- * What an upgrade must bring to the peers, and from where. `donors` are the hosts that may have the script or the images.
+ * What an upgrade must bring to the peers, and from where. `donors` are the hosts that may have the script or
+ * the images.
  */
 type Supply = {
   readonly upgrade: UpgradeTarget;
@@ -86,7 +87,10 @@ export const scriptFromDonor = (
   return undefined;
 };
 
-/** Returns the step that puts the new script on a peer as `weave.new`: by download, from this console, or from a donor. */
+/**
+ * Returns the step that puts the new script on a peer as `weave.new`: by download, from this console, or from
+ * a donor.
+ */
 const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply): Step => {
   const command = (context: CheckContext) => {
     if (upgrade.source === 'download')
@@ -137,7 +141,10 @@ export const pullImagesStep = (
     undo: undoImages,
   });
 
-/** Returns the step that copies missing images from a donor to a peer through SSH. `age` is that of the donors' readings. */
+/**
+ * Returns the step that copies missing images from a donor to a peer through SSH. `age` is that of the
+ * donors' readings.
+ */
 export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply, age: ReadingAge): Step => {
   const id = peer.address;
   const command = (context: CheckContext) => {
@@ -168,8 +175,8 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
 };
 
 /**
- * Returns the steps that bring a release's script and images to the peers while weave keeps running. A rollback needs the
- * image steps, too, because the old images may have been pruned.
+ * Returns the steps that bring a release's script and images to the peers while weave keeps running. A
+ * rollback needs the image steps, too, because the old images may have been pruned.
  */
 export const distributeReleaseSteps = (peers: readonly HostConfig[], supply: Supply): readonly Step[] => {
   const { target, donors } = supply;

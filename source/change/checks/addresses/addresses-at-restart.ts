@@ -32,9 +32,9 @@ export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddres
         return inconclusive(
           msg`The peer name of ${hostRef(id)} is not known, so its addresses cannot be counted.`,
         );
-      return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
-        ? null
-        : msg`${hostRef(id)} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
+      if (rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0)))
+        return null;
+      return msg`${hostRef(id)} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
     });
   });
 
@@ -102,9 +102,8 @@ export const peerNameUnchanged = (id: HostAddress): Check =>
   check('same-name', msg`${hostRef(id)} has its old peer name`, (context) => {
     const { report } = lookUpHost(context, id);
     const before = hostState.read(context.saved, id).peerName ?? undefined;
-    return report === null || before === undefined || report.name === before
-      ? noAnswerIssue(context, id)
-      : msg`${hostRef(id)} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
+    if (report === null || before === undefined || report.name === before) return noAnswerIssue(context, id);
+    return msg`${hostRef(id)} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
   });
 
 /**

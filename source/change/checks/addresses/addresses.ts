@@ -33,11 +33,11 @@ import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '
 /** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
 export const describeRingDisagreement = (a: HostReport, b: HostReport): Message => {
   const owner = ({ report }: HostReport, token: string) => {
-    const entry = ringEntries(report).find((one) => one.token === token);
+    const entry = ringEntries(report).find((entry) => entry.token === token);
     return entry === undefined ? 'nobody' : entry.nickname || entry.owner;
   };
   const tokens = [...ringEntries(a.report), ...ringEntries(b.report)].map(({ token }) => token).sort();
-  const token = tokens.find((one) => owner(a, one) !== owner(b, one)) ?? tokens[0] ?? '';
+  const token = tokens.find((token) => owner(a, token) !== owner(b, token)) ?? tokens[0] ?? '';
   return msg`${hostRef(a.id)} says ${owner(a, token)} owns ${token}, ${hostRef(b.id)} says ${owner(b, token)}`;
 };
 
@@ -48,7 +48,10 @@ type RingOptions = {
   readonly byTokens?: boolean;
 };
 
-/** Checks that all peers agree on who owns which addresses. A difference may only mean that gossip is seconds behind. */
+/**
+ * Checks that all peers agree on who owns which addresses. A difference may only mean that gossip is seconds
+ * behind.
+ */
 export const sameRing = (
   ids: readonly HostAddress[],
   { orNone = false, byTokens = false }: RingOptions = {},
@@ -62,14 +65,15 @@ export const sameRing = (
       return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
     if (without.length > 0)
       return msg`${hostsWithVerb(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
-    const [[one] = [], [other] = []] = sides;
-    if (one === undefined || other === undefined) return null;
-    return msg`${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
+    const first = sides[0]?.[0];
+    const second = sides[1]?.[0];
+    if (first === undefined || second === undefined) return null;
+    return msg`${describeRingDisagreement(first, second)}. Wait a few seconds; if it stays, see the findings.`;
   });
 
 /**
- * Returns the owners of addresses whose peer names belong to none of the hosts `ids`. The peer name of a host that never
- * answered is unknown, so the result is empty if such hosts could account for all of these owners.
+ * Returns the owners of addresses whose peer names belong to none of the hosts `ids`. The peer name of a host
+ * that never answered is unknown, so the result is empty if such hosts could account for all of these owners.
  */
 const ownersOutside = (
   context: CheckContext,
@@ -87,22 +91,21 @@ const describeUnreachable = (owners: readonly PeerRef[]): string =>
 /** Advises on a peer name that no host has. Without a successor it may be a peer outside PEERS that is only down. */
 const describeOldName = ({ name, nickname, successor }: OldName): Message => {
   const removal = consoleCommand('remove-dead', name);
-  return successor === null
-    ? msg`${nickname || name} owns addresses, but is neither reachable nor in PEERS. Only if it is gone for good: ${removal}.`
-    : msg`An old peer name still owns addresses. To get them back: ${removal}.`;
+  if (successor === null)
+    return msg`${nickname || name} owns addresses, but is neither reachable nor in PEERS. Only if it is gone for good: ${removal}.`;
+  return msg`An old peer name still owns addresses. To get them back: ${removal}.`;
 };
 
 /**
- * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable member or an
- * old peer name only warns. An unreachable owner that is not in the config blocks. `exceptSilent` is for a step in which
- * another check reports the members that don't answer.
+ * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable
+ * member or an old peer name only warns. An unreachable owner that is not in the config blocks.
+ * `exceptSilent` is for a step in which another check reports the members that don't answer.
  */
 export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = false } = {}): Check =>
   reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
     const old = findOldNames(context.view).filter(({ isSure }) => isSure);
-    const absent = [
-      ...new Set([...acceptedAbsentPeers(context), ...(exceptSilent ? findSilentPeers(context, ids) : [])]),
-    ];
+    const silent = exceptSilent ? findSilentPeers(context, ids) : [];
+    const absent = [...new Set([...acceptedAbsentPeers(context), ...silent])];
     const owners = findUnreachableOwners(reports).filter(
       ({ name, size }) => size > 0 && !old.some((one) => one.name === name),
     );
@@ -117,8 +120,8 @@ export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = fa
   });
 
 /**
- * Warns of unreachable owners of addresses that are none of these hosts. The peers remember only their names, so `adopt`
- * can't write them into the list.
+ * Warns of unreachable owners of addresses that are none of these hosts. The peers remember only their names,
+ * so `adopt` can't write them into the list.
  */
 export const warnOfUnlistedOwners = (ids: readonly HostAddress[]): Check =>
   check('owners-listed', 'Every owner of addresses will be in the list', (context) => {
@@ -147,9 +150,9 @@ export const incompleteHandoverIssue = (
   advice = '',
 ): CheckIssue => {
   const holding = reports.filter(({ report }) => ringEntries(report).some(({ owner }) => owner === name));
-  return holding.length > 0
-    ? msg`${hostsWithVerb(holding, 'says', 'say')} that ${hostRef(id)} still owns addresses.${advice}`
-    : unownedAddressesIssue(reports);
+  if (holding.length > 0)
+    return msg`${hostsWithVerb(holding, 'says', 'say')} that ${hostRef(id)} still owns addresses.${advice}`;
+  return unownedAddressesIssue(reports);
 };
 
 /**

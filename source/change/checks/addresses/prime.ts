@@ -37,9 +37,9 @@ export const noRingYet = (ids: readonly HostAddress[]): Check =>
       reports.map(({ report }) => report),
       new Set(known),
     ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
-    return others.length === 0
-      ? msg`${hostsWithVerb(withRing, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`
-      : msg`${hostsWithVerb(withRing, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listHosts(withRing)}.`;
+    if (others.length === 0)
+      return msg`${hostsWithVerb(withRing, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`;
+    return msg`${hostsWithVerb(withRing, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listHosts(withRing)}.`;
   });
 
 /** Checks that address allocation is still idle on every peer, so none was primed yet. */
@@ -58,7 +58,8 @@ export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
     const reports = answeringPeerReports(context, ids);
     const consensus = reports[0] && consensusSetting(context, reports[0].id);
-    const [running, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
+    const running = reports.length;
+    const quorum = majorityOf(consensus ?? ids.length);
     if (running >= quorum) return null;
     return `${running} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
   });
@@ -70,10 +71,11 @@ export const describeAbsenceForPrime = (
   ids: readonly HostAddress[],
 ): string => {
   const reports = answeringPeerReports(context, ids);
-  const [up, needed] = [reports.length, majorityOf(consensusSetting(context, id) ?? ids.length)];
-  return up >= needed || reports.some(({ report }) => hasRing(report))
-    ? "Prime doesn't count it. It joins when it is up."
-    : `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
+  const up = reports.length;
+  const needed = majorityOf(consensusSetting(context, id) ?? ids.length);
+  if (up >= needed || reports.some(({ report }) => hasRing(report)))
+    return "Prime doesn't count it. It joins when it is up.";
+  return `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
 };
 
 /** Checks that every address of the IP range has an owner, according to each peer that answers. */
@@ -90,7 +92,8 @@ export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
       const apart = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
       // A peer that knows no owners yet is no second cluster.
       const withRing = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
-      return apart || withRing.length > 0 ? sameRing(apart ? ids : withRing).run(context) : null;
+      if (apart) return sameRing(ids).run(context);
+      return withRing.length > 0 ? sameRing(withRing).run(context) : null;
     }),
   );
 
@@ -113,23 +116,27 @@ export const peersKnowOwnAddress = (asked: readonly HostAddress[]): Check =>
   });
 
 /**
- * Checks that prime's quorum is a majority of the peers, on `id` and on each peer where a prime waits already. A smaller
- * quorum blocks, because the cluster could split. A larger one warns, as does a smaller one set by `--ipalloc-init`.
+ * Checks that prime's quorum is a majority of the peers, on `id` and on each peer where a prime waits
+ * already. A smaller quorum blocks, because the cluster could split. A larger one warns, as does a smaller
+ * one set by `--ipalloc-init`.
  */
 export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): Check =>
   check('quorum-fits', 'Prime needs more than half of the peers', (context) => {
     if (lookUpHost(context, id).report === null) return noAnswerIssue(context, id, inconclusive);
     const count = Math.max(ids.length, context.view.quorum.mesh.configured);
-    const wrong = answeringPeerReports(context, ids)
-      .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
-      .flatMap((one) => findWrongQuorum(one.report, one.id, count, consensusSetting(context, one.id)) ?? [])
-      .toSorted((a, b) => Number(b.isSmall) - Number(a.isSmall))[0];
+    const wrongQuorums = answeringPeerReports(context, ids)
+      .filter((peer) => peer.id === id || peer.report.ipam?.paxos?.elector)
+      .flatMap(
+        (peer) => findWrongQuorum(peer.report, peer.id, count, consensusSetting(context, peer.id)) ?? [],
+      );
+    const tooSmall = wrongQuorums.find(({ isSmall }) => isSmall);
+    if (tooSmall) return msg`${tooSmall.text} The cluster could split.`;
+    const [tooLarge] = wrongQuorums;
+    if (tooLarge) return warn(tooLarge.text);
+
     const chosen = majorityOf(consensusSetting(context, id) ?? count);
-    if (wrong === undefined)
-      return chosen < majorityOf(count)
-        ? warn(
-            `Because of --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
-          )
-        : null;
-    return wrong.isSmall ? msg`${wrong.text} The cluster could split.` : warn(wrong.text);
+    if (chosen >= majorityOf(count)) return null;
+    return warn(
+      `Because of --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
+    );
   });

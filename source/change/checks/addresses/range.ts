@@ -17,7 +17,10 @@ import { hostCheck, lookUpHost } from '../host-lookup.ts';
 const rangeOfOthers = (context: CheckContext, id: HostAddress): string | null =>
   usualRange(context.view.peers.flatMap((peer) => (peer.id === id ? [] : lookUpHost(context, peer.id))));
 
-/** Checks that the files of a host don't start weave with another IP range, at which it would delete its address data. */
+/**
+ * Checks that the files of a host don't start weave with another IP range, at which it would delete its
+ * address data.
+ */
 export const startsWithSameRange = (id: HostAddress): Check =>
   predictable(
     hostCheck(id, `keeps-range:${id}`, msg`No file on ${hostRef(id)} changes the IP range`, (_, context) => {
@@ -33,12 +36,13 @@ export const startsWithSameRange = (id: HostAddress): Check =>
   );
 
 /**
- * Returns why a peer that was started at `since` will never join: it reports another IP range than the others. Null if it
- * doesn't, or has not answered since.
+ * Returns why a peer that was started at `since` will never join: it reports another IP range than the
+ * others. Null if it doesn't, or has not answered since.
  */
 export const wrongRangeReason = (context: CheckContext, id: HostAddress, since: Millis): Message | null => {
   const { report, state } = lookUpHost(context, id);
-  const [own, theirs] = [report?.ipam?.range, rangeOfOthers(context, id)];
+  const own = report?.ipam?.range;
+  const theirs = rangeOfOthers(context, id);
   if (!own || theirs === null || (state?.poll?.at ?? 0) < since || isSameRange(own, theirs)) return null;
   return msg`Weave on ${hostRef(id)} started with the IP range ${own}, but the other peers run with ${theirs}, so it can't join them. Stop weave there, set --ipalloc-range ${theirs}, and start it again.`;
 };

@@ -51,13 +51,16 @@ export const savedAddressCount = ({ saved }: Pick<CheckContext, 'saved'>): numbe
 export const chosenExecutor = (context: CheckContext, others: readonly HostAddress[]): HostAddress | null => {
   const reports = answeringPeerReports(context, others);
   const candidate = reports.find(
-    (one) =>
-      reports.length === 1 || reports.some((other) => other !== one && areLinked(one.report, other.report)),
+    (peer) =>
+      reports.length === 1 || reports.some((other) => other !== peer && areLinked(peer.report, other.report)),
   );
   return removalState.read(context.saved).executor ?? candidate?.id ?? null;
 };
 
-/** Checks that the chosen peer answers, is linked, and agrees with the others on the ring. No other peer may replace it. */
+/**
+ * Checks that the chosen peer answers, is linked, and agrees with the others on the ring. No other peer may
+ * replace it.
+ */
 const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('executor', 'One remaining peer can run rmpeer', (context) => {
     const on = chosenExecutor(context, others);
@@ -72,12 +75,15 @@ const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): 
       groupByOwnership(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
     if (apart)
       return msg`${describeRingDisagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
-    return reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name))
-      ? msg`${hostRef(on)} must run rmpeer and is linked with no other peer. Fix its links first.`
-      : null;
+    if (reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name)))
+      return msg`${hostRef(on)} must run rmpeer and is linked with no other peer. Fix its links first.`;
+    return null;
   });
 
-/** Checks that all peers agree on the dead peer's ranges, including their versions: a dead peer can't change any of them. */
+/**
+ * Checks that all peers agree on the dead peer's ranges, including their versions: a dead peer can't change
+ * any of them.
+ */
 const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('tokens', msg`All agree on the addresses of ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
@@ -86,9 +92,9 @@ const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]):
       const refusing = reports.some(({ report }) => hasFault(report, 'ring-conflict'));
       if (refusing || describeAddressConflict(context.view) !== null)
         return 'Two peers may own the same addresses. Fix that first: see the findings.';
-      return new Set(reports.map(({ report }) => formatOwnedRanges(report, name).join())).size === 1
-        ? null
-        : msg`The peers disagree on what ${hostRef(id)} owns. Wait a few seconds; if it stays, see the findings.`;
+      if (new Set(reports.map(({ report }) => formatOwnedRanges(report, name).join())).size === 1)
+        return null;
+      return msg`The peers disagree on what ${hostRef(id)} owns. Wait a few seconds; if it stays, see the findings.`;
     }),
   );
 
@@ -118,7 +124,7 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
       const elsewhere = reports.filter(({ report }) =>
         owned.some((savedRange) => {
           const [token = '', , version = 'v0'] = savedRange.split(' ');
-          const entry = ringEntries(report).find((one) => one.token === token);
+          const entry = ringEntries(report).find((entry) => entry.token === token);
           // A range that the executor has passed on since has a still higher version, and a reachable owner.
           const isPassedOn = entry?.known && entry.version > Number(version.slice(1)) + 101;
           return entry?.owner !== executorName && !isPassedOn;
@@ -142,7 +148,7 @@ export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =
     if (facts.running) return msg`An rmpeer that was sent earlier is still running on ${hostRef(on)}.`;
     const savedRanges = [...ownedRanges].sort().join();
     const changed = answeringPeerReports(context, others).filter(
-      (one) => formatOwnedRanges(one.report, name).join() !== savedRanges,
+      (peer) => formatOwnedRanges(peer.report, name).join() !== savedRanges,
     );
     if (changed.length === 0) return null;
     return msg`rmpeer was sent before, and changed something by ${listHosts(changed)}. It is not sent again.`;

@@ -39,11 +39,15 @@ const hasJoined = (context: CheckContext, id: HostAddress, { kept }: Split): boo
 };
 
 /**
- * Returns the check, changed so that it passes once the peer has joined the kept side. A reboot after its reset does that,
- * and it must then not be stopped or reset again.
+ * Returns the check, changed so that it passes once the peer has joined the kept side. A reboot after its
+ * reset does that, and it must then not be stopped or reset again.
  */
-export const unlessJoined = (id: HostAddress, split: Split, one: Check): Check =>
-  passesIf((context) => hasJoined(context, id, split), one, msg`${hostRef(id)} has joined the kept side.`);
+export const unlessJoined = (id: HostAddress, split: Split, original: Check): Check =>
+  passesIf(
+    (context) => hasJoined(context, id, split),
+    original,
+    msg`${hostRef(id)} has joined the kept side.`,
+  );
 
 /** Checks that the peers to reset are exactly those that are not on the kept side now. */
 export const sidesAsPlanned = ({ kept, reset }: Split): Check => {
@@ -54,7 +58,8 @@ export const sidesAsPlanned = ({ kept, reset }: Split): Check => {
     const others = sides.filter((side) => side !== stays).flat();
     const isSame = others.length === reset.length && others.every((id) => reset.includes(id));
     if (stays !== undefined && more.length === 0 && isSame) return null;
-    return msg`The sides have changed since this was planned${sides.length > 0 ? msg`: ${formatSides(sides)}` : ''}. Start the change again.`;
+    const current = sides.length > 0 ? msg`: ${formatSides(sides)}` : '';
+    return msg`The sides have changed since this was planned${current}. Start the change again.`;
   });
 };
 
@@ -70,7 +75,10 @@ export const warnIfLargerSideIsReset = ({ kept }: Split): Check =>
     );
   });
 
-/** Checks that the peers to reset see only members. Any other peer would keep their old data, and hand it back to them. */
+/**
+ * Checks that the peers to reset see only members. Any other peer would keep their old data, and hand it back
+ * to them.
+ */
 export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
   mandatoryCheck('whole-side', 'The config has every peer of the side to reset', (context) => {
     const members = new Set([...kept, ...reset].map((id) => lookUpHost(context, id).name));
@@ -82,8 +90,8 @@ export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
   });
 
 /**
- * Checks that weave is stopped on each of these peers of the side to reset. One that runs would hand the old data to a peer
- * that comes back empty.
+ * Checks that weave is stopped on each of these peers of the side to reset. One that runs would hand the old
+ * data to a peer that comes back empty.
  */
 export const sideStopped = (ids: readonly HostAddress[], split: Split): Check => {
   const checks = ids.map((id) => unlessJoined(id, split, weaveStopped(id)));

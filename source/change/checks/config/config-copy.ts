@@ -34,12 +34,12 @@ const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => 
 
 /** Returns the members whose unit and environment file were both read, so that they can be compared. */
 const completeMembers = memoize((context: CheckContext): ReadonlyMap<HostAddress, NamedHost> => {
-  const hosts = context.view.peers.map(({ id }) => [id, namedHost(context, id)] as const);
-  return new Map(
-    hosts.flatMap(([id, host]) =>
-      host?.facts.unitFile.content && host.facts.file.content ? [[id, host]] : [],
-    ),
-  );
+  const members = new Map<HostAddress, NamedHost>();
+  for (const { id } of context.view.peers) {
+    const host = namedHost(context, id);
+    if (host?.facts.unitFile.content && host.facts.file.content) members.set(id, host);
+  }
+  return members;
 });
 
 /** Returns the test for whether a setting is host-specific in this cluster, inferred from the members' files. */
@@ -52,7 +52,10 @@ export const hostSpecificTestFor = memoize(
 export const membersExcept = (context: CheckContext, ...ids: readonly HostAddress[]): readonly NamedHost[] =>
   [...completeMembers(context)].flatMap(([id, host]) => (ids.includes(id) ? [] : host));
 
-/** The source and target of a copy of weave's config files. Both hosts were read, and their facts have secrets revealed. */
+/**
+ * The source and target of a copy of weave's config files. Both hosts were read, and their facts have secrets
+ * revealed.
+ */
 export type ConfigCopy = {
   readonly from: HostConfig;
   readonly to: HostConfig;
@@ -84,8 +87,8 @@ export const prepareConfigCopy = (
 };
 
 /**
- * Whether a member's PEERS omits the member itself and names all other peers, as Weave's guide allows. False if the list
- * names the member. Null if it omits both the member and another peer.
+ * Whether a member's PEERS omits the member itself and names all other peers, as Weave's guide allows. False
+ * if the list names the member. Null if it omits both the member and another peer.
  */
 export const peerListOmitsSelf = (context: CheckContext, id: HostAddress): boolean | null => {
   const hosts = new Set(resolvePeerList(context, launchPeers(lookUpHost(context, id).lastFacts) ?? []));
@@ -111,12 +114,12 @@ export const peerListForTarget = (
 };
 
 /** Returns the file on the source that corresponds to `path` on the target. */
-export const sourceFile = ({ from, to, theirs }: ConfigCopy, path: string) =>
-  path === to.environmentFile
-    ? theirs.file
-    : [...environmentFiles(theirs), ...(theirs.setup?.unitFiles ?? [])].find(
-        ({ name }) => correspondingPath(name, from, to) === path,
-      );
+export const sourceFile = ({ from, to, theirs }: ConfigCopy, path: string) => {
+  if (path === to.environmentFile) return theirs.file;
+  return [...environmentFiles(theirs), ...(theirs.setup?.unitFiles ?? [])].find(
+    ({ name }) => correspondingPath(name, from, to) === path,
+  );
+};
 
 /**
  * Returns the new text of the target's environment file `path`, or null if it can't be copied. If given, `list`
@@ -135,13 +138,20 @@ export const copiedEnvironmentText = (
   return text && copyEnvironmentFile(text, findFile(copy.ours, path)?.content?.reveal() ?? '', copy.rules);
 };
 
-/** Replaces the source's paths of the weave script and environment file with those that the config sets for the target. */
-const withConfiguredPaths = (text: string, { from, to }: ConfigCopy): string =>
-  (['weave', 'environmentFile'] as const).reduce((rest, setting) => {
+/**
+ * Replaces the source's paths of the weave script and environment file with those that the config sets for
+ * the target.
+ */
+const withConfiguredPaths = (text: string, { from, to }: ConfigCopy): string => {
+  let adapted = text;
+  for (const setting of ['weave', 'environmentFile'] as const) {
+    if (to.detect?.includes(setting)) continue;
     const theirs = pathOnHost(from[setting], from.layout?.root);
     const ours = pathOnHost(to[setting], to.layout?.root);
-    return to.detect?.includes(setting) ? rest : rest.replaceAll(theirs, () => ours);
-  }, text);
+    adapted = adapted.replaceAll(theirs, () => ours);
+  }
+  return adapted;
+};
 
 /**
  * Returns the new text of the target's unit, or of its drop-in or systemd target `path`. The text stays as it is if

@@ -50,9 +50,8 @@ export const sourceHasFiles = (from: HostAddress): Check =>
     if (file.state === 'missing') return msg`${hostRef(from)} has no ${file.path}. Choose another host.`;
     if (file.obstacle !== null)
       return msg`${file.path} on ${hostRef(from)} ${file.obstacle}. Correct it there first.`;
-    return unitFile.content === null
-      ? msg`${hostRef(from)} has no weave unit that can be read. Choose another host.`
-      : null;
+    if (unitFile.content !== null) return null;
+    return msg`${hostRef(from)} has no weave unit that can be read. Choose another host.`;
   });
 
 /**
@@ -65,10 +64,9 @@ export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAdd
     const listed = resolvePeerList(context, file.peers ?? []);
     const lacks = members.filter((id) => id !== from && !listed.includes(id));
     const extra = listed.filter((host) => !members.includes(host));
-    const wrong = [
-      ...(lacks.length === 0 ? [] : [msg`lacks ${listHosts(lacks)}`]),
-      ...(extra.length === 0 ? [] : [msg`names ${listHosts(extra)}, which is no peer`]),
-    ];
+    const wrong: Message[] = [];
+    if (lacks.length > 0) wrong.push(msg`lacks ${listHosts(lacks)}`);
+    if (extra.length > 0) wrong.push(msg`names ${listHosts(extra)}, which is no peer`);
     // `peersComeFromFile` reports that no host has a full list.
     if (hasNoFullList(toRuleContext(context), members)) return null;
     if (wrong.length === 0) return null;
@@ -137,6 +135,29 @@ type Settings = ReadonlyMap<string, string>;
 type CopyLookup = (context: CheckContext) => ConfigCopy | null;
 type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
 
+/** The shared settings of a file, and the host that they come from. */
+type HostSettings = { readonly host: HostAddress; readonly settings: Settings };
+
+/** Returns the names of the settings that only `own` has, and that set a peer's name or mention its host. */
+function identitySettings(
+  context: CheckContext,
+  { rules }: ConfigCopy,
+  own: HostSettings,
+  other: HostSettings,
+): readonly string[] {
+  const ofMembers = membersExcept(context, own.host, other.host).map(({ facts }) =>
+    sharedSettings(facts.file.content?.reveal() ?? '', rules),
+  );
+  const elsewhere = [other.settings, ...ofMembers];
+  const names: string[] = [];
+  for (const [name, value] of own.settings) {
+    if (elsewhere.some((settings) => settings.get(name) === value)) continue;
+    const mentionsHost = (id: HostAddress) => mentions(value, addressAndHostname(context, id));
+    if (SETS_NAME.test(value) || (mentionsHost(own.host) && !mentionsHost(other.host))) names.push(name);
+  }
+  return names;
+}
+
 /**
  * Checks that a copied environment file leaves the target its own name and address, and doesn't give it those of the
  * source. Two peers that start with the same name break the mesh.
@@ -158,28 +179,22 @@ export const keepsOwnIdentity = (
       const kept = copyEnvironmentFile(text ?? '', content, { ...rules, derive: ({ value }) => value });
       if (kept === null || (text !== undefined && kept !== text))
         return msg`${path} on ${hostRef(id)} can't keep its own name or address. Edit it by hand.`;
-      const [before, after] = [sharedSettings(content, rules), sharedSettings(text ?? '', rules)];
-      const others = membersExcept(context, from, id).map(({ facts }) =>
-        sharedSettings(facts.file.content?.reveal() ?? '', rules),
-      );
-      const ownSettings = (a: Settings, b: Settings, host: HostAddress, other: HostAddress, file = '') =>
-        [...a]
-          .filter(([name, value]) => b.get(name) !== value && !others.some((one) => one.get(name) === value))
-          .filter(
-            ([, value]) =>
-              SETS_NAME.test(value) ||
-              (mentions(value, addressAndHostname(context, host)) &&
-                !mentions(value, addressAndHostname(context, other))),
-          )
-          .map(([name]) => clean(redactSettingName(name, passedVariables(copy.theirs), file), 80))
+
+      const before = { host: id, settings: sharedSettings(content, rules) };
+      const after = { host: from, settings: sharedSettings(text ?? '', rules) };
+      const sourceText = sourceFile(copy, path)?.content?.reveal();
+      const format = (names: readonly string[], file = '') =>
+        names
+          .map((name) => clean(redactSettingName(name, passedVariables(copy.theirs), file), 80))
           .join(', ');
-      const takes = ownSettings(after, before, from, id, sourceFile(copy, path)?.content?.reveal());
-      const loses = ownSettings(before, after, id, from, content);
+      const takes = format(identitySettings(context, copy, after, before), sourceText);
+      const loses = format(identitySettings(context, copy, before, after), content);
       if (takes !== '')
         return msg`The file on ${hostRef(from)} has its own name or address in ${takes}. Edit the file by hand.`;
       if (loses !== '')
         return msg`The file on ${hostRef(id)} has its own name or address in ${loses}. Edit the file by hand.`;
-      const lacks = hostSpecificListeners(sourceFile(copy, path)?.content?.reveal()).filter(
+
+      const lacks = hostSpecificListeners(sourceText).filter(
         (name) => !hostSpecificListeners(text).includes(name),
       );
       if (lacks.length === 0) return null;
@@ -195,8 +210,8 @@ const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
 const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
 /**
- * Whether writing this file would put a secret into the file `own`, which every user on its host can read. A setting that
- * `own` has already doesn't count, unless it is copied from a `source` that is private.
+ * Whether writing this file would put a secret into the file `own`, which every user on its host can read. A
+ * setting that `own` has already doesn't count, unless it is copied from a `source` that is private.
  */
 export const exposesSecret = (
   { diff }: WrittenFile,
@@ -227,7 +242,7 @@ export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
         copyEnvironmentFile(lookUpHost(context, id).facts?.file.content?.reveal() ?? '', ''),
       );
       const usual = mostCommon(texts);
-      const differing = read.filter((_, at) => texts[at] !== usual);
+      const differing = read.filter((_, index) => texts[index] !== usual);
       if (differing.length === 0) return null;
       return msg`The environment file on ${listHosts(differing)} differs from the others. Make them the same by hand.`;
     }),
@@ -245,7 +260,10 @@ export const hostWithMostSettings = (
     .filter((id) => lookUpHost(context, id).facts?.file.state === 'there')
     .toSorted((a, b) => sharedFileSettings(context, b).size - sharedFileSettings(context, a).size)[0] ?? null;
 
-/** Checks that every environment file can be replaced by the one with the most settings, without losing or changing any. */
+/**
+ * Checks that every environment file can be replaced by the one with the most settings, without losing or
+ * changing any.
+ */
 export const noSettingLost = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'files-fit', 'No setting in the files gets lost', (context) => {
     const from = hostWithMostSettings(context, ids);
@@ -254,9 +272,12 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
       const differing = [...sharedFileSettings(context, id)].filter(
         ([name, value]) => kept.get(name) !== value,
       );
-      return differing.length === 0
-        ? whyNotEditable(id, file)
-        : msg`${file.path} on ${hostRef(id)} sets ${differing.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${hostRef(from)}. Make them the same by hand.`;
+      if (differing.length === 0) return whyNotEditable(id, file);
+      const content = file.content?.reveal();
+      const names = differing
+        .map(([name]) => clean(redactSettingName(name, undefined, content), 80))
+        .join(', ');
+      return msg`${file.path} on ${hostRef(id)} sets ${names} otherwise than ${hostRef(from)}. Make them the same by hand.`;
     });
   });
 

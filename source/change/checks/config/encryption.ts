@@ -20,8 +20,8 @@ import { answeringPeerReports } from '../reports.ts';
 /** Whether weave will encrypt after its next start; null if that is not known. */
 const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => {
   const { facts } = lookUpHost(context, id);
-  const password =
-    facts?.file.state === 'missing' && !facts.setup ? null : facts && analyzeStartup(facts).password;
+  if (facts === null || (facts.file.state === 'missing' && !facts.setup)) return null;
+  const { password } = analyzeStartup(facts);
   return password && password.value !== '';
 };
 
@@ -36,40 +36,48 @@ const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): b
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check => {
   const title = 'The new settings fit the encryption of the running peers';
   return checkOn([from], 'encryption-kept', title, (context) => {
-    const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
-    if (now && later) {
-      const isNew = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
-      return isNew
-        ? warn(
-            msg`All hosts get a WEAVE_PASSWORD that weave on ${hostRef(from)} doesn't use yet. Afterwards, run ${consoleCommand('restart', '--together')}.`,
-          )
-        : null;
+    const now = majorityEncrypts(context, members);
+    const later = willEncrypt(context, from);
+    if (now === null || later === null) return null;
+    if (!now && !later) return null;
+    if (!later) {
+      const advice = msg`Sync from another host. To turn encryption off: ${consoleCommand('password', '--off')}.`;
+      return msg`The running peers encrypt, and ${hostRef(from)} sets no WEAVE_PASSWORD. ${advice}`;
     }
-    if (now === null || later === null || now === later) return null;
-    return now
-      ? msg`The running peers encrypt, and ${hostRef(from)} sets no WEAVE_PASSWORD. Sync from another host. To turn encryption off: ${consoleCommand('password', '--off')}.`
-      : warn(
-          msg`The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. Afterwards, run ${consoleCommand('restart', '--together')}.`,
-        );
+
+    const advice = msg`Afterwards, run ${consoleCommand('restart', '--together')}.`;
+    if (!now)
+      return warn(msg`The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. ${advice}`);
+    const isNewPassword = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
+    if (!isNewPassword) return null;
+    return warn(
+      msg`All hosts get a WEAVE_PASSWORD that weave on ${hostRef(from)} doesn't use yet. ${advice}`,
+    );
   });
 };
 
-/** Returns the password mismatch that would keep a weave with the files of `id` from linking with the others, if any. */
+/**
+ * Returns the password mismatch that would keep a weave with the files of `id` from linking with the others,
+ * if any.
+ */
 const passwordIssue = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
 ): CheckIssue => {
-  const [theirs, ours] = [majorityEncrypts(context, others), willEncrypt(context, id)];
+  const theirs = majorityEncrypts(context, others);
+  const ours = willEncrypt(context, id);
   if (others.length === 0) return null;
   if (theirs === null) return inconclusive('Whether the other peers encrypt is not known.');
   if (ours === null) return null;
   const advice = msg`Correct the file first. If all files are right, run ${consoleCommand('restart', '--together')}.`;
-  if (ours !== theirs)
-    return msg`The file on ${hostRef(id)} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
+  if (ours && !theirs)
+    return msg`The file on ${hostRef(id)} sets a password, the others run without one. ${advice}`;
+  if (!ours && theirs)
+    return msg`The file on ${hostRef(id)} sets no password, the others run with one. ${advice}`;
   // Digests can only be compared if one salt made them: that of the session's polling.
-  const polled = (one: HostAddress) => {
-    const reading = lookUpHost(context, one).state?.reading;
+  const polled = (host: HostAddress) => {
+    const reading = lookUpHost(context, host).state?.reading;
     return reading?.kind === 'facts' ? reading.facts : null;
   };
   const own = polled(id);

@@ -71,19 +71,18 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
     const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
     const line = name === setting.name ? written : msg`that line of ${hostRef(from.address)}`;
     // `keepsOwnIdentity` warns of the settings that are not required.
-    return isNeeded
-      ? msg`${name} differs on every host, and ${hostRef(id)} has none. Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`
-      : null;
+    if (!isNeeded) return null;
+    return msg`${name} differs on every host, and ${hostRef(id)} has none. Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`;
   }
   if (!place) return null;
   const where = msg`${name} in ${formatLocation(place)} on ${hostRef(from.address)}`;
   if (isNeeded)
     return msg`${where} differs on every host, and ${hostRef(id)} has none. Copy that file to ${hostRef(id)} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
-  return name.startsWith(EXPOSE) || isHostSpecificListener(setting) || name === '--host'
-    ? warn(
-        msg`${where} has an address of that host, so ${hostRef(id)} gets the unit without it. If ${hostRef(id)} needs its own, add it there afterwards.`,
-      )
-    : null;
+  if (name.startsWith(EXPOSE) || isHostSpecificListener(setting) || name === '--host')
+    return warn(
+      msg`${where} has an address of that host, so ${hostRef(id)} gets the unit without it. If ${hostRef(id)} needs its own, add it there afterwards.`,
+    );
+  return null;
 };
 
 /**
@@ -101,8 +100,9 @@ export const hasHostSpecificValues = (
     if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
     const { theirs, ours, rules } = copy;
     const facts = predictFactsAfterCopy(copy, part);
-    const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
-    const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
+    const before = settingsOfHost(ours);
+    const after = settingsOfHost(facts);
+    const lost = settingsInUnit(ours).filter((setting) => rules.isOwn(setting) && !after.has(setting.name));
     // An option that takes its value from a variable is reported under the name of that variable.
     const comesFromVariable = ({ name }: Setting) =>
       analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);

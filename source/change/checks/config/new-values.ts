@@ -30,8 +30,9 @@ import { type Check, checkOn, mergeIssues, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 
-// Checks whether weave works with the values that `set` is given. The plan does this, not the parser of the arguments, because a
-// change that an earlier release began with such a value must still be resumed and rolled back.
+// Checks whether weave works with the values that `set` is given. The plan does this, not the parser of the
+// arguments, because a change that an earlier release began with such a value must still be resumed and
+// rolled back.
 
 /** A host before and after the edit of its files. */
 type Edited = {
@@ -51,21 +52,21 @@ const whyRefused = ([name, value]: readonly [string, string | null]): Message | 
 
 /** Judges the variables that the unit gives to an option as its value. Without one, the option takes the next word. */
 const optionValueObstacle = ({ after, values }: Edited): Obstacle | null => {
-  const [why] = parseArguments(analyzeStartup(after).launch?.words ?? []).flatMap(
-    ({ option, value, words }) => {
-      const name = referencedVariable(value) ?? '';
-      if (option === null || !values.has(name)) return [];
-      const text = values.get(name) ?? '';
-      const fault = !text && words.length > 1 ? `--${option} needs a value` : whyOptionInvalid(option, text);
-      return fault ? `passes ${name} to weave, and ${fault}` : [];
-    },
-  );
-  return why ? fatalObstacle((on) => msg`The unit on ${on} ${why}.`, '') : null;
+  for (const { option, value, words } of parseArguments(analyzeStartup(after).launch?.words ?? [])) {
+    const name = referencedVariable(value) ?? '';
+    if (option === null || !values.has(name)) continue;
+    const text = values.get(name) ?? '';
+    const fault = !text && words.length > 1 ? `--${option} needs a value` : whyOptionInvalid(option, text);
+    if (fault)
+      return fatalObstacle((on) => msg`The unit on ${on} passes ${name} to weave, and ${fault}.`, '');
+  }
+  return null;
 };
 
 /** Judges the ports and addresses on which weave would newly listen. */
 const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
-  const [old, next] = [listeners(runningOptions(before)), listeners(nextOptions(after))];
+  const old = listeners(runningOptions(before));
+  const next = listeners(nextOptions(after));
   const routes = after.routes.known ? after.routes.value : null;
   const foreign = next.find(
     ({ host }) =>
@@ -80,79 +81,83 @@ const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
       '',
     );
   const ports = next.flatMap(({ port }) => (old.some((one) => one.port === port) ? [] : port));
-  const taken = ports.filter((port) => after.inUse?.sockets.some((one) => one.port === port));
+  const taken = ports.filter((port) => after.inUse?.sockets.some((socket) => socket.port === port));
   if (taken.length > 0)
     return fatalObstacle(
       (on) => msg`Another program on ${on} has port ${listNames(taken)}, so weave would exit.`,
       'Choose a free port. ss -lntup there names the program.',
     );
-  return ports.length > 0 && !after.inUse
-    ? possibleObstacle(
-        (on) => msg`Whether ${listNames(ports)} is free on ${on} is not known.`,
-        'Check it with ss -lntu.',
-      )
-    : null;
+  if (ports.length > 0 && !after.inUse)
+    return possibleObstacle(
+      (on) => msg`Whether ${listNames(ports)} is free on ${on} is not known.`,
+      'Check it with ss -lntu.',
+    );
+  return null;
 };
 
 /** Judges a new Docker bridge, whose address the script needs for weaveDNS. */
 const bridgeObstacle = ({ before, after }: Edited): Obstacle | null => {
   const bridge = nextOptions(after)('docker-bridge') ?? '';
-  return bridge === runningOptions(before)('docker-bridge') || after.inUse?.links.includes(bridge) !== false
-    ? null
-    : fatalObstacle(
-        (on) => msg`Weave can't start on ${on}: ${bridge} is no bridge of Docker with an address there.`,
-        'ip -4 address there lists the links.',
-      );
+  if (bridge === runningOptions(before)('docker-bridge') || after.inUse?.links.includes(bridge) !== false)
+    return null;
+  return fatalObstacle(
+    (on) => msg`Weave can't start on ${on}: ${bridge} is no bridge of Docker with an address there.`,
+    'ip -4 address there lists the links.',
+  );
 };
 
 /** Judges a new limit of connections. A peer must be able to link with all others. */
 const limitObstacle = ({ before, after }: Edited, others: number): Obstacle | null => {
-  const [old, limit = 0] = [before, after].map((facts) => Number(nextOptions(facts)('conn-limit')));
-  return limit !== old && limit > 0 && limit < others
-    ? fatalObstacle(
-        (on) => msg`With --conn-limit ${limit}, weave on ${on} can't link with all ${others} other peers.`,
-        `Allow at least ${2 * others}, because both ends of a link may dial.`,
-      )
-    : null;
+  const limitOf = (facts: HostFacts) => Number(nextOptions(facts)('conn-limit'));
+  const old = limitOf(before);
+  const limit = limitOf(after);
+  if (limit !== old && limit > 0 && limit < others)
+    return fatalObstacle(
+      (on) => msg`With --conn-limit ${limit}, weave on ${on} can't link with all ${others} other peers.`,
+      `Allow at least ${2 * others}, because both ends of a link may dial.`,
+    );
+  return null;
 };
 
-/** Judges a new type of bridge. Each type has its own default MTU, so the hosts would differ until the last one is rebooted. */
+/**
+ * Judges a new type of bridge. Each type has its own default MTU, so the hosts would differ until the last
+ * one is rebooted.
+ */
 const mtuObstacle = ({ before, after }: Edited, others: number): Obstacle | null => {
-  const [old, next] = [before, after].map((facts) => nextOptions(facts)('no-fastdp') !== null);
+  const usesSleeve = (facts: HostFacts) => nextOptions(facts)('no-fastdp') !== null;
+  if (usesSleeve(before) === usesSleeve(after) || others === 0) return null;
   const [ofFastdp, ofSleeve] = DEFAULT_MTUS;
-  const [now, then] = [
-    before.path && bridgeMtu(before.path),
-    configuredMtu(after) ?? (next ? ofSleeve : ofFastdp),
-  ];
-  return old === next || others === 0 || !now || !then || now === then
-    ? null
-    : fatalObstacle(
-        (on) =>
-          msg`The MTU on ${on} would go from ${now} to ${then}, so large packets would get lost until all hosts are rebooted.`,
-        msg`Give all hosts one MTU first: ${consoleCommand('set', `WEAVE_MTU=${Math.min(now, then)}`)}.`,
-      );
+  const current = before.path && bridgeMtu(before.path);
+  const next = configuredMtu(after) ?? (usesSleeve(after) ? ofSleeve : ofFastdp);
+  if (!current || !next || current === next) return null;
+  const setMtu = consoleCommand('set', `WEAVE_MTU=${Math.min(current, next)}`);
+  return fatalObstacle(
+    (on) =>
+      msg`The MTU on ${on} would go from ${current} to ${next}, so large packets would get lost until all hosts are rebooted.`,
+    msg`Give all hosts one MTU first: ${setMtu}.`,
+  );
 };
 
 /** Judges whether the console still finds the APIs of weave, at the ports in its config. */
 const configObstacle = ({ peer, before, after }: Edited): Obstacle | null => {
   const apis = [
-    ['http-addr', 'controlAddress'],
-    ['status-addr', 'statusAddress'],
+    { option: 'http-addr', key: 'controlAddress' },
+    { option: 'status-addr', key: 'statusAddress' },
   ] as const;
-  const isAway = ([option, key]: (typeof apis)[number]) =>
+  const differsFromConfig = ({ option, key }: (typeof apis)[number]) =>
     peer !== undefined && !nextOptions(after)(option)?.endsWith(`:${peer[key].port}`);
   const moved = apis.filter(
-    (api) => isAway(api) && nextOptions(after)(api[0]) !== nextOptions(before)(api[0]),
+    (api) => differsFromConfig(api) && nextOptions(after)(api.option) !== nextOptions(before)(api.option),
   );
   if (moved.length === 0) return null;
-  const keys = listNames(moved.map(([, key]) => key));
+  const keys = listNames(moved.map(({ key }) => key));
   const because = (on: Message) => msg`Weave on ${on} would no longer answer at the ${keys} of your config.`;
-  return apis.every(isAway)
-    ? fatalObstacle(
-        because,
-        'The console could not verify the change. Move one address at a time, and correct the config in between.',
-      )
-    : possibleObstacle(because, 'Correct the config after this change.');
+  if (apis.every(differsFromConfig))
+    return fatalObstacle(
+      because,
+      'The console could not verify the change. Move one address at a time, and correct the config in between.',
+    );
+  return possibleObstacle(because, 'Correct the config after this change.');
 };
 
 /** Checks that weave on every host starts and works with the new values. */
@@ -175,8 +180,9 @@ export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Ch
         limitObstacle(edited, ids.length - 1),
         mtuObstacle(edited, ids.length - 1),
         configObstacle(edited),
-      ];
-      return [id, all.find((one) => one?.weight === 'fatal') ?? all.find(Boolean) ?? null] as const;
+      ].filter((obstacle) => obstacle !== null);
+      const worst = all.find(({ weight }) => weight === 'fatal') ?? all[0] ?? null;
+      return [id, worst] as const;
     });
     return mergeIssues(obstaclesToIssues(found));
   });

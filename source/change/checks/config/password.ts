@@ -63,13 +63,12 @@ export const startsWithPassword = (ids: readonly HostAddress[], wanted: Password
 
 /** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */
 export const warnOfOpenNetwork = (ids: readonly HostAddress[]): Check =>
-  check('stays-closed', 'No peer loses its encryption', (context) =>
-    ids.some((id) => lookUpHost(context, id).report?.encryption)
-      ? warn(
-          'Without a password, anybody who reaches the port of weave can join the network and read its traffic.',
-        )
-      : null,
-  );
+  check('stays-closed', 'No peer loses its encryption', (context) => {
+    if (!ids.some((id) => lookUpHost(context, id).report?.encryption)) return null;
+    return warn(
+      'Without a password, anybody who reaches the port of weave can join the network and read its traffic.',
+    );
+  });
 
 /** Warns of units that show the password to other users, and of options that exempt links from encryption. */
 export const warnOfWeakEncryption = (ids: readonly HostAddress[]): Check =>
@@ -90,7 +89,8 @@ export const warnOfWeakEncryption = (ids: readonly HostAddress[]): Check =>
 export const passwordInUse = (ids: readonly HostAddress[]): Check =>
   checkOn(readsOn(ids, 'launch'), 'password-in-use', 'Weave runs with the password of its files', (context) =>
     checkFactsOfEach(context, ids, (facts, id) => {
-      const [running, next] = [containerLaunch(facts), nextPassword(facts)];
+      const running = containerLaunch(facts);
+      const next = nextPassword(facts);
       if (running === null || next === null)
         return inconclusive(msg`The password that weave runs with on ${hostRef(id)} is not known.`);
       if ((running.environment.get('WEAVE_PASSWORD') ?? '') === next) return null;
@@ -104,7 +104,10 @@ const lacksEncryption = ({ state, info, address }: Connection, trusted: readonly
   !info.startsWith('encrypted') &&
   !trusted.some((subnet) => !isIpv4Range(subnet) || rangesOverlap(hostPart(address), subnet));
 
-/** Checks that encryption is on, or off, on all peers. If it is on, each link outside of --trusted-subnets must be encrypted. */
+/**
+ * Checks that encryption is on, or off, on all peers. If it is on, each link outside of --trusted-subnets
+ * must be encrypted.
+ */
 export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Check =>
   check('links-encrypted', isOn ? 'The links are encrypted' : 'Encryption is off', (context) =>
     checkAllReports(context, ids, (reports) => {
@@ -112,7 +115,7 @@ export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Chec
         const trusted = launchOption(lookUpHost(context, id).facts, 'trusted-subnets')?.match(/[^,]+/g) ?? [];
         return (
           report.encryption !== isOn ||
-          (isOn && report.connections.some((one) => lacksEncryption(one, trusted)))
+          (isOn && report.connections.some((connection) => lacksEncryption(connection, trusted)))
         );
       });
       if (wrong.length === 0) return null;

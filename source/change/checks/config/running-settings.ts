@@ -30,12 +30,14 @@ const mtuIssue = (
   if (facts === null || running === null) return null;
   const wanted = configuredMtu(facts);
   const risk = `but the peers run with ${running}. Large packets to and from a new host could get lost.`;
+  const setMtu = consoleCommand('set', `WEAVE_MTU=${wanted ?? running}`);
   if (wanted === null) {
     if (DEFAULT_MTUS.includes(running) || !setsNoMtu(facts)) return null;
-    return msg`The files of ${hostRef(source)} set no MTU, ${risk} Put it into the files first: ${consoleCommand('set', `WEAVE_MTU=${running}`)}.`;
+    return msg`The files of ${hostRef(source)} set no MTU, ${risk} Put it into the files first: ${setMtu}.`;
   }
   if (wanted === running) return null;
-  return msg`The files of ${hostRef(source)} set the MTU ${wanted}, ${risk} Undo the edit, or apply it on all peers first: ${consoleCommand('set', `WEAVE_MTU=${wanted}`)}.`;
+  const advice = msg`Undo the edit, or apply it on all peers first: ${setMtu}.`;
+  return msg`The files of ${hostRef(source)} set the MTU ${wanted}, ${risk} ${advice}`;
 };
 
 /** Returns a warning if the files of `source` have other settings that its weave doesn't run with yet. */
@@ -53,7 +55,10 @@ const pendingIssue = (context: CheckContext, source: HostAddress): CheckIssue =>
   );
 };
 
-/** Checks that the copied files give a new host what the peers run with. The IP range and the password have checks of their own. */
+/**
+ * Checks that the copied files give a new host what the peers run with. The IP range and the password have
+ * checks of their own.
+ */
 export const copyHasRunningSettings = (from: CopySourceLookup, members: readonly HostAddress[]): Check =>
   check('copy-runs-alike', 'The new host gets the MTU and the options that the peers run with', (context) => {
     const source = from(context);

@@ -41,7 +41,10 @@ import { checkFactsOfEach, factsOfHosts, lookUpHost } from '../host-lookup.ts';
 
 // Checks for a change of variables in the environment files.
 
-/** The launch options that must not change through a variable of the site, such as OPTIONS, each with what to do instead. */
+/**
+ * The launch options that must not change through a variable of the site, such as OPTIONS, each with what to
+ * do instead.
+ */
 const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
   'ipalloc-range': 'Weave would delete its address data. Create a new cluster instead.',
   iprange: 'Weave would delete its address data. Create a new cluster instead.',
@@ -58,41 +61,44 @@ const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
     ]),
   ),
   ...Object.fromEntries(
-    Object.entries(FROM_VARIABLE).flatMap(([option, name]) =>
-      weaveSettings.get(name)?.rollout === 'restart'
-        ? []
-        : [[option, `That needs more than a restart. Set ${name} instead.`]],
-    ),
+    Object.entries(FROM_VARIABLE).flatMap(([option, name]) => {
+      if (weaveSettings.get(name)?.rollout === 'restart') return [];
+      return [[option, `That needs more than a restart. Set ${name} instead.`]];
+    }),
   ),
 };
 
 const optionOf = (name: string) =>
   Object.keys(FROM_VARIABLE).find((option) => FROM_VARIABLE[option] === name);
 
+/** Returns what would win over a variable in the edited files of a host; undefined if nothing would. */
+function findOverride(after: HostFacts, name: string, value: string | null): string | undefined {
+  const { variables, options } = analyzeStartup(after);
+  if ((variables.get(name)?.value ?? null) !== value)
+    return `the unit sets ${name} itself. Take it out of the unit by hand first.`;
+  for (const dockerArgs of ['WEAVE_DOCKER_ARGS', 'WEAVEEXEC_DOCKER_ARGS']) {
+    const words = variables.get(dockerArgs)?.value.split(/\s+/) ?? [];
+    if (weaveSettings.get(name)?.shownAs && words.some((word) => word.startsWith(`${name}=`)))
+      return `${dockerArgs} sets ${name}, and wins. Take it out of there first.`;
+  }
+  const own = options.findLast(({ option }) => option === optionOf(name));
+  if (!own || own.valueFrom === name) return undefined;
+  return `weave is launched with --${own.option}, which wins over ${name}. Take that option out by hand first.`;
+}
+
 /** Returns why these values can't be set on a host, as text that follows "On HOST, "; undefined if they can. */
 const findObstacle = (facts: HostFacts, values: Assignments): Message | undefined => {
-  const [before, after] = [withSecretsRevealed(facts), factsAfterEdit(facts, assignVariables(values))];
+  const before = withSecretsRevealed(facts);
+  const after = factsAfterEdit(facts, assignVariables(values));
   if (after === null || facts.file.state !== 'there')
     return msg`the environment file is missing or can't be read. ${changeRef('Sync the config')} first.`;
   if (values.has(facts.file.variable) || `${launchPeers(before)}` !== `${launchPeers(after)}`)
     return msg`this changes the list of peers. Use ${consoleCommand('add')}, remove or replace.`;
   if (nextPassword(before) !== nextPassword(after))
     return msg`this changes the password. Use ${consoleCommand('password')}.`;
-  const { variables, options } = analyzeStartup(after);
   for (const [name, value] of values) {
-    if ((variables.get(name)?.value ?? null) !== value)
-      return `the unit sets ${name} itself. Take it out of the unit by hand first.`;
-    const passer = ['WEAVE_DOCKER_ARGS', 'WEAVEEXEC_DOCKER_ARGS'].find((one) =>
-      variables
-        .get(one)
-        ?.value.split(/\s+/)
-        .some((word) => word.startsWith(`${name}=`)),
-    );
-    if (passer && weaveSettings.get(name)?.shownAs)
-      return `${passer} sets ${name}, and wins. Take it out of there first.`;
-    const own = options.findLast(({ option }) => option === optionOf(name));
-    if (own && own.valueFrom !== name)
-      return `weave is launched with --${own.option}, which wins over ${name}. Take that option out by hand first.`;
+    const override = findOverride(after, name, value);
+    if (override !== undefined) return override;
   }
   const changed = Object.keys(GUARDED_OPTIONS).find(
     (option) =>
@@ -100,12 +106,16 @@ const findObstacle = (facts: HostFacts, values: Assignments): Message | undefine
       !values.has(FROM_VARIABLE[option] ?? ''),
   );
   if (changed) return `this changes --${changed}. ${GUARDED_OPTIONS[changed]}`;
-  const port = values.has('WEAVE_PORT') ? `:${values.get('WEAVE_PORT') ?? BY_SCRIPT.port}` : null;
-  const fixed = port && launchPeers(after)?.find((entry) => ![port, ''].includes(portSuffix(entry)));
+  if (!values.has('WEAVE_PORT')) return undefined;
+  const port = `:${values.get('WEAVE_PORT') ?? BY_SCRIPT.port}`;
+  const fixed = launchPeers(after)?.find((entry) => portSuffix(entry) !== '' && portSuffix(entry) !== port);
   return fixed ? `PEERS names a port, as in ${fixed}. Take the ports out of PEERS by hand first.` : undefined;
 };
 
-/** Checks that the new values would reach weave on every host, and would change nothing that needs another kind of change. */
+/**
+ * Checks that the new values would reach weave on every host, and would change nothing that needs another
+ * kind of change.
+ */
 export const valuesReachWeave = (ids: readonly HostAddress[], values: Assignments): Check =>
   mandatoryCheckOn(ids, 'values-passed', 'The new values reach weave, and change nothing else', (context) => {
     const found = ids.map((id) => {
@@ -122,7 +132,10 @@ export const valuesReachWeave = (ids: readonly HostAddress[], values: Assignment
 /** The largest MTU whose packets fit into jumbo frames of 9000 bytes, with the 84 bytes that fast datapath may add. */
 const JUMBO_MTU = 8916;
 
-/** Warns of variables that neither weave nor any unit reads, of a new port that a firewall may block, and of too large an MTU. */
+/**
+ * Warns of variables that neither weave nor any unit reads, of a new port that a firewall may block, and of
+ * too large an MTU.
+ */
 export const warnOfDoubtfulValues = (ids: readonly HostAddress[], values: Assignments): Check =>
   checkOn(ids, 'names-known', 'Weave or its unit reads these variables', (context) => {
     const all = factsOfHosts(context, ids);
@@ -132,24 +145,24 @@ export const warnOfDoubtfulValues = (ids: readonly HostAddress[], values: Assign
           passedVariables(facts).names.includes(name) ||
           (values.get(name) === null && analyzeStartup(facts).variables.has(name)),
       );
-    const [port, mtu] = [Number(values.get('WEAVE_PORT')), Number(values.get('WEAVE_MTU'))];
-    return mergeIssues([
-      ...[...values.keys()].map((name) => {
-        if (weaveSettings.has(name) || isUsed(name)) return null;
-        const nearest = nearestSetting(name);
-        return warn(
-          `Neither weave nor its unit reads ${name}.${nearest ? ` Did you mean ${nearest}? Then cancel, and correct the name.` : ''}`,
-        );
-      }),
-      port
-        ? warn(`The firewalls between the hosts must let ${port}/tcp and ${port}-${port + 1}/udp through.`)
-        : null,
-      mtu > JUMBO_MTU
-        ? warn(
-            `An MTU of ${mtu} is too large even for jumbo frames, which allow ${JUMBO_MTU}. Weave would use sleeve, not its fast datapath.`,
-          )
-        : null,
-    ]);
+    const port = Number(values.get('WEAVE_PORT'));
+    const mtu = Number(values.get('WEAVE_MTU'));
+    const warnings: string[] = [];
+    for (const name of values.keys()) {
+      if (weaveSettings.has(name) || isUsed(name)) continue;
+      const nearest = nearestSetting(name);
+      const hint = nearest ? ` Did you mean ${nearest}? Then cancel, and correct the name.` : '';
+      warnings.push(`Neither weave nor its unit reads ${name}.${hint}`);
+    }
+    if (port)
+      warnings.push(
+        `The firewalls between the hosts must let ${port}/tcp and ${port}-${port + 1}/udp through.`,
+      );
+    if (mtu > JUMBO_MTU)
+      warnings.push(
+        `An MTU of ${mtu} is too large even for jumbo frames, which allow ${JUMBO_MTU}. Weave would use sleeve, not its fast datapath.`,
+      );
+    return mergeIssues(warnings.map((text) => warn(text)));
   });
 
 /** Whether the running weave has this value; null if its container doesn't show that variable, or was not read. */
@@ -175,8 +188,8 @@ export const hasValuesInUse = (context: CheckContext, id: HostAddress, values: A
 };
 
 /**
- * Checks that the running weave has the new values. A variable that its container doesn't show is proved by the launch options
- * that the unit makes of it, if any.
+ * Checks that the running weave has the new values. A variable that its container doesn't show is proved by
+ * the launch options that the unit makes of it, if any.
  */
 export const valuesInUse = (ids: readonly HostAddress[], values: Assignments): Check =>
   withReads(

@@ -80,7 +80,10 @@ export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
     ),
   );
 
-/** Checks that a restart by the unit is harmless. It warns if a unit runs `weave reset`, or if its peers are unclear. */
+/**
+ * Checks that a restart by the unit is harmless. It warns if a unit runs `weave reset`, or if its peers are
+ * unclear.
+ */
 export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
     const risks = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
@@ -136,9 +139,8 @@ export const unitReadsPeerList = (id: HostAddress): Check =>
         return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
       const why = whyPeerListNotRead(id, facts);
       if (!unitFile.unread) return why;
-      return isSentence(why)
-        ? msg`${why} Then run systemctl daemon-reload.`
-        : whyPeerListNotRead(id, withSecretsRevealed(facts));
+      if (isSentence(why)) return msg`${why} Then run systemctl daemon-reload.`;
+      return whyPeerListNotRead(id, withSecretsRevealed(facts));
     }),
   );
 
@@ -195,7 +197,8 @@ export const unitMatchesRunningWeave = (id: HostAddress): Check =>
     readsOn([id], 'launch'),
     predictable(
       hostCheck(id, 'same-launch', msg`The unit of ${hostRef(id)} starts weave as it runs now`, (read) => {
-        const [facts, running] = [withSecretsRevealed(read), containerLaunch(read)];
+        const facts = withSecretsRevealed(read);
+        const running = containerLaunch(read);
         const { password, list } = analyzeStartup(facts);
         if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
           return null;

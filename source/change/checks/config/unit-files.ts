@@ -7,6 +7,7 @@ import type { FileDiff } from '../../../host/files/file-diff.ts';
 import { redactSettingName } from '../../../host/files/redaction.ts';
 import { displayPath } from '../../../host/files/unit-directives.ts';
 import { redactUnit } from '../../../host/files/unit-redaction.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { haveSameUnit, settingsInUnit } from '../../../host/startup/copy-unit.ts';
@@ -37,6 +38,21 @@ import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service
 import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';
 import { unitReadsPeerList } from './startup.ts';
 
+/** Whether the unit of a new host will be replaced, because it launches weave differently from the peers. */
+function willGetPeersUnit(context: CheckContext, id: HostAddress): boolean {
+  const [peer] = membersExcept(context);
+  const { facts, state } = lookUpHost(context, id);
+  if (!peer || !facts || state?.peer.siteUnit) return false;
+  return !haveSameUnit(peer.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
+}
+
+/** Whether a host has exactly the unit that a host without one would get. */
+function hasStandardUnit(context: CheckContext, id: HostAddress): boolean {
+  const { facts, state } = lookUpHost(context, id);
+  if (state === null || facts?.setup?.dropIns.length) return false;
+  return facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
+}
+
 /**
  * Checks the weave units that the new `hosts` already have. A masked unit blocks. A unit that will be kept warns if it
  * differs from the others. A unit that launches weave differently from the `members` passes, because it will be
@@ -47,31 +63,25 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
     const fresh = readableHosts(context, hosts);
     if (fresh.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''));
     const hasUnit = (id: HostAddress) => (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
-    const there = [...readableHosts(context, members), ...fresh].filter(hasUnit);
-    const results = unitRule.check(toRuleContext(context), there);
-    // Hosts that join a running cluster get the unit of its peers instead.
-    const someGetStandard = members.length === 0 && fresh.some((id) => !there.includes(id));
-    const [peer] = members.length > 0 ? membersExcept(context) : [];
+    const withUnit = [...readableHosts(context, members), ...fresh].filter(hasUnit);
+    const results = unitRule.check(toRuleContext(context), withUnit);
+    const isJoining = members.length > 0;
+    const matchesOthers = (id: HostAddress): boolean => {
+      if (!results.some(({ host, state }) => host === id && state === 'ok')) return false;
+      if (isJoining) return withUnit.length !== 1;
+      // In a new cluster, the hosts without a unit get the standard one.
+      return fresh.every(hasUnit) || hasStandardUnit(context, id);
+    };
     return mergeIssues(
       fresh.map((id) =>
         checkUnitFacts(context, id, ({ load, enabled }) => {
           if (load === 'not-found') return null;
           if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
-          const { facts, state } = lookUpHost(context, id);
-          const isReplaced =
-            peer &&
-            facts &&
-            !state?.peer.siteUnit &&
-            !haveSameUnit(peer.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
-          const isStandard =
-            state !== null &&
-            !facts?.setup?.dropIns.length &&
-            facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
-          const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
-          const isAlone = there.length === 1 && members.length > 0;
-          if (isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))) return null;
+          if (isJoining && willGetPeersUnit(context, id)) return null;
+          if (matchesOthers(id)) return null;
+          const unit = lookUpHost(context, id).facts?.setup?.unit ?? 'weave';
           return warn(
-            msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
+            msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${unit}.`,
           );
         }),
       ),
@@ -95,13 +105,13 @@ export const unitReplaceable = (
       const { ours, rules, from } = copy;
       if (ours.unitFile.content === null)
         return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
-      const extra = settingsInUnit(ours).find((one) => {
-        const path = pathOnHost(one.directive.path, ours.setup?.root);
+      const extra = settingsInUnit(ours).find((setting) => {
+        const path = pathOnHost(setting.directive.path, ours.setup?.root);
         return (
           path.startsWith(`${ADMIN_UNIT_DIR}/`) &&
           path.endsWith('.conf') &&
           !layout?.unitFiles.includes(path) &&
-          !rules.isOwn(one)
+          !rules.isOwn(setting)
         );
       });
       if (extra === undefined) return null;
@@ -134,11 +144,8 @@ export const unitsReadEnvironmentFile = (hosts: readonly HostConfig[]): Check =>
     combineChecks('units-work', 'The weave unit reads the environment file', (context) =>
       hosts.flatMap((host) => {
         const load = lookUpHost(context, host.address).unit?.load;
-        return load === 'loaded'
-          ? unitReadsPeerList(host.address)
-          : load === 'not-found'
-            ? newUnitWorks(host)
-            : [];
+        if (load === 'loaded') return unitReadsPeerList(host.address);
+        return load === 'not-found' ? newUnitWorks(host) : [];
       }),
     ),
   );
@@ -182,6 +189,21 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
   );
 };
 
+/** Returns the options and variables in which the launches of two hosts differ, except for host-specific ones. */
+function launchDifferences(context: CheckContext, source: HostFacts, target: HostFacts): readonly string[] {
+  const theirs = settingsOfHost(source);
+  const ours = settingsOfHost(target);
+  const variables = [source, target].flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
+  const isHostSpecific = hostSpecificTestFor(context);
+  const names = new Set([...theirs.keys(), ...ours.keys()]);
+  return [...names].filter((name) => {
+    const reachesWeave = name.startsWith('--') || variables.includes(name);
+    if (!reachesWeave || name === '--no-restart' || theirs.get(name) === ours.get(name)) return false;
+    const values = [theirs.get(name), ours.get(name)];
+    return !values.some((value) => value !== undefined && isHostSpecific({ name, value }));
+  });
+}
+
 /**
  * Checks that the host gives weave the same options and variables as `from` does, except for host-specific ones and
  * `--no-restart`.
@@ -191,25 +213,17 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
   return predictable(
     hostCheck(id, 'same-launch', title, (target, context) =>
       checkHostFacts(context, from, (source) => {
-        const theirFacts = withSecretsRevealed(source);
-        const ourFacts = withSecretsRevealed(target);
-        const [theirs, ours] = [settingsOfHost(theirFacts), settingsOfHost(ourFacts)];
-        const passed = [theirFacts, ourFacts].flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
-        const isOwn = hostSpecificTestFor(context);
-        const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
-          (name) =>
-            (name.startsWith('--') || passed.includes(name)) &&
-            name !== '--no-restart' &&
-            theirs.get(name) !== ours.get(name) &&
-            ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
-        );
+        const others = launchDifferences(context, withSecretsRevealed(source), withSecretsRevealed(target));
         if (others.length === 0) return null;
         // Such a peer still links, as one without the kernel module does.
         if (others.every((name) => name === 'WEAVE_NO_FASTDP'))
           return warn(
             msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}. The links of ${hostRef(id)} will use sleeve, and lose large packets unless both have the same WEAVE_MTU. If that is not meant, correct its files first.`,
           );
-        return msg`${hostRef(id)} would launch weave with another ${others.map((name) => clean(redactSettingName(name, passedVariables(source)), 80)).join(', ')} than ${hostRef(from)}. Correct its unit first.`;
+        const names = others
+          .map((name) => clean(redactSettingName(name, passedVariables(source)), 80))
+          .join(', ');
+        return msg`${hostRef(id)} would launch weave with another ${names} than ${hostRef(from)}. Correct its unit first.`;
       }),
     ),
   );

@@ -14,12 +14,12 @@ export const describeMove = ({ view }: CheckContext, id: HostAddress): Message |
 };
 
 /**
- * Returns a result that blocks until a stopped weave is started, and says how. In a plan that is another change, with all its
- * checks. Once this change holds the lock, it can only be done by hand.
+ * Returns a result that blocks until a stopped weave is started, and says how. In a plan that is another
+ * change, with all its checks. Once this change holds the lock, it can only be done by hand.
  */
 export const startFirst = (context: CheckContext, id: HostAddress, because: Message): CheckIssue => {
   const unit = lookUpHost(context, id).state?.peer.unit ?? 'weave.service';
-  return context.unlocked === undefined
-    ? msg`${because} Start it first: ${consoleCommand('restart', hostRef(id))}.`
-    : withCommands(block(msg`${because} Start it first.`), id, [`systemctl start ${unitName(unit)}`]);
+  if (context.unlocked === undefined)
+    return msg`${because} Start it first: ${consoleCommand('restart', hostRef(id))}.`;
+  return withCommands(block(msg`${because} Start it first.`), id, [`systemctl start ${unitName(unit)}`]);
 };

@@ -28,7 +28,10 @@ import { answeringPeerReports } from '../reports.ts';
 
 // Plans the files that `adopt` writes on each host, and checks whether it can write them.
 
-/** Returns a PEERS entry by which the other peers can reach a host: its usual entry, or else the address of its links. */
+/**
+ * Returns a PEERS entry by which the other peers can reach a host: its usual entry, or else the address of
+ * its links.
+ */
 const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
   const { name } = lookUpHost(context, id);
   const linked = answeringPeerReports(context, ids).flatMap(({ report }) =>
@@ -36,9 +39,8 @@ const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly Ho
       peer?.name === name && state === 'established' ? hostPart(address) : [],
     ),
   );
-  return (isIp(id) && linked.includes(id)) || linked.length === 0
-    ? listEntryFor(context.view, id)
-    : (mostCommon(linked) ?? id);
+  if ((isIp(id) && linked.includes(id)) || linked.length === 0) return listEntryFor(context.view, id);
+  return mostCommon(linked) ?? id;
 };
 
 /**
@@ -50,13 +52,13 @@ export const completePeerList = (context: CheckContext, ids: readonly HostAddres
   const hosts = resolvePeerList(context, entries);
   const isRemoved = (host: string) =>
     !ids.includes(host) && context.view.removed.some(({ address }) => address === host);
-  const listed = entries.filter(
-    (_, at) => hosts.indexOf(hosts[at] ?? '') === at && !isRemoved(hosts[at] ?? ''),
-  );
-  return [
-    ...listed,
-    ...ids.flatMap((id) => (hosts.includes(id) ? [] : reachableEntry(context, id, ids))),
-  ].sort(compareNumerically);
+  const listed = entries.filter((_, index) => {
+    const host = hosts[index] ?? '';
+    const isFirstEntryOfHost = hosts.indexOf(host) === index;
+    return isFirstEntryOfHost && !isRemoved(host);
+  });
+  const missing = ids.filter((id) => !hosts.includes(id)).map((id) => reachableEntry(context, id, ids));
+  return [...listed, ...missing].sort(compareNumerically);
 };
 
 /**
@@ -97,6 +99,13 @@ const adoptedUnitFile = ({ unit }: Adoption, facts: HostFacts, host: HostConfig)
   return unit && { path: unit.name === facts.unitFile.path ? null : unit.name, text: unit.text };
 };
 
+/** Returns the facts that a host will have once this systemd file is written. */
+function withAdoptedUnit(facts: HostFacts, unit: HostAdoption['unit'], host: HostConfig): HostFacts {
+  if (!unit) return facts;
+  if (unit.path === null) return withUnitFile(facts, `${ADMIN_UNIT_DIR}/${host.unit}`, unit.text);
+  return withSystemdFile(facts, unit.path, unit.text);
+}
+
 /**
  * Returns a memoised function that plans the adoption of a host. That function returns the new files, or what must be
  * done by hand, or null if the host or its environment file was not read.
@@ -113,12 +122,7 @@ export const hostAdoptionPlanner = (host: HostConfig) =>
       return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };
     const unit = adoptedUnitFile(adoption, facts, host);
     const withFile = withEnvironmentFile(facts, facts.file.name, adoption.environment);
-    const after = !unit
-      ? withFile
-      : unit.path === null
-        ? withUnitFile(withFile, `${ADMIN_UNIT_DIR}/${host.unit}`, unit.text)
-        : withSystemdFile(withFile, unit.path, unit.text);
-    return { environment: adoption.environment, unit, after };
+    return { environment: adoption.environment, unit, after: withAdoptedUnit(withFile, unit, host) };
   });
 
 type AdoptionPlanner = ReturnType<typeof hostAdoptionPlanner>;
@@ -143,23 +147,30 @@ const whyNotAdoptable = (
   id: HostAddress,
   planner: AdoptionPlanner,
 ): Message | null => {
-  const [{ facts }, adoption] = [lookUpHost(context, id), planner(context)];
+  const { facts } = lookUpHost(context, id);
+  const adoption = planner(context);
   if (facts === null || adoption === null || analyzeStartup(facts).list.kind === 'unclear') return null;
   if ('byHand' in adoption) return msg`On ${hostRef(id)}, ${adoption.byHand}.`;
   const [starter] = facts.setup?.otherStarters ?? [];
   if (starter !== undefined)
     return msg`${starter} on ${hostRef(id)} launches weave, and would compete with a unit. Delete that line first.`;
-  if (analyzeStartup(facts).list.kind === 'no-unit')
-    return facts.scriptVersion.known
-      ? null
-      : msg`The weave script on ${hostRef(id)} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
-  const [before, after] = [launchSettings(withSecretsRevealed(facts)), launchSettings(adoption.after)];
+  if (analyzeStartup(facts).list.kind === 'no-unit') {
+    if (facts.scriptVersion.known) return null;
+    return msg`The weave script on ${hostRef(id)} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
+  }
+  const before = launchSettings(withSecretsRevealed(facts));
+  const after = launchSettings(adoption.after);
   const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
   if (changed.length === 0) return null;
-  return msg`${facts.file.name} on ${hostRef(id)} sets ${changed.map((name) => clean(redactSettingName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
+  const content = facts.file.content?.reveal();
+  const names = changed.map((name) => clean(redactSettingName(name, undefined, content), 80)).join(', ');
+  return msg`${facts.file.name} on ${hostRef(id)} sets ${names}, which weave doesn't get now. Delete that there first.`;
 };
 
-/** Checks that each readable host's list of peers can be moved to an environment file without changing other settings. */
+/**
+ * Checks that each readable host's list of peers can be moved to an environment file without changing other
+ * settings.
+ */
 export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlanner>): Check =>
   withReads(
     readsOn([...adoptions.keys()], 'launch'),
@@ -210,10 +221,10 @@ export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Che
   const title = msg`The unit runs weave on ${hostRef(id)} and starts it at boot`;
   return withReads(
     readsOn([id], 'launch'),
-    hostCheck(id, 'unit-in-charge', title, (facts, context) =>
-      pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null
-        ? null
-        : msg`The unit does not control weave on ${hostRef(id)} yet.`,
-    ),
+    hostCheck(id, 'unit-in-charge', title, (facts, context) => {
+      if (pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null)
+        return null;
+      return msg`The unit does not control weave on ${hostRef(id)} yet.`;
+    }),
   );
 };

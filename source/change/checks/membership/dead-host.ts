@@ -30,8 +30,8 @@ import {
   peerNameUnused,
 } from './dead-peer-name.ts';
 
-// `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So nearly all of
-// these checks are mandatory.
+// `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So
+// nearly all of these checks are mandatory.
 
 /** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
 const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: Message): CheckIssue => {
@@ -57,9 +57,8 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
   if (context.unlocked === undefined)
     return msg`To remove a live peer: ${consoleCommand('remove', hostRef(id))}.`;
   const goOn = `To go on, stop it there: ${disableUnitCommand(context, id)}.`;
-  return mayHaveRunRmpeer(context)
-    ? goOn
-    : `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
+  if (mayHaveRunRmpeer(context)) return goOn;
+  return `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
 };
 
 /** Checks that neither weave's report nor the host's facts show that weave runs there. */
@@ -85,31 +84,32 @@ const onlyIfStopped = 'Accept only if you switched it off, or saw on its own scr
 
 /** Checks that the supposedly dead host does not refuse SSH, which would suggest that it is switched on. */
 export const warnIfSshRefused = (id: HostAddress): Check =>
-  checkOn([id], 'refused', msg`${hostRef(id)} does not refuse SSH`, (context) =>
-    refusesSsh(context, id)
-      ? warn(msg`${hostRef(id)} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`)
-      : null,
-  );
+  checkOn([id], 'refused', msg`${hostRef(id)} does not refuse SSH`, (context) => {
+    if (!refusesSsh(context, id)) return null;
+    return warn(
+      msg`${hostRef(id)} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`,
+    );
+  });
 
 /**
  * Returns a check that warns if the supposedly dead host refuses SSH now but did not at the pre-check, because somebody
  * may have switched it on since.
  */
 export const warnIfTurnedOn = (id: HostAddress): Check =>
-  checkOn([id], 'turned-on', msg`${hostRef(id)} was not turned on since the first check`, (context) =>
-    refusesSsh(context, id) && !removalState.read(context.saved).refusedSsh?.includes(id)
-      ? warn(msg`${hostRef(id)} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
-      : null,
-  );
+  checkOn([id], 'turned-on', msg`${hostRef(id)} was not turned on since the first check`, (context) => {
+    if (refusesSsh(context, id) && !removalState.read(context.saved).refusedSsh?.includes(id))
+      return warn(msg`${hostRef(id)} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`);
+    return null;
+  });
 
 /** Checks that no other peer sees the supposedly dead host, or an unidentified peer that may be that host. */
 export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('unseen', msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const found = findDeadPeerName(context, id, others);
-      // A peer without addresses is never a missing owner, so only an unidentified peer in the mesh shows that it lives.
-      // Links identify a host only by its IP.
-      const members = others.map((one) => weavePeerName(context, one));
+      // A peer without addresses is never a missing owner, so only an unidentified peer in the mesh shows
+      // that it lives. Links identify a host only by its IP.
+      const members = others.map((other) => weavePeerName(context, other));
       const stranger = reports
         .flatMap(({ report }) => report.peers)
         .find(({ name }) => !members.includes(name));
@@ -125,13 +125,16 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
     }),
   );
 
-/** Checks that each other peer answers, with one check for each. One that doesn't must be as dead as the removed host. */
+/**
+ * Checks that each other peer answers, with one check for each. One that doesn't must be as dead as the
+ * removed host.
+ */
 const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
-  others.map((one) =>
-    mandatoryCheckOn([one], `told:${one}`, msg`${hostRef(one)} answers`, (context) => {
-      if (lookUpHost(context, one).silence === null) return noAnswerIssue(context, one);
+  others.map((other) =>
+    mandatoryCheckOn([other], `told:${other}`, msg`${hostRef(other)} answers`, (context) => {
+      if (lookUpHost(context, other).silence === null) return noAnswerIssue(context, other);
       const reports = answeringPeerReports(context, [id, ...others]);
-      const name = weavePeerName(context, one);
+      const name = weavePeerName(context, other);
       const known = [id, ...others].map((member) => weavePeerName(context, member));
       // If its name is unknown, any peer that is not a member here may be it.
       const seeing =
@@ -139,21 +142,20 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
           ? reportsSeeingPeer(reports, name)
           : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
       const life = livenessIssue(
-        one,
-        assessLiveness(lookUpHost(context, one), seeing.length > 0),
-        msg`${hostRef(one)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
+        other,
+        assessLiveness(lookUpHost(context, other), seeing.length > 0),
+        msg`${hostRef(other)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
       );
-      return life !== null || acceptedAbsentPeers(context).includes(one)
-        ? life
-        : warn(
-            msg`${hostRef(one)} doesn't answer either. If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses. Accept only if it is stopped.`,
-          );
+      if (life !== null || acceptedAbsentPeers(context).includes(other)) return life;
+      return warn(
+        msg`${hostRef(other)} doesn't answer either. If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses. Accept only if it is stopped.`,
+      );
     }),
   );
 
 /**
- * Returns a check that warns if an unidentified owner of addresses is unreachable besides the dead peer `id`. That owner
- * may be alive, and cut off together with `id`.
+ * Returns a check that warns if an unidentified owner of addresses is unreachable besides the dead peer `id`.
+ * That owner may be alive, and cut off together with `id`.
  */
 export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
@@ -169,9 +171,9 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
 const maxConfirmationAge: Millis = 30 * 60_000;
 
 /**
- * Returns a check that warns unless a person confirmed the host's death at `step`, in this session and in the last 30
- * minutes. It passes while the change is only planned, and if the host can be read over SSH, unless it `isReinstalled`: a
- * new installation shows nothing of the former one.
+ * Returns a check that warns unless a person confirmed the host's death at `step`, in this session and in the
+ * last 30 minutes. It passes while the change is only planned, and if the host can be read over SSH, unless
+ * it `isReinstalled`: a new installation shows nothing of the former one.
  */
 export const deathRecentlyConfirmed = (step: string, id: HostAddress, isReinstalled = false): Check =>
   mandatoryCheck('said', msg`Somebody confirmed that ${hostRef(id)} is dead`, (context) => {
@@ -187,14 +189,14 @@ export const deathRecentlyConfirmed = (step: string, id: HostAddress, isReinstal
 export const deadHostNotBack = (id: HostAddress): Check =>
   checkOn([id], 'not-back', msg`Weave does not run on ${hostRef(id)}`, (context) => {
     const { report, container } = lookUpHost(context, id);
-    return report !== null || container?.status === 'running'
-      ? msg`${hostRef(id)} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`
-      : null;
+    if (report !== null || container?.status === 'running')
+      return msg`${hostRef(id)} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`;
+    return null;
   });
 
 /**
- * Returns the checks that neither the dead host nor any other peer shows that it lives, and that each other peer answers
- * or seems dead, too. `id` is a host or an old peer name.
+ * Returns the checks that neither the dead host nor any other peer shows that it lives, and that each other
+ * peer answers or seems dead, too. `id` is a host or an old peer name.
  */
 export const noSignOfLife = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
   isPeerName(id) ? peerNameUnused(id, others) : hostShowsNoLife(id),

@@ -48,10 +48,10 @@ export const findDeadPeerName = (
   others: readonly HostAddress[],
 ): DeadPeerName => {
   const { peerName: savedName, nickname: savedNickname } = removalState.read(context.saved);
+  if (savedName === null) return { kind: 'none' };
   if (savedName !== undefined)
-    return savedName === null
-      ? { kind: 'none' }
-      : { kind: 'known', ref: { name: savedName, nickname: savedNickname ?? '' }, sure: true };
+    return { kind: 'known', ref: { name: savedName, nickname: savedNickname ?? '' }, sure: true };
+
   const { nickname: own, state } = lookUpHost(context, id);
   const name = isPeerName(id) ? id : weavePeerName(context, id);
   if (name !== null) {
@@ -59,6 +59,7 @@ export const findDeadPeerName = (
     const nickname = own || entries.find((entry) => entry.owner === name && entry.nickname)?.nickname || '';
     return { kind: 'known', ref: { name, nickname }, sure: true };
   }
+
   const candidates = findUnidentifiedOwners(context, others, id);
   const hostnames = [id, state?.peer.host ?? ''].map((word) =>
     isIpv4(word) ? word : word.replace(/[.:].*$/, ''),
@@ -66,7 +67,7 @@ export const findDeadPeerName = (
   const [namesake, ...namesakes] = candidates.filter(({ nickname }) => hostnames.includes(nickname));
   if (namesake !== undefined && namesakes.length === 0) return { kind: 'known', ref: namesake, sure: true };
   const [only, ...more] = candidates;
-  if (more.length > 0 || others.some((one) => weavePeerName(context, one) === null))
+  if (more.length > 0 || others.some((other) => weavePeerName(context, other) === null))
     return { kind: 'unknown', candidates };
   return only === undefined ? { kind: 'none' } : { kind: 'known', ref: only, sure: false };
 };
@@ -97,8 +98,9 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
         return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
       if (found.kind === 'unknown') {
         const which = found.candidates.map(formatPeerRef).join(', ');
+        const choices = which === '' ? '' : `: one of ${which}`;
         return inconclusive(
-          msg`Which peer name ${hostRef(id)} has is not known${which === '' ? '' : `: one of ${which}`}. Bring back the other missing peers first.`,
+          msg`Which peer name ${hostRef(id)} has is not known${choices}. Bring back the other missing peers first.`,
         );
       }
       const { ref, sure } = found;

@@ -32,7 +32,10 @@ import {
 } from '../reports.ts';
 import { hostPeerList } from './peer-lists.ts';
 
-/** A peer that has moved: its entry in the config, its addresses, its former peer name if known, and the other peers. */
+/**
+ * A peer that has moved: its entry in the config, its addresses, its former peer name if known, and the other
+ * peers.
+ */
 export type MovedPeer = AddressChange & {
   readonly host: HostAddress;
   readonly name: PeerName | null;
@@ -47,15 +50,19 @@ const peersLinkedAt = (reports: readonly HostReport[], address: string): readonl
     ),
   );
 
-/** Returns the random number that a weave got at its start, as a report has it. A clone has the same name, but not this. */
-const incarnation = ({ peers }: PeerReport, name: PeerName) => peers.find((peer) => peer.name === name)?.uid;
+/**
+ * Returns the random number that a weave got at its start, as a report has it. A clone has the same name, but
+ * not this.
+ */
+const peerUid = ({ peers }: PeerReport, name: PeerName) => peers.find((peer) => peer.name === name)?.uid;
 
 /** Creates a check of the moved peer's report. All such checks give the same one reason if there is no report. */
 const movedPeerCheck = checkFactory<HostAddress, PeerReport>(
   (context, id, run) => {
     const { report } = lookUpHost(context, id);
     const reached = hostsReachable([id]).run(context);
-    return reached.level !== 'pass' ? reached : report === null ? noAnswerIssue(context, id) : run(report);
+    if (reached.level !== 'pass') return reached;
+    return report === null ? noAnswerIssue(context, id) : run(report);
   },
   (id) => [id],
 );
@@ -77,7 +84,10 @@ const unknownNameIssue = (
   );
 };
 
-/** Checks that the weave at the new address is the peer that has moved, and the very one that the others are linked with. */
+/**
+ * Checks that the weave at the new address is the peer that has moved, and the very one that the others are
+ * linked with.
+ */
 export const isSamePeer = (moved: MovedPeer): Check => {
   const { host, from, to, name, others } = moved;
   const there = `The host at the new address ${to}`;
@@ -88,8 +98,7 @@ export const isSamePeer = (moved: MovedPeer): Check => {
       if (others.length === 0) return null;
       return checkAvailableReports(context, others, (reports) => {
         const isKnown = reports.some(
-          ({ report }) =>
-            areLinked(own, report) && incarnation(report, own.name) === incarnation(own, own.name),
+          ({ report }) => areLinked(own, report) && peerUid(report, own.name) === peerUid(own, own.name),
         );
         if (!isKnown)
           return `${there} is ${peerLabel(own)}, with which no peer is linked. Check the address. A host that has just moved needs a minute.`;
@@ -102,14 +111,17 @@ export const isSamePeer = (moved: MovedPeer): Check => {
   );
 };
 
-/** Checks that the new address leads to the peer. If SSH connects to another one, only the links of the others show that. */
+/**
+ * Checks that the new address leads to the peer. If SSH connects to another one, only the links of the others
+ * show that.
+ */
 export const hasNewAddress = ({ host, to, others }: MovedPeer): Check =>
-  movedPeerCheck(host, 'new-address', 'The peer has the new address', (own, context) =>
-    lookUpHost(context, host).state?.peer.host === to ||
-    peersLinkedAt(answeringPeerReports(context, others), to).some(({ name }) => name === own.name)
-      ? null
-      : msg`No link of ${hostRef(host)} comes from the new address ${to}. Check the address.`,
-  );
+  movedPeerCheck(host, 'new-address', 'The peer has the new address', (own, context) => {
+    if (lookUpHost(context, host).state?.peer.host === to) return null;
+    const linked = peersLinkedAt(answeringPeerReports(context, others), to);
+    if (linked.some(({ name }) => name === own.name)) return null;
+    return msg`No link of ${hostRef(host)} comes from the new address ${to}. Check the address.`;
+  });
 
 /** Returns the connection targets of weave on `on` that are the address `from`, with any port. */
 export const targetsAt = (context: CheckContext, on: HostAddress, from: string): readonly string[] =>

@@ -43,7 +43,10 @@ import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
 
 const VERSION_CHECK = ['weave-version', 'The same version of weave is installed'] as const;
 
-/** Checks that the new hosts will have a weave version that the members run. It fails only if no member can supply the script. */
+/**
+ * Checks that the new hosts will have a weave version that the members run. It fails only if no member can
+ * supply the script.
+ */
 const hasVersionOfPeers = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   checkEachHost(hosts, ...VERSION_CHECK, (context, id) => {
     const running = answeringPeerReports(context, members).map(({ report }) => report.version);
@@ -78,12 +81,15 @@ const haveSameVersion = (hosts: readonly HostAddress[]): Check =>
   );
 
 /** Returns advice about old weave data on a host. It never advises to reset a weave that runs. */
-const resetAdvice = (context: CheckContext, id: HostAddress): string =>
-  lookUpHost(context, id).report === null
-    ? 'If nobody needs it: weave reset --force there.'
-    : 'Weave runs there and uses it.';
+const resetAdvice = (context: CheckContext, id: HostAddress): string => {
+  if (lookUpHost(context, id).report === null) return 'If nobody needs it: weave reset --force there.';
+  return 'Weave runs there and uses it.';
+};
 
-/** Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses with it. */
+/**
+ * Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses
+ * with it.
+ */
 const noLeftovers = (hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'clean', msg`${titleSubject(hosts)} has nothing of an earlier weave`, (context, id) =>
     leftoversIssue(context, id, ` ${resetAdvice(context, id)}`),
@@ -142,9 +148,9 @@ export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
       if (!container.known)
         return inconclusive(msg`Whether weave runs on ${hostRef(id)} is not known: ${container.because}.`);
       const isActive = unit.known && ['active', 'activating'].includes(unit.value.active);
-      return container.value.status === 'running' || isActive
-        ? msg`Weave runs on ${hostRef(id)} already. Stop it first.`
-        : null;
+      if (container.value.status === 'running' || isActive)
+        return msg`Weave runs on ${hostRef(id)} already. Stop it first.`;
+      return null;
     });
   });
 
@@ -178,11 +184,12 @@ export const addressesValid = (texts: readonly string[]): Check =>
  * once.
  */
 export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
-  check('alone', 'All peers are in the config', () =>
-    ids.length === 1
-      ? warn(msg`${listHosts(ids)} is the only host in the config. Add the others first, if there are any.`)
-      : null,
-  );
+  check('alone', 'All peers are in the config', () => {
+    if (ids.length !== 1) return null;
+    return warn(
+      msg`${listHosts(ids)} is the only host in the config. Add the others first, if there are any.`,
+    );
+  });
 
 /**
  * Returns the checks that the new `hosts` are ready for their first start of weave. `members` already run weave,

@@ -45,19 +45,26 @@ import {
   whyNotRead,
 } from '../host-lookup.ts';
 
-/** Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is unknown. */
+/**
+ * Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is
+ * unknown.
+ */
 export const hostPeerList = (context: CheckContext, id: HostAddress): readonly string[] | null =>
   launchPeers(lookUpHost(context, id).lastFacts);
 
 /**
- * Returns the first non-empty PEERS list of the hosts `ids` that are not accepted as absent. Without one, returns `ids`.
+ * Returns the first non-empty PEERS list of the hosts `ids` that are not accepted as absent. Without one,
+ * returns `ids`.
  */
 export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
   presentPeers(context, ids)
     .map((id) => hostPeerList(context, id))
     .find((list) => list?.length) ?? ids;
 
-/** Returns the PEERS list for the remaining hosts `ids`: the current list without `removed`, plus any host that it omits. */
+/**
+ * Returns the PEERS list for the remaining hosts `ids`: the current list without `removed`, plus any host
+ * that it omits.
+ */
 export const peerListWithout = (
   context: CheckContext,
   ids: readonly HostAddress[],
@@ -67,10 +74,13 @@ export const peerListWithout = (
   const hosts = resolvePeerList(context, list);
   // The list may omit the host that it was read from.
   const missing = ids.flatMap((id) => (hosts.includes(id) ? [] : listEntryFor(context.view, id)));
-  return [...list.filter((_, at) => hosts[at] !== removed), ...missing];
+  return [...list.filter((_, index) => hosts[index] !== removed), ...missing];
 };
 
-/** Says that PEERS has `entries` that match no host. The config may have one of them by its login address, which only the host could tell. */
+/**
+ * Says that PEERS has `entries` that match no host. The config may have one of them by its login address,
+ * which only the host could tell.
+ */
 const describeUnconfigured = (
   context: CheckContext,
   entries: readonly string[],
@@ -93,7 +103,7 @@ export const peerListsComplete = (
   members: readonly HostAddress[],
   { only, leaving }: { readonly only?: HostAddress; readonly leaving?: HostAddress } = {},
 ): Check => {
-  const title = msg`PEERS${only && msg` on ${hostRef(only)}`} names all peers`;
+  const title = only ? msg`PEERS on ${hostRef(only)} names all peers` : 'PEERS names all peers';
   const complete = checkOn(only ? [only] : members, only ? 'whole-list' : 'same-lists', title, (context) => {
     if (members.length === 1 && only !== undefined) return null;
     const cluster = toRuleContext(context, leaving);
@@ -120,7 +130,10 @@ export const peerListsComplete = (
   return { ...complete, precedesLookAhead: true };
 };
 
-/** Checks that PEERS on the host names another peer. Otherwise weave has a quorum of 1 and makes its own cluster at once. */
+/**
+ * Checks that PEERS on the host names another peer. Otherwise weave has a quorum of 1 and makes its own
+ * cluster at once.
+ */
 export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   predictable(
     mandatoryCheckOn([id], 'own-list', msg`PEERS on ${hostRef(id)} names other peers`, (context) => {
@@ -160,9 +173,9 @@ export const peerListEditable = (id: HostAddress): Check =>
         return msg`${hostRef(id)} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
       const { file } = host.facts;
       const isAlone = context.view.peers.length === 1;
-      return file.state !== 'unreadable' && file.peers === null && !isAlone
-        ? msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${changeRef('Sync the config')} first.`
-        : whyNotEditable(id, file);
+      if (file.state !== 'unreadable' && file.peers === null && !isAlone)
+        return msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${changeRef('Sync the config')} first.`;
+      return whyNotEditable(id, file);
     }),
   );
 
@@ -197,9 +210,10 @@ export const fileListsPeers = (
   return predictable(
     hostCheck(id, `listed:${id}`, title, ({ file: { peers, variable } }, context) => {
       const list = wanted(context);
-      return peers !== null && new Set(peers).size === peers.length && samePeers(context, id, peers, list)
-        ? null
-        : msg`${variable} on ${hostRef(id)} is ${allHostRefs(peers ?? []) || 'not set'}. It should be ${allHostRefs(list)}.`;
+      const hasNoDuplicates = peers !== null && new Set(peers).size === peers.length;
+      if (hasNoDuplicates && samePeers(context, id, peers, list)) return null;
+      const actual = allHostRefs(peers ?? []) || 'not set';
+      return msg`${variable} on ${hostRef(id)} is ${actual}. It should be ${allHostRefs(list)}.`;
     }),
   );
 };
@@ -209,14 +223,13 @@ export const fileRetired = (id: HostAddress, path: string): Check =>
   hostCheck(id, 'file-retired', msg`${hostRef(id)} has no PEERS any more`, (facts) => {
     const state = findFile(facts, path)?.state ?? 'unreadable';
     if (state === 'missing') return null;
-    return state === 'unreadable'
-      ? inconclusive(msg`${path} on ${hostRef(id)} can't be read.`)
-      : msg`${path} on ${hostRef(id)} is still there.`;
+    if (state === 'unreadable') return inconclusive(msg`${path} on ${hostRef(id)} can't be read.`);
+    return msg`${path} on ${hostRef(id)} is still there.`;
   });
 
 /**
- * Returns a check that warns if a peer accepted as absent can be read, and lacks the new PEERS. That one
- * which is still away lacks it, the person has accepted already.
+ * Returns a check that warns if a peer accepted as absent can be read, and lacks the new PEERS. A peer that is
+ * still away gives no warning: a person has accepted that already.
  */
 export const warnOfOutdatedPeerLists = (): Check =>
   predictable(

@@ -25,10 +25,11 @@ import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from '.
 import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from '../reports.ts';
 
 /** Says what a change of PEERS does about a peer whose weave doesn't answer. */
-const describeEffectOnPeerList = (context: CheckContext, id: HostAddress): string =>
-  lookUpHost(context, id).facts === null
-    ? 'It is left out, and keeps its addresses. Its PEERS must be updated when it is back.'
-    : 'It keeps its addresses, and its PEERS is updated with the others.';
+const describeEffectOnPeerList = (context: CheckContext, id: HostAddress): string => {
+  if (lookUpHost(context, id).facts === null)
+    return 'It is left out, and keeps its addresses. Its PEERS must be updated when it is back.';
+  return 'It keeps its addresses, and its PEERS is updated with the others.';
+};
 
 /**
  * Returns one check per peer, which warns if weave there doesn't answer and its absence is not accepted yet. A person
@@ -74,7 +75,7 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
     const reports = answeringPeerReports(context, ids);
     const sharing = (field: 'name' | 'nickname', among = reports): readonly HostReport[] => {
       const values = among.map(({ report }) => report[field]);
-      const twice = values.find((value, at) => value !== '' && values.indexOf(value) < at);
+      const twice = values.find((value, index) => value !== '' && values.indexOf(value) < index);
       return among.filter(({ report }) => report[field] === twice);
     };
     const clones = sharing('name');
@@ -90,9 +91,8 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
       return msg`${hostsWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
     // Steps list the peers in different orders, and a warning stays accepted only while it says the same.
     const [first, ...more] = sharing('nickname', answeringPeerReports(context, ids.toSorted()));
-    return first
-      ? warn(msg`${listHosts([first, ...more])} have the same host name, ${first.report.nickname}.`)
-      : null;
+    if (!first) return null;
+    return warn(msg`${listHosts([first, ...more])} have the same host name, ${first.report.nickname}.`);
   });
 
 /** Whether a prime on this peer still waits for a quorum. */
@@ -127,21 +127,23 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
 };
 
 /**
- * Checks that the other peers that answer are a majority of the cluster without `id`. It passes if weave is already
- * stopped on `id`. With one or two peers no majority can remain, so it only warns, provided that any other peer answers.
+ * Checks that the other peers that answer are a majority of the cluster without `id`. It passes if weave is
+ * already stopped on `id`. With one or two peers no majority can remain, so it only warns, provided that any
+ * other peer answers.
  */
 export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
   checkOn([id], 'majority', msg`The others are a majority without ${hostRef(id)}`, (context) => {
-    const [answering, all] = [answeringPeerReports(context, others).length, others.length + 1];
+    const answering = answeringPeerReports(context, others).length;
+    const all = others.length + 1;
     if (isWeaveStopped(context, id) || answering >= majorityOf(all)) return null;
-    return all <= 2 && answering === others.length
-      ? warn(msg`Without ${hostRef(id)} no majority is left: nothing can be changed until it is back.`)
-      : `${answering} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
+    if (all <= 2 && answering === others.length)
+      return warn(msg`Without ${hostRef(id)} no majority is left: nothing can be changed until it is back.`);
+    return `${answering} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
   });
 
 /** Returns the check, changed so that it passes if none of the other peers is present to report anything. */
-export const unlessOnlyPeer = (others: readonly HostAddress[], one: Check): Check =>
-  passesIf((context) => presentPeers(context, others).length === 0, one);
+export const unlessOnlyPeer = (others: readonly HostAddress[], original: Check): Check =>
+  passesIf((context) => presentPeers(context, others).length === 0, original);
 
 /** Checks that the host is not the last peer of the cluster. */
 export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
@@ -150,7 +152,10 @@ export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Ch
     return msg`${hostRef(id)} is the last peer. To end the cluster, run weave reset there by hand.`;
   });
 
-/** Checks that most of these peers answer. A host must not join a minority, which may be the cut-off part of a cluster. */
+/**
+ * Checks that most of these peers answer. A host must not join a minority, which may be the cut-off part of a
+ * cluster.
+ */
 export const majorityAnswers = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('most-answer', 'Most of the remaining peers answer', (context) => {
     const { length } = answeringPeerReports(context, ids);

@@ -11,7 +11,10 @@ import { factsOfHosts, hostCheck } from '../host-lookup.ts';
 
 // Checks of the settings without which a peer that starts doesn't join the running ones.
 
-/** Checks that the host `id` will dial the port on which the `others` run. Weave dials its own, unless PEERS names one. */
+/**
+ * Checks that the host `id` will dial the port on which the `others` run. Weave dials its own, unless PEERS
+ * names one.
+ */
 export const dialsPortOfOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   predictable(
     hostCheck(
@@ -34,8 +37,8 @@ const seedOf = (facts: HostFacts): string | undefined =>
   /^seed=(.+)/.exec(launchOption(facts, 'ipalloc-init') ?? '')?.[1]?.toLowerCase();
 
 /**
- * Checks that the host `id` will take the address data of the `others` when it starts without any. With a seed it makes its own
- * at once, and refuses data from another seed.
+ * Checks that the host `id` will take the address data of the `others` when it starts without any. With a
+ * seed it makes its own at once, and refuses data from another seed.
  */
 export const takesDataOfOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   predictable(

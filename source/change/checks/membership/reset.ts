@@ -34,7 +34,10 @@ export type ResetTarget = {
   readonly member: boolean;
 };
 
-/** Counts the other peers that answer (`there`), and all peers of the cluster, including those that the config lacks. */
+/**
+ * Counts the other peers that answer (`there`), and all peers of the cluster, including those that the config
+ * lacks.
+ */
 const countResetPeers = (context: CheckContext, { others, member }: ResetTarget) => {
   const notInConfig = context.view.missingInConfig.count;
   return {
@@ -49,15 +52,18 @@ export const inNoOtherCluster = ({ id }: ResetTarget): Check =>
     view.elsewhere.has(id) ? msg`${hostRef(id)} is in another cluster. Take it out of this config.` : null,
   );
 
-/** Checks that the other peers that answer are at least half of the cluster, because the larger side's data must be kept. */
+/**
+ * Checks that the other peers that answer are at least half of the cluster, because the larger side's data
+ * must be kept.
+ */
 export const notLargerSide = (stale: ResetTarget): Check =>
   mandatoryCheck('larger-part', msg`${hostRef(stale.id)} is not the larger side`, (context) => {
     const { answering, all } = countResetPeers(context, stale);
     if (answering === 0)
       return msg`No other peer answers: ${hostRef(stale.id)} may have the only data that is left.`;
-    return 2 * answering < all
-      ? `Only ${answering} of ${all} other peers answer. Bring back the missing ones first.`
-      : null;
+    if (2 * answering < all)
+      return `Only ${answering} of ${all} other peers answer. Bring back the missing ones first.`;
+    return null;
   });
 
 /**
@@ -78,7 +84,10 @@ const groupAgreeingPeers = (
 ): readonly (readonly HostAddress[])[] =>
   groupByOwnership(answeringPeerReports(context, others)).sides.map((group) => group.map(({ id }) => id));
 
-/** Checks that the other peers agree on who owns which addresses. Otherwise chance would decide whose data the host gets. */
+/**
+ * Checks that the other peers agree on who owns which addresses. Otherwise chance would decide whose data the
+ * host gets.
+ */
 export const othersAgreeOnRing = (stale: ResetTarget): Check => {
   const { id, others } = stale;
   const same = sameRing(others, { byTokens: true });
@@ -99,7 +108,10 @@ export const othersConnected = ({ others }: ResetTarget): Check => ({
   run: (context) => noPartition(groupAgreeingPeers(context, others)[0] ?? others).run(context),
 });
 
-/** Whether the host's data differs permanently from that of the others, and not only because gossip is seconds behind. */
+/**
+ * Whether the host's data differs permanently from that of the others, and not only because gossip is seconds
+ * behind.
+ */
 const differsPermanently = (
   context: CheckContext,
   { id, others }: ResetTarget,
@@ -122,7 +134,10 @@ const differsPermanently = (
   );
 };
 
-/** Returns why a running peer should not be reset, by comparing its report with another peer's. Null if it may be reset. */
+/**
+ * Returns why a running peer should not be reset, by comparing its report with another peer's. Null if it may
+ * be reset.
+ */
 const issueFromOwnReport = (
   context: CheckContext,
   stale: ResetTarget,
@@ -130,19 +145,19 @@ const issueFromOwnReport = (
   theirs: HostReport,
 ): CheckIssue => {
   const { id, member } = stale;
-  if (ringEntries(own.report).length === 0)
-    return member
-      ? msg`${hostRef(id)} has no address data, so there is nothing to reset. See its links instead.`
-      : null;
-  if (groupByOwnership([own, theirs]).sides.length > 1)
-    return differsPermanently(context, stale, own, theirs)
-      ? null
-      : msg`${describeRingDisagreement(own, theirs)}. That may be temporary: check again in a minute.`;
-  return member || countOwnedAddresses(theirs.report, own.report.name) > 0
-    ? wrongChange(
-        msg`${hostRef(id)} agrees with the other peers, so its data is not stale. To remove it: ${consoleCommand('remove', hostRef(id))}.`,
-      )
-    : null;
+  if (ringEntries(own.report).length === 0) {
+    if (!member) return null;
+    return msg`${hostRef(id)} has no address data, so there is nothing to reset. See its links instead.`;
+  }
+  if (groupByOwnership([own, theirs]).sides.length > 1) {
+    if (differsPermanently(context, stale, own, theirs)) return null;
+    return msg`${describeRingDisagreement(own, theirs)}. That may be temporary: check again in a minute.`;
+  }
+  if (member || countOwnedAddresses(theirs.report, own.report.name) > 0)
+    return wrongChange(
+      msg`${hostRef(id)} agrees with the other peers, so its data is not stale. To remove it: ${consoleCommand('remove', hostRef(id))}.`,
+    );
+  return null;
 };
 
 /**
@@ -164,9 +179,8 @@ const addressCountByOthers = (
 const possibleOwnerIssue = (context: CheckContext, { id, others, member }: ResetTarget): CheckIssue => {
   const owners = findUnidentifiedOwners(context, others, id).map(peerLabel);
   const words = msg`${hostRef(id)} may be ${owners.join(' or ')}, which owns addresses.`;
-  return member
-    ? inconclusive(msg`${words} Start weave there, and check again.`)
-    : warn(msg`${words} Accept only if it is not.`);
+  if (member) return inconclusive(msg`${words} Start weave there, and check again.`);
+  return warn(msg`${words} Accept only if it is not.`);
 };
 
 /**
@@ -182,9 +196,8 @@ export const dataIsStale = (stale: ResetTarget): Check =>
     if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
     const share = addressCountByOthers(context, stale, other);
     if (share === null) return possibleOwnerIssue(context, stale);
-    return share > 0
-      ? startFirst(context, id, msg`${hostRef(id)} is down and owns ${share} addresses.`)
-      : null;
+    if (share > 0) return startFirst(context, id, msg`${hostRef(id)} is down and owns ${share} addresses.`);
+    return null;
   });
 
 /**
@@ -197,7 +210,6 @@ export const noAddressesOrphaned = (stale: ResetTarget): Check =>
     if (other === undefined) return inconclusive('No other peer answers.');
     const share = stale.member ? 0 : addressCountByOthers(context, stale, other);
     if (share === 0) return null;
-    return share === null
-      ? possibleOwnerIssue(context, stale)
-      : msg`${hostRef(stale.id)} still owns ${share} addresses. Stop weave there, then: ${consoleCommand('remove-dead', hostRef(stale.id))}.`;
+    if (share === null) return possibleOwnerIssue(context, stale);
+    return msg`${hostRef(stale.id)} still owns ${share} addresses. Stop weave there, then: ${consoleCommand('remove-dead', hostRef(stale.id))}.`;
   });

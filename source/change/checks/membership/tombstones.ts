@@ -19,7 +19,8 @@ import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { nameToRemove } from './dead-peer-name.ts';
 
-// Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back unnoticed.
+// Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back
+// unnoticed.
 
 /** Returns the tombstones that a host keeps, or null if they are unknown. */
 const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
@@ -32,11 +33,11 @@ export const tombstonedNames = (
   context: CheckContext,
   on: HostAddress,
   address: HostAddress,
-): readonly PeerName[] => [
-  ...new Set(
-    (tombstonesOnHost(context, on) ?? []).flatMap((mark) => (mark.address === address ? mark.name : [])),
-  ),
-];
+): readonly PeerName[] => {
+  const marks = tombstonesOnHost(context, on) ?? [];
+  const names = marks.filter((mark) => mark.address === address).map(({ name }) => name);
+  return [...new Set(names)];
+};
 
 /** Runs `run` on the tombstones of a host. Returns an unknown result if they can't be read. */
 const checkTombstones = (
@@ -53,11 +54,10 @@ const tombstoneCheck = checkFactory(checkTombstones, (on) => [on]);
 
 /** Checks that the host `on` keeps no tombstone for this address. */
 export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
-  tombstoneCheck(on, `unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (marks) =>
-    marks.some((mark) => mark.address === address)
-      ? msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`
-      : null,
-  );
+  tombstoneCheck(on, `unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (marks) => {
+    if (!marks.some((mark) => mark.address === address)) return null;
+    return msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`;
+  });
 
 /** Checks that the host `on` keeps no tombstone for the peer name that this change has removed. */
 export const removedNameUnmarked = (on: HostAddress): Check => {
@@ -69,7 +69,10 @@ export const removedNameUnmarked = (on: HostAddress): Check => {
   });
 };
 
-/** Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor of rmpeer. */
+/**
+ * Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor
+ * of rmpeer.
+ */
 export const tombstoneWritten = (on: HostAddress, run: string): Check =>
   checkOn([on], `marked:${on}`, msg`The peer is marked as removed on ${hostRef(on)}`, (context) => {
     const { peerName: name, executor = null } = removalState.read(context.saved);
@@ -79,7 +82,9 @@ export const tombstoneWritten = (on: HostAddress, run: string): Check =>
       const mine = marks.find((mark) => mark.name === name && mark.run === run);
       if (mine === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
       if (mine.executor === executor) return null;
-      return msg`According to the mark on ${hostRef(on)}, ${mine.executor ? hostRef(mine.executor) : 'nobody'} runs rmpeer. It must not run on ${executor ? hostRef(executor) : 'another host'}.`;
+      const marked = mine.executor ? hostRef(mine.executor) : 'nobody';
+      const planned = executor ? hostRef(executor) : 'another host';
+      return msg`According to the mark on ${hostRef(on)}, ${marked} runs rmpeer. It must not run on ${planned}.`;
     });
   });
 
@@ -114,7 +119,7 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
       return msg`${listHosts(same.map(({ on }) => on))} already marked ${hostRef(id)} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
     }
     const open = answeringPeerReports(context, others).filter(
-      (one) => tombstonesOnHost(context, one.id) === null,
+      (peer) => tombstonesOnHost(context, peer.id) === null,
     );
     const level = open.some((one) => context.readings.has(one.id)) ? inconclusive : unreadResult;
     if (open.length === 0) return null;
@@ -122,8 +127,9 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
   });
 
 /**
- * Checks that no `weave rmpeer` that an earlier change sent for this peer can still run. The proof is a tombstone of
- * this change (`run`) on the host that was to run it: it is written under our lock, and only if that rmpeer never began.
+ * Checks that no `weave rmpeer` that an earlier change sent for this peer can still run. The proof is a
+ * tombstone of this change (`run`) on the host that was to run it: it is written under our lock, and only if
+ * that rmpeer never began.
  */
 export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   mandatoryCheckOn(others, 'earlier-ended', 'No earlier rmpeer can still run', (context) => {

@@ -17,7 +17,10 @@ export type ClosedHost = {
 /** Matches a table of nftables that can filter IPv4, and whose name needs no quotes. */
 const NFT_TABLE = /^(ip|inet) (\w[\w.-]*)$/;
 
-/** Returns the repair for a table of nftables. A reading doesn't tell the names of its input chains, so the commands look them up. */
+/**
+ * Returns the repair for a table of nftables. A reading doesn't tell the names of its input chains, so the
+ * commands look them up.
+ */
 const repairTable = (name: string, repair: (place: Partial<Drop>) => Repair): Repair | [] => {
   const [, family, table] = NFT_TABLE.exec(name) ?? [];
   if (family !== 'ip' && family !== 'inet') return [];
@@ -30,7 +33,10 @@ const repairTable = (name: string, repair: (place: Partial<Drop>) => Repair): Re
   };
 };
 
-/** Returns the repairs that admit only the sources, in the terms of the host's firewall. Empty if an address is not known. */
+/**
+ * Returns the repairs that admit only the sources, in the terms of the host's firewall. Empty if an address
+ * is not known.
+ */
 const findRepairs = (context: CheckContext, { id, port, sources }: ClosedHost): readonly Repair[] => {
   const { facts } = lookUpHost(context, id);
   const peers = sources.map((entry) => facts?.file.resolved[entry] ?? hostPart(entry));
@@ -53,7 +59,10 @@ const findRepairs = (context: CheckContext, { id, port, sources }: ClosedHost): 
   return repairs.length > 0 ? repairs : [repair({})];
 };
 
-/** Returns the commands that open weave's ports on these hosts. Hosts that need the same commands are named together. */
+/**
+ * Returns the commands that open weave's ports on these hosts. Hosts that need the same commands are named
+ * together.
+ */
 export const adviseToAdmit = (context: CheckContext, hosts: readonly ClosedHost[]): readonly Message[] => {
   const repairable = hosts
     .map((host) => ({ ...host, repairs: findRepairs(context, host) }))

@@ -11,54 +11,65 @@ import { type Check, type CheckContext, checkOn, mergeIssues, warn } from '../ch
 import { lookUpHost } from '../host-lookup.ts';
 
 /** Returns for each member the peer that tries a new connection to it: the next in turn that has a link with it now. */
-const chooseWitnesses = memoize(({ reports }: ClusterView, members: readonly HostAddress[]) => {
+const chooseProbers = memoize(({ reports }: ClusterView, members: readonly HostAddress[]) => {
   const reportOf = new Map(reports.map(({ id, report }) => [id, report]));
-  const isLinked = (id: HostAddress, other: HostAddress) =>
-    reportOf.has(other) &&
-    reportOf
-      .get(id)
-      ?.connections.some(
-        ({ state, peer }) => state === 'established' && peer?.name === reportOf.get(other)?.name,
-      );
+  const isLinked = (id: HostAddress, other: HostAddress): boolean => {
+    const otherReport = reportOf.get(other);
+    if (otherReport === undefined) return false;
+    const connections = reportOf.get(id)?.connections ?? [];
+    return connections.some(({ state, peer }) => state === 'established' && peer?.name === otherReport.name);
+  };
   const others = (at: number) => [...members.slice(at + 1), ...members.slice(0, at)];
-  return new Map(members.map((id, at) => [id, others(at).find((other) => isLinked(id, other))]));
+  return new Map(members.map((id, index) => [id, others(index).find((other) => isLinked(id, other))]));
 });
 
-/** Returns the protocols for which a peer takes no new connection, and how that is known. A real attempt overrules a reading of rules. */
+/**
+ * Returns the protocols for which a peer takes no new connection, and how that is known. A real attempt
+ * overrules a reading of rules.
+ */
 const findClosedPorts = (context: CheckContext, members: readonly HostAddress[], id: HostAddress) => {
   const { view } = context;
-  const [witness, path] = [chooseWitnesses(view, members).get(id), lookUpHost(context, id).facts?.path];
+  const prober = chooseProbers(view, members).get(id);
+  const path = lookUpHost(context, id).facts?.path;
   const reach =
-    (witness && lookUpHost(context, witness).facts?.reaches.get(listEntryFor(view, id))) ?? 'unknown';
+    (prober && lookUpHost(context, prober).facts?.reaches.get(listEntryFor(view, id))) ?? 'unknown';
   const rules = path?.droppedLinks.filter(({ protocol }) => protocol === 'udp' || reach !== 'open') ?? [];
   const hasFailed = reach !== 'open' && reach !== 'unknown';
-  const protocols = new Set([...(hasFailed ? ['tcp'] : []), ...rules.map(({ protocol }) => protocol)]);
-  return { id, path, rules, protocols, attempt: hasFailed ? { witness, reach } : null };
+  const protocols = new Set<string>(rules.map(({ protocol }) => protocol));
+  if (hasFailed) protocols.add('tcp');
+  return { id, path, rules, protocols, attempt: hasFailed ? { prober, reach } : null };
 };
 
 type ClosedPorts = ReturnType<typeof findClosedPorts>;
 
 /**
- * Says what a restart does to a closed peer. Weave connects from both ends, so a link stays down only if both are closed.
- * The kernel remembers a UDP flow for two or three minutes, so that outlasts a short stop.
+ * Says what a restart does to a closed peer. Weave connects from both ends, so a link stays down only if both
+ * are closed. The kernel remembers a UDP flow for two or three minutes, so that outlasts a short stop.
  */
 const describeEffect = ({ id, protocols }: ClosedPorts, all: readonly ClosedPorts[]): Message => {
   const closedTo = (protocol: string) =>
     all.filter((other) => other.id !== id && protocols.has(protocol) && other.protocols.has(protocol));
-  const [tcp, udp] = [closedTo('tcp'), closedTo('udp')];
-  const [alike, verb] = tcp.length > 0 ? [tcp, 'will'] : [udp, 'may'];
+  const closedToTcp = closedTo('tcp');
+  const alike = closedToTcp.length > 0 ? closedToTcp : closedTo('udp');
+  const verb = closedToTcp.length > 0 ? 'will' : 'may';
   if (alike.length === 0) return 'After the restart it gets only the links that it opens itself.';
   if (alike.length === all.length - 1) return `So do all other peers, and the restart ${verb} cut it off.`;
-  return msg`So ${alike.length > 1 ? 'do' : 'does'} ${listHosts(alike)}, and the restart ${verb} end its direct ${alike.length > 1 ? 'links' : 'link'} there.`;
+  if (alike.length === 1)
+    return msg`So does ${listHosts(alike)}, and the restart ${verb} end its direct link there.`;
+  return msg`So do ${listHosts(alike)}, and the restart ${verb} end its direct links there.`;
 };
+
+function describePorts(port: number, protocols: ReadonlySet<string>): string {
+  if (protocols.size > 1) return firewallPorts(port);
+  return protocols.has('tcp') ? `${port}/tcp` : udpPorts(port);
+}
 
 const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly ClosedPorts[]) => {
   const { id, path, rules, protocols, attempt } = closed;
   const port = findWeavePort(view, id);
-  const ports =
-    protocols.size > 1 ? firewallPorts(port) : protocols.has('tcp') ? `${port}/tcp` : udpPorts(port);
+  const ports = describePorts(port, protocols);
   const evidence = attempt
-    ? msg`tried from ${hostRef(attempt.witness)}: ${attempt.reach}`
+    ? msg`tried from ${hostRef(attempt.prober)}: ${attempt.reach}`
     : 'by the rules of its chain INPUT';
   const drops = path ? rules.map(({ verdict }) => predictedDrop('link', verdict, path)) : [];
   if (path && attempt && path.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
@@ -76,23 +87,24 @@ const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly Cl
   };
 };
 
+/** Returns the entries of PEERS to which `host` must try a connection, each with its port. */
+function entriesToProbe(
+  view: ClusterView | undefined,
+  members: readonly HostAddress[],
+  host: HostAddress,
+): ReadonlyMap<string, number> {
+  if (view === undefined) return new Map();
+  const targets = members.filter((id) => chooseProbers(view, members).get(id) === host);
+  return new Map(targets.map((id) => [listEntryFor(view, id), findWeavePort(view, id)]));
+}
+
 /**
- * Warns if one of the hosts `ids` refuses new connections to weave's ports. A firewall that accepts established connections
- * hides that until weave restarts. Each of the `members` is tried by one other.
+ * Warns if one of the hosts `ids` refuses new connections to weave's ports. A firewall that accepts
+ * established connections hides that until weave restarts. Each of the `members` is tried by one other.
  */
 export const warnOfClosedPorts = (ids: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   checkOn(
-    members.map((host) => ({
-      host,
-      entries: (view) =>
-        new Map(
-          members.flatMap((id) =>
-            view && chooseWitnesses(view, members).get(id) === host
-              ? [[listEntryFor(view, id), findWeavePort(view, id)]]
-              : [],
-          ),
-        ),
-    })),
+    members.map((host) => ({ host, entries: (view) => entriesToProbe(view, members, host) })),
     'links-return',
     "No firewall is known to refuse weave's ports",
     (context) => {

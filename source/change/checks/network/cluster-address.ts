@@ -8,7 +8,10 @@ import { block, type CheckContext, type CheckIssue, inconclusive, warn } from '.
 const listOwnAddresses = ({ view }: CheckContext, id: HostAddress): string =>
   listNames(ownAddressesOf(view, id)?.map(({ ip }) => ip) ?? []) || 'no IPv4 address';
 
-/** Returns why a new host has no clear address in the cluster, or null. `howToChoose` completes a sentence of advice. */
+/**
+ * Returns why a new host has no clear address in the cluster, or null. `howToChoose` completes a sentence of
+ * advice.
+ */
 export const unclearAddressIssue = (
   context: CheckContext,
   id: HostAddress,

@@ -7,7 +7,10 @@ import { type Check, check, mergeIssues } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { type CopySourceLookup, obstaclesToIssues } from '../service/start.ts';
 
-/** Checks that weave's connection limit lets the `members` and the new `hosts`, which get the files of `template`, all link. */
+/**
+ * Checks that weave's connection limit lets the `members` and the new `hosts`, which get the files of
+ * `template`, all link.
+ */
 export const connectionLimitAllows = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],

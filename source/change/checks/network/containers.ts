@@ -20,8 +20,10 @@ import { checkHostFacts, factsOfHosts, isWeaveStopped, lookUpHost } from '../hos
 /** How many containers a warning lists by name. */
 const NAMED_CONTAINERS = 5;
 
-const listSome = (names: readonly string[], separator = ' ', total = names.length): string =>
-  `${names.slice(0, NAMED_CONTAINERS).join(separator)}${total > NAMED_CONTAINERS ? ` and ${formatCount(total - NAMED_CONTAINERS)} more` : ''}`;
+const listSome = (names: readonly string[], separator = ' ', total = names.length): string => {
+  const listed = names.slice(0, NAMED_CONTAINERS).join(separator);
+  return total > NAMED_CONTAINERS ? `${listed} and ${formatCount(total - NAMED_CONTAINERS)} more` : listed;
+};
 
 /** Returns the containers on the weave network of a host; none if that is not known. */
 export const attachedContainers = (context: CheckContext, id: HostAddress): readonly Container[] => {
@@ -29,10 +31,16 @@ export const attachedContainers = (context: CheckContext, id: HostAddress): read
   return containers?.known ? containers.value.attached : [];
 };
 
-/** About how long containers are cut off while one peer restarts, and while all do together. It was measured on five peers. */
+/**
+ * About how long containers are cut off while one peer restarts, and while all do together. It was measured
+ * on five peers.
+ */
 export const RESTART_SECONDS = { alone: 10, together: 6 };
 
-/** Returns the containers on the weave network of these hosts: those that are listed, their number, some names, and their hosts. */
+/**
+ * Returns the containers on the weave network of these hosts: those that are listed, their number, some
+ * names, and their hosts.
+ */
 export const describeContainers = (context: CheckContext, ids: readonly HostAddress[]) => {
   const occupied = ids.filter((id) => attachedContainers(context, id).length > 0);
   const containers = occupied.flatMap((id) => attachedContainers(context, id));
@@ -73,11 +81,10 @@ const containerWarning = (
       const hosts = affected(context);
       const { containers, total, names, occupied } = describeContainers(context, hosts);
       const unknownHosts = hosts.map((id) =>
-        checkHostFacts(context, id, ({ containers }) =>
-          containers?.known === false
-            ? warn(msg`Which containers on ${hostRef(id)} use weave is not known: ${containers.because}.`)
-            : null,
-        ),
+        checkHostFacts(context, id, ({ containers }) => {
+          if (containers?.known !== false) return null;
+          return warn(msg`Which containers on ${hostRef(id)} use weave is not known: ${containers.because}.`);
+        }),
       );
       const loss = msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network`;
       const issue = mergeIssues([
@@ -87,15 +94,15 @@ const containerWarning = (
         ...unknownHosts,
       ]);
       // Containers come and go, and a person must not have to accept the warning again for each.
-      return issue?.level === 'warn'
-        ? { ...issue, varies: true, about: new Secret(`containers of ${ids.join(' ')}`) }
-        : issue;
+      if (issue?.level !== 'warn') return issue;
+      return { ...issue, varies: true, about: new Secret(`containers of ${ids.join(' ')}`) };
     }),
   );
 
 /**
- * Warns of the containers that lose the weave network while weave restarts on these hosts. With `mayReboot` it also names those
- * that a reboot would lose. `isTogether` says that all restart at once. `isSpared` leaves out a host that turns out to need no restart.
+ * Warns of the containers that lose the weave network while weave restarts on these hosts. With `mayReboot`
+ * it also names those that a reboot would lose. `isTogether` says that all restart at once. `isSpared` leaves
+ * out a host that turns out to need no restart.
  */
 export const warnOfContainerOutage = (
   ids: readonly HostAddress[],
@@ -118,14 +125,16 @@ export const warnOfContainerOutage = (
       if (reset.length > 0)
         return msg`${loss}: ${names}. Move those on ${listHosts(reset)} first, because they won't get it back.`;
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
-      const outage = msg`${loss} until weave is back, for ${mayReboot ? 'at least' : 'about'} ${RESTART_SECONDS.alone} s${hosts > 1 ? ' on each host' : ''}: ${names}.`;
+      const estimate = mayReboot ? 'at least' : 'about';
+      const perHost = hosts > 1 ? ' on each host' : '';
+      const outage = msg`${loss} until weave is back, for ${estimate} ${RESTART_SECONDS.alone} s${perHost}: ${names}.`;
       if (!mayReboot) return outage;
-      const lost = containers.flatMap((one) =>
-        whyLostByReboot(one) ? `${one.name} (${whyLostByReboot(one)})` : [],
-      );
-      return lost.length === 0
-        ? msg`${outage} After a reboot all come back by themselves.`
-        : msg`${outage} After a reboot ${formatCount(lost.length)} won't come back without help: ${listSome(lost, ', ')}.`;
+      const lost = containers
+        .filter(whyLostByReboot)
+        .map((container) => `${container.name} (${whyLostByReboot(container)})`);
+      if (lost.length === 0) return msg`${outage} After a reboot all come back by themselves.`;
+      const count = formatCount(lost.length);
+      return msg`${outage} After a reboot ${count} won't come back without help: ${listSome(lost, ', ')}.`;
     },
   );
 

@@ -44,9 +44,8 @@ const partitionAdvice = (reports: readonly HostReport[], view: ClusterView): Mes
     return 'They disagree on who owns which addresses.';
   const refusals: readonly ConnectionFault[] = [...OWN_FAULTS, 'range-mismatch', 'version', 'clock'];
   const own = view.faults.find(({ fault, to }) => to !== null && refusals.includes(fault));
-  return own
-    ? msg`Weave on ${hostRef(own.from)} says: “${clean(own.info, 120)}”.`
-    : 'Fix the network between them.';
+  if (own) return msg`Weave on ${hostRef(own.from)} says: “${clean(own.info, 120)}”.`;
+  return 'Fix the network between them.';
 };
 
 /** Checks that the peers that answer all see each other, directly or through other peers. */
@@ -64,15 +63,15 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
 export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
   check('full-mesh', 'Every pair of peers is linked', (context) =>
     checkAvailableReports(context, presentPeers(context, ids), (reports) => {
-      const missing = reports.flatMap((one) =>
+      const missing = reports.flatMap((peer) =>
         reports
           .filter(
             (other) =>
-              other !== one &&
-              !isLinked(one.report, other.report.name) &&
-              !areIndirect(context, one.id, other.id),
+              other !== peer &&
+              !isLinked(peer.report, other.report.name) &&
+              !areIndirect(context, peer.id, other.id),
           )
-          .map((other) => allHostRefs([one.id, other.id].sort(), '–')),
+          .map((other) => allHostRefs([peer.id, other.id].sort(), '–')),
       );
       if (missing.length === 0) return null;
       return level(
@@ -136,9 +135,13 @@ export const runsForHandover = (id: HostAddress): Check =>
       );
     }
     const container = lastFacts?.container;
-    return container?.known && container.value.status !== 'running'
-      ? startFirst(context, id, msg`Weave is stopped on ${hostRef(id)}, and can't hand its addresses over.`)
-      : noAnswerIssue(context, id, block, ' Fix or restart it first (systemctl restart).');
+    if (container?.known && container.value.status !== 'running')
+      return startFirst(
+        context,
+        id,
+        msg`Weave is stopped on ${hostRef(id)}, and can't hand its addresses over.`,
+      );
+    return noAnswerIssue(context, id, block, ' Fix or restart it first (systemctl restart).');
   });
 
 /** Checks that the host is linked with a peer that can take over its addresses. Otherwise a reset would lose them. */

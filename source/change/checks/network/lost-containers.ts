@@ -14,8 +14,8 @@ import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
 import { attachedContainers } from './containers.ts';
 
 /**
- * The containers that a host must have again after weave's start. A `count` without a `list` means that the list is not known:
- * Docker didn't answer at the stop, or the list was too long for the lock record.
+ * The containers that a host must have again after weave's start. A `count` without a `list` means that the
+ * list is not known: Docker didn't answer at the stop, or the list was too long for the lock record.
  */
 const containerState = defineState({ list: listField('attached'), count: numberField('attached-count') });
 
@@ -26,7 +26,9 @@ type SavedContainer = Pick<Container, 'id' | 'name' | 'method' | 'addresses'>;
 const save = (containers: readonly SavedContainer[], id: HostAddress): SavedState =>
   containerState.write(
     {
-      list: containers.map((one) => [one.id, one.name, one.method, one.addresses.join()].join(' ')),
+      list: containers.map((container) =>
+        [container.id, container.name, container.method, container.addresses.join()].join(' '),
+      ),
       count: containers.length,
     },
     id,
@@ -47,7 +49,18 @@ export const expectsContainers = (saved: SavedState, id: HostAddress): boolean =
 /** A container from before that is not on the weave network now. Without `commands` it must be recreated. */
 type LostContainer = SavedContainer & { readonly state: string; readonly commands: readonly string[] };
 
-/** Returns what became of a container and what brings it back; null if it is there. A new container of the same name replaces it. */
+/** Returns the command that attaches a container again. Weave gives an address in its default `subnet` by itself. */
+function attachCommand({ name, addresses }: SavedContainer, subnet: string): string {
+  const prefixLength = (cidr: string) => cidr.split('/')[1];
+  const isDefault = (address: string) =>
+    prefixLength(address) === prefixLength(subnet) && rangesOverlap(address, subnet);
+  return addresses.every(isDefault) ? `weave attach ${name}` : `weave attach ${addresses.join(' ')} ${name}`;
+}
+
+/**
+ * Returns what became of a container and what brings it back; null if it is there. A new container of the
+ * same name replaces it.
+ */
 const findLoss = (
   before: SavedContainer,
   now: HostContainers,
@@ -56,26 +69,25 @@ const findLoss = (
 ): LostContainer | null => {
   const { id, name, method } = before;
   const lost = (state: string, ...commands: readonly string[]) => ({ ...before, state, commands });
-  const same = now.attached.find((one) => one.id === id || one.name === name);
+  const same = now.attached.find((container) => container.id === id || container.name === name);
   if (same?.brokenLink) return lost('is cut off from the bridge', ...relinkCommands(same));
   if (same && same.addresses.length > 0) return null;
-  // Weave gives an address in its default subnet by itself.
-  const own = before.addresses.every(
-    (one) => one.split('/')[1] === subnet.split('/')[1] && rangesOverlap(one, subnet),
-  )
-    ? []
-    : before.addresses;
-  const attach = ['weave attach', ...own, name].join(' ');
+
   const isRunning = same !== undefined || now.otherIds.includes(id);
   if (!isRunning && !now.stoppedIds.includes(id)) return lost('no longer exists');
   const state = isRunning ? 'runs without weave' : 'is not running';
-  if (method === 'proxy')
-    return wasReset
-      ? lost(`${state}, and must be recreated`)
-      : lost(state, `docker ${isRunning ? 'restart' : 'start'} ${name}`);
-  const start = isRunning ? [] : [`docker start ${name}`];
-  if (method === 'attach') return lost(state, ...start, attach);
-  return lost(state, ...(isRunning || wasReset ? [`docker network connect weave ${name}`] : []), ...start);
+  const start = `docker start ${name}`;
+  if (method === 'proxy') {
+    if (wasReset) return lost(`${state}, and must be recreated`);
+    return lost(state, isRunning ? `docker restart ${name}` : start);
+  }
+  if (method === 'attach') {
+    const attach = attachCommand(before, subnet);
+    return isRunning ? lost(state, attach) : lost(state, start, attach);
+  }
+  const connect = `docker network connect weave ${name}`;
+  if (isRunning) return lost(state, connect);
+  return wasReset ? lost(state, connect, start) : lost(state, start);
 };
 
 /** Returns the containers from before that a host lacks now; null if either list is not known. */
@@ -103,10 +115,11 @@ const headline = (lost: readonly LostContainer[], id: HostAddress): Message =>
   msg`${plural(lost.length, 'container')} on ${hostRef(id)} did not come back`;
 
 /** Returns a sentence if the containers of a host can't be compared with those from before; otherwise none. */
-export const describeUncomparedContainers = (context: CheckContext, id: HostAddress): readonly Message[] =>
-  expectsContainers(context.saved, id) && lostContainers(context, id, false) === null
-    ? [msg`Whether the containers on ${hostRef(id)} came back is not known. Check with weave ps there.`]
-    : [];
+export const describeUncomparedContainers = (context: CheckContext, id: HostAddress): readonly Message[] => {
+  if (expectsContainers(context.saved, id) && lostContainers(context, id, false) === null)
+    return [msg`Whether the containers on ${hostRef(id)} came back is not known. Check with weave ps there.`];
+  return [];
+};
 
 /** Describes each lost container of a host, with the commands that bring it back. */
 export const describeLostContainers = (
@@ -115,11 +128,10 @@ export const describeLostContainers = (
   wasReset: boolean,
 ): readonly Message[] => {
   const lost = lostContainers(context, id, wasReset) ?? [];
-  const lines = lost.map(({ name, state, commands }) =>
-    commands.length > 0
-      ? msg`${name} ${state}. On ${hostRef(id)}:${commandLines(commands)}`
-      : `${name} ${state}.`,
-  );
+  const lines = lost.map(({ name, state, commands }) => {
+    if (commands.length > 0) return msg`${name} ${state}. On ${hostRef(id)}:${commandLines(commands)}`;
+    return `${name} ${state}.`;
+  });
   return lost.length === 0 ? [] : [msg`${headline(lost, id)}.`, ...lines];
 };
 
@@ -140,9 +152,10 @@ export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: 
         const some = lost.slice(0, DESCRIBED);
         const states = some.map(({ name, state }) => `${name} ${state}.`);
         const commands = some.flatMap((one) => one.commands);
+        const otherNames = lost.slice(DESCRIBED).map(({ name }) => name);
         const rest =
-          lost.length > DESCRIBED
-            ? ` The end of the change also has the commands for ${listNames(lost.slice(DESCRIBED).map(({ name }) => name))}.`
+          otherNames.length > 0
+            ? ` The end of the change also has the commands for ${listNames(otherNames)}.`
             : '';
         return withCommands(warn(msg`${headline(lost, id)}. ${states.join(' ')}${rest}`), id, commands);
       });

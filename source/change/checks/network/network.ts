@@ -40,7 +40,17 @@ const entryReads = (hosts: readonly HostAddress[], { candidates }: PeerEntries):
 const entryIssues = (context: CheckContext, hosts: readonly HostAddress[], { issue }: PeerEntries) =>
   mergeIssues(readableHosts(context, hosts).map((host) => issue?.(context, host) ?? null));
 
-/** Checks that the new hosts have clear entries, that they can resolve all entries of PEERS, and that the members can resolve theirs. */
+/** Whether the host `on` can resolve an entry of PEERS; null if that is not known. */
+function canResolve(context: CheckContext, on: HostAddress, entry: string): boolean | null {
+  const answer = lookUpHost(context, on).facts?.resolves.get(entry);
+  if (typeof answer === 'boolean') return answer;
+  return isIpv4(entry) ? true : null;
+}
+
+/**
+ * Checks that the new hosts have clear entries, that they can resolve all entries of PEERS, and that the
+ * members can resolve theirs.
+ */
 export const peerEntriesResolve = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
@@ -52,24 +62,23 @@ export const peerEntriesResolve = (
       const doubt = entryIssues(context, hosts, peerEntries);
       if (doubt !== null && isBlocking(doubt)) return doubt;
       const all = [...members, ...hosts];
-      const entries = (on: HostAddress, answer: false | null): readonly string[] =>
-        (hosts.includes(on) ? all : hosts)
-          .map((host) => peerEntries.chosen(context, host))
-          .filter(
-            (entry) =>
-              (lookUpHost(context, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
-          );
+      const entriesNeededBy = (on: HostAddress) =>
+        (hosts.includes(on) ? all : hosts).map((host) => peerEntries.chosen(context, host));
+      const failedOn = (on: HostAddress) =>
+        entriesNeededBy(on).filter((entry) => canResolve(context, on, entry) === false);
+      const unknownOn = (on: HostAddress) =>
+        entriesNeededBy(on).filter((entry) => canResolve(context, on, entry) === null);
+
       const asked = readableHosts(context, all);
-      const open = Map.groupBy(asked, (on) => listNames(entries(on, null)));
-      return mergeIssues([
+      const issues: CheckIssue[] = [
         doubt,
-        ...obstaclesToIssues(asked.map((on) => [on, nameObstacle(entries(on, false))])),
-        ...[...open].map(([words, on]) =>
-          words === ''
-            ? null
-            : inconclusive(msg`Whether ${listHosts(on)} can resolve ${words} is not known.`),
-        ),
-      ]);
+        ...obstaclesToIssues(asked.map((on) => [on, nameObstacle(failedOn(on))])),
+      ];
+      for (const [entries, group] of Map.groupBy(asked, (on) => listNames(unknownOn(on)))) {
+        if (entries !== '')
+          issues.push(inconclusive(msg`Whether ${listHosts(group)} can resolve ${entries} is not known.`));
+      }
+      return mergeIssues(issues);
     }),
   );
 
@@ -104,10 +113,13 @@ const portProbes = (
 /** Groups the probes that fail for the same reason, so that one sentence is true of all hosts in a group. */
 const groupProbesByFailure = (probes: readonly PortProbe[]): readonly (readonly PortProbe[])[] =>
   groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly PortProbe[]>((same) => {
+    const hostCount = new Set(same.flatMap(({ on, to }) => [on, to])).size;
+    const failsBetweenAll = hostCount > 2 && same.length === hostCount * (hostCount - 1);
+    if (failsBetweenAll) return [same];
+    // Targets that fail from the same sources share a sentence.
     const byTarget = groupsBy(same, ({ to }) => to);
-    const { size } = new Set(same.flatMap(({ on, to }) => [on, to]));
-    if (size > 2 && same.length === size * (size - 1)) return [same];
-    return groupsBy(byTarget, (some) => some.map(({ on }) => on).join()).map((some) => some.flat());
+    const bySources = groupsBy(byTarget, (toTarget) => toTarget.map(({ on }) => on).join());
+    return bySources.map((targets) => targets.flat());
   });
 
 /** Returns the issue for a group of probes that fail for the same reason. */
@@ -116,15 +128,22 @@ const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]):
   if (first === undefined) return null;
   const { port, reach } = first;
   const hostsAt = (end: 'on' | 'to') => listHosts([...new Set(probes.map((probe) => probe[end]))]);
-  if (reach === 'open')
-    return msg`Something listens on port ${port} of ${hostsAt('to')} already.${probes.every(({ to }) => lookUpHost(context, to).report === null) ? ' Stop it first.' : ''}`;
-  const where = msg`port ${port} of ${probes.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
-  return reach === 'unknown'
-    ? inconclusive(msg`Whether ${hostsAt('on')} can reach ${where} is not known.`)
-    : msg`${hostsAt('on')} can't reach ${where} (${reach}).`;
+  if (reach === 'open') {
+    const isOtherProgram = probes.every(({ to }) => lookUpHost(context, to).report === null);
+    const advice = isOtherProgram ? ' Stop it first.' : '';
+    return msg`Something listens on port ${port} of ${hostsAt('to')} already.${advice}`;
+  }
+  const isMutual = probes.some(({ to }) => to === first.on);
+  const where = msg`port ${port} of ${isMutual ? 'each other' : hostsAt('to')}`;
+  if (reach === 'unknown')
+    return inconclusive(msg`Whether ${hostsAt('on')} can reach ${where} is not known.`);
+  return msg`${hostsAt('on')} can't reach ${where} (${reach}).`;
 };
 
-/** Returns the issue for all these failed probes, with the advice to open the closed ports. `entryOf` names a host as PEERS does. */
+/**
+ * Returns the issue for all these failed probes, with the advice to open the closed ports. `entryOf` names a
+ * host as PEERS does.
+ */
 const portsIssue = (
   context: CheckContext,
   failed: readonly PortProbe[],
@@ -159,16 +178,14 @@ export const portsOpen = (
       // Without the right address, advice about ports would mislead.
       const doubt = entryIssues(context, hosts, peerEntries);
       if (doubt !== null && isBlocking(doubt)) return doubt;
-      const [fresh, old] = [readableHosts(context, hosts), readableHosts(context, members)];
+      const fresh = readableHosts(context, hosts);
+      const old = readableHosts(context, members);
       const newPort = portAfterCopy(context.view, hosts, members);
       const failed = [...old, ...fresh].flatMap((to) => {
         const isNew = fresh.includes(to);
         const port = isNew ? newPort : findWeavePort(context.view, to);
-        const expected = isNew
-          ? ['refused']
-          : lookUpHost(context, to).report === null
-            ? ['open', 'refused']
-            : ['open'];
+        const expectedOfMember = lookUpHost(context, to).report === null ? ['open', 'refused'] : ['open'];
+        const expected = isNew ? ['refused'] : expectedOfMember;
         const sources = isNew ? [...old, ...fresh] : fresh;
         const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
         return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));
@@ -178,8 +195,8 @@ export const portsOpen = (
   );
 
 /**
- * Checks that each of `hosts` can connect to weave's port on those of `peers` whose weave answers. `entryOf` returns the
- * address to try for a peer, by default its entry in PEERS.
+ * Checks that each of `hosts` can connect to weave's port on those of `peers` whose weave answers. `entryOf`
+ * returns the address to try for a peer, by default its entry in PEERS.
  */
 export const reachesRunningPeers = (
   hosts: readonly HostAddress[],

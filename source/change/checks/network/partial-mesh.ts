@@ -13,8 +13,8 @@ export const areIndirect = ({ view }: CheckContext, a: HostAddress, b: HostAddre
   view.peers.find(({ id }) => id === a)?.indirect?.has(b) === true;
 
 /**
- * Whether a peer of a partial mesh finds its way back after a restart: it dials another peer, or one dials it. With its address
- * data it holds no election, so its short list can't make it a cluster of its own.
+ * Whether a peer of a partial mesh finds its way back after a restart: it dials another peer, or one dials
+ * it. With its address data it holds no election, so its short list can't make it a cluster of its own.
  */
 export const rejoinsPartialMesh = (
   context: CheckContext,
@@ -46,7 +46,10 @@ const groupsWithout = ({ peers }: ClusterView, gone: HostAddress): readonly (rea
   return groups;
 };
 
-/** Warns if one of these peers is the only way between others in a partial mesh, so that its restart cuts them off, too. */
+/**
+ * Warns if one of these peers is the only way between others in a partial mesh, so that its restart cuts them
+ * off, too.
+ */
 export const warnOfOnlyRelay = (ids: readonly HostAddress[]): Check =>
   check('only-relay', 'The other peers stay connected meanwhile', (context) => {
     if (!context.view.peers.some(({ indirect }) => indirect)) return null;

@@ -34,29 +34,32 @@ import {
 } from '../check.ts';
 
 /**
- * The faults that the traffic had before the change, each as `HOST PARTNER RESULT`. The partner `*` means all other hosts,
- * and the results `dns` and `unknown` are about the host itself.
+ * The faults that the traffic had before the change, each as `HOST PARTNER RESULT`. The partner `*` means all
+ * other hosts, and the results `dns` and `unknown` are about the host itself.
  */
 const baselineState = defineState({ faults: listField('traffic') });
 
-/** Groups the failed pairs between hosts that aren't cut off. A full conntrack table or another MTU counts only where packets were lost. */
+/**
+ * Groups the failed pairs between hosts that aren't cut off. A full conntrack table or another MTU counts
+ * only where packets were lost.
+ */
 const failedPaths = (test: TrafficTest) => groupFailures({ ...test, hosts: test.hosts.filter(isCutOff) });
 
 /** Returns the faults of the test before a change as saved state. */
 export const captureBaseline = ({ traffic }: CheckContext): SavedState => {
   if (!traffic) return {};
   const { test } = traffic;
-  const ofHost = (host: TestedHost): readonly string[] => [
-    ...(isCutOff(host) ? ['none'] : []),
-    ...(isDnsFailure(host.dns) ? ['dns'] : []),
-    ...(isUnproved(host) ? ['unknown'] : []),
-  ];
-  const faults = [
-    ...test.hosts.flatMap((host) => ofHost(host).map((result) => `${host.id} * ${result}`)),
-    ...failedPaths(test).flatMap(({ hosts, partners, failure }) =>
-      hosts.flatMap((id) => (partners ?? ['*']).map((partner) => `${id} ${partner} ${failure}`)),
-    ),
-  ];
+  const faults: string[] = [];
+  for (const host of test.hosts) {
+    if (isCutOff(host)) faults.push(`${host.id} * none`);
+    if (isDnsFailure(host.dns)) faults.push(`${host.id} * dns`);
+    if (isUnproved(host)) faults.push(`${host.id} * unknown`);
+  }
+  for (const { hosts, partners, failure } of failedPaths(test)) {
+    for (const id of hosts) {
+      for (const partner of partners ?? ['*']) faults.push(`${id} ${partner} ${failure}`);
+    }
+  }
   return baselineState.write({ faults: faults.length > 0 ? faults : undefined });
 };
 
@@ -66,27 +69,31 @@ const isUnproved = (host: TestedHost): boolean =>
 /** Returns the test as if everything worked that had failed before the change, or could not be tested then. */
 const withoutOldFaults = (test: TrafficTest, saved: SavedState): TrafficTest => {
   const old = new Set(baselineState.read(saved).faults);
-  const wasAsBad = ({ from, to, result }: TestedPair): boolean =>
-    [`${from} *`, `${to} *`, `${from} ${to}`, `${to} ${from}`].some((ends) =>
-      (result === 'none' ? ['none'] : ['none', 'lossy', result]).some((before) =>
-        old.has(`${ends} ${before}`),
-      ),
-    );
+  const wasAsBad = ({ from, to, result }: TestedPair): boolean => {
+    const paths = [`${from} *`, `${to} *`, `${from} ${to}`, `${to} ${from}`];
+    const atLeastAsBad = result === 'none' ? ['none'] : ['none', 'lossy', result];
+    return paths.some((path) => atLeastAsBad.some((before) => old.has(`${path} ${before}`)));
+  };
+  const withoutOldHostFaults = (host: TestedHost): TestedHost => {
+    if (old.has(`${host.id} * none`) && isCutOff(host))
+      return { ...host, faults: [], notTested: null, dns: 'ok' };
+    if (old.has(`${host.id} * unknown`) && isUnproved(host)) return { ...host, notTested: null, dns: 'ok' };
+    if (old.has(`${host.id} * dns`)) return { ...host, dns: 'ok' };
+    return host;
+  };
   return {
     ...test,
-    hosts: test.hosts.map((host) => ({
-      ...host,
-      ...(old.has(`${host.id} * unknown`) && isUnproved(host) && { notTested: null, dns: 'ok' }),
-      ...(old.has(`${host.id} * dns`) && { dns: 'ok' }),
-      ...(old.has(`${host.id} * none`) && isCutOff(host) && { faults: [], notTested: null, dns: 'ok' }),
-    })),
+    hosts: test.hosts.map(withoutOldHostFaults),
     pairs: test.pairs.map((pair) =>
       isFailure(pair.result) && wasAsBad(pair) ? { ...pair, result: 'ok' } : pair,
     ),
   };
 };
 
-/** Returns the test without the faults of single containers on some hosts. The comparison of containers reports those. */
+/**
+ * Returns the test without the faults of single containers on some hosts. The comparison of containers
+ * reports those.
+ */
 export const withoutContainerFaults = (
   test: TrafficTest,
   isCompared: (id: HostAddress) => boolean,
@@ -114,7 +121,8 @@ export const describeTrafficFaults = (
     const cause =
       path &&
       (faults.includes('bridge') ? diagnoseBridge(path) : diagnoseFirewall({ ...view, traffic: test }, path));
-    const text = msg`${cutOffTitle([id])}.${cause && msg` ${cause.because}`}`;
+    const title = cutOffTitle([id]);
+    const text = cause ? msg`${title}. ${cause.because}` : msg`${title}.`;
     return { on: id, text, commands: cause?.commands };
   });
   const ofContainers = test.hosts
@@ -148,7 +156,8 @@ const trafficCheck = (id: string, run: (test: TrafficTest, context: CheckContext
 /** Warns of faults that the traffic has before the change. They never block: the change may be what mends them. */
 export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (test, context) => {
   if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
-  const [faults, untested] = [describeTrafficFaults(test, context), describeUntested(test)];
+  const faults = describeTrafficFaults(test, context);
+  const untested = describeUntested(test);
   if (faults.length > 0)
     return faultResult(warn, [
       { text: 'Traffic was already failing before this change.' },
@@ -162,7 +171,8 @@ export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (tes
 /** Checks that the traffic has no fault that it didn't have before the change. */
 export const trafficAsBefore: Check = trafficCheck('traffic', (test, context) => {
   const newFaults = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
-  const [faults, untested] = [describeTrafficFaults(newFaults, context), describeUntested(newFaults)];
+  const faults = describeTrafficFaults(newFaults, context);
+  const untested = describeUntested(newFaults);
   if (faults.length > 0) return faultResult(block, faults);
   if (untested.length > 0) return inconclusive(joinMessages(untested));
   return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');

@@ -40,8 +40,8 @@ export const warnOfNewFallbacks: Check = check(
 );
 
 /**
- * Warns unless the UDP port of fast datapath on each new host is seen to be open. Nothing listens there yet, so the host refuses
- * a packet that gets through. `portsOpen` has the hosts read.
+ * Warns unless the UDP port of fast datapath on each new host is seen to be open. Nothing listens there yet,
+ * so the host refuses a packet that gets through. `portsOpen` has the hosts read.
  */
 export const warnOfClosedVxlanPort = (
   hosts: readonly HostAddress[],

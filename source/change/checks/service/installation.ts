@@ -21,7 +21,10 @@ export const scriptsInUse = (members: readonly HostAddress[]) =>
     }),
   );
 
-/** Returns where the script belongs on a new host: where its own unit has it, or else where the unit that it gets will look. */
+/**
+ * Returns where the script belongs on a new host: where its own unit has it, or else where the unit that it
+ * gets will look.
+ */
 export const scriptDestination = (host: HostConfig, { setup }: HostFacts): string => {
   if (!setup || !host.detect?.includes('weave')) return host.weave;
   if (host.layout?.hasUnit && setup.script) return setup.script;
@@ -47,7 +50,10 @@ export const scriptInstalled = (host: HostConfig, { version, digest }: Release):
   );
 };
 
-/** Warns if only a registry can supply the images that a new host lacks, as when its CPU differs from that of the peers. */
+/**
+ * Warns if only a registry can supply the images that a new host lacks, as when its CPU differs from that of
+ * the peers.
+ */
 export const warnOfPullOnly = (
   context: CheckContext,
   id: HostAddress,

@@ -31,11 +31,10 @@ export const checkUnitFacts = (
   id: HostAddress,
   run: (unit: UnitFacts) => CheckIssue,
 ): CheckIssue =>
-  checkHostFacts(context, id, ({ unit }) =>
-    unit.known
-      ? run(unit.value)
-      : inconclusive(msg`The unit of ${hostRef(id)} is not known: ${unit.because}.`),
-  );
+  checkHostFacts(context, id, ({ unit }) => {
+    if (unit.known) return run(unit.value);
+    return inconclusive(msg`The unit of ${hostRef(id)} is not known: ${unit.because}.`);
+  });
 
 /** Creates a check of one host's weave unit. Its result is unknown if the state of the unit is. */
 export const unitCheck = checkFactory(checkUnitFacts, (id) => [id]);
@@ -46,7 +45,8 @@ const unitAndContainerCheck = checkFactory<HostAddress, Record<'active' | 'conta
     checkHostFacts(context, id, ({ unit, container }) => {
       if (!unit.known || !container.known)
         return inconclusive(msg`Whether weave runs on ${hostRef(id)} is not known.`);
-      const [active, enabled] = [unit.value.active || 'inactive', unit.value.enabled || 'not enabled'];
+      const active = unit.value.active || 'inactive';
+      const enabled = unit.value.enabled || 'not enabled';
       return run({ active, enabled, container: container.value.status });
     }),
   (id) => [id],
@@ -67,20 +67,20 @@ export const unitLoaded = (id: HostAddress): Check =>
     unitCheck(id, 'unit-loaded', msg`${hostRef(id)} has a weave unit`, (unit, context) => {
       const { facts } = lookUpHost(context, id);
       const why = whyNotLoaded(id, unit);
-      return why && facts && analyzeStartup(facts).list.kind === 'no-unit'
-        ? msg`${why} To give it one: ${ADOPT_COMMAND}.`
-        : why;
+      if (why && facts && analyzeStartup(facts).list.kind === 'no-unit')
+        return msg`${why} To give it one: ${ADOPT_COMMAND}.`;
+      return why;
     }),
   );
 
 /** Checks that the host's unit is loaded and has an [Install] section, which `systemctl enable` needs. */
 export const unitCanBeEnabled = (id: HostAddress): Check =>
   predictable(
-    unitCheck(id, 'can-be-enabled', msg`The unit of ${hostRef(id)} can be enabled`, (unit) =>
-      unit.enabled === 'static'
-        ? msg`The unit of ${hostRef(id)} has no [Install] section, so it can't be enabled. Add WantedBy=multi-user.target to it on the peers.`
-        : whyNotLoaded(id, unit),
-    ),
+    unitCheck(id, 'can-be-enabled', msg`The unit of ${hostRef(id)} can be enabled`, (unit) => {
+      if (unit.enabled === 'static')
+        return msg`The unit of ${hostRef(id)} has no [Install] section, so it can't be enabled. Add WantedBy=multi-user.target to it on the peers.`;
+      return whyNotLoaded(id, unit);
+    }),
   );
 
 /** Whether the host's unit exits once it has launched weave, so that it is inactive while weave runs. */
@@ -125,7 +125,10 @@ export const weaveStopped = (id: HostAddress): Check => {
   });
 };
 
-/** Checks that weave has stayed stopped since an earlier step stopped it. A reboot starts it again, and that step is over. */
+/**
+ * Checks that weave has stayed stopped since an earlier step stopped it. A reboot starts it again, and that
+ * step is over.
+ */
 export const weaveStillStopped = (host: HostConfig): Check =>
   amendResults('block', mandatory(weaveStopped(host.address)), (result) => {
     const because = msg`${result.because} It has started again since this change stopped it.`;
@@ -154,8 +157,8 @@ export const managedBySystemd = (id: HostAddress): Check => {
 };
 
 /**
- * Checks that weave starts at boot on the host. It only warns, and passes a host without a loaded unit. With `enabling`,
- * which says that a step has just enabled the unit, it blocks in both cases.
+ * Checks that weave starts at boot on the host. It only warns, and passes a host without a loaded unit. With
+ * `enabling`, which says that a step has just enabled the unit, it blocks in both cases.
  */
 export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check => {
   const title = msg`Weave starts at boot on ${hostRef(id)}`;
@@ -184,13 +187,15 @@ export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
     }),
   );
 
-/** Returns a check that warns if the host has no weave unit, because it is then unknown what might start weave again. */
+/**
+ * Returns a check that warns if the host has no weave unit, because it is then unknown what might start weave
+ * again.
+ */
 export const warnIfNoUnit = (id: HostAddress): Check =>
-  unitCheck(id, 'restart-policy', msg`Nothing restarts weave on ${hostRef(id)}`, ({ load }) =>
-    load === 'not-found'
-      ? warn(msg`Weave on ${hostRef(id)} was started by hand. Make sure that nothing starts it again.`)
-      : null,
-  );
+  unitCheck(id, 'restart-policy', msg`Nothing restarts weave on ${hostRef(id)}`, ({ load }) => {
+    if (load !== 'not-found') return null;
+    return warn(msg`Weave on ${hostRef(id)} was started by hand. Make sure that nothing starts it again.`);
+  });
 
 /**
  * Checks that this session holds the maintenance lock on the host, which otherwise refuses commands that change it. A
@@ -219,7 +224,8 @@ export const captureBootId = (context: CheckContext, id: HostAddress): SavedStat
  */
 export const hasRebooted = (id: HostAddress): Check =>
   checkOn([id], 'rebooted', msg`${hostRef(id)} has rebooted`, (context) => {
-    const [read, polled] = [context.readings.get(id), lookUpHost(context, id).state?.lastReading];
+    const read = context.readings.get(id);
+    const polled = lookUpHost(context, id).state?.lastReading;
     const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
     const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
     const before = hostState.read(context.saved, id).bootId ?? undefined;
@@ -243,8 +249,9 @@ export const stoppedBeforeReboot = (id: HostAddress): Check =>
   );
 
 /**
- * Returns a check that warns if the installed weave script has another version than the running weave, so that a restart
- * doesn't upgrade by accident. It blocks if that script would abort at the old container, whose image has another owner.
+ * Returns a check that warns if the installed weave script has another version than the running weave, so
+ * that a restart doesn't upgrade by accident. It blocks if that script would abort at the old container,
+ * whose image has another owner.
  */
 export const restartsWithSameVersion = (id: HostAddress): Check =>
   checkOn([id], `version:${id}`, msg`${hostRef(id)} comes back with the same version`, (context) => {
@@ -254,7 +261,7 @@ export const restartsWithSameVersion = (id: HostAddress): Check =>
     const isRenamed =
       isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
       !launchVariable(facts, 'DOCKERHUB_USER');
-    return isRenamed
-      ? msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`
-      : warn(msg`${hostRef(id)} runs weave ${report.version} and comes back with ${installed.value}.`);
+    if (isRenamed)
+      return msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`;
+    return warn(msg`${hostRef(id)} runs weave ${report.version} and comes back with ${installed.value}.`);
   });

@@ -54,7 +54,10 @@ import { endsAfterLaunch } from './service.ts';
 /** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
 export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
 
-/** Turns the start obstacles of hosts into issues, one for hosts with the same obstacle. Fatal ones block, others warn. */
+/**
+ * Turns the start obstacles of hosts into issues, one for hosts with the same obstacle. Fatal ones block,
+ * others warn.
+ */
 export const obstaclesToIssues = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly CheckIssue[] =>
@@ -186,13 +189,19 @@ export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
 export const exceptPresentSettings = (checks: readonly Check[]): readonly Check[] =>
   checks.filter(({ id }) => !['settings-valid', 'ports-free', 'last-start'].includes(id));
 
-/** Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start doesn't matter. */
+/**
+ * Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start
+ * doesn't matter.
+ */
 export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [
   predictable(scriptPresent(ids)),
   ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
 ];
 
-/** Checks that weave will still start, just before a stop or start. Warnings pass, because the pre-check has settled them. */
+/**
+ * Checks that weave will still start, just before a stop or start. Warnings pass, because the pre-check has
+ * settled them.
+ */
 export const willStillStart = (id: HostAddress): readonly Check[] =>
   [...installedVersionStarts([id]), ...hostAllowsStart([id], noRouteOverlaps([id]))].map((one) =>
     warningsAs('pass', one),
@@ -255,7 +264,10 @@ const captureDockerUpdates = (context: CheckContext, ids: readonly HostAddress[]
 export const savedDockerUpdateNotice = (saved: SavedState, id: HostAddress): string | undefined =>
   Object.entries(saved).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
 
-/** Returns, as saved state, the weave versions that the hosts will start next, and their notices about Docker updates. */
+/**
+ * Returns, as saved state, the weave versions that the hosts will start next, and their notices about Docker
+ * updates.
+ */
 export const captureVersions = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
   const versions = factsOfHosts(context, ids).flatMap((facts) => nextVersion(facts) ?? []);
   return {
@@ -277,7 +289,7 @@ export const startFailureReason =
     if (wrongRange !== null) return wrongRange;
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
     if (unit === null || (context.readings.get(id)?.at ?? 0) < since) return null;
-    return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'
-      ? msg`Weave did not start on ${hostRef(id)}. ${describeUnitFailure(unit, facts?.lastLine ?? null)}`
-      : null;
+    if (['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart')
+      return msg`Weave did not start on ${hostRef(id)}. ${describeUnitFailure(unit, facts?.lastLine ?? null)}`;
+    return null;
   };

@@ -19,7 +19,10 @@ import { describeMove } from '../membership/absent-peer.ts';
 
 // Checks for a restart of all peers at the same time.
 
-/** Checks that every peer of the cluster can be reached. `consequence` says what would become of one that is left out. */
+/**
+ * Checks that every peer of the cluster can be reached. `consequence` says what would become of one that is
+ * left out.
+ */
 export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): Check =>
   mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) => {
     const { missingInConfig, elsewhere } = context.view;
@@ -43,13 +46,16 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
     ]);
   });
 
-/** Returns the check, changed so that it is silent while a host can't be reached. `noPeerIsAway` blocks then, and says it once. */
-export const unlessPeerIsAway = (ids: readonly HostAddress[], one: Check): Check =>
-  passesIf((context) => ids.some((id) => lookUpHost(context, id).problem !== null), one);
+/**
+ * Returns the check, changed so that it is silent while a host can't be reached. `noPeerIsAway` blocks then,
+ * and says it once.
+ */
+export const unlessPeerIsAway = (ids: readonly HostAddress[], original: Check): Check =>
+  passesIf((context) => ids.some((id) => lookUpHost(context, id).problem !== null), original);
 
 /**
- * Checks that no SSH connection goes through the weave network, judged by its addresses and those of its jump hosts. If weave
- * didn't come back, nobody could reach the host to repair it.
+ * Checks that no SSH connection goes through the weave network, judged by its addresses and those of its jump
+ * hosts. If weave didn't come back, nobody could reach the host to repair it.
  */
 export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
   withReads(
@@ -58,10 +64,11 @@ export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
       const range = lastKnownRange(context.view);
       const found = hosts.flatMap(({ address, host, jump }) => {
         const { ends = [], weaveRoutes = [] } = lookUpHost(context, address).facts?.sshPath ?? {};
-        const ranges = [...weaveRoutes, ...(range ? [range] : [])];
-        const over = [host, ...jump.map((one) => one.host), ...ends].find(
-          (one) => isIpv4(one) && ranges.some((each) => rangesOverlap(one, each)),
-        );
+        const weaveRanges = range ? [...weaveRoutes, range] : weaveRoutes;
+        const isInWeave = (hop: string) =>
+          isIpv4(hop) && weaveRanges.some((cidr) => rangesOverlap(hop, cidr));
+        const hops = [host, ...jump.map((jumpHost) => jumpHost.host), ...ends];
+        const over = hops.find(isInWeave);
         return over === undefined ? [] : { id: address, over };
       });
       if (found.length === 0) return null;
@@ -70,8 +77,9 @@ export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
   );
 
 /**
- * When weave's containers were started before the step with this id, so that a later start can be told from those. Docker
- * gives nanoseconds, so the time alone identifies a start, and the lock record needs no room for the hosts.
+ * When weave's containers were started before the step with this id, so that a later start can be told from
+ * those. Docker gives nanoseconds, so the time alone identifies a start, and the lock record needs no room
+ * for the hosts.
  */
 const startsState = (step: string) => defineState({ before: listField(`starts-before-${step}`) });
 
@@ -83,7 +91,8 @@ export const captureStarts = (context: CheckContext, step: string, ids: readonly
 
 /** Whether weave is known to have been started on this host since `captureStarts`. */
 export const wasStartedSince = (context: CheckContext, step: string, id: HostAddress): boolean => {
-  const [{ before }, start] = [startsState(step).read(context.saved), startOf(context, id)];
+  const { before } = startsState(step).read(context.saved);
+  const start = startOf(context, id);
   return Boolean(before && start && !before.includes(start));
 };
 

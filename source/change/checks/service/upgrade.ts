@@ -88,11 +88,10 @@ export const findMissingImages = (
   user: UpgradeFacts,
   images: readonly string[],
 ): readonly string[] =>
-  images.filter((image) =>
-    image.endsWith('/weavedb:latest')
-      ? !holder?.images?.has(image)
-      : holder?.images?.get(image) !== user.architecture,
-  );
+  images.filter((image) => {
+    if (image.endsWith('/weavedb:latest')) return !holder?.images?.has(image);
+    return holder?.images?.get(image) !== user.architecture;
+  });
 
 /** Returns the first of `hosts` that has all these images for the architecture of the host `user`. */
 export const findImageHolder = (
@@ -115,17 +114,20 @@ export const upgradeObstacleCheck = (
 ): Check =>
   checkOn(readsOn(ids, 'starts', 'upgrade'), id, title, (context) =>
     checkObstacles(
-      ids.map((one) => lookUpHost(context, one)),
-      (facts, { report }) =>
-        hasImageFacts(facts.upgrade)
-          ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
-          : null,
+      ids.map((host) => lookUpHost(context, host)),
+      (facts, { report }) => {
+        if (!hasImageFacts(facts.upgrade)) return null;
+        return obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version);
+      },
       ({ upgrade }, on) =>
         hasImageFacts(upgrade) ? null : msg`Docker on ${hostRef(on)} doesn't list its images.`,
     ),
   );
 
-/** Checks that every host has the target release's script, either installed or beside it as `weave.new` or `weave.old`. */
+/**
+ * Checks that every host has the target release's script, either installed or beside it as `weave.new` or
+ * `weave.old`.
+ */
 export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetRelease): Check => {
   const { version, place } = target;
   const missing =
@@ -181,7 +183,10 @@ export const runsVersion = (id: HostAddress, { version }: Release): Check =>
     report.version === version ? null : msg`${hostRef(id)} runs weave ${report.version}, not ${version}.`,
   );
 
-/** The free disk space that loading the images needs. Docker unpacks an archive first, so they need their size twice. */
+/**
+ * The free disk space that loading the images needs. Docker unpacks an archive first, so they need their size
+ * twice.
+ */
 const ROOM_MIB = 512;
 
 /** Checks that every host that lacks images of the target release has the disk space to load them. */
@@ -242,19 +247,20 @@ export const targetReleaseCompatible = (
       `Weave ${version} may follow what runs`,
       ids,
       (_, __, running = version) => {
-        const [from, to] = [Number.parseInt(running, 10), Number.parseInt(version, 10)];
+        const from = Number.parseInt(running, 10);
+        const to = Number.parseInt(version, 10);
         if (Math.abs(to - from) > 1)
           return fatalObstacle(
             (on) =>
               msg`Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
             `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
           );
-        return place === 'new' && isOlderVersion(version, running)
-          ? possibleObstacle(
-              (on) => msg`Weave ${version} is older than ${running} on ${on}.`,
-              'Accept only if you want a downgrade.',
-            )
-          : null;
+        if (place === 'new' && isOlderVersion(version, running))
+          return possibleObstacle(
+            (on) => msg`Weave ${version} is older than ${running} on ${on}.`,
+            'Accept only if you want a downgrade.',
+          );
+        return null;
       },
     ),
   ),

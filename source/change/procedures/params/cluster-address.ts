@@ -4,7 +4,10 @@ import { isHostIp, isIpv4Range } from '../../../host/address.ts';
 import type { ArgumentSpec, Arguments, ParamsSpec } from '../../params.ts';
 import { defineState, listField, type SavedState, textField } from '../../saved-state.ts';
 
-/** What a person has said about the addresses of new hosts in the cluster. Without either, the peers' network decides. */
+/**
+ * What a person has said about the addresses of new hosts in the cluster. Without either, the peers' network
+ * decides.
+ */
 export type AddressChoice = {
   /** One address for each new host, in their order. */
   readonly addresses?: readonly string[];
@@ -34,7 +37,7 @@ export const parseNetwork = ({ network }: Arguments): string | undefined => {
 const parseAddresses = ({ address }: Arguments): readonly string[] | undefined => {
   if (typeof address !== 'string') return undefined;
   const addresses = address.split(',').map((one) => one.trim());
-  const wrong = addresses.find((one) => !isHostIp(one));
+  const wrong = addresses.find((address) => !isHostIp(address));
   if (wrong === undefined) return addresses;
   throw new UsageProblem(
     `--address: ${JSON.stringify(clean(wrong, 60))} is not the IPv4 address of a host, such as 10.0.1.16. Nothing was changed.`,
@@ -48,7 +51,8 @@ export const storeAddressChoice = (args: Arguments): SavedState =>
 /** Returns the stored choice; undefined if it is not valid. Earlier releases stored none, which is valid. */
 export const restoreAddressChoice = (saved: SavedState): AddressChoice | undefined => {
   const { addresses, network } = choiceState.read(saved);
-  if (addresses?.some((one) => !isHostIp(one)) || (network && !isIpv4Range(network))) return undefined;
+  if (addresses?.some((address) => !isHostIp(address)) || (network && !isIpv4Range(network)))
+    return undefined;
   return { addresses, network: network ?? undefined };
 };
 

@@ -34,11 +34,18 @@ const createState = defineState({ range: textField('range') });
 /** Addresses that no container can have: this network, loopback, link-local, multicast and reserved. */
 const SPECIAL_RANGES = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
 
+const isPlainRange = (range: string): boolean => /^[\d./]+$/.test(range) && isIpv4Range(range);
+
+/** Formats a 32-bit number as an IPv4 address. */
+const toDottedQuad = (address: number): string =>
+  [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
+
 /** Returns the IP range if weave accepts it. Otherwise throws UsageProblem. */
 const requireRange = (range: string): string => {
   const refuse = (why: string) => new UsageProblem(`The IP range ${why}. Nothing was changed.`);
-  const [first = 0, last = 0] = (/^[\d./]+$/.test(range) && isIpv4Range(range) && ipv4Range(range)) || [];
-  const start = [24, 16, 8, 0].map((shift) => (first >>> shift) & 255).join('.');
+  const bounds = isPlainRange(range) ? ipv4Range(range) : null;
+  const [first, last] = bounds ?? [0, 0];
+  const start = toDottedQuad(first);
   if (last === 0) throw refuse('must be an IPv4 network such as 10.32.0.0/12');
   if (last - first < 3) throw refuse(`${range} is too small: weave needs at least a /30`);
   if (!range.startsWith(`${start}/`))
@@ -82,10 +89,10 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
     ],
     label: 'Encrypt (yes, own, no)',
     toArguments: (answer) => {
-      const [, chosen] =
-        Object.entries(ENCRYPTION_ANSWERS).find(([word]) => answer !== '' && word.startsWith(answer)) ?? [];
-      if (!chosen) throw new UsageProblem('Type yes, own or no.');
-      return { ...kept, range: args.range, ...chosen };
+      for (const [word, chosen] of Object.entries(ENCRYPTION_ANSWERS)) {
+        if (answer !== '' && word.startsWith(answer)) return { ...kept, range: args.range, ...chosen };
+      }
+      throw new UsageProblem('Type yes, own or no.');
     },
   };
 };
@@ -166,7 +173,7 @@ export const createParams: ParamsSpec<CreateChoice> = {
   },
   restore: (stored) => {
     const { range } = createState.read(stored.saved);
-    const isValid = range === undefined || (range !== null && /^[\d./]+$/.test(range) && isIpv4Range(range));
+    const isValid = range === undefined || (range !== null && isPlainRange(range));
     const choice = restoreAddressChoice(stored.saved);
     if (!isValid || choice === undefined) return undefined;
     return {

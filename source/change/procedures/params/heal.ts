@@ -24,15 +24,20 @@ const resetState = defineState({ peer: textField('reset') });
 export const storeSides = ({ keep, reset }: HealParams): StoredParams => ({
   saved: Object.assign(
     sidesState.write({ keep, count: reset.length }),
-    ...reset.map((peer, at) => resetState.write({ peer }, String(at))),
+    ...reset.map((peer, index) => resetState.write({ peer }, String(index))),
   ),
 });
 
 const restoreSides = ({ saved }: StoredParams): HealParams | undefined => {
   const { keep, count = 0 } = sidesState.read(saved);
-  const length = Math.min(count, Object.keys(saved).length);
-  const reset = Array.from({ length }, (_, at) => resetState.read(saved, String(at)).peer ?? []).flat();
-  return keep && count > 0 && reset.length === count && !reset.includes(keep) ? { keep, reset } : undefined;
+  if (!keep || count <= 0) return undefined;
+  const reset: HostAddress[] = [];
+  for (let index = 0; index < count; index += 1) {
+    const { peer } = resetState.read(saved, String(index));
+    if (typeof peer !== 'string' || peer === keep) return undefined;
+    reset.push(peer);
+  }
+  return reset.length === count ? { keep, reset } : undefined;
 };
 
 /** Says why a cluster without known sides can't be healed. */
@@ -40,9 +45,11 @@ const describeNoSplit = ({ cluster, quorum, reports }: ClusterView): Message => 
   if (quorum.ipam.phase === 'split')
     return 'Only one side of the split answers. Make SSH and weave work on the other side first.';
   const { state, parts } = detectPartition(reports);
-  return state === 'split'
-    ? msg`The peers are one cluster, but can't reach each other: ${formatSides(parts.map((part) => part.map(({ id }) => id)))}. Do not reset any peer. They rejoin once the cause is fixed; ${consoleCommand('status')} shows it.`
-    : `There is nothing to heal: the peers of ${cluster} that answer are all in one cluster.`;
+  if (state !== 'split')
+    return `There is nothing to heal: the peers of ${cluster} that answer are all in one cluster.`;
+  const sides = formatSides(parts.map((part) => part.map(({ id }) => id)));
+  const advice = msg`Do not reset any peer. They rejoin once the cause is fixed; ${consoleCommand('status')} shows it.`;
+  return msg`The peers are one cluster, but can't reach each other: ${sides}. ${advice}`;
 };
 
 /** Returns the commands that keep one side or another, for a split in which none is the largest. */
@@ -55,10 +62,12 @@ const chooseSides = (view: ClusterView, keep?: HostAddress): StoredParams => {
   const sides = findSides(view);
   if (sides.length === 0) throw refuse(describeNoSplit(view));
   const kept = keep === undefined ? findLargestSide(view) : sides.find((side) => side.includes(keep));
-  if (!kept?.[0])
-    throw refuse(
-      msg`${keep === undefined ? 'No side is clearly the largest' : msg`${hostRef(keep)} is on no known side`}: ${formatSides(sides)}. Name a peer of the side to keep: ${joinMessages(keepCommands(view), ', or ')}`,
-    );
+  if (!kept?.[0]) {
+    const problem =
+      keep === undefined ? 'No side is clearly the largest' : msg`${hostRef(keep)} is on no known side`;
+    const commands = joinMessages(keepCommands(view), ', or ');
+    throw refuse(msg`${problem}: ${formatSides(sides)}. Name a peer of the side to keep: ${commands}`);
+  }
   return storeSides({ keep: keep ?? kept[0], reset: sides.filter((side) => side !== kept).flat() });
 };
 

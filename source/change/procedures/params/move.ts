@@ -64,7 +64,10 @@ const readArguments = (args: Arguments): MoveRequest => {
   return { word: host, address };
 };
 
-/** Returns the only one of a host's addresses `found` in a network. Throws UsageProblem if there is none, or several. */
+/**
+ * Returns the only one of a host's addresses `found` in a network. Throws UsageProblem if there is none, or
+ * several.
+ */
 const requireOneAddress = (word: string, network: string, found: readonly string[]): string => {
   const [only, other] = found;
   if (only !== undefined && other === undefined) return only;
@@ -86,6 +89,19 @@ const findOldAddress = (word: string, view: ClusterView, findHost: (word: string
     `PEERS has ${word} as ${entry}, which is no IPv4 address. If that is a name, correct it in DNS or /etc/hosts instead.`,
   );
 };
+
+/** Throws UsageProblem unless the config will lead to the host after its move. */
+function requireConfigEntry(view: ClusterView, host: HostAddress, { from, to }: AddressChange): void {
+  const entry = allHosts(view).find(({ peer }) => peer.address === host || peer.address === from)?.peer;
+  if (entry === undefined)
+    throw new UsageProblem(
+      `The config has neither ${from} nor ${to}. Add ${to} first: weave-console config edit`,
+    );
+  if (entry.address !== from && entry.host === from)
+    throw new UsageProblem(
+      `SSH reaches ${host} at its old address ${from}. Correct that first, in your ssh_config or with: weave-console config edit`,
+    );
+}
 
 /** Finds out which peer has moved from where. Throws UsageProblem. */
 const resolveMove = (
@@ -113,25 +129,21 @@ const resolveMove = (
     throw new UsageProblem(
       `${word} is known at ${to} already. If a peer still has its old address, name that.`,
     );
+
   const hostOf = createEntryResolver(allHosts(view));
-  const [before, there] = [seen?.host ?? hostOf(from), hostOf(to)];
+  const hostAtOld = seen?.host ?? hostOf(from);
+  const hostAtNew = hostOf(to);
   const nameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
-  const name = seen && (seen.isSure || word !== from) ? seen.name : nameOf(before);
-  const isSame = there === before || (name !== null && nameOf(there) === name);
-  if (isListed(view, from, to) && !isSame)
-    throw new UsageProblem(
-      `${to} is the address of another peer${there === null ? '' : `, ${hostDisplayName(view, there)}`}. Check the new address of ${word}.`,
-    );
-  const host = before !== null && before !== from ? before : to;
-  const entry = allHosts(view).find(({ peer }) => peer.address === host || peer.address === from)?.peer;
-  if (entry === undefined)
-    throw new UsageProblem(
-      `The config has neither ${from} nor ${to}. Add ${to} first: weave-console config edit`,
-    );
-  if (entry.address !== from && entry.host === from)
-    throw new UsageProblem(
-      `SSH reaches ${host} at its old address ${from}. Correct that first, in your ssh_config or with: weave-console config edit`,
-    );
+  const name = seen && (seen.isSure || word !== from) ? seen.name : nameOf(hostAtOld);
+  const isSamePeer = hostAtNew === hostAtOld || (name !== null && nameOf(hostAtNew) === name);
+  if (isListed(view, from, to) && !isSamePeer) {
+    const which = hostAtNew === null ? '' : `, ${hostDisplayName(view, hostAtNew)}`;
+    throw new UsageProblem(`${to} is the address of another peer${which}. Check the new address of ${word}.`);
+  }
+
+  // A host that the config knows by a name keeps that entry.
+  const host = hostAtOld !== null && hostAtOld !== from ? hostAtOld : to;
+  requireConfigEntry(view, host, { from, to });
   return storeMove({ from, to, host, name: name !== null && isPeerName(name) ? name : null });
 };
 

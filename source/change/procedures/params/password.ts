@@ -20,7 +20,10 @@ const passwordState = defineState({ source: textField('password-source') });
 
 const LONGEST = 1_024;
 
-/** Returns the password if it can be written into an environment file. Otherwise throws UsageProblem, which doesn't repeat it. */
+/**
+ * Returns the password if it can be written into an environment file. Otherwise throws UsageProblem, which
+ * doesn't repeat it.
+ */
 const requireUsable = (password: Secret): Secret => {
   const text = password.reveal();
   const refuse = (why: string) => new UsageProblem(`The password ${why}. Nothing was changed.`);
@@ -110,13 +113,13 @@ const SHORTEST_SAFE = 12;
 
 /** Warns of a chosen password that is short. */
 export const warnOfShortPassword = ({ secret }: NewPassword): Check =>
-  check('password-length', 'The password is not short', () =>
-    secret && secret.reveal().length < SHORTEST_SAFE
-      ? {
-          ...warn(
-            `The password has fewer than ${SHORTEST_SAFE} characters, and may be guessed. A generated one is safer.`,
-          ),
-          varies: true,
-        }
-      : null,
-  );
+  check('password-length', 'The password is not short', () => {
+    if (secret && secret.reveal().length < SHORTEST_SAFE)
+      return {
+        ...warn(
+          `The password has fewer than ${SHORTEST_SAFE} characters, and may be guessed. A generated one is safer.`,
+        ),
+        varies: true,
+      };
+    return null;
+  });

@@ -12,30 +12,48 @@ export type SettingsChange = { readonly values: Assignments; readonly rollout: R
 
 const refuse = (why: Message) => new UsageProblem(msg`${why} Nothing was changed.`);
 
-const MOST_VARIABLES = 16;
+const MAX_VARIABLES = 16;
+
+const mayBeSecret = (name: string, value: string): boolean =>
+  new RegExp(SECRET_NAME, 'i').test(name) || redactLabelledSecrets(value) !== value;
+
+/** Returns why a value is not of the type that weave takes for this variable; undefined if it is. */
+function whyWrongType(name: string, value: string): string | undefined {
+  const takes = weaveSettings.get(name)?.takes;
+  if (!takes) return undefined;
+  if (takes === 'switch') {
+    if (/\s/.test(value)) return `Weave takes ${name} as a switch, as in ${name}=1.`;
+    const meansOff = /^(?:0|false|no|off|)$/i.test(value);
+    return meansOff ? `Weave takes ${name} as a switch. To turn it off, use --unset ${name}.` : undefined;
+  }
+  const [min, max] = takes;
+  const isInRange = /^[1-9]\d*$/.test(value) && Number(value) >= min && Number(value) <= max;
+  return isInRange ? undefined : `${name} must be a whole number from ${min} to ${max}.`;
+}
 
 /** Returns why a variable can't have this value, or can't be removed if that is null; undefined if it can. */
 const whyRefused = (name: string, value: string | null): Message | undefined => {
-  if (new RegExp(SECRET_NAME, 'i').test(name) || redactLabelledSecrets(value ?? '') !== (value ?? ''))
-    return msg`${name} may hold a secret, and set writes its values into the log and the lock. For the password of weave, use ${consoleCommand('password')}${value === null ? ' --off' : ''}. For any other secret, edit one host and use ${consoleCommand('sync')}.`;
-  const refusal = refusedSettings.find(([pattern]) => pattern.test(name.toUpperCase()));
-  if (refusal) return msg`set doesn't change ${name}. ${refusal[1]}`;
+  if (mayBeSecret(name, value ?? '')) {
+    const flag = value === null ? ' --off' : '';
+    return msg`${name} may hold a secret, and set writes its values into the log and the lock. For the password of weave, use ${consoleCommand('password')}${flag}. For any other secret, edit one host and use ${consoleCommand('sync')}.`;
+  }
+  for (const [pattern, reason] of refusedSettings) {
+    if (pattern.test(name.toUpperCase())) return msg`set doesn't change ${name}. ${reason}`;
+  }
   if (value === null) return undefined;
   if (isHostSpecific({ name, value }))
     return `${name}=${value} fits one host only, and set gives all hosts the same value.`;
-  const takes = weaveSettings.get(name)?.takes;
-  if (takes === 'switch' && /\s/.test(value)) return `Weave takes ${name} as a switch, as in ${name}=1.`;
-  if (takes === 'switch')
-    return /^(?:0|false|no|off|)$/i.test(value)
-      ? `Weave takes ${name} as a switch. To turn it off, use --unset ${name}.`
-      : undefined;
-  return takes && !(/^[1-9]\d*$/.test(value) && Number(value) >= takes[0] && Number(value) <= takes[1])
-    ? `${name} must be a whole number from ${takes[0]} to ${takes[1]}.`
-    : undefined;
+  return whyWrongType(name, value);
 };
 
-/** Parses `NAME=VALUE`, or with `mayBeBare` also `NAME` for a variable to remove. The error repeats no word: it may be a secret. */
-const parseAssignment = (word: string, mayBeBare: boolean): readonly [string, string | null] => {
+/**
+ * Parses `NAME=VALUE`, or with `mayBeBare` also `NAME` for a variable to remove. The error repeats no word:
+ * it may be a secret.
+ */
+const parseAssignment = (
+  word: string,
+  { mayBeBare = false } = {},
+): readonly [name: string, value: string | null] => {
   const [, name, value = null] = /^([A-Za-z_]\w*)(?:=(.*))?$/.exec(word) ?? [];
   if (name === undefined || (value === null && !mayBeBare))
     throw refuse(
@@ -49,12 +67,15 @@ const parseAssignment = (word: string, mayBeBare: boolean): readonly [string, st
 /** Returns what applies all these variables. One that weave doesn't read gets a restart, since the unit may use it. */
 const chooseRollout = (names: readonly string[]): Rollout => {
   const needs = (rollout: Rollout) => names.find((name) => weaveSettings.get(name)?.rollout === rollout);
-  const [reboot, together] = [needs('reboot'), needs('mtu') ?? needs('together')];
+  const reboot = needs('reboot');
+  const together = needs('mtu') ?? needs('together');
   if (reboot && together)
     throw refuse(
       `${reboot} needs one host at a time, and ${together} all peers together. Set them one after the other.`,
     );
-  return (['reboot', 'mtu', 'together'] as const).find(needs) ?? 'restart';
+  if (reboot) return 'reboot';
+  if (needs('mtu')) return 'mtu';
+  return together ? 'together' : 'restart';
 };
 
 const declared = defineParams({
@@ -69,15 +90,14 @@ const declared = defineParams({
   parse: ({ settings, unset }): SettingsChange => {
     // --unset takes all words after it, and so also the assignments among them.
     const all = [
-      ...settings.map((word) => parseAssignment(word, false)),
-      ...unset.map((word) => parseAssignment(word, true)),
+      ...settings.map((word) => parseAssignment(word)),
+      ...unset.map((word) => parseAssignment(word, { mayBeBare: true })),
     ];
     const names = all.map(([name]) => name);
-    const twice = names.find((name, at) => names.indexOf(name) !== at);
+    const twice = names.find((name, index) => names.indexOf(name) !== index);
     if (all.length === 0)
       throw refuse(msg`Name a setting, as in: ${consoleCommand('set', 'WEAVE_MTU=1376')}.`);
-    if (all.length > MOST_VARIABLES)
-      throw refuse(`set changes at most ${MOST_VARIABLES} variables at a time.`);
+    if (all.length > MAX_VARIABLES) throw refuse(`set changes at most ${MAX_VARIABLES} variables at a time.`);
     if (twice) throw refuse(`${twice} is named twice.`);
     return { values: new Map(all), rollout: chooseRollout(names) };
   },
@@ -87,21 +107,30 @@ const declared = defineParams({
 const TYPED_SETTING = /\s*([A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(\S*))(?=\s|$)/gy;
 
 /**
- * Splits a typed line into settings. Only the quotes around a whole value are dropped. If a word is not NAME=VALUE, or
- * follows an option as in `WEAVE_DOCKER_ARGS=-e A=1`, the whole line is one setting. Throws UsageProblem for what is likely
- * a typo: an open quote, a comma between settings, or a value that would swallow `--unset` or another setting of weave.
+ * Splits a typed line into settings. Only the quotes around a whole value are dropped. If a word is not
+ * NAME=VALUE, or follows an option as in `WEAVE_DOCKER_ARGS=-e A=1`, the whole line is one setting. Throws
+ * UsageProblem for what is likely a typo: an open quote, a comma between settings, or a value that would
+ * swallow `--unset` or another setting of weave.
  */
 const splitTypedSettings = (line: string): readonly string[] => {
   const unclear = (advice: string) => refuse(`It is not clear where a value ends. ${advice}`);
-  const found = [...line.matchAll(TYPED_SETTING)];
-  const bareValues = found.map(([, , , , bare = '']) => bare);
+  const found = [...line.matchAll(TYPED_SETTING)].map(
+    ([text, name, doubleQuoted, singleQuoted, bare = '']) => ({
+      text,
+      name,
+      bare,
+      value: doubleQuoted ?? singleQuoted ?? bare,
+    }),
+  );
+  const bareValues = found.map(({ bare }) => bare);
   if (bareValues.some((value) => /^["']/.test(value)))
     throw unclear('A value that begins with a quote must end with the same quote.');
   const allButLast = bareValues.slice(0, -1);
-  if (found.map(([text]) => text).join('') === line && !allButLast.some((value) => value.startsWith('-'))) {
+  const coversLine = found.map(({ text }) => text).join('') === line;
+  if (coversLine && !allButLast.some((value) => value.startsWith('-'))) {
     if (allButLast.some((value) => /[,;]$/.test(value)))
       throw unclear('Put only a blank between two settings.');
-    return found.map(([, name, double, single, bare]) => `${name}=${double ?? single ?? bare}`);
+    return found.map(({ name, value }) => `${name}=${value}`);
   }
   const [, ...later] = line.split(/\s+/).map((word) => word.replace(/=.*/, ''));
   if (later.some((word) => word === '--unset' || weaveSettings.has(word)))
@@ -118,9 +147,9 @@ export const setParams: ParamsSpec<SettingsChange> = {
       `Weave reads ${[...weaveSettings].flatMap(([name, { isIgnored }]) => (isIgnored ? [] : name)).join(', ')}.`,
     ],
     label: 'Setting',
-    toArguments: (answer) =>
-      answer.startsWith('--unset ')
-        ? { unset: answer.split(/\s+/).slice(1) }
-        : { settings: splitTypedSettings(answer.trim()) },
+    toArguments: (answer) => {
+      if (answer.startsWith('--unset ')) return { unset: answer.split(/\s+/).slice(1) };
+      return { settings: splitTypedSettings(answer.trim()) };
+    },
   },
 };

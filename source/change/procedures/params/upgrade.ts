@@ -59,9 +59,8 @@ const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefin
   const { release: words = [], source: [kind = '', from = ''] = [], down, only } = targetState.read(saved);
   const release = parseRelease(words);
   const source = (['file', 'host', 'download'] as const).find((one) => one === kind);
-  return release && source && down && only !== undefined
-    ? { release, source, from, down, only: only ?? undefined, text: secret }
-    : undefined;
+  if (!release || !source || !down || only === undefined) return undefined;
+  return { release, source, from, down, only: only ?? undefined, text: secret };
 };
 
 /** The releases of the weave scripts on one host: the installed one, `weave.new` and `weave.old`. */
@@ -73,12 +72,13 @@ type Scripts = UpgradeFacts['scripts'];
  * undefined if no host has it as `weave.new` and some host has a newer release.
  */
 export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
-  const all = hosts.flatMap((one) => one.new ?? one.installed ?? []);
+  const all = hosts.flatMap((host) => host.new ?? host.installed ?? []);
   const next = mostCommonRelease(all);
   if (!next || all.filter(({ digest }) => digest === next.digest).length < majorityOf(hosts.length))
     return undefined;
-  const isWaiting = hosts.some((one) => one.new?.digest === next.digest);
-  return isWaiting || !all.some(({ version }) => isOlderVersion(next.version, version)) ? next : undefined;
+  const isWaiting = hosts.some((host) => host.new?.digest === next.digest);
+  const isDowngrade = all.some(({ version }) => isOlderVersion(next.version, version));
+  return isWaiting || !isDowngrade ? next : undefined;
 };
 
 /**
@@ -86,8 +86,8 @@ export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
  * their installed scripts decide, because their `weave.old` is from an earlier upgrade. Otherwise `weave.old` decides.
  */
 export const formerRelease = (hosts: readonly Scripts[]): Release | undefined =>
-  mostCommonRelease(hosts.flatMap((one) => (one.new && one.installed) ?? [])) ??
-  mostCommonRelease(hosts.flatMap((one) => one.old ?? []));
+  mostCommonRelease(hosts.flatMap((host) => (host.new && host.installed) ?? [])) ??
+  mostCommonRelease(hosts.flatMap((host) => host.old ?? []));
 
 /** An upgrade's target before the peers that are down are added. */
 type ReleaseSource = Omit<UpgradeTarget, 'down'>;
@@ -151,8 +151,9 @@ const fromHosts = async (
     }),
   );
   const release = choose(scripts);
-  const holder = release && hosts[scripts.findIndex((own) => Object.values(own).includes(release))];
-  return release && { release, source: 'host', from: holder?.address ?? '' };
+  if (!release) return undefined;
+  const holder = hosts[scripts.findIndex((own) => Object.values(own).includes(release))];
+  return { release, source: 'host', from: holder?.address ?? '' };
 };
 
 /** Resolves `--from`: a script file on this machine if there is one, otherwise the script on the host of that name. */
@@ -185,8 +186,10 @@ export const namedSource = (
 };
 
 /** Returns the arguments for a typed version, file or host. */
-export const sourceArguments = (word: string): Arguments =>
-  isVersion(word.replace(/^v/, '')) && !/^\d+(?:\.\d+){3}$/.test(word) ? { download: word } : { from: word };
+export const sourceArguments = (word: string): Arguments => {
+  const isIpAddress = /^\d+(?:\.\d+){3}$/.test(word);
+  return isVersion(word.replace(/^v/, '')) && !isIpAddress ? { download: word } : { from: word };
+};
 
 /** Returns the version that all peers run, if a newer one is known. */
 const outdatedVersion = ({ peers }: ClusterView): string | null => {
@@ -195,8 +198,8 @@ const outdatedVersion = ({ peers }: ClusterView): string | null => {
 };
 
 /**
- * Resolves `upgrade` without arguments: the release that a paused upgrade left on the peers. If there is none, `orNewest`
- * takes the newest known release, as the console's question has offered it.
+ * Resolves `upgrade` without arguments: the release that a paused upgrade left on the peers. If there is
+ * none, `orNewest` takes the newest known release, as the console's question has offered it.
  */
 const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<ReleaseSource> => {
   const { peers } = lookups.view;
@@ -265,12 +268,15 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
   },
   prompt: {
     about: (view) => {
-      const [progress, outdated] = [upgradeProgress(view.peers), outdatedVersion(view)];
+      const progress = upgradeProgress(view.peers);
+      const outdated = outdatedVersion(view);
       const running = [...new Set(view.peers.flatMap(({ version }) => version || []))].join(' and ');
+      const runningNote = running === '' ? '' : ` The peers run ${running}.`;
+      const progressNote = progress === null ? '' : `: ${progress}`;
       return [
-        `Upgrade to which weave?${running && ` The peers run ${running}.`}`,
+        `Upgrade to which weave?${runningNote}`,
         outdated === null
-          ? `Enter alone goes on with a paused upgrade${progress === null ? '' : `: ${progress}`}.`
+          ? `Enter alone goes on with a paused upgrade${progressNote}.`
           : `Enter alone plans the upgrade from ${outdated} to ${NEWEST_VERSION}, or goes on with a paused one.`,
         'Or type a version to download, a file on this machine, or a host that has the script.',
       ];
