@@ -37,7 +37,10 @@ export const holdersOnHost = memoize(
 
 type HolderIndex = ReadonlyMap<string, readonly AddressHolder[]>;
 
-/** The last index of each cluster, by the holders of its first host. Views are built far more often than hosts are read. */
+/**
+ * The last index of each cluster, by the holders of its first host.
+ * Views are built far more often than hosts are read.
+ */
 const lastIndexes = new WeakMap<
   object,
   { readonly byHost: readonly object[]; readonly index: HolderIndex }
@@ -51,8 +54,9 @@ export const addressHolders = memoize(({ peers }: Peers): HolderIndex => {
   });
   const [first = []] = byHost;
   const last = lastIndexes.get(first);
-  if (last?.byHost.length === byHost.length && byHost.every((one, at) => one === last.byHost[at]))
-    return last.index;
+  const isUnchanged =
+    last?.byHost.length === byHost.length && byHost.every((holders, at) => holders === last.byHost[at]);
+  if (isUnchanged) return last.index;
   const index = Map.groupBy(byHost.flat(), ({ ip }) => ip);
   lastIndexes.set(first, { byHost, index });
   return index;
@@ -76,7 +80,10 @@ export const areAllHoldersKnown = ({ peers }: Peers): boolean =>
 /** Readings that are further apart than this may show one address before and after it has moved to another host. */
 const SAME_ROUND: Millis = 5_000;
 
-/** Whether an address may only have passed from a container that has stopped to a new one, between the readings of their hosts. */
+/**
+ * Whether an address may only have passed from a container that has stopped to a new one, between the readings of
+ * their hosts.
+ */
 const mayBeHandover = (
   { peers, space }: ClusterView,
   ip: string,
@@ -92,7 +99,7 @@ const mayBeHandover = (
   return isAllocated || Math.max(...times) - Math.min(...times) > SAME_ROUND;
 };
 
-/** Returns the addresses that several containers or hosts have at the same time, with these. */
+/** Returns the addresses that several containers or hosts have at the same time, each with its holders. */
 export const duplicateAddresses = memoize(
   (view: ClusterView): ReadonlyMap<string, readonly AddressHolder[]> => {
     const duplicates = new Map<string, readonly AddressHolder[]>();

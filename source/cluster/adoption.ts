@@ -16,8 +16,8 @@ import { analyzeStartup, DEFAULT_VARIABLE, type Startup } from '../host/startup/
 import { PLAIN_WORD, parseArguments } from '../weave/launch-arguments.ts';
 import { pathOnHost } from './host-layout.ts';
 
-// Plans the file edits after which a host launches weave with the complete list of peers from an environment file. All facts
-// here must come from `withSecretsRevealed`.
+// Plans the file edits after which a host launches weave with the complete list of peers from an environment file.
+// All facts here must come from `withSecretsRevealed`.
 
 /** The new contents of the files that `adopt` writes on one host. */
 export type Adoption = {
@@ -27,36 +27,42 @@ export type Adoption = {
   readonly unit: { readonly name: string; readonly text: string } | 'guide' | null;
 };
 
-/** The result if `adopt` can't edit a host's files: what the user must do by hand, as text that continues "on HOST, ". */
+/**
+ * The result if `adopt` can't edit a host's files: what the user must do by hand, as text that continues "on HOST, ".
+ */
 export type ByHand = { readonly byHand: string };
 
-/** Returns the arguments and variables that weave's container runs with, secrets included; null if they were not read. */
+/**
+ * Returns the arguments and variables that weave's container runs with, secrets included; null if they were not read.
+ */
 export const containerLaunch = ({
   setup,
   hostname,
 }: HostFacts): (RunningLaunch & { readonly environment: ReadonlyMap<string, string> }) | null => {
   const lines = setup?.containerLaunch?.reveal().split('\n') ?? [];
-  const words = lines.flatMap((line) => (/^-(?: |$)/.test(line) ? { text: line.slice(2) } : []));
-  const environment = lines.flatMap((line) => {
+  // Each line is `- ARGUMENT` or `NAME=VALUE`.
+  const words = lines.filter((line) => /^-(?: |$)/.test(line)).map((line) => ({ text: line.slice(2) }));
+  if (words.length === 0) return null;
+  const environment = new Map<string, string>();
+  for (const line of lines) {
     const [, name, value = ''] = /^(\w+)=(.*)$/.exec(line) ?? [];
-    return name ? [[name, value] as const] : [];
-  });
-  return words.length === 0
-    ? null
-    : { ...reconstructLaunch(words, hostname), environment: new Map(environment) };
+    if (name) environment.set(name, value);
+  }
+  return { ...reconstructLaunch(words, hostname), environment };
 };
 
 /** The variables of the container that the weave script passes on as they are. */
-const PASSED = ['WEAVE_PASSWORD', 'CHECKPOINT_DISABLE', 'WEAVE_DEBUG', 'DOCKER_HOST'];
+const PASSED_VARIABLES = ['WEAVE_PASSWORD', 'CHECKPOINT_DISABLE', 'WEAVE_DEBUG', 'DOCKER_HOST'];
 /** The variables that the script or the image sets by itself. */
-const MADE = ['PATH', 'HOME', 'EXEC_IMAGE', 'DOCKER_BRIDGE', 'WEAVE_HTTP_ADDR'];
+const AUTOMATIC_VARIABLES = ['PATH', 'HOME', 'EXEC_IMAGE', 'DOCKER_BRIDGE', 'WEAVE_HTTP_ADDR'];
 
+/** Returns the variables that make the weave script choose this image, where it would not by default. */
 const imageVariables = (image: string, { scriptVersion }: HostFacts): Readonly<Record<string, string>> => {
   const [, owner, tag] = /^(.+)\/weaveexec:(.+)$/.exec(image) ?? [];
-  return {
-    ...(owner && owner !== 'weaveworks' && owner !== 'rajchaudhuri' && { DOCKERHUB_USER: owner }),
-    ...(tag && scriptVersion.known && tag !== scriptVersion.value && { WEAVE_VERSION: tag }),
-  };
+  const variables: Record<string, string> = {};
+  if (owner && owner !== 'weaveworks' && owner !== 'rajchaudhuri') variables.DOCKERHUB_USER = owner;
+  if (tag && scriptVersion.known && tag !== scriptVersion.value) variables.WEAVE_VERSION = tag;
+  return variables;
 };
 
 /** Plans the adoption of a host without a unit: its environment file gets the settings of the running container. */
@@ -65,32 +71,34 @@ const adoptFromContainer = (facts: HostFacts, list: readonly string[]): Adoption
   if (running === null)
     return { byHand: "Docker doesn't tell the arguments of the container weave. Write the unit by hand" };
   const { options, variables, environment } = running;
-  const set = [...environment].filter(([name, value]) => value !== '' && !MADE.includes(name));
-  const more = set.flatMap(([name, value]) => (PASSED.includes(name) ? [] : ['-e', `${name}=${value}`]));
+  const siteVariables = [...environment].filter(
+    ([name, value]) => value !== '' && !AUTOMATIC_VARIABLES.includes(name),
+  );
+  const dockerArguments = siteVariables.flatMap(([name, value]) =>
+    PASSED_VARIABLES.includes(name) ? [] : ['-e', `${name}=${value}`],
+  );
   const words = options.map(({ option, value }) => {
     if (option === 'H') return `-H=${value}`;
     return value === '' && option !== 'ipalloc-range' ? `--${option}` : `--${option}=${value}`;
   });
-  if (
-    options.some(({ option }) => option.startsWith('tls')) ||
-    ![...words, ...more].every((word) => PLAIN_WORD.test(word))
-  )
+  const usesTls = options.some(({ option }) => option.startsWith('tls'));
+  const hasSpecialCharacters = [...words, ...dockerArguments].some((word) => !PLAIN_WORD.test(word));
+  if (usesTls || hasSpecialCharacters)
     return {
       byHand:
-        "weave runs with TLS files or special characters, which its container doesn't tell in full. Write the unit by hand",
+        "weave runs with TLS files or special characters, which its container doesn't tell in full. " +
+        'Write the unit by hand',
     };
-  const all = {
+  const assignments: Record<string, string> = {
     [DEFAULT_VARIABLE]: [...words, ...list].join(' '),
     ...variables,
-    ...Object.fromEntries(set.filter(([name]) => PASSED.includes(name))),
+    ...Object.fromEntries(siteVariables.filter(([name]) => PASSED_VARIABLES.includes(name))),
     ...imageVariables(environment.get('EXEC_IMAGE') ?? '', facts),
-    ...(more.length > 0 && { WEAVE_DOCKER_ARGS: more.join(' ') }),
   };
-  const text = facts.file.content?.reveal() ?? '';
-  return {
-    environment: Object.entries(all).reduce((rest, [name, value]) => withVariable(rest, name, value), text),
-    unit: 'guide',
-  };
+  if (dockerArguments.length > 0) assignments.WEAVE_DOCKER_ARGS = dockerArguments.join(' ');
+  let text = facts.file.content?.reveal() ?? '';
+  for (const [name, value] of Object.entries(assignments)) text = withVariable(text, name, value);
+  return { environment: text, unit: 'guide' };
 };
 
 const offsetsOf = ({ at }: Directive) => at ?? { start: 0, value: 0, end: 0 };
@@ -114,16 +122,18 @@ const attachEdits = (
   launch: WeaveCall,
   docker: string,
 ): readonly TextEdit[] => {
-  const main = directives.filter(({ key }) => key === 'ExecStart');
+  const edits = directives.filter(({ key }) => key === 'Type').map(removal);
+  const starts = directives.filter(({ key }) => key === 'ExecStart');
+  for (const { start, value } of starts.map(offsetsOf))
+    edits.push({ start, end: value, text: 'ExecStartPre=' });
+
+  const lastStart = starts.at(-1);
+  if (lastStart === undefined) return edits;
   const script = launch.script.text.replace(/^[-@:+!]+/, '');
-  const added = [`ExecStart=${docker} attach weave`, ...(stops ? [] : [`ExecStop=${script} stop`])];
-  return [
-    ...directives.filter(({ key }) => key === 'Type').map(removal),
-    ...main.map((one) => ({ start: offsetsOf(one).start, end: offsetsOf(one).value, text: 'ExecStartPre=' })),
-    ...main
-      .slice(-1)
-      .map((one) => insertion(offsetsOf(one).value + one.value.length, `\n${added.join('\n')}`)),
-  ];
+  let added = `\nExecStart=${docker} attach weave`;
+  if (!stops) added += `\nExecStop=${script} stop`;
+  edits.push(insertion(offsetsOf(lastStart).value + lastStart.value.length, added));
+  return edits;
 };
 
 /** Returns the edits that replace the peers in the launch line by the variable. */
@@ -135,27 +145,29 @@ const launchEdits = (
 ): readonly TextEdit[] => {
   const { directive, verb, words } = launch;
   const { mode, options, variables, holders, directives } = startup;
-  const holdsPeers = (name: string) =>
-    parseArguments(splitUnitWords(variables.get(name)?.value ?? '')).every(({ option }) => option === null) &&
-    variables.get(name)?.value;
-  const peers = parseArguments(words).flatMap(({ option, value, words: own }) => {
-    const name = referencedVariable(value);
-    return option === null && (name === undefined || (name !== variable && holdsPeers(name))) ? own : [];
+  const holdsOnlyPeers = (name: string): boolean => {
+    const value = variables.get(name)?.value ?? '';
+    return value !== '' && parseArguments(splitUnitWords(value)).every(({ option }) => option === null);
+  };
+  const peerWords = parseArguments(words).flatMap((argument) => {
+    if (argument.option !== null) return [];
+    const name = referencedVariable(argument.value);
+    if (name === undefined) return argument.words;
+    return name !== variable && holdsOnlyPeers(name) ? argument.words : [];
   });
   const inOneFile = directives.every(
     ({ key, path }) => !/^(?:ExecStart|Type)$/.test(key) || path === directive.path,
   );
   const attaches = mode === 'ended' && inOneFile;
-  const isRestarted = options.every(({ option }) => option !== 'no-restart');
-  const { value } = offsetsOf(directive);
-  return [
-    ...peers.map((word) => withoutWord(directive, word)),
-    ...(isRestarted && (mode === 'attached' || attaches)
-      ? [insertion(value + verb.end, ' --no-restart')]
-      : []),
-    ...(holders.includes(variable) ? [] : [insertion(value + (words.at(-1) ?? verb).end, ` $${variable}`)]),
-    ...(attaches ? attachEdits(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker') : []),
-  ];
+  const isRestartedByDocker = options.every(({ option }) => option !== 'no-restart');
+  const insertAfter = (word: Word, text: string) => insertion(offsetsOf(directive).value + word.end, text);
+
+  const edits = peerWords.map((word) => withoutWord(directive, word));
+  if (isRestartedByDocker && (mode === 'attached' || attaches))
+    edits.push(insertAfter(verb, ' --no-restart'));
+  if (!holders.includes(variable)) edits.push(insertAfter(words.at(-1) ?? verb, ` $${variable}`));
+  if (attaches) edits.push(...attachEdits(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker'));
+  return edits;
 };
 
 /** The edits that delete a variable from an `Environment=` line, so that only the environment file sets it. */
@@ -180,31 +192,34 @@ export const planAdoption = (
   if (source.kind === 'no-unit') return adoptFromContainer(facts, list);
   if (source.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
   const variable = source.variable ?? (usual && holders.includes(usual) ? usual : DEFAULT_VARIABLE);
-  const inUnit = variables.get(variable)?.place;
+  const placeInUnit = variables.get(variable)?.place;
   const text = file.content?.reveal() ?? '';
   const moved =
-    inUnit && source.variable ? withVariable(text, variable, variables.get(variable)?.value ?? '') : text;
+    placeInUnit && source.variable
+      ? withVariable(text, variable, variables.get(variable)?.value ?? '')
+      : text;
   const environment = withPeerList(moved, list, variable);
   if (environment === null)
     return { byHand: `${variable} has special characters. Write the list into ${file.name} by hand` };
-  const isRead = files.includes(file);
-  if (source.kind === 'file' && isRead) return { environment, unit: null };
+  const isFileLoaded = files.includes(file);
+  if (source.kind === 'file' && isFileLoaded) return { environment, unit: null };
 
-  const assigned = directives.find(
-    ({ key, path, line }) => key === 'Environment' && path === inUnit?.path && line === inUnit.line,
+  const assignment = directives.find(
+    ({ key, path, line }) => key === 'Environment' && path === placeInUnit?.path && line === placeInUnit.line,
   );
-  const anchor = source.variable === null ? launch.directive : (assigned ?? launch.directive);
+  const anchor = source.variable === null ? launch.directive : (assignment ?? launch.directive);
   const unit = unitTexts(facts).find(({ name }) => name === anchor.path);
-  if (unit === undefined || (inUnit && source.variable && !assigned))
+  if (unit === undefined || (placeInUnit && source.variable && !assignment))
     return {
-      byHand: `${formatLocation(launch.directive)} must pass $${variable} from an environment file to weave launch. Change that by hand`,
+      byHand:
+        `${formatLocation(launch.directive)} must pass $${variable} from an environment file to weave launch. ` +
+        'Change that by hand',
     };
-  const edits = [
-    ...(isRead
-      ? []
-      : [insertion(offsetsOf(anchor).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`)]),
-    ...(assigned?.path === anchor.path ? assignmentEdits(assigned, variable) : []),
-    ...(launch.directive.path === anchor.path ? launchEdits(facts, startup, launch, variable) : []),
-  ];
+
+  const edits: TextEdit[] = [];
+  if (!isFileLoaded)
+    edits.push(insertion(offsetsOf(anchor).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`));
+  if (assignment?.path === anchor.path) edits.push(...assignmentEdits(assignment, variable));
+  if (launch.directive.path === anchor.path) edits.push(...launchEdits(facts, startup, launch, variable));
   return { environment, unit: { name: unit.name, text: applyEdits(unit.text, edits) } };
 };

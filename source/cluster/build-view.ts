@@ -55,10 +55,66 @@ type Options = {
 };
 
 /** How long events wait for reports that agree. */
-const SETTLING: Millis = 10_000;
+const SETTLING_TIME: Millis = 10_000;
 
 /** Rules that judge each host by itself, not by the majority. */
-const BY_ITSELF: readonly Rule[] = [startAtBootRule, passwordInUseRule];
+const PER_HOST_RULES: readonly Rule[] = [startAtBootRule, passwordInUseRule];
+
+/** Sorts the hosts of the config into members and others. `ours` are all that belong to no other cluster. */
+function classifyHosts(
+  hosts: readonly HostState[],
+  previous: ClusterView | undefined,
+  change: RunningChange | null,
+) {
+  const { hosts: trusted, duplicates } = dropUntrustedAnswers(hosts);
+  const hostOf = createEntryResolver(trusted);
+  const elsewhere = findForeignHosts(trusted, hostOf);
+  const ours = trusted.filter(({ peer }) => !elsewhere.has(peer.address));
+  const removed = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
+  const listed = findMembers(ours, hostOf, removed, previous?.memory.members ?? null, change);
+  const members = ours.filter(({ peer }) => listed.members.has(peer.address));
+  const outside = trusted.filter(
+    ({ peer }) => elsewhere.has(peer.address) || !listed.members.has(peer.address),
+  );
+  return { hostOf, ours, members, outside, elsewhere, removed, duplicates, knownMembers: listed.known };
+}
+
+/** Checks the consistency rules on the members. It reuses the previous results while the hosts answer the same. */
+function checkRules(
+  { hostOf, ours, members, outside }: ReturnType<typeof classifyHosts>,
+  { ids }: PeerDirectory,
+  reports: readonly HostReport[],
+  previous: ClusterView | undefined,
+  change: RunningChange | null,
+): Pick<ClusterView, 'results' | 'missingInConfig'> {
+  // A host that joins or leaves differs for a while, so rules know nothing about it.
+  const changing = changesMembers(change) ? changedHosts(change) : [];
+  const stable = members.filter(({ peer }) => !changing.includes(peer.address));
+  const context = createRuleContext(stable, hostOf, changing);
+  const newcomers = findNewcomers(reports);
+  const reusable =
+    previous?.change === change && haveSameAnswers(previous, members, outside) ? previous : undefined;
+
+  const resultsOf = (rule: Rule) => {
+    // Clocks drift even if nothing else changes.
+    const earlier = rule === clockRule ? undefined : reusable?.results.get(rule.id);
+    if (earlier) return earlier;
+    const results = rule.check(context, ids);
+    return PER_HOST_RULES.includes(rule) ? results : overruleNewcomers(results, newcomers);
+  };
+  // Before there is a cluster, weave should start at boot nowhere.
+  const rules = consistencyRules.filter((rule) => rule !== startAtBootRule || !isFresh(ours));
+  return {
+    results: new Map(rules.map((rule) => [rule.id, resultsOf(rule)])),
+    missingInConfig: reusable?.missingInConfig ?? findUnconfiguredPeers(context, ids),
+  };
+}
+
+/** Returns the last view before the running change began; undefined if none runs. */
+function viewBeforeChange(previous: ClusterView | undefined, change: RunningChange | null) {
+  if (change === null) return undefined;
+  return previous?.change ? previous.memory.beforeChange : previous;
+}
 
 /**
  * Builds the view of a cluster from the latest polls and readings of its hosts. It runs at each refresh, so it must be
@@ -72,16 +128,8 @@ export function buildView(
   const memory = previous?.memory;
   const target = change?.target ?? null;
 
-  const { hosts: known, duplicates } = dropUntrustedAnswers(hosts);
-  const hostOf = createEntryResolver(known);
-  const elsewhere = findForeignHosts(known, hostOf);
-  const ours = known.filter(({ peer }) => !elsewhere.has(peer.address));
-  const removed = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
-  const listed = findMembers(ours, hostOf, removed, memory?.members ?? null, change);
-  const members = ours.filter(({ peer }) => listed.members.has(peer.address));
-  const outside = known.filter(
-    (host) => elsewhere.has(host.peer.address) || !listed.members.has(host.peer.address),
-  );
+  const classified = classifyHosts(hosts, previous, change);
+  const { hostOf, ours, members, outside, elsewhere, removed, duplicates, knownMembers } = classified;
 
   const directory = buildPeerDirectory(members, memory?.directory);
   const reports = reuseIfUnchanged(currentReports(members), previous?.reports);
@@ -99,22 +147,7 @@ export function buildView(
   const isSplit = clusters.length > 1 || faults.some(({ fault }) => fault === 'seeded-apart');
   const rings = findRingConflicts(clusters, { hosts: members, directory, groups, now }, memory?.differences);
 
-  // A host that joins or leaves differs for a while, so rules know nothing about it.
-  const passing = changesMembers(change) ? changedHosts(change) : [];
-  const stable = members.filter(({ peer }) => !passing.includes(peer.address));
-  const cluster = createRuleContext(stable, hostOf, passing);
-  // Before there is a cluster, weave should start at boot nowhere.
-  const rules = consistencyRules.filter((rule) => rule !== startAtBootRule || !isFresh(ours));
-  const newcomers = findNewcomers(reports);
-  const resultsOf = (rule: Rule) =>
-    overruleNewcomers(rule.check(cluster, directory.ids), BY_ITSELF.includes(rule) ? [] : newcomers);
-  // In a calm cluster only the clocks say anything new.
-  const calm =
-    previous?.change === change && haveSameAnswers(previous, members, outside) ? previous : undefined;
-  const results = new Map(
-    rules.map((rule) => [rule.id, (rule !== clockRule && calm?.results.get(rule.id)) || resultsOf(rule)]),
-  );
-  const missingInConfig = calm?.missingInConfig ?? findUnconfiguredPeers(cluster, directory.ids);
+  const { results, missingInConfig } = checkRules(classified, directory, reports, previous, change);
 
   const indirect = findIndirectPeers(members, reported, directory);
   const missingLinks = findMissingLinks(reports, reported, target, indirect);
@@ -125,6 +158,7 @@ export function buildView(
   );
   const settled = memory?.settled ?? previous;
   const lacksLinks = peers.some(({ links }) => links.established < links.expected);
+  const isSettling = settled && now - settled.at < SETTLING_TIME && lacksLinks && hasOneSidedLink(reported);
   return {
     cluster: name,
     naming,
@@ -152,28 +186,28 @@ export function buildView(
     change,
     traffic,
     memory: {
-      members: listed.known,
+      members: knownMembers,
       directory,
       links: reported,
       pending: trackPendingLinks(members, reported, memory?.pending),
       linkedAt: trackNewLinks(peers, previous, now),
       differences: rings.differences,
-      settled:
-        settled && now - settled.at < SETTLING && lacksLinks && hasOneSidedLink(reported)
-          ? settled
-          : undefined,
-      beforeChange: change === null ? undefined : previous?.change ? memory?.beforeChange : previous,
+      settled: isSettling ? settled : undefined,
+      beforeChange: viewBeforeChange(previous, change),
     },
   };
 }
 
-/** Whether two states of a host have the same answers, apart from its containers and their addresses, which no rule reads. */
+/**
+ * Whether two states of a host have the same answers, apart from its containers and their addresses, which no rule
+ * reads.
+ */
 const isSameForRules = (before: HostState | undefined, now: HostState): boolean => {
   if (before?.peer !== now.peer || before.reading?.kind !== now.reading?.kind) return false;
-  const had = before.lastReading?.facts;
-  const has = now.lastReading?.facts;
+  const oldFacts = before.lastReading?.facts;
+  const newFacts = now.lastReading?.facts;
   return (
-    (had && has ? haveSameFields(had, has, 'containers') : had === has) &&
+    (oldFacts && newFacts ? haveSameFields(oldFacts, newFacts, 'containers') : oldFacts === newFacts) &&
     differsOnlyInUsage(currentReport(before), currentReport(now)) &&
     differsOnlyInUsage(before.lastReport?.report, now.lastReport?.report)
   );
@@ -198,13 +232,18 @@ const haveSameAnswers = (
 const reuseIfUnchanged = (
   reports: readonly HostReport[],
   before: readonly HostReport[] = [],
-): readonly HostReport[] =>
-  reports.length === before.length &&
-  reports.every(({ id, report }, at) => before[at]?.id === id && before[at].report === report)
-    ? before
-    : reports;
+): readonly HostReport[] => {
+  if (reports.length !== before.length) return reports;
+  const isUnchanged = reports.every(
+    ({ id, report }, at) => before[at]?.id === id && before[at].report === report,
+  );
+  return isUnchanged ? before : reports;
+};
 
-/** Returns the links that each peer reports. If none changed it returns `before`, so that what was cached for it stays valid. */
+/**
+ * Returns the links that each peer reports.
+ * If none changed it returns `before`, so that what was cached for it stays valid.
+ */
 const linksByPeer = (
   reports: readonly HostReport[],
   directory: PeerDirectory,
@@ -243,6 +282,7 @@ function buildPeerViews(
     const id = host.peer.address;
     const report = currentReport(host);
     const links = reported.get(id) ?? null;
+    // For a peer without a report, the other ends of its links are counted.
     const { length: established } =
       links?.established ??
       directory.ids.filter((other) => reported.get(other)?.states.get(id) === 'established');
@@ -271,7 +311,10 @@ function buildPeerViews(
   });
 }
 
-/** Returns the ring that most peers hold. If clusters were seeded apart, it returns the ring of the peer's own cluster. */
+/**
+ * Returns the ring that most peers hold.
+ * If clusters were seeded apart, it returns the ring of the peer's own cluster.
+ */
 function ringForPeer(
   id: HostAddress,
   name: PeerName | undefined,

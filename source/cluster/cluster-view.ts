@@ -33,7 +33,10 @@ export type RunningChange = {
 /** Returns the hosts that a change is about: its target and its new hosts. */
 export const changedHosts = (
   change: Pick<RunningChange, 'target' | 'newHosts'> | null | undefined,
-): readonly HostAddress[] => [...new Set([change?.target ?? [], change?.newHosts ?? []].flat())];
+): readonly HostAddress[] => {
+  const { target = null, newHosts = [] } = change ?? {};
+  return [...new Set(target === null ? newHosts : [target, ...newHosts])];
+};
 
 /** Returns the hosts that a change makes peers. */
 export const addedHosts = (
@@ -91,7 +94,10 @@ export type MeshMajority = {
   readonly cliques: readonly (readonly HostAddress[])[];
   /** The number of members that gave a report. */
   readonly answering: number;
-  /** Whether the largest group is a majority. It is `lost` only if the reports prove it: silent peers may see each other. */
+  /**
+   * Whether the largest group is a majority.
+   * It is `lost` only if the reports prove it: silent peers may see each other.
+   */
   readonly majorityState: 'held' | 'lost' | 'unknown';
 };
 
@@ -108,11 +114,16 @@ type Memory = {
   readonly differences: RingDifferenceTimes;
   /** While only some reports show that a peer came or went: the view before that. Events skip the views in between. */
   readonly settled?: ClusterView;
-  /** While a change runs: the view before it. A finding that the change hides is solved only if it is gone afterwards. */
+  /**
+   * While a change runs: the view before it. A finding that the change hides is solved only if it is gone afterwards.
+   */
   readonly beforeChange?: ClusterView;
 };
 
-/** The short label of each host, with the name that it stands for. `isKept`: it was held fixed while the hosts changed. */
+/**
+ * The short label of each host, with the name that it stands for.
+ * `isKept`: it was held fixed while the hosts changed.
+ */
 export type HostLabels = ReadonlyMap<
   HostAddress,
   { readonly name: string; readonly label: string; readonly isKept?: true }

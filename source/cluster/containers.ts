@@ -36,7 +36,10 @@ export const formatKnownCount = (count: number | null): string => (count === nul
 /** A request for an address that weave has not answered. `container` is missing if it is not known who has asked. */
 export type Wait = { readonly container?: Pick<Container, 'id' | 'name'>; readonly subnet: string | null };
 
-/** Returns who waits for an address on a host. Every start waits a moment, so a container that has only just started is left out. */
+/**
+ * Returns who waits for an address on a host.
+ * Every start waits a moment, so a container that has only just started is left out.
+ */
 export const currentWaits = (host: HostState): readonly Wait[] => {
   const waits = currentReport(host)?.ipam?.waits ?? [];
   if (waits.length === 0) return [];
@@ -123,7 +126,8 @@ const normalizeQuery = (query: string): string => {
 
 /** Returns the containers that match a normalised query exactly, and those that match it in part. */
 const matchAmong = (containers: readonly ListedContainer[], word: string) => {
-  const [exact, partial]: [ListedContainer[], ListedContainer[]] = [[], []];
+  const exact: ListedContainer[] = [];
+  const partial: ListedContainer[] = [];
   // 10.32.0.7 is no part of 10.32.0.70.
   const isAddress = isIpv4(word);
   const withMask = `${word}/`;
@@ -133,17 +137,17 @@ const matchAmong = (containers: readonly ListedContainer[], word: string) => {
     const { id, addresses } = container;
     const name = container.name.toLowerCase();
     const dnsNames = container.dnsNames?.map((dns) => dns.toLowerCase()) ?? [];
-    if (
+    const isExact =
       name === word ||
       (isId && word.startsWith(id)) ||
       addresses.some((address) => address.startsWith(withMask)) ||
-      dnsNames.some((dns) => dns === word || dns.startsWith(withDomain))
-    )
+      dnsNames.some((dns) => dns === word || dns.startsWith(withDomain));
+    if (isExact) {
       exact.push(container);
-    else if (
-      !isAddress &&
-      (id.startsWith(word) || [name, ...dnsNames, ...addresses].some((text) => text.includes(word)))
-    )
+      continue;
+    }
+    if (isAddress) continue;
+    if (id.startsWith(word) || [name, ...dnsNames, ...addresses].some((text) => text.includes(word)))
       partial.push(container);
   }
   return { exact, partial };
@@ -152,17 +156,16 @@ const matchAmong = (containers: readonly ListedContainer[], word: string) => {
 /** Returns the running containers of a host that match a normalised query, and why there may be more. */
 const matchOnHost = memoize((containers: HostContainers, word: string) => {
   const { exact, partial } = matchAmong(listContainers(containers), word);
+  if (containers.unlisted) return { exact, partial, because: 'the host has too many to list them all' };
   const lacksNames = !isIpv4(word) && containers.attached.some(({ dnsNames }) => dnsNames === null);
-  const gap = containers.unlisted ? 'the host has too many to list them all' : null;
-  return { exact, partial, because: gap ?? (lacksNames ? 'weave does not tell their DNS names' : null) };
+  return { exact, partial, because: lacksNames ? 'weave does not tell their DNS names' : null };
 });
 
 /** Returns the addresses that a host itself has on the weave network, by `weave expose`. */
 export const exposedAddresses = (host: HostState): readonly string[] => {
   const containers = currentContainers(host);
-  return containers.known
-    ? (containers.value.bridgeAddresses ?? containers.value.exposed ?? []).map(withoutPrefix)
-    : [];
+  if (!containers.known) return [];
+  return (containers.value.bridgeAddresses ?? containers.value.exposed ?? []).map(withoutPrefix);
 };
 
 /** Returns the peer that has exposed itself at this address. */
@@ -205,7 +208,9 @@ export const findExposed = (view: Pick<ClusterView, 'peers'>, query: string): re
   );
 };
 
-/** Returns a DNS name without the domain of weaveDNS, which leaves the name that its container probably has in Docker. */
+/**
+ * Returns a DNS name without the domain of weaveDNS, which leaves the name that its container probably has in Docker.
+ */
 export const withoutWeaveDomain = ({ peers }: Pick<ClusterView, 'peers'>, name: string): string => {
   const [domain = 'weave.local'] = peers.flatMap(({ host }) => {
     const listed = currentContainers(host);
@@ -220,10 +225,9 @@ export const findOffNetwork = (view: Pick<ClusterView, 'peers'>, query: string) 
   const word = withoutWeaveDomain(view, query);
   const found = view.peers.flatMap(({ id, host }) => {
     const listed = currentContainers(host);
-    const named = listed.known
-      ? listed.value.unattached?.filter(({ name }) => name.toLowerCase() === word)
-      : [];
-    return (named ?? []).map(({ name, state }) => ({
+    if (!listed.known) return [];
+    const named = listed.value.unattached?.filter(({ name }) => name.toLowerCase() === word) ?? [];
+    return named.map(({ name, state }) => ({
       host: id,
       name,
       isRunning: state === 'running' || state === 'starting',
@@ -279,15 +283,18 @@ export const findContainers = memoize(
   },
 );
 
-/** Returns a sentence for each reason why peers could not be searched, and one for the owner of an address without a match. */
+/**
+ * Returns a sentence for each reason why peers could not be searched, and one for the owner of an address without a
+ * match.
+ */
 export const describeSearchGaps = (
   view: ClusterView,
   { address, matches, unknown }: ContainerSearch,
-): readonly string[] => [
-  ...(address !== null && matches.length === 0 ? describeAddressOwner(view, address) : []),
-  ...groupsBy(unknown, ({ because }) => because).map((same) =>
-    endSentence(
-      `The containers on ${listNames(same.map(({ id }) => displayName(view, id)))} could not be searched: ${same[0].because}`,
-    ),
-  ),
-];
+): readonly string[] => {
+  const owner = address !== null && matches.length === 0 ? describeAddressOwner(view, address) : [];
+  const gaps = groupsBy(unknown, ({ because }) => because).map((group) => {
+    const hosts = listNames(group.map(({ id }) => displayName(view, id)));
+    return endSentence(`The containers on ${hosts} could not be searched: ${group[0].because}`);
+  });
+  return [...owner, ...gaps];
+};

@@ -15,7 +15,7 @@ export const ADMIN_UNIT_DIR = '/etc/systemd/system';
 const USUAL_UNIT =
   /^(?:docker\.(?:service|socket)|(?:multi-user|default|graphical|basic|network(?:-online)?)\.target)$/;
 /** Matches the names and paths from a host that are safe to pass on. */
-const PLAIN = /^[\w/][\w@+,./:-]*$/;
+const SAFE_NAME = /^[\w/][\w@+,./:-]*$/;
 
 /** Returns a path as the host itself sees it: without the `root` folder of a simulated host. */
 export const pathOnHost = (path: string, root = ''): string =>
@@ -24,7 +24,7 @@ export const pathOnHost = (path: string, root = ''): string =>
 const referencedUnits = (directives: readonly Directive[], keys: RegExp): readonly string[] =>
   directives
     .flatMap(({ key, value }) => (keys.test(key) ? value.split(/\s+/) : []))
-    .filter((name) => PLAIN.test(name) && !USUAL_UNIT.test(name));
+    .filter((name) => SAFE_NAME.test(name) && !USUAL_UNIT.test(name));
 
 /** Returns the site's own systemd targets by which the unit starts at boot. Standard targets are left out. */
 export const bootTargets = (facts: HostFacts): readonly string[] =>
@@ -35,8 +35,9 @@ export const bootTargets = (facts: HostFacts): readonly string[] =>
 const detectLayout = memoize((facts: HostFacts): HostLayout => {
   const { directives, files, list } = analyzeStartup(facts);
   const root = facts.setup?.root ?? '';
-  const plain = (paths: readonly string[]) =>
-    [...new Set(paths.map((path) => pathOnHost(path, root)))].filter((path) => PLAIN.test(path));
+  const safePaths = (paths: readonly string[]) =>
+    [...new Set(paths.map((path) => pathOnHost(path, root)))].filter((path) => SAFE_NAME.test(path));
+  // The absolute paths in the commands that must succeed. systemd ignores the failure of one with a `-` in front.
   const programs = directives
     .filter(({ value }) => !value.startsWith('-'))
     .flatMap(parseCommands)
@@ -47,36 +48,40 @@ const detectLayout = memoize((facts: HostFacts): HostLayout => {
     root,
     hasUnit: facts.unit.known && facts.unit.value.load !== 'not-found',
     listIn: list.kind === 'unit' && list.place.path.endsWith('.conf') ? list.place.path : undefined,
-    environmentFiles: plain(
+    environmentFiles: safePaths(
       files.flatMap(({ name, state }) => (name === facts.file.name || state === 'missing' ? [] : name)),
     ),
-    unitFiles: plain([
+    unitFiles: safePaths([
       ...(facts.setup?.dropIns ?? []),
       ...bootTargets(facts).map((name) => `${ADMIN_UNIT_DIR}/${name}`),
     ]).filter((path) => path.startsWith(`${ADMIN_UNIT_DIR}/`)),
-    needs: plain([...programs, ...referencedUnits(directives, /^(?:Requires|Requisite|BindsTo)$/)]),
+    needs: safePaths([...programs, ...referencedUnits(directives, /^(?:Requires|Requisite|BindsTo)$/)]),
   };
 });
 
-const withDetected = (peer: HostConfig, found: Partial<Record<StartSetting, string | null>>): HostConfig => ({
-  ...peer,
-  ...Object.fromEntries((peer.detect ?? []).flatMap((name) => (found[name] ? [[name, found[name]]] : []))),
-});
+/** Returns the config of a host with the values that were `found`, for those settings that it leaves to detection. */
+const withDetected = (peer: HostConfig, found: Partial<Record<StartSetting, string | null>>): HostConfig => {
+  const config = { ...peer };
+  for (const setting of peer.detect ?? []) config[setting] = found[setting] || peer[setting];
+  return config;
+};
 
-/** Returns the config of a host with the unit, script and files that its facts show. What the config sets explicitly stays. */
-export const withDetectedSetup = (peer: HostConfig, facts: HostFacts): HostConfig =>
-  facts.setup
-    ? {
-        ...withDetected(peer, {
-          unit: /^\w[\w@.:-]*\.service$/.test(facts.setup.unit) ? facts.setup.unit : null,
-          weave: facts.setup.script,
-          environmentFile: facts.file.name,
-        }),
-        layout: detectLayout(facts),
-      }
-    : peer;
+/**
+ * Returns the config of a host with the unit, script and files that its facts show.
+ * What the config sets explicitly stays.
+ */
+export const withDetectedSetup = (peer: HostConfig, facts: HostFacts): HostConfig => {
+  const { setup, file } = facts;
+  if (!setup) return peer;
+  const unit = /^\w[\w@.:-]*\.service$/.test(setup.unit) ? setup.unit : null;
+  const config = withDetected(peer, { unit, weave: setup.script, environmentFile: file.name });
+  return { ...config, layout: detectLayout(facts) };
+};
 
-/** Applies `withDetectedSetup` to each host, by its last reading. A host that was never read gets the most common unit. */
+/**
+ * Applies `withDetectedSetup` to each host, by its last reading.
+ * A host that was never read gets the most common unit.
+ */
 export const withDetectedSetups = (
   view: ClusterView,
   peers: readonly HostConfig[],
@@ -89,24 +94,34 @@ export const withDetectedSetups = (
   });
 };
 
+const withoutDomain = (hostname: string): string => hostname.replace(/\..*/, '');
+
+/** Replaces a whole word in the last part of a path, whatever its case. */
+const replaceInFileName = (path: string, word: string, replacement: string): string => {
+  const escaped = word.replace(/\W/g, '\\$&');
+  return path.replace(new RegExp(`(?<![a-z0-9])${escaped}(?![a-z0-9])(?=[^/]*$)`, 'i'), replacement);
+};
+
 /**
  * Returns the path that a file of one host has on another. A host name in the file name, as in `/etc/weave.h1.env`, is
  * replaced, and drop-ins go to the folder of the other host's unit.
  */
 export const correspondingPath = (path: string, from: HostConfig, to: HostConfig): string => {
-  const [theirs = '', ours = ''] = [from.layout?.hostname, to.layout?.hostname];
+  const oldName = from.layout?.hostname ?? '';
+  const newName = to.layout?.hostname ?? '';
   const moved = pathOnHost(path, from.layout?.root).replace(`/${from.unit}.d/`, `/${to.unit}.d/`);
-  const name = [theirs, theirs.replace(/\..*/, '')].find(
-    (one) => one !== '' && one !== 'weave' && moved.includes(one),
-  );
-  if (name === undefined || ours === '') return moved;
-  const whole = new RegExp(`(?<![a-z0-9])${name.replace(/\W/g, '\\$&')}(?![a-z0-9])(?=[^/]*$)`, 'i');
-  return moved.replace(whole, name === theirs ? ours : ours.replace(/\..*/, ''));
+  if (newName === '') return moved;
+
+  const isInPath = (name: string) => name !== '' && name !== 'weave' && moved.includes(name);
+  if (isInPath(oldName)) return replaceInFileName(moved, oldName, newName);
+  if (isInPath(withoutDomain(oldName)))
+    return replaceInFileName(moved, withoutDomain(oldName), withoutDomain(newName));
+  return moved;
 };
 
 /**
- * Returns the config of a host with the paths that it has once it starts weave as `template` does. If the host has a unit
- * already, that unit keeps its name.
+ * Returns the config of a host with the paths that it has once it starts weave as `template` does.
+ * If the host has a unit already, that unit keeps its name.
  */
 export const withLayoutOf = (peer: HostConfig, template: HostConfig | undefined): HostConfig => {
   const own = peer.layout;

@@ -47,6 +47,7 @@ export const linkState = (
   to: HostAddress,
 ): LinkState => (reported === null ? 'unknown' : (reported.states.get(to) ?? 'none'));
 
+/** How good each state of a connection is. Of several connections to one peer, the best counts. */
 const RANK: Readonly<Record<Connection['state'], number>> = {
   established: 6,
   pending: 5,
@@ -107,8 +108,8 @@ function readLinks(
 }
 
 /**
- * Returns the peer at the other end of a connection. For a live connection the peer name decides. The address counts only
- * for outbound connections, because inbound ones have ephemeral ports.
+ * Returns the peer at the other end of a connection. For a live connection the peer name decides.
+ * The address counts only for outbound connections, because inbound ones have ephemeral ports.
  */
 function otherEnd(row: Connection, directory: PeerDirectory): HostAddress | null {
   const named = row.peer && directory.byRef(row.peer);
@@ -122,15 +123,15 @@ function otherEnd(row: Connection, directory: PeerDirectory): HostAddress | null
 /** Whether two peers see each other. Both must say so. */
 type Linked<T> = (a: T, b: T) => boolean;
 
-const reportingGroups = memoize((reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>) =>
-  splitIntoCliques([...reported], (a, b) => a[1].sees.has(b[0]) && b[1].sees.has(a[0])).map((group) =>
-    [...group].map(([id]) => id),
-  ),
-);
+const reportingGroups = memoize((reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>) => {
+  const peers = [...reported].map(([id, { sees }]) => ({ id, sees }));
+  const cliques = splitIntoCliques(peers, (a, b) => a.sees.has(b.id) && b.sees.has(a.id));
+  return cliques.map((group) => [...group].map(({ id }) => id));
+});
 
 /**
- * Returns the groups of peers that see each other, largest first. They show who can gossip, not whether containers reach
- * each other. A peer without a report joins the group that sees it, unless weave is stopped there.
+ * Returns the groups of peers that see each other, largest first. They show who can gossip, not whether containers
+ * reach each other. A peer without a report joins the group that sees it, unless weave is stopped there.
  */
 export function findConnectedGroups(
   ids: readonly HostAddress[],
@@ -171,41 +172,43 @@ export const detectPartition = (reports: readonly HostReport[]) => {
 
 const splitIntoCliques = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {
   const groups: Set<T>[] = [];
-  for (let left = ids; left.length > 0; ) {
-    const group = largestGroup(left, linked);
+  for (let remaining = ids; remaining.length > 0; ) {
+    const group = largestGroup(remaining, linked);
     groups.push(group);
-    left = left.filter((id) => !group.has(id));
+    remaining = remaining.filter((id) => !group.has(id));
   }
   return groups;
 };
 
 /**
- * Finds a large group in which all see each other, greedily from the peer with most links. That is enough in a real mesh,
- * where peers that see a third one nearly always see each other.
+ * Finds a large group in which all see each other, greedily from the peer with most links.
+ * That is enough in a real mesh, where peers that see a third one nearly always see each other.
  */
-function largestGroup<T>(left: readonly T[], linked: Linked<T>): Set<T> {
+function largestGroup<T>(remaining: readonly T[], linked: Linked<T>): Set<T> {
   let best: readonly T[] = [];
-  for (const seed of left) {
-    const around = [seed, ...left.filter((other) => other !== seed && linked(seed, other))];
-    if (around.length > best.length) best = around;
-    if (best.length === left.length) break;
+  for (const seed of remaining) {
+    const neighbours = [seed, ...remaining.filter((other) => other !== seed && linked(seed, other))];
+    if (neighbours.length > best.length) best = neighbours;
+    if (best.length === remaining.length) break;
   }
   const group: T[] = [];
   for (const id of best) if (group.every((member) => linked(member, id))) group.push(id);
   return new Set(group);
 }
 
-/** The links that wait for UDP (`pending`), by reporting peer and other end, with when each was first and last seen so. */
+/**
+ * The links that wait for UDP (`pending`), by reporting peer and other end, with when each was first and last seen so.
+ */
 export type PendingLinks = ReadonlyMap<
   HostAddress,
   ReadonlyMap<HostAddress, { readonly since: Millis; readonly last: Millis }>
 >;
 
 /**
- * The longest gap after which a link still counts as pending without a break. Weave replaces a blocked link every 60 s by a
- * new one that is pending again, and a poll may find none in between.
+ * The longest gap after which a link still counts as pending without a break.
+ * Weave replaces a blocked link every 60 s by a new one that is pending again, and a poll may find none in between.
  */
-const GAP: Millis = 10_000;
+const MAX_PENDING_GAP: Millis = 10_000;
 
 /**
  * Returns when each link was first and last seen `pending`, from the latest reports and the previous result `before`. A
@@ -222,7 +225,7 @@ export const trackPendingLinks = (
       const links = reported.get(from);
       if (links === undefined || poll === null) return [from, earlier];
       const kept = [...earlier].filter(
-        ([to, { last }]) => links.states.get(to) !== 'established' && poll.at - last <= GAP,
+        ([to, { last }]) => links.states.get(to) !== 'established' && poll.at - last <= MAX_PENDING_GAP,
       );
       const times = new Map(kept);
       for (const to of links.pending)
@@ -232,8 +235,8 @@ export const trackPendingLinks = (
   );
 
 /**
- * Whether any peer reports a link as established while the report of the other end doesn't. Usually one of the two reports
- * is just older.
+ * Whether any peer reports a link as established while the report of the other end doesn't.
+ * Usually one of the two reports is just older.
  */
 export const hasOneSidedLink = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>): boolean =>
   [...reported].some(([from, { established }]) =>

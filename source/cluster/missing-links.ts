@@ -25,8 +25,9 @@ const unlinkedPairs = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>
 });
 
 /**
- * Finds the missing links, and who is at fault for each: the target of a running change, else the end that has not joined the
- * cluster yet, else the end that lacks more links. A peer without a report has a state of its own, so its links are left out.
+ * Finds the missing links, and who is at fault for each: the target of a running change, else the end that has not
+ * joined the cluster yet, else the end that lacks more links.
+ * A peer without a report has a state of its own, so its links are left out.
  */
 export function findMissingLinks(
   reports: readonly HostReport[],
@@ -37,21 +38,21 @@ export function findMissingLinks(
   const pairs = unlinkedPairs(reported).filter(([a, b]) => !indirect.get(a)?.has(b));
   if (pairs.length === 0) return [];
   const endsByPeer = Map.groupBy(pairs.flat(), (id) => id);
-  // One end's word is all there is about a link to a peer without a report. It can still tip the balance.
+  // Only one end reports a link to a peer without a report. Such a link still speaks for that end.
   const linksToSilent = (id: HostAddress) =>
     reported.get(id)?.established.filter((to) => !reported.has(to)).length ?? 0;
   const scores = new Map([...endsByPeer].map(([id, { length }]) => [id, length - linksToSilent(id)]));
   const unprimed = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
-  const clues: readonly ((id: HostAddress) => number)[] = [
-    (id) => Number(id === target),
-    (id) => Number(unprimed.has(id)),
-    (id) => scores.get(id) ?? 0,
-  ];
-  return pairs.map((ends) => {
+  const findAtFault = (ends: PeerPair): readonly HostAddress[] => {
     const [a, b] = ends;
-    const clue = clues.find((of) => of(a) !== of(b));
-    return { ends, atFault: clue === undefined ? ends : [clue(a) > clue(b) ? a : b] };
-  });
+    if (a === target) return [a];
+    if (b === target) return [b];
+    if (unprimed.has(a) !== unprimed.has(b)) return unprimed.has(a) ? [a] : [b];
+    const difference = (scores.get(a) ?? 0) - (scores.get(b) ?? 0);
+    if (difference === 0) return ends;
+    return difference > 0 ? [a] : [b];
+  };
+  return pairs.map((ends) => ({ ends, atFault: findAtFault(ends) }));
 }
 
 const byEnds = memoize(

@@ -12,7 +12,10 @@ export type MissingNameServer = {
   readonly host: HostAddress;
   readonly server: string;
   readonly containers: readonly Container[];
-  /** `closed`: the host has the address, but nothing listens. `vacant`: no container has it. `moved`: Docker's bridge no longer has it. */
+  /**
+   * `closed`: the host has the address, but nothing listens. `vacant`: no container has it.
+   * `moved`: Docker's bridge no longer has it.
+   */
   readonly cause: 'closed' | 'vacant' | 'moved';
   /** The address at which weaveDNS listens on that host now; null if it is turned off. */
   readonly weaveDns: string | null;
@@ -29,7 +32,10 @@ const containersByServer = memoize(({ attached }: HostContainers) => {
   }));
 });
 
-/** Whether weave's proxy has given a container this server for weaveDNS. It adds that one last, and a bridge has the first address of its subnet. */
+/**
+ * Whether weave's proxy has given a container this server for weaveDNS.
+ * It adds that one last, and a bridge has the first address of its subnet.
+ */
 const isFromProxy = (server: string, { method, nameServers }: Container): boolean =>
   method === 'proxy' && nameServers?.at(-1) === server && /^(?:10|172|192)\..*\.1$/.test(server);
 
@@ -56,6 +62,8 @@ const missingOnHost = (view: ClusterView, { id, host }: PeerView): readonly Miss
   });
 };
 
-/** Finds the name servers of containers that are not there. One outside the hosts and the weave network is not judged. */
+/**
+ * Finds the name servers of containers that are not there. One outside the hosts and the weave network is not judged.
+ */
 export const missingNameServers = (view: ClusterView): readonly MissingNameServer[] =>
   view.peers.flatMap((peer) => missingOnHost(view, peer));

@@ -5,31 +5,35 @@ import { type ReportedLinks, reportedLinks } from './link-states.ts';
 import type { PeerDirectory } from './members/peer-directory.ts';
 import { type RuleContext, selectHosts } from './rules/rule.ts';
 
-// With `--no-discovery` a peer dials only those that it lists. Peers that don't list each other talk through others, by choice.
+// With `--no-discovery` a peer dials only those that it lists.
+// Peers that don't list each other talk through others, by choice.
 
 /** For each peer, the peers with which it is not meant to have a direct link. A peer without any has no entry. */
 export type IndirectPeers = ReadonlyMap<HostAddress, ReadonlySet<HostAddress>>;
 
-/** Finds the pairs of peers of which neither dials the other. If both run and don't even see each other, their link is missing. */
+/**
+ * Finds the pairs of peers of which neither dials the other.
+ * If both run and don't even see each other, their link is missing.
+ */
 export const findIndirectPeers = (
   members: readonly HostState[],
   reported: ReadonlyMap<HostAddress, ReportedLinks>,
   directory: PeerDirectory,
 ): IndirectPeers => {
-  const selective = members.flatMap(({ peer: { address: id }, lastReport }) =>
+  const withoutDiscovery = members.flatMap(({ peer: { address: id }, lastReport }) =>
     lastReport?.report.hasNoDiscovery ? { id, links: reportedLinks(lastReport.report, id, directory) } : [],
   );
-  type End = (typeof selective)[number];
+  type End = (typeof withoutDiscovery)[number];
   const isIndirect = (a: End, b: End): boolean => {
     if (a === b || a.links.states.has(b.id) || b.links.states.has(a.id)) return false;
     return !reported.has(a.id) || !reported.has(b.id) || (a.links.sees.has(b.id) && b.links.sees.has(a.id));
   };
-  return new Map(
-    selective.flatMap((a) => {
-      const others = selective.filter((b) => isIndirect(a, b)).map(({ id }) => id);
-      return others.length === 0 ? [] : [[a.id, new Set(others)] as const];
-    }),
-  );
+  const indirect = new Map<HostAddress, ReadonlySet<HostAddress>>();
+  for (const peer of withoutDiscovery) {
+    const others = withoutDiscovery.filter((other) => isIndirect(peer, other)).map(({ id }) => id);
+    if (others.length > 0) indirect.set(peer.id, new Set(others));
+  }
+  return indirect;
 };
 
 const hasNoDiscovery = ({ report, facts }: Host): boolean =>

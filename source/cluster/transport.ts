@@ -36,8 +36,8 @@ export const linkEnds = memoize((view: Peers): readonly LinkEnd[] =>
 export const hasFastdp = ({ host }: PeerView): boolean => host.lastReport?.report.hasFastdp === true;
 
 /**
- * A link between two peers with fast datapath that uses sleeve at the end `from`. An end gives up fast datapath when no heartbeat
- * arrives. `isOneSided`: the other end still sends that way, and so in vain.
+ * A link between two peers with fast datapath that uses sleeve at the end `from`. An end gives up fast datapath
+ * when no heartbeat arrives. `isOneSided`: the other end still sends that way, and so in vain.
  */
 export type Fallback = LinkEnd & { readonly isOneSided: boolean };
 
@@ -57,11 +57,14 @@ export const fallbacks = memoize((view: Peers): readonly Fallback[] => {
 
 /** Returns what the log of an end's peer says about its change to sleeve; undefined if it was not read. */
 export const loggedFallback = ({ peers }: Peers, { from, to }: LinkEnd) => {
-  const [own, other] = [from, to].map((id) => peers.find((peer) => peer.id === id));
+  const own = peers.find(({ id }) => id === from);
+  const other = peers.find(({ id }) => id === to);
   return own && currentHost(own.host).facts?.path?.sleeveSince?.find(({ peer }) => peer === other?.name);
 };
 
-/** How long a new link may use sleeve before fast datapath is confirmed. `probe/bridge.sh` calls the same time recent. */
+/**
+ * How long a new link may use sleeve before fast datapath is confirmed. `probe/bridge.sh` calls the same time recent.
+ */
 const NEW_LINK: Millis = 15_000;
 
 /** Returns when each peer last got a link, if that was a moment ago. */
@@ -85,7 +88,9 @@ export const lastingFallbacks = memoize((view: Peers & Pick<ClusterView, 'memory
     // Only a link that has used fast datapath has left flows behind.
     if (hasStaleFlows(view, end)) return true;
     const logged = loggedFallback(view, end);
-    return logged ? !logged.isRecent : ![end.from, end.to].every((id) => view.memory.linkedAt.has(id));
+    if (logged) return !logged.isRecent;
+    const isNewLink = view.memory.linkedAt.has(end.from) && view.memory.linkedAt.has(end.to);
+    return !isNewLink;
   }),
 );
 
@@ -98,8 +103,9 @@ export type StaleFlows = {
 };
 
 /**
- * Returns the hosts whose running containers have stale flows. Weave deletes flows when its routes change, but not when a link
- * changes its transport, and a flow that is in use never expires. New containers get new flows, and so does a traffic test.
+ * Returns the hosts whose running containers have stale flows.
+ * Weave deletes flows when its routes change, but not when a link changes its transport, and a flow that is in use
+ * never expires. New containers get new flows, and so does a traffic test.
  * Where the ends disagree, packets are lost whatever the flows, so clearing them would not help.
  */
 export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
@@ -110,14 +116,15 @@ export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
     const id = ends[0].from;
     const peer = view.peers.find((one) => one.id === id);
     const { report, facts } = peer ? currentHost(peer.host) : {};
-    const names = facts?.path?.containerMacs;
-    const flows = (report?.flows ?? []).flatMap(({ mac, tunnels }) =>
-      names && !names.has(mac)
-        ? []
-        : ends.flatMap(({ to, address }) => (tunnels.includes(address) ? { to, mac } : [])),
-    );
+    const containersByMac = facts?.path?.containerMacs;
+    const flows = (report?.flows ?? []).flatMap(({ mac, tunnels }) => {
+      if (containersByMac && !containersByMac.has(mac)) return [];
+      return ends.filter(({ address }) => tunnels.includes(address)).map(({ to }) => ({ to, mac }));
+    });
     if (flows.length === 0) return [];
-    const containers = names ? [...new Set(flows.flatMap(({ mac }) => names.get(mac) ?? []))].sort() : null;
+    const containers = containersByMac
+      ? [...new Set(flows.flatMap(({ mac }) => containersByMac.get(mac) ?? []))].sort()
+      : null;
     return { id, to: [...new Set(flows.map(({ to }) => to))].sort(), containers };
   }),
 );

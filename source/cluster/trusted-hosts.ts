@@ -20,8 +20,8 @@ export const dropUntrustedAnswers = (hosts: readonly HostState[]) => {
 };
 
 /**
- * Discards a report if the host has said since that weave doesn't run. Any user of a host can listen on weave's port while
- * weave is stopped.
+ * Discards a report if the host has said since that weave doesn't run.
+ * Any user of a host can listen on weave's port while weave is stopped.
  */
 function withoutImpostor(state: HostState): HostState {
   const { poll, reading, since } = state;
@@ -33,12 +33,16 @@ function withoutImpostor(state: HostState): HostState {
   // Docker may run weave without an active unit.
   const needsUnit = facts !== null && unit?.load === 'loaded' && analyzeStartup(facts).mode !== 'ended';
   const runs = container ? isRunning(host) : !needsUnit || !['inactive', 'failed'].includes(unit.active);
-  if (runs || reading.at < Math.min(since ?? poll.at, poll.at - poll.took)) return state;
+  const isReadingOlder = reading.at < Math.min(since ?? poll.at, poll.at - poll.took);
+  if (runs || isReadingOlder) return state;
   const why = 'weave is stopped there, something else answers on its port';
   return { ...state, poll: { kind: 'garbled', at: poll.at, via: poll.via, why }, lastReport: null };
 }
 
-/** Discards all answers of a host that shares its machine with another entry: nobody knows which of the addresses is right. */
+/**
+ * Discards all answers of a host that shares its machine with another entry: nobody knows which of the addresses is
+ * right.
+ */
 function withoutAnswers(state: HostState): HostState {
   const text = 'Another entry of the config leads to the same machine.';
   const why = { kind: 'protocol', layer: 'ssh', text } as const;
@@ -51,19 +55,18 @@ const ownEntry = memoize((report: PeerReport) =>
 );
 
 /**
- * Returns values that no two machines share. Containers share the boot id of their kernel, so it counts only together with
- * the names of host and peer.
+ * Returns values that no two machines share.
+ * Containers share the boot id of their kernel, so it counts only together with the names of host and peer.
  */
 function identitiesOf(state: HostState): readonly string[] {
   const { report, facts } = currentHost(state);
   const itself = report && ownEntry(report);
   const name = state.lastReport?.report.name ?? '';
-  return [
-    ...(itself?.uid ? [`weave ${itself.uid}`] : []),
-    ...(facts?.bootId.known && facts.hostname
-      ? [`boot ${facts.bootId.value} ${facts.hostname} ${name}`]
-      : []),
-  ];
+  const identities: string[] = [];
+  if (itself?.uid) identities.push(`weave ${itself.uid}`);
+  if (facts?.bootId.known && facts.hostname)
+    identities.push(`boot ${facts.bootId.value} ${facts.hostname} ${name}`);
+  return identities;
 }
 
 function findDuplicates(hosts: readonly HostState[]): readonly (readonly HostAddress[])[] {

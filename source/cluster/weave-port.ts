@@ -6,11 +6,15 @@ import type { ClusterView } from './cluster-view.ts';
 type View = Pick<ClusterView, 'peers'> | undefined;
 
 /** Returns the port that weave is launched with on the members `ids`: the first that any of them sets, or else 6783. */
-export const findWeavePort = (view: View, ...ids: readonly HostAddress[]): number =>
-  (view?.peers ?? [])
-    .flatMap(({ id, host }) => (ids.includes(id) && host.lastReading ? host.lastReading.facts : []))
-    .map((facts) => Number(launchOption(facts, 'port') ?? launchVariable(facts, 'WEAVE_PORT')))
-    .find((port) => Number.isInteger(port) && port > 0 && port < 65_536) ?? DEFAULT_PORT;
+export const findWeavePort = (view: View, ...ids: readonly HostAddress[]): number => {
+  for (const { id, host } of view?.peers ?? []) {
+    if (!ids.includes(id) || !host.lastReading) continue;
+    const { facts } = host.lastReading;
+    const port = Number(launchOption(facts, 'port') ?? launchVariable(facts, 'WEAVE_PORT'));
+    if (Number.isInteger(port) && port > 0 && port < 65_536) return port;
+  }
+  return DEFAULT_PORT;
+};
 
 /**
  * Returns the port that weave will use on new `hosts` once they have a copy of the first member's environment file.

@@ -4,7 +4,10 @@ import type { ContainerMatch } from '../containers.ts';
 import type { DropSearch } from '../traffic/drop.ts';
 import type { ConnectionRequest } from './request.ts';
 
-/** How a lookup ends. `missing`: there is no such name. `failed`: the server answers with an error. `silent`: it doesn't answer. */
+/**
+ * How a lookup ends. `missing`: there is no such name. `failed`: the server answers with an error.
+ * `silent`: it doesn't answer.
+ */
 export const lookupResults = ['found', 'missing', 'failed', 'silent'] as const;
 
 /** The lookup of a name, as a container makes it. */
@@ -18,8 +21,8 @@ export type Lookup = {
 };
 
 /**
- * How an attempt to reach an address ends. `no-large`: it answered, but not to a large ping. In a test without a port, `open`,
- * `refused` and `lost` are the result of TCP after lost pings.
+ * How an attempt to reach an address ends. `no-large`: it answered, but not to a large ping.
+ * In a test without a port, `open`, `refused` and `lost` are the result of TCP after lost pings.
  */
 export const attemptResults = ['pinged', 'open', 'no-large', 'refused', 'lost', 'unknown'] as const;
 
@@ -48,7 +51,9 @@ export type Suspect = Attempt & {
 
 type Count = { readonly sent: number; readonly lost: number };
 
-/** How many packets to an address were lost. TCP connections are counted only after lost pings, in a test with a port. */
+/**
+ * How many packets to an address were lost. TCP connections are counted only after lost pings, in a test with a port.
+ */
 export type Loss = { readonly address: string; readonly pings: Count; readonly connections?: Count };
 
 /** All that a connection test has seen. `findings/connection/` draws the conclusion. */
@@ -58,7 +63,9 @@ export type ConnectionTest = {
   readonly notTested?: Message;
   readonly lookup?: Lookup;
   readonly attempts?: readonly Attempt[];
-  /** The addresses of the name that were not tried, because they are in other subnets, and the name has a nearer one. */
+  /**
+   * The addresses of the name that were not tried, because they are in other subnets, and the name has a nearer one.
+   */
   readonly farAddresses?: readonly string[];
   readonly losses?: readonly Loss[];
   readonly suspect?: Suspect;

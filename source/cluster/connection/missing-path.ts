@@ -20,12 +20,14 @@ export const whyHostsAreApart = (
     ({ reported }) =>
       reported && (reported.established.length === 0 || !ends.every(({ id }) => reported.sees.has(id))),
   );
-  return isApart
-    ? msg`Weave has no link between ${hostRef(from.host)} and ${hostRef(to.host)}, not even through other peers.`
-    : null;
+  if (!isApart) return null;
+  return msg`Weave has no link between ${hostRef(from.host)} and ${hostRef(to.host)}, not even through other peers.`;
 };
 
-/** Returns why no packet gets from a container to an address of the weave network, as far as the hosts show it; otherwise null. */
+/**
+ * Returns why no packet gets from a container to an address of the weave network, as far as the hosts show it;
+ * otherwise null.
+ */
 export const whyNoPath = (
   view: ClusterView,
   from: ContainerMatch,
@@ -33,9 +35,13 @@ export const whyNoPath = (
   to: ContainerMatch | undefined,
 ): Message | null => {
   const ends = to ? [from, to] : [from];
-  const cut = ends.find(({ container }) => container.isCutOff);
-  if (cut)
-    return msg`${cut.container.name} on ${hostRef(cut.host)} ${cut.container.method === null ? 'is detached from weave' : 'has a link that is down, or not on the bridge'}.`;
+  const cutOff = ends.find(({ container }) => container.isCutOff);
+  if (cutOff) {
+    const container = msg`${cutOff.container.name} on ${hostRef(cutOff.host)}`;
+    if (cutOff.container.method === null) return msg`${container} is detached from weave.`;
+    return msg`${container} has a link that is down, or not on the bridge.`;
+  }
+
   const { name, addresses } = from.container;
   if (addresses.length > 0 && !addresses.some((own) => rangesOverlap(own, address)))
     return `${name} has ${addresses.join(' and ')}, and ${address} is in another subnet. Weave keeps subnets apart.`;

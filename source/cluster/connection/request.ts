@@ -36,28 +36,28 @@ export const isPlainAddress = (word: string): boolean =>
 /** Parses `TO[:PORT]`. Throws UsageProblem if it is anything else. */
 export const parseTarget = (word: string): Target => {
   const [, name = '', port] = /^(\w[\w.-]{0,252})(?::([^:]*))?$/.exec(word.trim().toLowerCase()) ?? [];
-  if (
-    name === '' ||
-    name.includes('..') ||
-    (/^[\d.]+$/.test(name) && name.includes('.') && !isPlainAddress(name))
-  )
+  const looksLikeAddress = /^[\d.]+$/.test(name) && name.includes('.');
+  if (name === '' || name.includes('..') || (looksLikeAddress && !isPlainAddress(name)))
     throw new UsageProblem(
       `"${clean(word, 100)}" is no container, DNS name or IPv4 address. Write it as db or db:5432.`,
     );
-  if (port !== undefined && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
+  if (port === undefined) return { name, port: null };
+  const isValidPort = /^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535;
+  if (!isValidPort)
     throw new UsageProblem(`The port in "${clean(word, 100)}" must be a whole number from 1 to 65535.`);
-  return { name, port: port === undefined ? null : Number(port) };
+  return { name, port: Number(port) };
 };
 
 /** Formats a target as it is typed. */
 export const formatTarget = ({ name, port }: Target): string => (port === null ? name : `${name}:${port}`);
 
-const severalMatch = (view: ClusterView, word: string, matches: readonly ContainerMatch[]) => {
+const ambiguousNameProblem = (view: ClusterView, word: string, matches: readonly ContainerMatch[]) => {
   const choices = matches
     .slice(0, 8)
     .map(({ host, container }) => `${container.id} (${container.name} on ${displayName(view, host)})`);
+  const ending = matches.length > choices.length ? ', …' : '.';
   return new UsageProblem(
-    `${matches.length} containers match "${word}". Name one by its address or id: ${choices.join(', ')}${matches.length > 8 ? ', …' : '.'}`,
+    `${matches.length} containers match "${word}". Name one by its address or id: ${choices.join(', ')}${ending}`,
   );
 };
 
@@ -68,23 +68,24 @@ const exactMatches = ({ isExact, matches }: ContainerSearch): readonly Container
   return running.length > 0 ? running : matches;
 };
 
-/** Finds the one container that `word` names exactly, by preference on the host `near`. Throws UsageProblem if there is none, or several. */
+/**
+ * Finds the one container that `word` names exactly, by preference on the host `near`.
+ * Throws UsageProblem if there is none, or several.
+ */
 export const findSource = (view: ClusterView, word: string, near?: HostAddress): ContainerMatch => {
   const search = findContainers(view, clean(word, 300));
   const exact = exactMatches(search);
-  const [match, ...others] = exact.some(({ host }) => host === near)
-    ? exact.filter(({ host }) => host === near)
-    : exact;
-  if (match !== undefined && others.length > 0) throw severalMatch(view, search.query, [match, ...others]);
-  if (match !== undefined) return match;
+  const onNearHost = exact.filter(({ host }) => host === near);
+  const candidates = onNearHost.length > 0 ? onNearHost : exact;
+  if (candidates.length > 1) throw ambiguousNameProblem(view, search.query, candidates);
+  if (candidates[0] !== undefined) return candidates[0];
+
+  const adjective = search.unknown.length > 0 ? 'known' : 'running';
+  const sentences = [`No ${adjective} container on the weave network is called "${search.query}".`];
   const similar = search.matches.map(({ container }) => container.name);
-  throw new UsageProblem(
-    [
-      `No ${search.unknown.length > 0 ? 'known' : 'running'} container on the weave network is called "${search.query}".`,
-      ...(similar.length > 0 ? [`Similar: ${listNames(similar)}.`] : []),
-      ...describeSearchNotes(view, search),
-    ].join(' '),
-  );
+  if (similar.length > 0) sentences.push(`Similar: ${listNames(similar)}.`);
+  sentences.push(...describeSearchNotes(view, search));
+  throw new UsageProblem(sentences.join(' '));
 };
 
 /** Returns the one of `dnsNames` that a lookup of `name` means, with or without its domain. */
@@ -95,17 +96,19 @@ export const findDnsName = (dnsNames: readonly string[] | null, name: string): s
 export const findRemovedNames = ({ peers }: ClusterView, name: string) =>
   peers.flatMap(({ id, host }) => {
     const containers = currentContainers(host);
-    return (containers.known ? containers.value.attached : []).flatMap((container) => {
+    if (!containers.known) return [];
+    return containers.value.attached.flatMap((container) => {
       const dnsName = findDnsName(container.removedDnsNames, name);
       return dnsName === undefined ? [] : { host: id, container, dnsName };
     });
   });
 
-const isNear = ({ container }: ContainerMatch, address: string): boolean =>
+const sharesSubnet = ({ container }: ContainerMatch, address: string): boolean =>
   container.addresses.some((own) => rangesOverlap(own, address));
 
 /**
- * Decides how to reach a target. A name is looked up, as an application would, and an id stands for the address of its container.
+ * Decides how to reach a target.
+ * A name is looked up, as an application would, and an id stands for the address of its container.
  * Throws UsageProblem if several containers have the name, and weaveDNS doesn't.
  */
 export const planConnection = (
@@ -120,23 +123,23 @@ export const planConnection = (
     named.some(({ container }) => findDnsName(container.dnsNames, name)) ||
     findRemovedNames(view, name).length > 0;
   if (search.address !== null || isDnsName) return request;
-  if (named.length > 1 && search.isExact) throw severalMatch(view, name, named);
+  if (named.length > 1 && search.isExact) throw ambiguousNameProblem(view, name, named);
   const container = named[0]?.container;
-  const own = container?.addresses.find((one) => isNear(from, one)) ?? container?.addresses[0];
+  const own = container?.addresses.find((one) => sharesSubnet(from, one)) ?? container?.addresses[0];
   if (container === undefined || own === undefined) return request;
   const address = withoutPrefix(own);
   return name.startsWith(container.id) ? { ...request, address } : { ...request, fallbackAddress: address };
 };
 
 /**
- * Returns the addresses of a name that a client has no use for: those of containers in other subnets, if the name also has one in a
- * subnet of the client. Resolvers put that one first.
+ * Returns the addresses of a name that a client has no use for: those of containers in other subnets, if the name
+ * also has one in a subnet of the client. Resolvers put that one first.
  */
 export const findFarAddresses = (
   view: ClusterView,
   from: ContainerMatch,
   addresses: readonly string[],
 ): readonly string[] => {
-  if (!addresses.some((address) => isNear(from, address))) return [];
-  return addresses.filter((address) => !isNear(from, address) && holdersOf(view, address).length > 0);
+  if (!addresses.some((address) => sharesSubnet(from, address))) return [];
+  return addresses.filter((address) => !sharesSubnet(from, address) && holdersOf(view, address).length > 0);
 };

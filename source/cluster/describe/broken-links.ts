@@ -5,7 +5,10 @@ import type { ClusterView } from '../cluster-view.ts';
 import { renderForView } from './names.ts';
 import { displayName } from './peer-status.ts';
 
-/** Returns for each peer the peers to which one end reports no established link. Two peers without a report have no entry. */
+/**
+ * Returns for each peer the peers to which one end reports no established link.
+ * Two peers without a report have no entry.
+ */
 function brokenPairs({ peers }: ClusterView): Map<HostAddress, Set<HostAddress>> {
   const pairs = new Map(peers.map(({ id }) => [id, new Set<HostAddress>()]));
   for (const { id, reported, links, indirect } of peers) {
@@ -20,8 +23,8 @@ function brokenPairs({ peers }: ClusterView): Map<HostAddress, Set<HostAddress>>
 }
 
 /**
- * Returns sentences that name each pair of peers without a link once. The peer that lacks the most links comes first, so a
- * dead peer of a hundred is one sentence.
+ * Returns sentences that name each pair of peers without a link once.
+ * The peer that lacks the most links comes first, so a dead peer of a hundred is one sentence.
  */
 export const describeBrokenLinks = memoize((view: ClusterView): readonly string[] => {
   const pairs = brokenPairs(view);
@@ -31,6 +34,7 @@ export const describeBrokenLinks = memoize((view: ClusterView): readonly string[
     for (const other of others) pairs.get(other)?.delete(id);
     const lacking = view.peers.filter((peer) => others.has(peer.id));
     const isAlone = lacking.length > 1 && lacking.length === view.peers.length - 1;
-    return `${displayName(view, id)} has no link to ${isAlone ? 'any peer' : renderForView(view, listHosts(lacking))}.`;
+    const partners = isAlone ? 'any peer' : renderForView(view, listHosts(lacking));
+    return `${displayName(view, id)} has no link to ${partners}.`;
   });
 });

@@ -38,7 +38,10 @@ export type ConfigRow = {
 /** Returns the value of a setting on a host, for people; null if it is not known. */
 type ValueOf = (host: Host, view: ClusterView) => string | null | undefined;
 
-/** A setting. Without a `rule`, its values are compared as they are. A `value` that is a text says that the rule holds. */
+/**
+ * A setting. Without a `rule`, its values are compared as they are.
+ * A `value` that is a text says that the rule holds.
+ */
 type Setting = {
   readonly label: string;
   readonly mayDiffer?: true;
@@ -59,7 +62,9 @@ const peerList: ValueOf = ({ facts }, view) => {
   if (entries.length <= MAX_ENTRIES) return entries.join(' ');
   const names = entries.map((entry) => hostDisplayName(view, entry));
   const range = formatNameRange(names);
-  return `${plural(entries.length, 'entry', 'entries')}${range === names.join(' ') ? '' : `: ${range}`}`;
+  const count = plural(entries.length, 'entry', 'entries');
+  const isFolded = range !== names.join(' ');
+  return isFolded ? `${count}: ${range}` : count;
 };
 
 /** Lists the variables of the environment files and the launch options, without PEERS and the password. */
@@ -68,17 +73,16 @@ const settingsOf = memoize((facts: HostFacts): string => {
   const assignments = [...variables].flatMap(([name, { value, file }]) =>
     file && value !== '' && name !== 'WEAVE_PASSWORD' && !holders.includes(name) ? `${name}=${value}` : [],
   );
-  const flags = options.flatMap(({ option, value }) =>
-    option === null || option === 'password' ? [] : `--${option}${value === '' ? '' : `=${value}`}`,
-  );
+  const flags = options
+    .filter(({ option }) => option !== null && option !== 'password')
+    .map(({ option, value }) => (value === '' ? `--${option}` : `--${option}=${value}`));
   return [...assignments, ...flags].join(' ').replaceAll(REDACTED, '(hidden)') || 'none';
 });
 
 const rangeOf: ValueOf = ({ report }) => {
   const { range, defaultSubnet } = report?.ipam ?? {};
-  return (
-    range && (defaultSubnet && defaultSubnet !== range ? `${range}, default subnet ${defaultSubnet}` : range)
-  );
+  if (!range || !defaultSubnet || defaultSubnet === range) return range;
+  return `${range}, default subnet ${defaultSubnet}`;
 };
 
 const mtuOf: ValueOf = ({ facts }) => {
@@ -91,17 +95,17 @@ const dockerOf: ValueOf = ({ facts }) => {
   return typeof docker === 'string' ? docker : docker?.version;
 };
 
-const filesOf: ValueOf = ({ facts }) =>
-  facts &&
-  (analyzeStartup(facts)
-    .files.flatMap(({ name, state }) => (state === 'missing' ? [] : displayPath(name)))
-    .join(' ') ||
-    'none');
+const filesOf: ValueOf = ({ facts }) => {
+  if (!facts) return null;
+  const existing = analyzeStartup(facts).files.filter(({ state }) => state !== 'missing');
+  return existing.map(({ name }) => displayPath(name)).join(' ') || 'none';
+};
 
 const unitOf: ValueOf = ({ facts, unit }) => {
   if (unit?.load === 'not-found') return 'no unit';
   const dropIns = facts?.setup?.dropIns.length ?? 0;
-  return `${facts?.setup?.unit ?? 'weave.service'}${dropIns === 0 ? '' : `, with ${plural(dropIns, 'drop-in')}`}`;
+  const name = facts?.setup?.unit ?? 'weave.service';
+  return dropIns === 0 ? name : `${name}, with ${plural(dropIns, 'drop-in')}`;
 };
 
 const passwordOf: ValueOf = ({ facts }) =>

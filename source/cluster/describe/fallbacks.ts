@@ -39,24 +39,33 @@ export const groupStaleLinks = (view: Pick<ClusterView, 'peers'>): readonly Fall
   groupFallbacks(fallbacks(view).filter((end) => hasStaleFlows(view, end)));
 
 /** Returns the headline for the links of a host that use sleeve. */
-export const describeFallbacks = (host: HostAddress, partners: readonly HostAddress[]): Message =>
-  msg`The link${partners.length > 1 ? 's' : ''} of ${hostRef(host)} to ${listHosts(partners)} fell back to sleeve`;
+export const describeFallbacks = (host: HostAddress, partners: readonly HostAddress[]): Message => {
+  const links = partners.length > 1 ? 'links' : 'link';
+  return msg`The ${links} of ${hostRef(host)} to ${listHosts(partners)} fell back to sleeve`;
+};
 
 /** Returns how many bytes fast datapath adds to each packet of a container. */
 const fastdpOverhead = (isEncrypted: boolean): number => (isEncrypted ? 84 : 50);
 
 /**
- * Returns the largest MTU of fast datapath on a path where sleeve has measured `sleeveMtu`. Sleeve adds 62 bytes to each packet,
- * or 86 with encryption. ESP pads to a multiple of 4.
+ * Returns the largest MTU of fast datapath on a path where sleeve has measured `sleeveMtu`.
+ * Sleeve adds 62 bytes to each packet, or 86 with encryption. ESP pads to a multiple of 4.
  */
 const largestFastdpMtu = (sleeveMtu: number, isEncrypted: boolean): number => {
   const room = sleeveMtu + (isEncrypted ? 86 : 62) - fastdpOverhead(isEncrypted);
   return isEncrypted ? Math.floor(room / 4) * 4 : room;
 };
 
+/** Returns the advice to check by ping that the path of a link carries packets of `size` bytes. */
+const pathMtuAdvice = ({ from, address }: Fallback, size: number): Message => {
+  // The headers of IP and ICMP take 28 bytes.
+  const ping = `ping -c 3 -M do -s ${size - 28} ${address}`;
+  return msg`If that is open, check on ${hostRef(from)} that the path carries ${size} bytes:${commandLines([ping])}`;
+};
+
 /**
- * Returns the likely reason why these links don't use fast datapath, and its cure. Sleeve has measured the MTU of their path, but
- * it learns of a smaller one only when it carries large packets itself.
+ * Returns the likely reason why these links don't use fast datapath, and its cure.
+ * Sleeve has measured the MTU of their path, but it learns of a smaller one only when it carries large packets itself.
  */
 export const diagnoseFallback = (
   view: Pick<ClusterView, 'peers'>,
@@ -64,28 +73,29 @@ export const diagnoseFallback = (
 ): { readonly because: Message; readonly remedy: Message } => {
   const hosts = ends.flatMap(({ from, to }) => [from, to]);
   const isEncrypted = ends.some(({ transport }) => transport.isEncrypted);
-  const fits = largestFastdpMtu(
-    Math.min(...ends.flatMap(({ transport }) => transport.mtu ?? [])),
-    isEncrypted,
-  );
-  const mtu = Math.max(
-    0,
-    ...trafficPaths(view).flatMap((path) => (hosts.includes(path.id) && bridgeMtu(path)) || []),
-  );
-  if (fits < mtu)
+  const sleeveMtu = Math.min(...ends.flatMap(({ transport }) => transport.mtu ?? []));
+  const possibleMtu = largestFastdpMtu(sleeveMtu, isEncrypted);
+  const paths = trafficPaths(view).filter(({ id }) => hosts.includes(id));
+  const mtu = Math.max(0, ...paths.map((path) => bridgeMtu(path) || 0));
+  if (possibleMtu < mtu) {
+    const lowerMtu = consoleCommand('set', `WEAVE_MTU=${possibleMtu - (possibleMtu % 4)}`);
     return {
-      because: `The path between these hosts has room for an MTU of ${fits} inside weave, and fast datapath is set to ${mtu}.`,
-      remedy: msg`Raise the MTU of that path, or lower that of weave: ${consoleCommand('set', `WEAVE_MTU=${fits - (fits % 4)}`)}`,
+      because:
+        `The path between these hosts has room for an MTU of ${possibleMtu} inside weave, ` +
+        `and fast datapath is set to ${mtu}.`,
+      remedy: msg`Raise the MTU of that path, or lower that of weave: ${lowerMtu}`,
     };
-  const needed = `UDP port ${findWeavePort(view, ...hosts) + 1}${isEncrypted ? ' and ESP (IP protocol 50)' : ''}`;
+  }
+
+  const port = `UDP port ${findWeavePort(view, ...hosts) + 1}`;
+  const needed = isEncrypted ? `${port} and ESP (IP protocol 50)` : port;
+  const because =
+    "The heartbeats of fast datapath don't arrive. " +
+    `Something blocks ${needed}, or the MTU of the path has shrunk.`;
+  const openPort =
+    `Open ${needed} between these hosts, in both directions. ` +
+    'The links then return to fast datapath by themselves.';
   const end = ends.find(({ address }) => isIpv4(address));
-  const size = mtu + fastdpOverhead(isEncrypted);
-  const shrunk =
-    end &&
-    mtu > 0 &&
-    msg` If that is open, check on ${hostRef(end.from)} that the path carries ${size} bytes:${commandLines([`ping -c 3 -M do -s ${size - 28} ${end.address}`])}`;
-  return {
-    because: `The heartbeats of fast datapath don't arrive. Something blocks ${needed}, or the MTU of the path has shrunk.`,
-    remedy: msg`Open ${needed} between these hosts, in both directions. The links then return to fast datapath by themselves.${shrunk || ''}`,
-  };
+  if (end === undefined || mtu === 0) return { because, remedy: openPort };
+  return { because, remedy: msg`${openPort} ${pathMtuAdvice(end, mtu + fastdpOverhead(isEncrypted))}` };
 };

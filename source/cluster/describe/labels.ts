@@ -8,15 +8,15 @@ export const MAX_UNFOLDED_NAME = 4;
 
 type Hosts = Pick<ClusterView, 'peers' | 'outside'>;
 
-/** Returns what each host calls itself, or else its address. A spare gives way to a peer of the same name. */
+/** Returns the name of each host, or else its address. A host outside the cluster can't have the name of a peer. */
 const ownNames = ({ peers, outside }: Hosts): ReadonlyMap<HostAddress, string> => {
   const names = new Map(
     peers.map(({ id, nickname, host }) => [id, nickname || host.lastReading?.facts.hostname || id]),
   );
-  const ofPeers = new Set(names.values());
+  const peerNames = new Set(names.values());
   for (const { peer, lastReading } of outside) {
     const name = lastReading?.facts.hostname;
-    names.set(peer.address, name && !ofPeers.has(name) ? name : peer.address);
+    names.set(peer.address, name && !peerNames.has(name) ? name : peer.address);
   }
   return names;
 };
@@ -24,29 +24,28 @@ const ownNames = ({ peers, outside }: Hosts): ReadonlyMap<HostAddress, string> =
 /** Returns a label for each host. One that has no name of its own goes by its address. */
 const chooseLabels = (hosts: Hosts, names: ReadonlyMap<HostAddress, string>): HostLabels => {
   const holders = Map.groupBy(names.values(), (name) => name);
-  const unique = (id: HostAddress, name: string) => (holders.get(name)?.length === 1 ? name : id);
-  const short = shortNames([...names].map(([id, name]) => unique(id, name)).filter((name) => !isIp(name)));
-  // A label is an argument, too, so it must not be a word that already means another host.
-  const meanings = Map.groupBy(
-    allHosts(hosts).flatMap(({ peer: { address, host } }) =>
-      [address, host, names.get(address) ?? address]
-        .flatMap((word) => [word, shortName(word)])
-        .map((word) => ({ word, address })),
-    ),
-    ({ word }) => word,
+  const nameIfUnique = (id: HostAddress, name: string) => (holders.get(name)?.length === 1 ? name : id);
+  const short = shortNames(
+    [...names].map(([id, name]) => nameIfUnique(id, name)).filter((name) => !isIp(name)),
   );
+  // A label is an argument, too, so it must not be a word that already means another host.
+  const hostWords = allHosts(hosts).flatMap(({ peer: { address, host } }) => {
+    const words = [address, host, names.get(address) ?? address];
+    return words.flatMap((word) => [word, shortName(word)]).map((word) => ({ word, address }));
+  });
+  const hostsByWord = Map.groupBy(hostWords, ({ word }) => word);
   const labelOf = (id: HostAddress, name: string): string => {
-    const label = short.get(unique(id, name)) ?? id;
+    const label = short.get(nameIfUnique(id, name)) ?? id;
     const isTaken =
-      label === name ? names.has(label) : meanings.get(label)?.some(({ address }) => address !== id);
+      label === name ? names.has(label) : hostsByWord.get(label)?.some(({ address }) => address !== id);
     return isTaken ? id : label;
   };
   return new Map([...names].map(([id, name]) => [id, { name, label: labelOf(id, name) }]));
 };
 
 /**
- * Returns the labels of all hosts. With `isFrozen`, as while a plan or a change is open, every host that had a name keeps its
- * label from `before`, so that no question changes while a person reads it.
+ * Returns the labels of all hosts. With `isFrozen`, as while a plan or a change is open, every host that had a name
+ * keeps its label from `before`, so that no question changes while a person reads it.
  */
 export const hostLabels = (hosts: Hosts, before?: HostLabels, isFrozen = false): HostLabels => {
   const names = ownNames(hosts);
@@ -75,7 +74,10 @@ export const withLabels = (view: ClusterView): ClusterView => {
   return isSame ? view : { ...view, labels };
 };
 
-/** Returns the label of the one host with this name, as reports and logs have it. A former host is shortened like the others. */
+/**
+ * Returns the label of the one host with this name, as reports and logs have it.
+ * A former host is shortened like the others.
+ */
 export const labelOfName = ({ labels }: Pick<ClusterView, 'labels'>, name: string): string => {
   if (labels === undefined || isIp(name)) return name;
   const all = [...labels.values()];
@@ -86,5 +88,7 @@ export const labelOfName = ({ labels }: Pick<ClusterView, 'labels'>, name: strin
 };
 
 /** Returns the host that has this label, also in a view that shows none. */
-export const hostWithLabel = (view: ClusterView, word: string): HostAddress | undefined =>
-  [...(view.labels ?? hostLabels(view))].find(([, { label }]) => label === word)?.[0];
+export const hostWithLabel = (view: ClusterView, word: string): HostAddress | undefined => {
+  for (const [id, { label }] of view.labels ?? hostLabels(view)) if (label === word) return id;
+  return undefined;
+};

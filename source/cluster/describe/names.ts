@@ -61,7 +61,10 @@ export const formatHosts = (
   return isAll && folded.length > MAX_LIST_OF_ALL ? `all ${ids.length} peers` : folded;
 };
 
-/** Returns how messages are written for a cluster. A command gets a host's name only if it can be pasted and means no other host. */
+/**
+ * Returns how messages are written for a cluster.
+ * A command gets a host's name only if it can be pasted and means no other host.
+ */
 export const viewNames = memoize((view: ClusterView): Required<Names> => {
   const hosts = allHosts(view);
   const configs = hosts.map(({ peer }) => peer);
@@ -70,8 +73,9 @@ export const viewNames = memoize((view: ClusterView): Required<Names> => {
     hosts: (ids) => formatHosts(view, ids),
     argument: (id) => {
       const name = fullName(view, id);
-      const [only, other] = /^\w[\w.-]*$/.test(name) ? hostsNamed(name, configs, view) : [];
-      return only?.address === id && other === undefined ? name : id;
+      if (!/^\w[\w.-]*$/.test(name)) return id;
+      const matches = hostsNamed(name, configs, view);
+      return matches.length === 1 && matches[0]?.address === id ? name : id;
     },
     path: (on, path) =>
       pathOnHost(path, hosts.find(({ peer }) => peer.address === on)?.lastReading?.facts.setup?.root),
@@ -89,7 +93,10 @@ export const formatHostRange = (view: ClusterView, ids: readonly HostAddress[]):
   return range.includes(' ') ? formatHosts(view, ids) : range;
 };
 
-/** Returns a typed word for a printed command. A label gives way to the full name or the address, since a new host can change it. */
+/**
+ * Returns a typed word for a printed command.
+ * A label gives way to the full name or the address, since a new host can change it.
+ */
 export const lastingName = (view: ClusterView, word: string): string => {
   const id = hostWithLabel(view, word);
   return id === undefined || id === word ? word : viewNames(view).argument(id);

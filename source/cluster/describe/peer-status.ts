@@ -13,7 +13,7 @@ import { driftRules } from '../rules/consistency-rules.ts';
 import { isOnlySlow, timedOutReadings } from '../slow-hosts.ts';
 import { groupFailures } from '../traffic/failures.ts';
 import { changedSinceTest, hostsWithFault } from '../traffic/path-faults.ts';
-import { isDnsFailure, type PathFault } from '../traffic/traffic-test.ts';
+import { isDnsFailure } from '../traffic/traffic-test.ts';
 import { groupStaleLinks } from './fallbacks.ts';
 
 /** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
@@ -41,15 +41,17 @@ const displayNames = memoize((peers: readonly PeerView[]) => {
 });
 
 /**
- * Returns the label of a peer. In a view without labels that is its nickname. Its address is added if the nickname isn't unique, and
- * stands alone if there is none.
+ * Returns the label of a peer. In a view without labels that is its nickname.
+ * Its address is added if the nickname isn't unique, and stands alone if there is none.
  */
 export const displayName = (
   { peers, labels }: Pick<ClusterView, 'peers' | 'labels'>,
   id: HostAddress,
 ): string => labels?.get(id)?.label ?? displayNames(peers).get(id) ?? id;
 
-/** Returns the full name of any host: the nickname of a peer, otherwise its host name unless a peer has the same one. */
+/**
+ * Returns the full name of any host: the nickname of a peer, otherwise its host name unless a peer has the same one.
+ */
 export const fullName = (
   { peers, outside }: Pick<ClusterView, 'peers' | 'outside'>,
   id: HostAddress,
@@ -117,30 +119,37 @@ export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
   return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
-/** Returns, for the peers whose containers suffer as a whole, what they suffer in two words. A later entry wins. */
+/**
+ * Returns a short status for each peer whose containers all have a traffic problem.
+ * A later status overwrites an earlier one.
+ */
 const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, string> => {
-  const { traffic } = view;
-  const changed = new Set(changedSinceTest(view).map(({ id }) => id));
-  const shown = (fault: PathFault, text: string) =>
-    hostsWithFault(view, fault).map(({ id }) => [id, text] as const);
-  const tested = [
-    ...(traffic?.hosts ?? []).flatMap(({ id, dns, faults }) =>
-      isDnsFailure(dns) && faults.length === 0 ? [[id, 'no DNS'] as const] : [],
-    ),
-    ...(traffic ? groupFailures(traffic) : []).flatMap(({ hosts, partners, failure }) =>
-      partners ? [] : hosts.map((id) => [id, failure === 'none' ? 'cut off' : 'traffic fails'] as const),
-    ),
-  ];
-  return new Map([
-    ...shown('lookups', 'no DNS'),
-    ...groupStaleLinks(view).map(({ host }) => [host, 'traffic fails'] as const),
-    ...tested.filter(([id]) => !changed.has(id)),
-    ...shown('firewall', 'cut off'),
-    ...shown('bridge', 'cut off'),
-  ]);
+  const troubles = new Map<HostAddress, string>();
+  for (const { id } of hostsWithFault(view, 'lookups')) troubles.set(id, 'no DNS');
+  for (const { host } of groupStaleLinks(view)) troubles.set(host, 'traffic fails');
+
+  if (view.traffic) {
+    const changed = new Set(changedSinceTest(view).map(({ id }) => id));
+    const setFromTest = (id: HostAddress, text: string) => {
+      if (!changed.has(id)) troubles.set(id, text);
+    };
+    for (const { id, dns, faults } of view.traffic.hosts)
+      if (isDnsFailure(dns) && faults.length === 0) setFromTest(id, 'no DNS');
+    for (const { hosts, partners, failure } of groupFailures(view.traffic)) {
+      if (partners) continue;
+      for (const id of hosts) setFromTest(id, failure === 'none' ? 'cut off' : 'traffic fails');
+    }
+  }
+
+  for (const { id } of hostsWithFault(view, 'firewall')) troubles.set(id, 'cut off');
+  for (const { id } of hostsWithFault(view, 'bridge')) troubles.set(id, 'cut off');
+  return troubles;
 });
 
-/** Returns the status of a peer in a word or two, with its severity. A ready peer whose containers are cut off is shown as that. */
+/**
+ * Returns the status of a peer in a word or two, with its severity.
+ * A ready peer whose containers are cut off is shown as that.
+ */
 export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
   const status = peerStatus(peer, view);
   const trouble = status === 'ready' ? trafficTroubles(view).get(peer.id) : undefined;
@@ -151,14 +160,15 @@ export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
 export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
   view.peers.filter((peer) => peerStatus(peer, view) === 'stopped').map(({ id }) => id);
 
-/** Returns the name of the peer that a running change has stopped; null if there is none, or other peers are missing, too. */
+/**
+ * Returns the name of the peer that a running change has stopped; null if there is none, or other peers are
+ * missing, too.
+ */
 const stoppedByChange = ({ change, peers, labels, quorum }: ClusterView): string | null => {
   const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
-  return missing !== undefined &&
-    more.length === 0 &&
-    (change?.target === missing.id || change?.effect === 'restarts-all')
-    ? displayName({ peers, labels }, missing.id)
-    : null;
+  if (missing === undefined || more.length > 0) return null;
+  const isDueToChange = change?.target === missing.id || change?.effect === 'restarts-all';
+  return isDueToChange ? displayName({ peers, labels }, missing.id) : null;
 };
 
 /** The line about the quorum. Its `shortest` form doesn't say how many peers are needed. */
@@ -212,9 +222,14 @@ const describeFiles = ({ drift, host }: PeerView): StyledText => {
 
 const describeLinks = ({ links: { established, expected }, host: { poll }, seenBy }: PeerView): string => {
   if (expected === 0) return '-';
-  if (poll === null || loginWaitsFor(poll) !== undefined || (poll.kind !== 'report' && seenBy.length > 0))
-    return '?';
-  return poll.kind === 'report' ? `${established} of ${expected}` : 'none';
+  if (poll === null || loginWaitsFor(poll) !== undefined) return '?';
+  if (poll.kind === 'report') return `${established} of ${expected}`;
+  return seenBy.length > 0 ? '?' : 'none';
+};
+
+const describeShare = ({ share, phase }: PeerView['ipam']): string => {
+  if (share !== null) return formatPercent(share);
+  return phase === 'unknown' ? '?' : '-';
 };
 
 /** A row of the table of peers, on the screen and in `status`. */
@@ -241,7 +256,7 @@ export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
     name: isIp(id) && (ownName(peer) ?? id) === id ? '-' : name,
     address: isIp(listed) ? listed : id,
     links: describeLinks(peer),
-    share: ipam.share === null ? (ipam.phase === 'unknown' ? '?' : '-') : formatPercent(ipam.share),
+    share: describeShare(ipam),
     files: describeFiles(peer),
   };
 };

@@ -11,14 +11,18 @@ import { displayName, type StatusText, type StyledText } from './peer-status.ts'
 
 const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
 
-/** Returns the lines that say what `weave prime` waits for: a summary, then a line for each missing peer or other problem. A `short` form has no time in it. */
+/**
+ * Returns the lines that say what `weave prime` waits for: a summary, then a line for each missing peer or other
+ * problem. A `short` form has no time in it.
+ */
 export const describeElection = (view: ClusterView, election: Election): readonly StatusText[] => {
   const { peer, allocated, missing, pending, stopped, split } = election;
   if (split) return [styled('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
   const udp = pending.map((id) =>
     styled(
       'warning',
-      `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: prime works, container traffic doesn't. Open ${udpPorts(findWeavePort(view, id))}.`,
+      `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: ` +
+        `prime works, container traffic doesn't. Open ${udpPorts(findWeavePort(view, id))}.`,
     ),
   );
   if (allocated.agree.length > 0) return [describeAllocation(view, election), ...udp];
@@ -66,22 +70,20 @@ const describeAllocation = (view: ClusterView, election: Election): StyledText =
   const { agree, differ, without } = allocated;
   const names = (ids: readonly HostAddress[]) => formatHosts(view, ids);
   if (!done) {
-    const open = [
-      ...(without.length > 0 ? [`not yet on ${names(without)}`] : []),
-      ...(answers ? [] : [`${displayName(view, peer)} ${stopped ? 'is stopped' : "doesn't answer"}`]),
-      ...(differ.length > 0 ? [`different on ${names(differ)}`] : []),
-    ];
-    return styled(
-      open.length > 0 ? 'warning' : 'info',
-      [`Addresses are allocated on ${names(agree)}`, ...open].join(', '),
-    );
+    const gaps: string[] = [];
+    if (without.length > 0) gaps.push(`not yet on ${names(without)}`);
+    if (!answers) gaps.push(`${displayName(view, peer)} ${stopped ? 'is stopped' : "doesn't answer"}`);
+    if (differ.length > 0) gaps.push(`different on ${names(differ)}`);
+    const text = [`Addresses are allocated on ${names(agree)}`, ...gaps].join(', ');
+    return styled(gaps.length > 0 ? 'warning' : 'info', text);
   }
   const later = view.peers.length - agree.length;
   if (later === 0) return styled('good', `Addresses are allocated: all ${agree.length} peers agree`);
-  return styled(
-    'good',
-    `Addresses are allocated: ${agree.length === 1 ? `only ${names(agree)} answers` : `all ${agree.length} reachable peers agree`}. The other ${later === 1 ? 'one joins when it is' : `${later} join when they are`} up.`,
-  );
+  const present =
+    agree.length === 1 ? `only ${names(agree)} answers` : `all ${agree.length} reachable peers agree`;
+  const absent =
+    later === 1 ? 'The other one joins when it is up.' : `The other ${later} join when they are up.`;
+  return styled('good', `Addresses are allocated: ${present}. ${absent}`);
 };
 
 const quorumProblems = (view: ClusterView, election: Election): readonly StyledText[] => {
@@ -91,10 +93,10 @@ const quorumProblems = (view: ClusterView, election: Election): readonly StyledT
   const facts = view.peers.find(({ id }) => id === peer)?.host.lastReading?.facts;
   const wrong = findWrongQuorum(report, peer, view.quorum.mesh.configured, configuredConsensus(facts));
   const countedTwice = `${name} reports ${known} of ${quorum}, but counts restarted peers twice: ${up} are up`;
-  return [
-    ...(wrong ? [styled(wrong.isSmall ? 'critical' : 'warning', renderForView(view, wrong.text))] : []),
-    ...((known ?? 0) > up ? [styled('info', countedTwice)] : []),
-  ];
+  const problems: StyledText[] = [];
+  if (wrong) problems.push(styled(wrong.isSmall ? 'critical' : 'warning', renderForView(view, wrong.text)));
+  if ((known ?? 0) > up) problems.push(styled('info', countedTwice));
+  return problems;
 };
 
 const describePartition = (view: ClusterView, peer: HostAddress): readonly StyledText[] => {
@@ -134,20 +136,26 @@ const whyMissing = (
   const fault = faults.find(({ to }) => to === id);
   const twin = view.peers.find((one) => one.id !== id && one.name !== null && one.name === peer?.name);
   if (twin !== undefined || fault?.fault === 'name-collision')
-    return `${name} has the same peer name as ${twin ? displayName(view, twin.id) : 'another peer'}: one is a clone, and only one can join`;
+    return (
+      `${name} has the same peer name as ${twin ? displayName(view, twin.id) : 'another peer'}: ` +
+      'one is a clone, and only one can join'
+    );
   if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${formatFault(fault)}`;
-  const lists = (source: typeof poll, target: HostAddress) =>
+  const dials = (source: typeof poll, target: HostAddress) =>
     source?.kind === 'report' && source.report.targets.map(weaveEndpoint).includes(weaveEndpoint(target));
-  const own = view.peers.find((one) => one.id === elector)?.host.poll;
-  return own?.kind !== 'report' || lists(own, id) || lists(poll, elector)
+  const electorPoll = view.peers.find((one) => one.id === elector)?.host.poll;
+  return electorPoll?.kind !== 'report' || dials(electorPoll, id) || dials(poll, elector)
     ? `${name} runs, but is not connected to ${from} yet`
     : `${name} runs, but is not in PEERS of ${from}`;
 };
 
 const errorText = ({ info }: LinkFault): string => info.replace(/^dial tcp.*?: (?:connect: )?/, '');
 
-/** Formats the error of a link as `connection refused, next try 03:19`. The time is by the clock of the reporting host. */
+/**
+ * Formats the error of a link as `connection refused, next try 03:19`.
+ * The time is by the clock of the reporting host.
+ */
 const errorWithNextTry = (fault: LinkFault): string => {
   const time = /\b\d\d:\d\d\b/.exec(fault.retry ?? '')?.[0];
-  return `${errorText(fault)}${time === undefined ? '' : `, next try ${time}`}`;
+  return time === undefined ? errorText(fault) : `${errorText(fault)}, next try ${time}`;
 };

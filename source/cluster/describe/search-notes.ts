@@ -20,7 +20,10 @@ const describeExposed = ({ host, ip, isLost }: ExposedAddress): Message =>
     ? msg`Weave keeps ${ip} for weave expose on ${hostRef(host)}, but the host has lost that address.`
     : msg`${ip} is the address of the host ${hostRef(host)} itself, by weave expose.`;
 
-/** Returns what a table of matches doesn't show: what is wrong with them, who else has the name or address, and what was not searched. */
+/**
+ * Returns what a table of matches doesn't show: what is wrong with them, who else has the name or address, and what
+ * was not searched.
+ */
 export const describeSearchNotes = (view: ClusterView, search: ContainerSearch): readonly string[] => {
   const { query, matches, isExact } = search;
   const exposed = findExposed(view, query);

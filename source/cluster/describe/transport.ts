@@ -12,20 +12,22 @@ export const describeDatapath = memoize(({ connections }: PeerReport): string =>
   return others.length > 0 ? 'mixed' : first;
 });
 
-const formatTransport = ({ name, isEncrypted, mtu }: Transport): string =>
-  `${name}, ${isEncrypted ? '' : 'not '}encrypted${mtu === null ? '' : `, MTU ${mtu}`}`;
+const formatTransport = ({ name, isEncrypted, mtu }: Transport): string => {
+  const parts = [name, isEncrypted ? 'encrypted' : 'not encrypted'];
+  if (mtu !== null) parts.push(`MTU ${mtu}`);
+  return parts.join(', ');
+};
 
-/** Says how each end of each link carries traffic: first what most do, then the ends that differ. */
+/** Says how each end of each link carries traffic: first the ends that differ, then what all others do. */
 export const describeTransports = (view: Pick<ClusterView, 'peers'>): readonly Message[] => {
-  const [usual, ...others] = groupsBy(linkEnds(view), ({ transport }) => formatTransport(transport)).sort(
-    (a, b) => b.length - a.length,
-  );
+  const byTransport = groupsBy(linkEnds(view), ({ transport }) => formatTransport(transport));
+  const [usual, ...others] = byTransport.sort((a, b) => b.length - a.length);
   if (usual === undefined) return [];
-  const differing = others.map((same) => {
-    const ways = groupsBy(same, ({ from }) => from).map(
-      (own) => msg`${hostRef(own[0].from)} to ${listHosts(own.map(({ to }) => to).sort())}`,
+  const differing = others.map((group) => {
+    const directions = groupsBy(group, ({ from }) => from).map(
+      (ends) => msg`${hostRef(ends[0].from)} to ${listHosts(ends.map(({ to }) => to).sort())}`,
     );
-    return msg`${formatTransport(same[0].transport)}: from ${joinMessages(ways, ', from ')}.`;
+    return msg`${formatTransport(group[0].transport)}: from ${joinMessages(directions, ', from ')}.`;
   });
   return [
     ...differing,

@@ -7,12 +7,15 @@ function containerStart(host: HostState): number | null {
   const reading = currentReading(host);
   if (reading?.kind !== 'facts' || reading.skew === null) return null;
   const { container } = reading.facts;
-  const start =
-    container.known && container.value.status === 'running' && Date.parse(container.value.startedAt ?? '');
+  if (!container.known || container.value.status !== 'running') return null;
+  const start = Date.parse(container.value.startedAt ?? '');
   return start ? start - reading.skew : null;
 }
 
-/** Returns for how long weave has been running on a peer at the time `wall`; null if it doesn't run, or if that is not known. */
+/**
+ * Returns for how long weave has been running on a peer at the time `wall`; null if it doesn't run, or if that is
+ * not known.
+ */
 export function weaveUptime({ host }: PeerView, wall: number): Millis | null {
   if (currentReport(host) === null) return null;
   const last = currentUnitHistory(host)?.events.at(-1);

@@ -83,8 +83,8 @@ export type AddressOwner = { readonly id: string | null; readonly name: string; 
 /** Returns the peer whose range has this address, by the ring that most peers hold; null if there is none. */
 export const findAddressOwner = ({ space, peers }: ClusterView, address: string): AddressOwner | null => {
   const [number] = ipv4Range(address) ?? [];
-  const entry =
-    number !== undefined && rangesOverlap(address, space.range ?? '') ? entryAt(space, number) : undefined;
+  if (number === undefined || !rangesOverlap(address, space.range ?? '')) return null;
+  const entry = entryAt(space, number);
   if (entry === undefined) return null;
   const { owner: name, nickname } = entry;
   return { id: peers.find((peer) => peer.name === name)?.id ?? null, name, nickname };

@@ -10,9 +10,8 @@ export const isSubnetFull = (view: ClusterView, subnet: string | null): boolean 
   const range = subnet === null ? null : ipv4Range(subnet);
   if (subnet === null || range === null) return false;
   const [first, last] = range;
-  return (
-    [...addressHolders(view).keys()].filter((ip) => rangesOverlap(ip, subnet)).length >= last - first - 1
-  );
+  const used = [...addressHolders(view).keys()].filter((ip) => rangesOverlap(ip, subnet));
+  return used.length >= last - first - 1;
 };
 
 /** Returns a sentence for each subnet in which containers wait, with their names as far as they are known. */

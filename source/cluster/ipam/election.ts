@@ -12,7 +12,10 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { type LinkFault, reportedLinks } from '../link-states.ts';
 import { groupByOwnership, type HostReport } from './owners.ts';
 
-/** The state of `weave prime` on one peer, by its last report. Prime holds the election that first divides the addresses. */
+/**
+ * The state of `weave prime` on one peer, by its last report.
+ * Prime holds the election that first divides the addresses.
+ */
 export type Election = IpamStatus & {
   readonly peer: HostAddress;
   readonly report: PeerReport | null;
@@ -46,7 +49,10 @@ type Allocated = {
 export const isPrimeWaiting = ({ phase, stopped }: Pick<Election, 'phase' | 'stopped'>): boolean =>
   !stopped && (phase === 'awaiting-consensus' || phase === 'priming');
 
-/** Returns the peer on which prime waits; null if there is none. Of several, it takes the one that lacks the fewest peers. */
+/**
+ * Returns the peer on which prime waits; null if there is none.
+ * Of several, it takes the one that lacks the fewest peers.
+ */
 export const findPrimingPeer = ({ peers }: Pick<ClusterView, 'peers'>): HostAddress | null => {
   const lacks = ({ ipam }: PeerView) => (ipam.quorum ?? 0) - (ipam.known ?? 0);
   const [nearest] = peers
@@ -98,8 +104,8 @@ const groupByAllocation = memoize((view: ClusterView): Allocated => {
 });
 
 /**
- * The peers on which prime waits or waited, each with the time when it began. The time is null if prime has ended, or if it
- * began before this console started.
+ * The peers on which prime waits or waited, each with the time when it began.
+ * The time is null if prime has ended, or if it began before this console started.
  */
 export type PrimeWaits = ReadonlyMap<HostAddress, Millis | null>;
 
@@ -112,15 +118,18 @@ export const trackPrimeWaits = (
 ): PrimeWaits => {
   const isWaiting = ({ ipam: { phase }, state }: PeerView) =>
     isPrimeWaiting({ phase, stopped: state === 'stopped' });
-  return new Map(
-    view.peers.flatMap((peer) => {
-      const { id } = peer;
-      if (!isWaiting(peer)) return before.has(id) ? [[id, null]] : [];
-      const earlier = previous.peers.find((one) => one.id === id);
-      const hasBegun = earlier?.host.lastReport && !isWaiting(earlier);
-      return [[id, hasBegun ? now : (before.get(id) ?? null)]];
-    }),
-  );
+  const waits = new Map<HostAddress, Millis | null>();
+  for (const peer of view.peers) {
+    const { id } = peer;
+    if (!isWaiting(peer)) {
+      if (before.has(id)) waits.set(id, null);
+      continue;
+    }
+    const earlier = previous.peers.find((one) => one.id === id);
+    const hasJustBegun = earlier?.host.lastReport && !isWaiting(earlier);
+    waits.set(id, hasJustBegun ? now : (before.get(id) ?? null));
+  }
+  return waits;
 };
 
 /** Returns the peer that the prime screen shows: the chosen one, else the one that waits or waited, else the first. */
@@ -131,7 +140,9 @@ export const primeScreenPeer = (
 ): HostAddress | null =>
   chosen ?? findPrimingPeer(view) ?? [...waiting.keys()][0] ?? view.peers[0]?.id ?? null;
 
-/** Returns N of `--ipalloc-init consensus=N`; null if it isn't set. Weave then assumes N peers, whatever PEERS lists. */
+/**
+ * Returns N of `--ipalloc-init consensus=N`; null if it isn't set. Weave then assumes N peers, whatever PEERS lists.
+ */
 export const configuredConsensus = (facts: HostFacts | null | undefined): number | null => {
   const mode = launchOption(facts, 'ipalloc-init');
   const count = mode === null ? facts?.start.unitVariables.consensus : /^consensus=(\d+)$/.exec(mode)?.[1];
@@ -149,8 +160,8 @@ export type WrongQuorum = {
 };
 
 /**
- * Returns why prime on a peer needs the wrong number of peers; null if the number is right for `count` peers. When prime
- * begins, weave takes it from the list that it was started with: (entries without itself + 1) / 2 + 1.
+ * Returns why prime on a peer needs the wrong number of peers; null if the number is right for `count` peers.
+ * When prime begins, weave takes it from the list that it was started with: (entries without itself + 1) / 2 + 1.
  */
 export const findWrongQuorum = (
   { ipam, targets, connections }: PeerReport,
@@ -168,13 +179,13 @@ export const findWrongQuorum = (
   if (quorum === right || (isChosen && quorum <= count) || (ipam?.entries.length ?? 0) > 0) return null;
   const isSmall = quorum < right;
   const entries = `${isSmall ? 'only ' : ''}${targets.length} ${targets.length === 1 ? 'entry' : 'entries'}`;
-  const because = isChosen
-    ? `it has --ipalloc-init consensus=${consensus}`
-    : listed !== count
-      ? `its PEERS has ${entries}`
-      : isSmall || quorum !== majorityOf(count + 1)
-        ? 'its list of peers was another one when prime began'
-        : 'it counted its own address as another peer';
+  const findCause = (): string => {
+    if (isChosen) return `it has --ipalloc-init consensus=${consensus}`;
+    if (listed !== count) return `its PEERS has ${entries}`;
+    if (!isSmall && quorum === majorityOf(count + 1)) return 'it counted its own address as another peer';
+    return 'its list of peers was another one when prime began';
+  };
+  const because = findCause();
   const remedy =
     listed === count && !isChosen
       ? 'Restart weave there, prime again.'

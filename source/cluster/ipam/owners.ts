@@ -74,8 +74,8 @@ const ownersText = memoize((report: PeerReport): string =>
 );
 
 /**
- * Groups the reports by who they say owns the addresses, or only the range at `token`. `sides` are the groups that agree,
- * largest first. `without` are the reports that have no ring.
+ * Groups the reports by who they say owns the addresses, or only the range at `token`.
+ * `sides` are the groups that agree, largest first. `without` are the reports that have no ring.
  */
 export const groupByOwnership = (reports: readonly HostReport[], token?: string) => {
   const ownership = ({ report }: HostReport) =>
@@ -128,6 +128,8 @@ export function findUnknownPeers(
 
 /** Describes an unknown peer, as in `h8 (5a:ad:67:9d:75:62, 10.0.0.18, owns 50% of the addresses)`. */
 export function describeUnknownPeer({ name, nickname, address, share }: UnknownPeer): string {
-  const owns = share > 0 ? `owns ${Math.max(1, Math.round(share * 100))}% of the addresses` : null;
-  return `${nickname || 'a peer'} (${[name, address, owns].filter((word) => word !== null).join(', ')})`;
+  const details: string[] = [name];
+  if (address !== null) details.push(address);
+  if (share > 0) details.push(`owns ${Math.max(1, Math.round(share * 100))}% of the addresses`);
+  return `${nickname || 'a peer'} (${details.join(', ')})`;
 }

@@ -7,21 +7,28 @@ import type { AddressSpace } from './ring.ts';
 import { isProvenConflict } from './ring-conflicts.ts';
 
 /**
- * Returns the cluster-wide state of the election that `weave prime` holds to divide the addresses. If several peers wait
- * for a quorum, the figures are those of the one that lacks the fewest peers.
+ * Returns the cluster-wide state of the election that `weave prime` holds to divide the addresses.
+ * If several peers wait for a quorum, the figures are those of the one that lacks the fewest peers.
  */
 export function ipamConsensus(
   peers: readonly PeerView[],
   space: AddressSpace,
   isSplit: boolean,
 ): IpamConsensus {
-  const only = (phase: IpamConsensus['phase']): IpamConsensus => ({ phase, quorum: null, known: null });
-  if (peers.every(({ ipam }) => ipam.phase === 'unknown' || ipam.phase === 'absent')) return only('unknown');
-  if (isSplit) return only('split');
-  if (space.rings.length > 0) return only('ready');
+  const withoutCounts = (phase: IpamConsensus['phase']): IpamConsensus => ({
+    phase,
+    quorum: null,
+    known: null,
+  });
+  if (peers.every(({ ipam }) => ipam.phase === 'unknown' || ipam.phase === 'absent'))
+    return withoutCounts('unknown');
+  if (isSplit) return withoutCounts('split');
+  if (space.rings.length > 0) return withoutCounts('ready');
   const elected = findPrimingPeer({ peers });
   const { phase, quorum = null, known = null } = peers.find(({ id }) => id === elected)?.ipam ?? {};
-  return phase === 'awaiting-consensus' || phase === 'priming' ? { phase, quorum, known } : only('idle');
+  return phase === 'awaiting-consensus' || phase === 'priming'
+    ? { phase, quorum, known }
+    : withoutCounts('idle');
 }
 
 /** The headline for a proven address conflict. */
@@ -40,65 +47,68 @@ export const describeAddressConflict = (view: ClusterView): string | null => {
 };
 
 /**
- * Returns the count of linked peers for people. While a peer is replaced, the new host counts as soon as it is linked, and
- * from then on the old one counts only while it is linked, too. For checks the members stay the same until the change is over.
+ * Returns the count of linked peers for people.
+ * While a peer is replaced, the new host counts as soon as it is linked, and from then on the old one counts only
+ * while it is linked, too. For checks the members stay the same until the change is over.
  */
 export function shownMajority({ quorum: { mesh }, change, outside, peers }: ClusterView): MeshMajority {
-  const next = outside.find(
+  const newHost = outside.find(
     ({ peer }) => change?.effect === 'removes' && change.newHosts?.includes(peer.address),
   );
-  const report = next && currentReport(next);
+  const report = newHost && currentReport(newHost);
   if (!report) return mesh;
   const [group = []] = mesh.cliques;
   const staying = peers.filter(({ id }) => id !== change?.target && group.includes(id));
   const links = linkedPeerNames(report);
   if (!staying.every(({ name }) => name !== null && links.has(name))) return mesh;
-  const old = peers.find(({ id }) => id === change?.target);
+  const replaced = peers.find(({ id }) => id === change?.target);
   const connected = mesh.connected + 1;
-  const configured = mesh.configured + (old && !group.includes(old.id) ? 0 : 1);
+  const configured = mesh.configured + (replaced && !group.includes(replaced.id) ? 0 : 1);
   const majority = majorityOf(configured);
-  return {
-    ...mesh,
-    connected,
-    configured,
-    majority,
-    ...(connected >= majority && { majorityState: 'held' }),
-  };
+  const majorityState = connected >= majority ? 'held' : mesh.majorityState;
+  return { ...mesh, connected, configured, majority, majorityState };
 }
 
-/** Counts the non-members that have a link to a group. It goes by links, since weave lists a lost peer for some seconds. */
-const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): number => {
+/**
+ * Counts the non-members that have a link to a group.
+ * It goes by links, since weave lists a lost peer for some seconds.
+ */
+const countLinkedNonMembers = (group: readonly string[], peers: readonly PeerView[]): number => {
   const members = new Set(peers.map(({ name }) => name));
-  const reports = peers.flatMap(({ id, host }) => (group.includes(id) && currentReport(host)) || []);
-  return new Set(
-    reports.flatMap((report) => [...linkedPeerNames(report)]).filter((name) => !members.has(name)),
-  ).size;
+  const reports = peers
+    .filter(({ id }) => group.includes(id))
+    .flatMap(({ host }) => currentReport(host) ?? []);
+  const linked = reports.flatMap((report) => [...linkedPeerNames(report)]);
+  return new Set(linked.filter((name) => !members.has(name))).size;
 };
 
 /**
- * Works out whether a majority of the peers see each other. `notInConfig` is the number of peers that only PEERS names. A
- * peer without a report may see others that don't report either, unless weave is stopped there.
+ * Works out whether a majority of the peers see each other. `notInConfig` is the number of peers that only PEERS
+ * names. A peer without a report may see others that don't report either, unless weave is stopped there.
  */
 export function meshMajority(
   peers: readonly PeerView[],
   cliques: readonly (readonly string[])[],
   notInConfig: number,
 ): MeshMajority {
-  const strangers = cliques.map(
-    (group) => notInConfig && Math.min(notInConfig, strangersSeenBy(group, peers)),
+  const nonMembers = cliques.map((group) =>
+    notInConfig === 0 ? 0 : Math.min(notInConfig, countLinkedNonMembers(group, peers)),
   );
-  const connected = Math.max(0, ...cliques.map((group, at) => group.length + (strangers[at] ?? 0)));
+  const connected = Math.max(0, ...cliques.map((group, at) => group.length + (nonMembers[at] ?? 0)));
   const configured = peers.length + notInConfig;
   const majority = majorityOf(configured);
   const answering = peers.filter(({ reported }) => reported !== null).length;
   const placed = new Set(cliques.flat());
-  const open = peers.filter(
+  const unplaced = peers.filter(
     ({ id, reported, state }) => reported === null && state !== 'stopped' && !placed.has(id),
   );
-  const most = Math.max(
-    connected + open.filter(({ seenBy }) => seenBy.length > 0).length,
-    open.length + notInConfig - Math.max(0, ...strangers),
+  // The unplaced peers may belong to the largest group, or form a group of their own.
+  const largestPossibleGroup = Math.max(
+    connected + unplaced.filter(({ seenBy }) => seenBy.length > 0).length,
+    unplaced.length + notInConfig - Math.max(0, ...nonMembers),
   );
-  const majorityState = connected >= majority ? 'held' : most < majority ? 'lost' : 'unknown';
+  let majorityState: MeshMajority['majorityState'] = 'unknown';
+  if (connected >= majority) majorityState = 'held';
+  else if (largestPossibleGroup < majority) majorityState = 'lost';
   return { configured, connected, majority, cliques, answering, majorityState };
 }

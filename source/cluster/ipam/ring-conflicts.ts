@@ -65,23 +65,31 @@ export function findRingConflicts(
     return start;
   };
   // Peers gossip whether the config here has them or not.
-  const seen = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
-  const lag = maxGossipTime(Math.max(given.hosts.length, ...seen));
-  const all = { ...given, lag, since, isFirstView: before === undefined };
+  const peerCounts = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
+  const lag = maxGossipTime(Math.max(given.hosts.length, ...peerCounts));
+  const comparison = { ...given, lag, since, isFirstView: before === undefined };
   const conflicts = clusters
     .filter(({ length }) => length > 1)
     .flatMap((rings) => {
       const agreeOnOwners = rings.every(({ entries }) =>
         differOnlyInVersions(entries, rings[0]?.entries ?? []),
       );
-      const owned = agreeOnOwners ? [] : [...findDoubleOwners(rings, all), ...findClaimedRanges(rings, all)];
-      const tokens = new Set(owned.map(({ token }) => token));
-      return [...owned, ...findStuckRanges(rings, all).filter(({ token }) => !tokens.has(token))];
+      const ownerConflicts = agreeOnOwners
+        ? []
+        : [...findDoubleOwners(rings, comparison), ...findClaimedRanges(rings, comparison)];
+      const tokens = new Set(ownerConflicts.map(({ token }) => token));
+      return [
+        ...ownerConflicts,
+        ...findStuckRanges(rings, comparison).filter(({ token }) => !tokens.has(token)),
+      ];
     });
   return { conflicts, differences };
 }
 
-/** Finds ranges that have two owners in one version. That happens if both sides of a partition ran rmpeer for one peer. */
+/**
+ * Finds ranges that have two owners in one version.
+ * That happens if both sides of a partition ran rmpeer for one peer.
+ */
 function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparison): RingConflict[] {
   const first = new Map<string, { readonly ring: RingVersion; readonly owner: PeerName }>();
   const found = new Map<string, RingConflict>();
@@ -99,7 +107,10 @@ function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparis
   return [...found.values()];
 }
 
-/** Finds ranges whose owner doesn't know that it lost them: rmpeer was run for a live peer, or a removed peer runs again. */
+/**
+ * Finds ranges whose owner doesn't know that it lost them: rmpeer was run for a live peer, or a removed peer runs
+ * again.
+ */
 function findClaimedRanges(
   rings: readonly RingVersion[],
   { hosts, directory, since, isFirstView, now, lag }: Comparison,
@@ -114,12 +125,12 @@ function findClaimedRanges(
       if (theirs === undefined || theirs.owner === owner || theirs.version <= version) continue;
       const start = since(`claimed ${token} ${owner}`);
       const certain = pollStart > start;
-      const taker = directory.byRef({ name: theirs.owner, nickname: '' });
+      const newOwner = directory.byRef({ name: theirs.owner, nickname: '' });
       // While a range changes hands, both owners report it as theirs for a few ms only.
-      const bothOwn = taker !== null && other.observers.includes(taker);
+      const bothOwn = newOwner !== null && other.observers.includes(newOwner);
       const isLikely = theirs.version - version >= TAKEOVER_VERSION_STEP - 1 || bothOwn;
       if (!certain && !(isFirstView && isLikely)) continue;
-      const peers = taker === null ? [id] : [id, taker];
+      const peers = newOwner === null ? [id] : [id, newOwner];
       return [
         { token, kind: 'claimed', certain, lasts: now - start >= lag, peers, owners: [owner, theirs.owner] },
       ];
@@ -138,21 +149,23 @@ function findClaimedRanges(
 
 const staleEntryKey = memoize(({ token, owner, version }: RingEntry) => `stuck ${token} ${owner} ${version}`);
 
-/** Finds old data that gossip fails to update. It compares only peers that see each other, since a partition may last. */
+/**
+ * Finds old data that gossip fails to update. It compares only peers that see each other, since a partition may last.
+ */
 function findStuckRanges(
   rings: readonly RingVersion[],
   { groups, now, since, lag }: Comparison,
 ): RingConflict[] {
   return groups.flatMap((group) => {
-    const held = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
-    if (held.length < 2) return [];
+    const groupRings = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
+    if (groupRings.length < 2) return [];
     const newest = new Map<string, RingEntry>();
-    for (const { entries } of held)
+    for (const { entries } of groupRings)
       for (const entry of entries)
         if (entry.version > (newest.get(entry.token)?.version ?? -1)) newest.set(entry.token, entry);
     const stuck: RingConflict[] = [];
     const ranges = [...newest.values()];
-    for (const ring of held) {
+    for (const ring of groupRings) {
       for (let at = 0; at < ranges.length; at++) {
         const { token, owner, version } = ranges[at] as RingEntry;
         // Mostly all rings have the same ranges, and so need no index.

@@ -65,11 +65,14 @@ export function readAddressSpace(all: readonly HostReport[]): AddressSpace {
         const known = entries.filter((_, at) => held.some(({ ipam }) => ipam.entries[at]?.known));
         return { observers, entries, shares: computeShares(entries, known) };
       })
-      .sort((a, b) => b.observers.length - a.observers.length || ringAge(b.entries) - ringAge(a.entries)),
+      .sort(
+        (a, b) => b.observers.length - a.observers.length || versionSum(b.entries) - versionSum(a.entries),
+      ),
   };
 }
 
-const ringAge = memoize((entries: readonly RingEntry[]): number =>
+/** Returns a number that grows with every update of a ring. */
+const versionSum = memoize((entries: readonly RingEntry[]): number =>
   entries.reduce((sum, { version }) => sum + version, 0),
 );
 
@@ -101,8 +104,9 @@ const indexByToken = memoize(
 );
 
 /**
- * Whether two rings come from different elections: they share no owner, and their peers don't see each other. Both sides of a
- * partition may have removed the other, so weave must say so, or they must differ in a range that nobody took over.
+ * Whether two rings come from different elections: they share no owner, and their peers don't see each other.
+ * Both sides of a partition may have removed the other, so weave must say so, or they must differ in a range that
+ * nobody took over.
  */
 const wereSeededApart = (
   a: RingVersion,
@@ -113,25 +117,25 @@ const wereSeededApart = (
   if (a.shares.some(({ name }) => ownersOf(b).has(name))) return false;
   const sideOf = ({ observers }: RingVersion) =>
     groups.filter((group) => observers.some((id) => group.includes(id))).flat();
-  const sides = [sideOf(a), sideOf(b)] as const;
-  if (sides[0].some((id) => sides[1].includes(id))) return false;
-  return (
-    faults.some(
-      ({ fault, from, to }) =>
-        fault === 'seeded-apart' && sides.every((side) => side.some((id) => id === from || id === to)),
-    ) ||
-    [...a.entries, ...b.entries].every(({ version }) => version < TAKEOVER_VERSION_STEP) ||
-    a.entries.some(
-      ({ token, version }) =>
-        Math.max(version, entriesByToken(b).get(token)?.version ?? TAKEOVER_VERSION_STEP) <
-        TAKEOVER_VERSION_STEP,
-    )
+  const sideA = sideOf(a);
+  const sideB = sideOf(b);
+  if (sideA.some((id) => sideB.includes(id))) return false;
+
+  const isBetweenSides = ({ from, to }: LinkFault) =>
+    [sideA, sideB].every((side) => side.some((id) => id === from || id === to));
+  if (faults.some((link) => link.fault === 'seeded-apart' && isBetweenSides(link))) return true;
+
+  const wasNeverTakenOver = (entry: RingEntry | undefined) =>
+    entry !== undefined && entry.version < TAKEOVER_VERSION_STEP;
+  if (a.entries.every(wasNeverTakenOver) && b.entries.every(wasNeverTakenOver)) return true;
+  return a.entries.some(
+    (entry) => wasNeverTakenOver(entry) && wasNeverTakenOver(entriesByToken(b).get(entry.token)),
   );
 };
 
 /**
- * Groups the versions of the ring by the election that they come from. Normally there is one group: several mean separate
- * clusters, which can never merge.
+ * Groups the versions of the ring by the election that they come from.
+ * Normally there is one group: several mean separate clusters, which can never merge.
  */
 export function separateClusters(
   rings: readonly RingVersion[],

@@ -21,24 +21,29 @@ const shareAnOwner = (a: readonly HostReport[], b: readonly HostReport[]): boole
 };
 
 /**
- * Groups the reports by the election that their ring comes from. Rings of one election share an owner. So does the ring of
- * a peer that lost its data and started alone, but weave refuses the links to that one.
+ * Groups the reports by the election that their ring comes from. Rings of one election share an owner.
+ * So does the ring of a peer that lost its data and started alone, but weave refuses the links to that one.
  */
 const groupByElection = ({ reports, faults }: SplitView): readonly (readonly HostReport[])[] => {
   const refusals = faults.filter(({ fault }) => fault === 'seeded-apart');
-  const belongTogether = (a: readonly HostReport[], b: readonly HostReport[]): boolean =>
-    shareAnOwner(a, b) &&
-    !refusals.some(({ from, to }) => [a, b].every((side) => side.some(({ id }) => id === from || id === to)));
+  const isRefused = (a: readonly HostReport[], b: readonly HostReport[]): boolean =>
+    refusals.some(({ from, to }) => {
+      const isEnd = ({ id }: HostReport) => id === from || id === to;
+      return a.some(isEnd) && b.some(isEnd);
+    });
   const groups: HostReport[][] = [];
   for (const agreeing of groupByOwnership(reports).sides) {
-    const own = groups.find((group) => belongTogether(group, agreeing));
+    const own = groups.find((group) => shareAnOwner(group, agreeing) && !isRefused(group, agreeing));
     if (own) own.push(...agreeing);
     else groups.push([...agreeing]);
   }
   return groups;
 };
 
-/** Returns the side of a peer without a report: the only one that sees it or, if weave is stopped there, has it as an owner. */
+/**
+ * Returns the side of a peer without a report: the only one that sees it or, if weave is stopped there, has it as
+ * an owner.
+ */
 const sideOfSilentPeer = (
   { seenBy, state, name }: PeerView,
   groups: readonly (readonly HostReport[])[],

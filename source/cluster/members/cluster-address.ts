@@ -35,7 +35,10 @@ export const findAddressIn = (network: string, view: ClusterView, id: HostAddres
   return onlyOneOf(ips.includes(id) ? [id] : ips, [network]);
 };
 
-/** Finds the address of a new host where PEERS is empty, as on a single peer. Nothing then says which shared network is meant. */
+/**
+ * Finds the address of a new host where PEERS is empty, as on a single peer.
+ * Nothing then says which shared network is meant.
+ */
 const findAddressWithoutList = (view: ClusterView, id: HostAddress): ClusterAddress => {
   const { otherSubnets } = findPeerNetwork(view);
   const shared = ownAddressesOf(view, id)?.filter(({ subnet }) => otherSubnets.includes(subnet)) ?? [];
@@ -43,7 +46,9 @@ const findAddressWithoutList = (view: ClusterView, id: HostAddress): ClusterAddr
   return hasChoice ? { kind: 'several', ips: shared.map(({ ip }) => ip) } : { kind: 'as-named' };
 };
 
-/** Finds the address of a new host on the peers' network. `members` may have resolved the name by which it was named. */
+/**
+ * Finds the address of a new host on the peers' network. `members` may have resolved the name by which it was named.
+ */
 export const findClusterAddress = (
   view: ClusterView,
   host: HostConfig,

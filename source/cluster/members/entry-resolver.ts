@@ -48,10 +48,12 @@ const namesOf = ({ peer, poll, lastReport, lastReading }: HostState): readonly s
 const portsOf = (host: HostState): readonly string[] => {
   const facts = host.lastReading?.facts;
   const port = facts && (launchOption(facts, 'port') ?? launchVariable(facts, 'WEAVE_PORT'));
-  return [...selfConnectionAddresses(host).map(portSuffix), ...(port ? [`:${port}`] : [])];
+  const ports = selfConnectionAddresses(host).map(portSuffix);
+  if (port) ports.push(`:${port}`);
+  return ports;
 };
 
-/** Returns a test of whether a statement is new. Each host reports on every other one, and nearly all say the same. */
+/** Returns a test of whether a key has another value than last time. It spares work: most hosts report the same. */
 const createRepeatFilter = () => {
   const last = new Map<string, string>();
   return (about: string, value: string): boolean => {
@@ -75,6 +77,7 @@ const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
   );
 });
 
+/** Indexes the hosts by every address and name that an entry of PEERS may use for them. */
 const buildIndexes = memoize((hosts: readonly HostState[]) => {
   const configured = indexBy(hosts, ({ peer }) => [peer.address]);
   const own = indexBy(hosts, (host) => [
@@ -93,30 +96,35 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
     indexByDialledAddress(hosts).get(word) ??
     assigned.get(word) ??
     inferred.get(word);
-  const answers: (readonly [entry: string, ip: string, on: HostAddress])[] = [];
+  const answers: { entry: string; ip: string; resolvedOn: HostAddress }[] = [];
   const isNew = createRepeatFilter();
   for (const { peer, lastReading } of hosts)
     for (const [entry, ip] of Object.entries(lastReading?.facts.file.resolved ?? {}))
-      if (isNew(entry, ip) || LOOPBACK.includes(ip)) answers.push([entry, ip, peer.address]);
+      if (isNew(entry, ip) || LOOPBACK.includes(ip)) answers.push({ entry, ip, resolvedOn: peer.address });
   return {
     ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
     byAddress,
+    // The hosts by the names that resolve to them. A name that resolves to loopback means the host that looked it up.
     resolved: buildIndex(
-      answers.map(([entry, ip, on]) => [entry, byAddress(ip) ?? (LOOPBACK.includes(ip) ? on : null)]),
+      answers.map(({ entry, ip, resolvedOn }) => [
+        entry,
+        byAddress(ip) ?? (LOOPBACK.includes(ip) ? resolvedOn : null),
+      ]),
     ),
+    // The hosts by the addresses that their names resolve to.
     resolvedTo: buildIndex(
-      answers.map(([entry, ip]) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
+      answers.map(({ entry, ip }) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
     ),
     // `db1.other.example` is not our db1 if it resolves to another address.
-    strangers: new Set(answers.flatMap(([entry, ip]) => (byAddress(ip) ? [] : hostPart(entry)))),
+    strangers: new Set(answers.filter(({ ip }) => !byAddress(ip)).map(({ entry }) => hostPart(entry))),
     names: indexBy(hosts, namesOf),
     shortNames: indexBy(hosts, (host) => namesOf(host).map(shortName)),
   };
 });
 
 /**
- * Returns the function that finds the host for an entry of PEERS. The address that an entry resolves to counts before the
- * names that hosts give themselves.
+ * Returns the function that finds the host for an entry of PEERS.
+ * The address that an entry resolves to counts before the names that hosts give themselves.
  */
 export const createEntryResolver = (hosts: readonly HostState[]): EntryResolver => {
   const found = new Map<string, HostAddress | null>(hosts.map(({ peer }) => [peer.address, peer.address]));
@@ -142,7 +150,9 @@ export const createEntryResolver = (hosts: readonly HostState[]): EntryResolver 
 
 const listKey = memoize((list: readonly string[]): string => list.toSorted().join('\n'));
 
-/** Caches a function of a list of peers, whatever their order. Most hosts have the same list, so it is read only once. */
+/**
+ * Caches a function of a list of peers, whatever their order. Most hosts have the same list, so it is read only once.
+ */
 export const memoizeByList = <Result>(read: (list: readonly string[]) => Result): typeof read => {
   const known = new Map<string, Result>();
   return (list) => {

@@ -15,8 +15,9 @@ const accountForAllPeers = (hosts: readonly HostState[]): boolean => {
 };
 
 /**
- * Finds the hosts that only outdated lists still name, as that of a peer that was down during a removal. Most `lists` lack such a
- * host, and it has no weave data. If it can't be read, it must neither be linked nor own addresses.
+ * Finds the hosts that only outdated lists still name, as that of a peer that was down during a removal.
+ * Most `lists` lack such a host, and it has no weave data.
+ * If it can't be read, it must neither be linked nor own addresses.
  */
 export const findFormerPeers = (
   hosts: readonly HostState[],

@@ -11,7 +11,7 @@ export const describeJoining = (view: ClusterView): string | null => {
   const hosts = view.outside.filter(({ peer }) => addedHosts(view.change).includes(peer.address));
   if (hosts.length === 0) return null;
   const names = hosts.map(({ peer }) =>
-    (hosts.length === 1 ? nameWithAddress : hostDisplayName)(view, peer.address),
+    hosts.length === 1 ? nameWithAddress(view, peer.address) : hostDisplayName(view, peer.address),
   );
   const links = hosts
     .map(currentReport)

@@ -54,41 +54,49 @@ export const listEntryFor = (
 export const withListPort = (view: ClusterView, address: string): string =>
   address + (mostCommon(view.peers.map(({ id }) => portSuffix(listEntryFor(view, id)))) ?? '');
 
+/** Returns the names or addresses of a new host that have the style of the existing `entries`. */
+const entriesInListStyle = (
+  view: ClusterView,
+  { address, host }: HostConfig,
+  entries: readonly string[],
+): readonly string[] => {
+  // This is false if most entries are IP addresses, and empty if most are names without a domain.
+  const domain = mostCommon(entries.map((entry) => !isIp(entry) && hostPart(entry).replace(/^[^.]*/, '')));
+  if (typeof domain === 'string') {
+    const hostname = view.outside.find(({ peer }) => peer.address === address)?.lastReading?.facts.hostname;
+    const names = [address, hostname ?? '', host].filter((name) => name !== '' && !isIp(name));
+    return names.map((name) => shortName(hostPart(name)) + domain);
+  }
+  if (isIp(address) || !isIp(host)) return [];
+  // SSH may use another network than weave does.
+  const listsSshAddresses = view.peers.some(
+    (peer) => hostPart(listEntryFor(view, peer.id)) === peer.host.peer.host,
+  );
+  return listsSshAddresses ? [host] : [];
+};
+
 /** Returns the entries by which PEERS could name a new host. Those most like the existing entries come first. */
 export const possibleEntries = (
   view: ClusterView,
-  { address, host }: HostConfig,
+  target: HostConfig,
   inCluster: ClusterAddress = { kind: 'as-named' },
 ): readonly string[] => {
+  const { address, host } = target;
   const listed = entriesByHost(view).get(address);
   if (listed !== undefined) return [listed];
+
   const entries = view.peers.map(({ id }) => listEntryFor(view, id));
-  const domain = mostCommon(entries.map((entry) => !isIp(entry) && hostPart(entry).replace(/^[^.]*/, '')));
-  const hostname = view.outside.find(({ peer }) => peer.address === address)?.lastReading?.facts.hostname;
-  // SSH may use another network than weave does.
-  const isSshAddress =
-    isIp(host) && view.peers.some((peer) => hostPart(listEntryFor(view, peer.id)) === peer.host.peer.host);
-  const inListStyle =
-    typeof domain === 'string'
-      ? [address, hostname, host].flatMap((name) =>
-          name && !isIp(name) ? shortName(hostPart(name)) + domain : [],
-        )
-      : isSshAddress && !isIp(address)
-        ? [host]
-        : [];
+  const words = [...entriesInListStyle(view, target, entries), address];
+  if (!isIp(address) && !isLoopback(host)) words.push(host);
+  words.push(...possibleIps(inCluster));
   const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
-  const words = [
-    ...inListStyle,
-    address,
-    ...(isIp(address) || isLoopback(host) ? [] : [host]),
-    ...possibleIps(inCluster),
-  ];
   return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
 };
 
 /**
- * Chooses the entry in PEERS for a new host: the first of `possibleEntries` that works on all hosts, or else its address. A
- * name must resolve on all members to the host's address in the cluster. If that is not known, a name of the config is trusted.
+ * Chooses the entry in PEERS for a new host: the first of `possibleEntries` that works on all hosts, or else its
+ * address. A name must resolve on all members to the host's address in the cluster.
+ * If that is not known, a name of the config is trusted.
  */
 export const chooseNewEntry = (
   view: ClusterView,
@@ -100,18 +108,21 @@ export const chooseNewEntry = (
   const possible = possibleEntries(view, target, inCluster);
   const given = inCluster.kind === 'found' ? [inCluster.ip] : [target.address, target.host].map(hostPart);
   const isGiven = (entry: string): boolean => given.includes(hostPart(entry));
-  const leadsThere = (entry: string, { file: { resolved } }: HostFacts): boolean => {
+  const resolvesToTarget = (entry: string, { file: { resolved } }: HostFacts): boolean => {
     const ip = resolved[entry];
     return (
       ip !== undefined && (isGiven(ip) || possible.some((other) => isGiven(other) && resolved[other] === ip))
     );
   };
-  const works = (entry: string): boolean =>
-    [own, ...members].every((facts) => facts?.resolves.get(entry) !== false) &&
-    (isGiven(entry) || (members.length > 0 && members.every((facts) => leadsThere(entry, facts))));
-  return (
-    possible.find(works) ?? (inCluster.kind === 'found' ? withListPort(view, inCluster.ip) : target.address)
-  );
+  const works = (entry: string): boolean => {
+    const failsToResolve = [own, ...members].some((facts) => facts?.resolves.get(entry) === false);
+    if (failsToResolve) return false;
+    if (isGiven(entry)) return true;
+    return members.length > 0 && members.every((facts) => resolvesToTarget(entry, facts));
+  };
+  const working = possible.find(works);
+  if (working !== undefined) return working;
+  return inCluster.kind === 'found' ? withListPort(view, inCluster.ip) : target.address;
 };
 
 /**

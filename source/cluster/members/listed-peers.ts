@@ -19,11 +19,14 @@ const ipOf = (entry: string, { resolved }: ListedMembers): string | null => {
   return ip === undefined || isLoopback(ip) ? null : ip;
 };
 
-/** Returns what a host knows of the other members that it lists, from its own links and from those that the peers tell of. */
+/**
+ * Returns what a host knows of the other members that it lists, from its own links and from those that the peers
+ * tell of.
+ */
 export const describeListedPeers = (host: HostState, listed: ListedMembers): readonly ListedPeer[] => {
   const { connections = [], peers = [] } = host.lastReport?.report ?? {};
   const links = [
-    ...peers.flatMap(({ links: told }) => told?.filter(({ outbound }) => outbound) ?? []),
+    ...peers.flatMap((peer) => peer.links?.filter(({ outbound }) => outbound) ?? []),
     ...connections.flatMap((row) => (isLive(row) && row.peer ? { ...row.peer, address: row.address } : [])),
   ];
   const peerAt = new Map(links.map((link) => [hostPart(link.address), link]));
@@ -34,13 +37,17 @@ export const describeListedPeers = (host: HostState, listed: ListedMembers): rea
       const link = ip === null ? undefined : peerAt.get(ip);
       return { entry, ip, name: link?.name ?? null, nickname: link?.nickname ?? null };
     });
+  // If just one peer has no link, and just one owner of addresses is unreachable, they are likely the same.
   const unlinked = others.filter(({ name }) => name === null);
   const [owner, ...more] = findUnreachableOwners(currentReports([host]));
   if (unlinked.length !== 1 || owner === undefined || more.length > 0) return others;
   return others.map((peer) => (peer.name === null ? { ...peer, nickname: owner.nickname } : peer));
 };
 
-/** Returns the IP addresses at which the other members may reach this host: that of its entry, and those in a subnet with them. */
+/**
+ * Returns the IP addresses at which the other members may reach this host: that of its entry, and those in a subnet
+ * with them.
+ */
 export const ownClusterAddresses = (host: HostState, listed: ListedMembers): readonly string[] => {
   const others = listed.members.flatMap((entry) =>
     entry === listed.itself ? [] : (ipOf(entry, listed) ?? []),

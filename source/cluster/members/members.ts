@@ -21,14 +21,19 @@ const everRan = (host: HostState): boolean => {
   );
 };
 
-/** Whether the cluster is still to be created: most hosts were read, and none shows a weave report, container or volume. */
+/**
+ * Whether the cluster is still to be created: most hosts were read, and none shows a weave report, container or volume.
+ */
 export const isFresh = (hosts: readonly HostState[]): boolean =>
   hosts.filter(({ reading }) => reading?.kind === 'facts').length >= majorityOf(hosts.length) &&
   !hosts.some(everRan);
 
-/** Returns PEERS of a host if `inFiles` is set and PEERS is known, or else the targets of its running weave. */
-const peerListOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
-  (inFiles ? launchPeers(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
+/** Returns the addresses that the running weave of a host dials. */
+const targetsOf = (host: HostState): readonly string[] | null => currentReport(host)?.targets ?? null;
+
+/** Returns PEERS of a host if it is known, or else the targets of its running weave. */
+const peerListOf = (host: HostState): readonly string[] | null =>
+  launchPeers(host.lastReading?.facts) ?? targetsOf(host);
 
 /**
  * Returns the hosts to which a member's weave has an established connection. A host that the config has only by name is
@@ -41,7 +46,8 @@ export const linkedHosts = (
 ): ReadonlySet<HostAddress> =>
   new Set(
     hosts
-      .flatMap((host) => (members.has(host.peer.address) && currentReport(host)?.connections) || [])
+      .filter(({ peer }) => members.has(peer.address))
+      .flatMap((host) => currentReport(host)?.connections ?? [])
       .filter(({ state }) => state === 'established')
       .flatMap(({ address, peer }) => hostOf(hostPart(address)) ?? (peer && hostOf(peer.nickname)) ?? []),
   );
@@ -58,31 +64,37 @@ const unreadLinkedHosts = (
   return unread.filter((id) => linked.has(id));
 };
 
-/** Whether most running hosts have the same list, with or without themselves. If not, weave finds its peers by discovery. */
+/**
+ * Whether most running hosts have the same list, with or without themselves.
+ * If not, weave finds its peers by discovery.
+ */
 const isUniform = (hosts: readonly HostState[], hostOf: EntryResolver): boolean => {
   const named = memoizeByList(
     (list) => new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry))),
   );
   const textOf = memoize((ids: ReadonlySet<string>) => [...ids].sort().join(' '));
   const lists = hosts.filter(runsWeave).flatMap((host) => {
-    const list = peerListOf(host, true);
+    const list = peerListOf(host);
     if (list === null) return [];
     const ids = named(list);
     return textOf(ids.has(host.peer.address) ? ids : new Set(ids).add(host.peer.address));
   });
-  return (
-    (groupsBy(lists, String).sort(largestFirst)[0]?.length ?? 0) >= majorityOf(lists.length) ||
-    lists.length === 0
-  );
+  const [commonest] = groupsBy(lists, (text) => text).sort(largestFirst);
+  return commonest === undefined || commonest.length >= majorityOf(lists.length);
 };
 
-/** Returns `members`, plus those of `hosts` that a member's report lists as a link, a known peer or an owner of addresses. */
+/**
+ * Returns `members`, plus those of `hosts` that a member's report lists as a link, a known peer or an owner of
+ * addresses.
+ */
 const withMeshPeers = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
   members: ReadonlySet<HostAddress>,
 ): ReadonlySet<HostAddress> => {
-  const reports = hosts.flatMap((host) => (members.has(host.peer.address) && currentReport(host)) || []);
+  const reports = hosts
+    .filter(({ peer }) => members.has(peer.address))
+    .flatMap((host) => currentReport(host) ?? []);
   const names = new Set(reports.flatMap(({ peers }) => peers.map(({ name }) => name)));
   const owners = new Set(reports.flatMap(({ ipam }) => ipam?.entries.map(({ nickname }) => nickname) ?? []));
   const isPeer = ({ peer, lastReport, lastReading }: HostState) => {
@@ -95,6 +107,24 @@ const withMeshPeers = (
   return new Set([...members, ...known, ...unreadLinkedHosts(hosts, hostOf, members)]);
 };
 
+/** Returns the hosts that these lists of peers name; null if an entry could mean any host. */
+const resolveLists = (
+  lists: readonly (readonly string[])[],
+  hostOf: EntryResolver,
+): Set<HostAddress> | null => {
+  const distinctLists = new Set(lists.map(memoizeByList((list) => list)));
+  const entries = [...new Set([...distinctLists].flat())];
+  // An unknown name may be any host. So may an unknown address, if no entry is an address of the config.
+  const usesConfigAddresses = entries.some((entry) => hostOf(entry) === entry);
+  const hosts = new Set<HostAddress>();
+  for (const entry of entries) {
+    const id = hostOf(entry);
+    if (id !== null) hosts.add(id);
+    else if (!isIp(entry) || !usesConfigAddresses) return null;
+  }
+  return hosts;
+};
+
 /** Returns the members according to the lists of the hosts; null if no host has a list, or if an entry is ambiguous. */
 const listedHosts = (
   hosts: readonly HostState[],
@@ -105,22 +135,21 @@ const listedHosts = (
   const inFiles = hosts.some(({ lastReading }) => launchPeers(lastReading?.facts)?.length);
   const lists = hosts.flatMap((host) => {
     const id = host.peer.address;
-    const list = removed.some(({ address }) => address === id) ? null : peerListOf(host, inFiles);
+    if (removed.some(({ address }) => address === id)) return [];
+    const list = inFiles ? peerListOf(host) : targetsOf(host);
     return list?.length ? [{ id, list, runs: runsWeave(host) }] : [];
   });
   const running = lists.filter(({ runs }) => runs);
+  const trusted = running.length >= majorityOf(lists.length) ? running : lists;
   // The file of a removed host still names the host itself, so only running hosts count for themselves.
-  const counted = (running.length >= majorityOf(lists.length) ? running : lists).map(({ id, list, runs }) =>
+  const counted = trusted.map(({ id, list, runs }) =>
     runs ? list : list.filter((entry) => hostOf(entry) !== id),
   );
-  const entries = new Set([...new Set(counted.map(memoizeByList((list) => list)))].flat());
-  const known = new Map([...entries].map((entry) => [entry, hostOf(entry)]));
-  // An unknown name may be any host. So may an unknown address, if no entry is an address of the config.
-  const byAddress = [...known].some(([entry, id]) => entry === id);
-  const isClear = [...known].every(([entry, id]) => id !== null || (isIp(entry) && byAddress));
-  const members = new Set([...known.values()].filter((id) => id !== null));
+  const members = resolveLists(counted, hostOf);
+  if (members === null) return null;
   for (const id of findFormerPeers(hosts, hostOf, counted)) members.delete(id);
-  if (members.size === 0 || !isClear) return null;
+  if (members.size === 0) return null;
+
   const present = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
   // All listed hosts may be down. Then only the hosts that list them can tell who else is a peer.
   const witnesses = new Set([...members, ...running.map(({ id }) => id)]);
@@ -133,8 +162,9 @@ const listedHosts = (
 };
 
 /**
- * Finds the members of the cluster: the hosts that the files of the peers list. Without readable lists it takes the last
- * known members, or else all hosts that may run weave. `known` is what to pass as `before` next time; null for a guess.
+ * Finds the members of the cluster: the hosts that the files of the peers list.
+ * Without readable lists it takes the last known members, or else all hosts that may run weave.
+ * `known` is what to pass as `before` next time; null for a guess.
  */
 export const findMembers = (
   hosts: readonly HostState[],
@@ -145,7 +175,7 @@ export const findMembers = (
 ): { readonly members: ReadonlySet<HostAddress>; readonly known: ReadonlySet<HostAddress> | null } => {
   const listed = listedHosts(hosts, hostOf, removed) ?? before;
   if (listed === null) {
-    const likely = hosts.filter((host) => peerListOf(host, true)?.length !== 0 || everRan(host));
+    const likely = hosts.filter((host) => peerListOf(host)?.length !== 0 || everRan(host));
     return { members: new Set(likely.map(({ peer }) => peer.address)), known: null };
   }
   const known = new Set(listed);
@@ -174,12 +204,10 @@ export const hostsForChange = (
 ): readonly HostConfig[] => {
   if (selection === 'new') return hosts;
   const members = new Set(view.peers.map(({ id }) => id));
+  const mayBeLinked = (id: HostAddress) =>
+    !view.elsewhere.has(id) && !view.removed.some(({ address }) => address === id);
   const present = allHosts(view).filter(
-    ({ peer: { address: id } }) =>
-      members.has(id) ||
-      (selection === 'linked' &&
-        !view.elsewhere.has(id) &&
-        !view.removed.some(({ address }) => address === id)),
+    ({ peer }) => members.has(peer.address) || (selection === 'linked' && mayBeLinked(peer.address)),
   );
   const ids =
     present.length > members.size ? withMeshPeers(present, createEntryResolver(present), members) : members;
@@ -187,8 +215,8 @@ export const hostsForChange = (
 };
 
 /**
- * Returns the hosts that count towards the majority for the maintenance lock: the members, and every other entry in their
- * PEERS, even if the config lacks it.
+ * Returns the hosts that count towards the majority for the maintenance lock: the members, and every other entry in
+ * their PEERS, even if the config lacks it.
  */
 export const lockMembers = (view: ClusterView): readonly HostAddress[] => {
   const hostOf = createEntryResolver(allHosts(view));
@@ -213,11 +241,11 @@ const unlistedLinks = ({ lastReport, lastReading }: HostState, entries: readonly
   const words = new Set(
     [...entries, ...resolved].flatMap((entry) => [hostPart(entry), shortName(hostPart(entry))]),
   );
-  return (lastReport?.report.connections ?? []).flatMap(({ state, address, peer }) =>
-    state === 'established' && peer && !words.has(hostPart(address)) && !words.has(shortName(peer.nickname))
-      ? hostPart(address)
-      : [],
-  );
+  return (lastReport?.report.connections ?? []).flatMap(({ state, address, peer }) => {
+    if (state !== 'established' || !peer) return [];
+    const isListed = words.has(hostPart(address)) || words.has(shortName(peer.nickname));
+    return isListed ? [] : hostPart(address);
+  });
 };
 
 /**
@@ -228,9 +256,8 @@ export const listedMembers = (host: HostState): ListedMembers | null => {
   const id = host.peer.address;
   const { lastReport, lastReading } = host;
   const own = launchPeers(lastReading?.facts);
-  const list = (own?.length ? own : (lastReport?.report.targets ?? [])).map((entry) =>
-    entry.replace(/:\d+$/, ''),
-  );
+  const entries = own?.length ? own : (lastReport?.report.targets ?? []);
+  const list = entries.map((entry) => entry.replace(/:\d+$/, ''));
   const hostOf = createEntryResolver([host]);
   const itself = list.find((entry) => hostOf(entry) === id) ?? null;
   // A peer may connect from another address than the listed one, so links count only if the list is too short.
@@ -238,7 +265,8 @@ export const listedMembers = (host: HostState): ListedMembers | null => {
   const members = [...new Set([...list, ...(isShort ? unlistedLinks(host, list) : [])])];
   if (members.length === 0) return null;
   const resolved = lastReading?.facts.file.resolved ?? {};
-  // A running weave meets itself if it is in its own list. Otherwise the list is without its own address, which weave allows.
+  // A running weave meets itself if it is in its own list.
+  // Otherwise the list is without its own address, which weave allows.
   return itself === null && lastReport !== null
     ? { members: [...members, id].sort(compareNumerically), itself: id, resolved }
     : { members: members.sort(compareNumerically), itself, resolved };

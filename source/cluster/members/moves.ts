@@ -12,7 +12,7 @@ import {
   type PeerRef,
   ringEntries,
 } from '../../weave/peer-report.ts';
-import { allHosts, type ClusterView } from '../cluster-view.ts';
+import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
 import type { HostReport } from '../ipam/owners.ts';
 import { createEntryResolver } from './entry-resolver.ts';
 
@@ -30,7 +30,9 @@ export type Move = {
 /** The errors that mean that nothing answers at an address. With any other error, a weave answers there. */
 const NO_ANSWER: readonly (ConnectionFault | null)[] = [null, 'no-route', 'timeout', 'refused'];
 
-/** Returns the addresses in PEERS of a host, without ports. If PEERS is not known, these are the targets of its weave. */
+/**
+ * Returns the addresses in PEERS of a host, without ports. If PEERS is not known, these are the targets of its weave.
+ */
 export const listedAddresses = (host: HostState): readonly string[] =>
   (launchPeers(currentHost(host).facts) ?? currentReport(host)?.targets ?? []).map(hostPart);
 
@@ -63,9 +65,21 @@ const linkedPeers = ({ reports }: ClusterView) => {
   return [...found.values()];
 };
 
+/** Whether the host of a member seems to have left the address `from`, at which no weave answers. */
+const hasLeftAddress = (member: PeerView, from: string, reports: readonly HostReport[]): boolean => {
+  const answers = member.reported !== null;
+  if (member.id !== from) return answers;
+  if (member.state === 'silent') return true;
+  // SSH may take another way to the host. A firewall mostly causes a timeout, and an unused address has no route.
+  const hasNoRoute = reports.some(({ report }) =>
+    report.connections.some(({ address, fault }) => fault === 'no-route' && hostPart(address) === from),
+  );
+  return answers && hasNoRoute;
+};
+
 /**
- * Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another. It
- * finds none while a change with a target host runs.
+ * Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another.
+ * It finds none while a change with a target host runs.
  */
 export const findMoves = memoize((view: ClusterView): readonly Move[] => {
   const { peers, outside, reports, removed, change, faults } = view;
@@ -75,32 +89,31 @@ export const findMoves = memoize((view: ClusterView): readonly Move[] => {
   const linked = linkedPeers(view).filter(({ name }) => !removed.some((mark) => mark.name === name));
   const hostOf = createEntryResolver(allHosts(view));
   const spareNamed = (name: PeerName) => outside.find((host) => currentReport(host)?.name === name);
-  // A peer from the time before its move owns addresses or has its old address in its own PEERS. A newcomer mostly doesn't.
-  const isOld = (name: PeerName, spare = spareNamed(name)): boolean =>
+  // A peer from the time before its move owns addresses or has its old address in its own PEERS.
+  // A newcomer mostly doesn't.
+  const wasPeerBefore = (name: PeerName, spare = spareNamed(name)): boolean =>
     reports.some(({ report }) => ringEntries(report).some(({ owner }) => owner === name)) ||
     (spare !== undefined && dead.some((address) => listedAddresses(spare).includes(address)));
-  const strangers = linked.filter((peer) => directory.byRef(peer) === null && isOld(peer.name));
+  const unknownPeers = linked.filter((peer) => directory.byRef(peer) === null && wasPeerBefore(peer.name));
   const hasLostOwner = view.space.rings.some(({ shares }) => shares.some(({ known }) => !known));
   return dead.flatMap((from): Move[] => {
     const member = peers.find(({ id }) => id === hostOf(from));
     if (member?.name) {
-      const now = linked.find(({ name }) => name === member.name && !directory.shared.has(name));
-      // SSH may take another way to the host. A firewall mostly causes a timeout, and an unused address has no route.
-      const hasNoRoute = reports.some(({ report }) =>
-        report.connections.some(({ address, fault }) => fault === 'no-route' && hostPart(address) === from),
-      );
-      const answers = member.reported !== null;
-      const isAway = member.id === from ? member.state === 'silent' || (answers && hasNoRoute) : answers;
-      return now && isAway ? [{ ...now, host: member.id, from, isSure: true }] : [];
+      const moved = linked.find(({ name }) => name === member.name && !directory.shared.has(name));
+      if (!moved || !hasLeftAddress(member, from, reports)) return [];
+      return [{ ...moved, host: member.id, from, isSure: true }];
     }
-    const [now, ...more] = strangers;
-    if (now === undefined || more.length > 0 || dead.length > 1 || hasLostOwner) return [];
+
+    // Without the member's peer name, a move is a guess: one address is dead, and one unknown peer is linked.
+    const [moved, ...more] = unknownPeers;
+    if (moved === undefined || more.length > 0 || dead.length > 1 || hasLostOwner) return [];
     // A host that refuses is still there, and a stranger that is listed beside it is just a peer that the config lacks.
     const refuses = faults.some(({ address, fault }) => fault === 'refused' && hostPart(address) === from);
-    if (refuses || isListed(view, from, now.to)) return [];
+    if (refuses || isListed(view, from, moved.to)) return [];
+    if (member) return member.state === 'silent' ? [{ ...moved, host: member.id, from, isSure: false }] : [];
     const spare =
-      spareNamed(now.name) ?? outside.find((host) => host.peer.address === now.to && !currentReport(host));
-    const host = member ? member.state === 'silent' && member.id : spare?.peer.address;
-    return host ? [{ ...now, host, from, isSure: false }] : [];
+      spareNamed(moved.name) ??
+      outside.find((host) => host.peer.address === moved.to && !currentReport(host));
+    return spare ? [{ ...moved, host: spare.peer.address, from, isSure: false }] : [];
   });
 });

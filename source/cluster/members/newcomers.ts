@@ -12,8 +12,8 @@ export const findNewcomers = (reports: readonly HostReport[]): readonly HostAddr
 };
 
 /**
- * Swaps `ok` and `problem` in the results of a rule that goes by majority, if only `newcomers` (peers without a ring) pass
- * and none of them fails. The peers that they want to join are right, even as a minority.
+ * Swaps `ok` and `problem` in the results of a rule that goes by majority, if only `newcomers` (peers without a
+ * ring) pass and none of them fails. The peers that they want to join are right, even as a minority.
  */
 export const overruleNewcomers = (
   results: readonly RuleResult[],

@@ -6,9 +6,9 @@ import { launchPeers } from '../../host/startup/startup.ts';
 const toNumber = (ip: string): number => ipv4Range(ip)?.[0] ?? 0;
 
 /**
- * Returns the addresses in PEERS of hosts that were never read, and that the config has only by their login addresses. That works
- * where a site numbers its hosts alike in both networks, as in 10.0.0.14 and 10.0.1.14. At least two peers must show that, and none
- * may differ.
+ * Returns the addresses in PEERS of hosts that were never read, and that the config has only by their login addresses.
+ * That works where a site numbers its hosts alike in both networks, as in 10.0.0.14 and 10.0.1.14.
+ * At least two peers must show that, and none may differ.
  */
 export const inferFromNumbering = (
   hosts: readonly HostState[],

@@ -9,64 +9,79 @@ import { type EntryResolver, memoizeByList } from './entry-resolver.ts';
 /** The hosts of the config that belong to another cluster, each with its peers there. */
 export type ForeignHosts = ReadonlyMap<HostAddress, readonly string[]>;
 
-/** A host and all that its PEERS names. */
-type Circle = readonly string[];
+/** The members of a cluster according to one host: itself, and all that its PEERS names. */
+type MemberList = readonly string[];
 
-/** Returns a function that gives the circle of a host. Hosts with equal circles get the very same array. */
-const createCircleReader = (hostOf: EntryResolver) => {
-  const shared = memoizeByList((list) => list.toSorted());
-  const circle = (ids: readonly string[]) =>
-    shared([...new Set(ids)].filter((one) => one !== 'localhost' && one !== '127.0.0.1'));
-  const namedBy = memoizeByList((list) =>
-    circle(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry))),
+/**
+ * Returns a function that gives the member list of a host.
+ * Equal lists are the very same array, so they compare quickly.
+ */
+const createMemberListReader = (hostOf: EntryResolver) => {
+  const intern = memoizeByList((list) => list.toSorted());
+  const toMemberList = (ids: readonly string[]) =>
+    intern([...new Set(ids)].filter((id) => id !== 'localhost' && id !== '127.0.0.1'));
+  const resolve = memoizeByList((list) =>
+    toMemberList(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry))),
   );
-  return ({ peer, lastReading, lastReport }: HostState): Circle => {
+  return ({ peer, lastReading, lastReport }: HostState): MemberList => {
     const listed = launchPeers(lastReading?.facts);
-    const named = namedBy(listed?.length ? listed : (lastReport?.report.targets ?? []));
-    return named.includes(peer.address) ? named : circle([peer.address, ...named]);
+    const members = resolve(listed?.length ? listed : (lastReport?.report.targets ?? []));
+    return members.includes(peer.address) ? members : toMemberList([peer.address, ...members]);
   };
 };
 
-/** Returns the circle of the cluster that the config is about: the PEERS that most of its hosts have and are in. */
-const mainCircle = (circles: readonly Circle[], ids: ReadonlySet<HostAddress>): ReadonlySet<string> => {
-  const weight = (same: Group<Circle>): number =>
-    2 * same.length + same[0].filter((id) => ids.has(id)).length;
-  return new Set(groupsBy(circles, (circle) => circle).sort((a, b) => weight(b) - weight(a))[0]?.[0]);
+/** Returns the members of the cluster that the config is about: the list that most of its hosts have and are in. */
+const findMainCluster = (
+  lists: readonly MemberList[],
+  configured: ReadonlySet<HostAddress>,
+): ReadonlySet<string> => {
+  const weight = (equalLists: Group<MemberList>): number =>
+    2 * equalLists.length + equalLists[0].filter((id) => configured.has(id)).length;
+  const [heaviest] = groupsBy(lists, (list) => list).sort((a, b) => weight(b) - weight(a));
+  return new Set(heaviest?.[0]);
+};
+
+/** Returns the names of the other peers that the weave of a host knows, by gossip or as owners of addresses. */
+const knownPeerNames = ({ lastReport }: HostState): readonly string[] => {
+  if (lastReport === null) return [];
+  const { name: ownName, peers, ipam } = lastReport.report;
+  const owners = ipam?.entries.map(({ owner }) => owner) ?? [];
+  return [...peers.map(({ name }) => name), ...owners].filter((name) => name !== ownName);
 };
 
 /**
- * Finds the hosts of the config that belong to another cluster: their PEERS names other hosts but no peer of this cluster,
- * and their weave knows none either. This cluster is the one whose PEERS most hosts of the config share.
+ * Finds the hosts of the config that belong to another cluster: their PEERS names other hosts but no peer of this
+ * cluster, and their weave knows none either. This cluster is the one whose PEERS most hosts of the config share.
  */
 export const findForeignHosts = (hosts: readonly HostState[], hostOf: EntryResolver): ForeignHosts => {
-  const circleOf = createCircleReader(hostOf);
-  const listing = hosts
-    .map((host) => ({ host, circle: circleOf(host) }))
-    .filter(({ circle }) => circle.length > 1);
-  const main = mainCircle(
-    listing.map(({ circle }) => circle),
+  const memberListOf = createMemberListReader(hostOf);
+  const withLists = hosts
+    .map((host) => ({ host, list: memberListOf(host) }))
+    .filter(({ list }) => list.length > 1);
+  const main = findMainCluster(
+    withLists.map(({ list }) => list),
     new Set(hosts.map(({ peer }) => peer.address)),
   );
-  const ours = new Set(
-    hosts.flatMap(({ peer, lastReport }) => (main.has(peer.address) && lastReport?.report.name) || []),
-  );
+  const mainHosts = hosts.filter(({ peer }) => main.has(peer.address));
+  const mainNames = new Set(mainHosts.flatMap(({ lastReport }) => lastReport?.report.name || []));
   // Hosts without addresses are no cluster that a primed peer could be foreign to: they are trying to join it.
-  const isPrimed = ({ lastReport }: HostState) => lastReport !== null && hasRing(lastReport.report);
-  const primed = hosts.filter((host) => main.has(host.peer.address) && isPrimed(host));
-  return new Map(
-    listing.flatMap(({ host: { peer, lastReport, lastReading }, circle }) => {
-      if (circle.some((id) => id !== peer.address && main.has(id))) return [];
-      const partners = circle.filter((id) => id !== peer.address);
-      const { name: own, peers = [], ipam } = lastReport?.report ?? {};
-      const met = [
-        ...peers.map(({ name }) => name),
-        ...(ipam?.entries ?? []).map(({ owner }) => owner),
-      ].filter((name) => name !== own);
-      // A peer that is still listed here, and has met nobody, may only have a wrong PEERS.
-      const hasMoved = main.has(peer.address)
-        ? met.length > 0 && primed.some((other) => other.peer !== peer)
-        : lastReport !== null || lastReading?.facts.leftovers.volume !== false;
-      return hasMoved && !met.some((name) => ours.has(name)) ? [[peer.address, partners] as const] : [];
-    }),
-  );
+  const primed = mainHosts.filter(({ lastReport }) => lastReport !== null && hasRing(lastReport.report));
+
+  const isForeign = (host: HostState, list: MemberList): boolean => {
+    const { peer, lastReport, lastReading } = host;
+    if (list.some((id) => id !== peer.address && main.has(id))) return false;
+    const knownNames = knownPeerNames(host);
+    if (knownNames.some((name) => mainNames.has(name))) return false;
+    // A peer that is still listed here, and knows no other peer, may only have a wrong PEERS.
+    if (main.has(peer.address)) return knownNames.length > 0 && primed.some((other) => other.peer !== peer);
+    return lastReport !== null || lastReading?.facts.leftovers.volume !== false;
+  };
+
+  const foreign = new Map<HostAddress, readonly string[]>();
+  for (const { host, list } of withLists) {
+    if (!isForeign(host, list)) continue;
+    const partners = list.filter((id) => id !== host.peer.address);
+    foreign.set(host.peer.address, partners);
+  }
+  return foreign;
 };

@@ -7,15 +7,17 @@ import type { PeerName, PeerRef, PeerReport } from '../../weave/peer-report.ts';
 import { currentReports, findUnreachableOwners } from '../ipam/owners.ts';
 import { createEntryResolver, selfConnectionAddresses } from './entry-resolver.ts';
 
-/** The mapping between members and their weave peer names. A wrong match is worse than none, so any doubt gives null. */
+/**
+ * The mapping between members and their weave peer names. A wrong match is worse than none, so any doubt gives null.
+ */
 export type PeerDirectory = {
   /** The addresses of all members, in the order of the config. */
   readonly ids: readonly HostAddress[];
   /** The name and nickname of each member whose name is known. */
   readonly refs: ReadonlyMap<HostAddress, PeerRef>;
   /**
-   * A guess: if just one member has no known name, and just one unreachable owner has no known host, they are likely the
-   * same.
+   * A guess: if just one member has no known name, and just one unreachable owner has no known host, they are
+   * likely the same.
    */
   readonly likely: { readonly id: HostAddress; readonly ref: PeerRef } | null;
   /** Names that several peers report as their own. */
@@ -30,7 +32,9 @@ export type PeerDirectory = {
   readonly key: string;
 };
 
-/** Builds the directory of these members. It returns `previous` if nothing changed, so that cached results stay valid. */
+/**
+ * Builds the directory of these members. It returns `previous` if nothing changed, so that cached results stay valid.
+ */
 export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerDirectory): PeerDirectory {
   const endpoints = indexEndpoints(hosts);
   const refs = findPeerNames(hosts, endpoints);
@@ -59,7 +63,9 @@ export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerD
 const ownRef = (report: PeerReport | null | undefined): PeerRef | null =>
   report?.name ? { name: report.name, nickname: report.nickname } : null;
 
-/** Finds the name of each peer: by its current report, else by what others call it, its last report, or its host name. */
+/**
+ * Finds the name of each peer: by its current report, else by what others call it, its last report, or its host name.
+ */
 function findPeerNames(
   hosts: readonly HostState[],
   endpoints: ReadonlyMap<string, HostAddress | null>,
@@ -73,13 +79,14 @@ function findPeerNames(
   );
   const taken = [...own, ...guesses].flatMap((ref) => ref?.name ?? []);
   const isUnique = (name: PeerName): boolean => taken.indexOf(name) === taken.lastIndexOf(name);
-  return new Map(
-    hosts.flatMap(({ peer }, index) => {
-      const guess = guesses[index];
-      const ref = own[index] ?? (guess && isUnique(guess.name) ? guess : null);
-      return ref ? [[peer.address, ref] as const] : [];
-    }),
-  );
+  const refs = new Map<HostAddress, PeerRef>();
+  for (const [index, { peer }] of hosts.entries()) {
+    const reported = own[index];
+    const guess = guesses[index];
+    if (reported) refs.set(peer.address, reported);
+    else if (guess && isUnique(guess.name)) refs.set(peer.address, guess);
+  }
+  return refs;
 }
 
 /** Finds the owner of addresses that can only be the one peer without a name: it died before anybody polled it. */
@@ -101,8 +108,10 @@ function indexEndpoints(hosts: readonly HostState[]): ReadonlyMap<string, HostAd
   const endpoints = new Map<string, HostAddress | null>();
   for (const host of hosts) {
     const id = host.peer.address;
-    for (const endpoint of [weaveEndpoint(id), ...selfConnectionAddresses(host)])
-      endpoints.set(endpoint, !endpoints.has(endpoint) || endpoints.get(endpoint) === id ? id : null);
+    for (const endpoint of [weaveEndpoint(id), ...selfConnectionAddresses(host)]) {
+      const isShared = endpoints.has(endpoint) && endpoints.get(endpoint) !== id;
+      endpoints.set(endpoint, isShared ? null : id);
+    }
   }
   // A host that is down can't say where it listens, and the config may have only a name for it.
   const down = new Set(hosts.flatMap(({ peer, lastReport }) => (lastReport ? [] : peer.address)));
@@ -115,25 +124,29 @@ function indexEndpoints(hosts: readonly HostState[]): ReadonlyMap<string, HostAd
   return endpoints;
 }
 
-type NamedEndpoint = readonly [endpoint: string, ref: PeerRef];
+type NamedEndpoint = { readonly endpoint: string; readonly ref: PeerRef };
 
-/** Returns the peers that a report names, by address: those that are dialled (`listening`), and those that dialled in. */
+/**
+ * Returns the peers that a report names, by address: those that are dialled (`listening`), and those that dialled in.
+ */
 const namedEndpoints = memoize(({ connections, peers }: PeerReport) => {
-  const live = connections.filter(({ state }) => state === 'established');
-  const named = (outbound: boolean, read: (address: string) => string) =>
-    live.flatMap((row): NamedEndpoint[] =>
-      row.peer && row.outbound === outbound ? [[read(row.address), row.peer]] : [],
-    );
-  const gossip = peers
-    .flatMap(({ links }) => links ?? [])
-    .filter(({ outbound, established }) => outbound && established);
-  return {
-    listening: [...named(true, String), ...gossip.map((link): NamedEndpoint => [link.address, link])],
-    connected: named(false, (address) => address.replace(/:\d+$/, `:${DEFAULT_PORT}`)),
-  };
+  const listening: NamedEndpoint[] = [];
+  const connected: NamedEndpoint[] = [];
+  for (const { state, outbound, address, peer } of connections) {
+    if (state !== 'established' || !peer) continue;
+    if (outbound) listening.push({ endpoint: address, ref: peer });
+    else connected.push({ endpoint: address.replace(/:\d+$/, `:${DEFAULT_PORT}`), ref: peer });
+  }
+  // The links of other peers, as gossip tells them.
+  for (const link of peers.flatMap(({ links }) => links ?? []))
+    if (link.outbound && link.established) listening.push({ endpoint: link.address, ref: link });
+  return { listening, connected };
 });
 
-/** Returns a lookup of what other peers call a peer. It gives null if they disagree, as when several share one gateway. */
+/**
+ * Returns a lookup of what other peers call a peer.
+ * It gives null if they disagree, as when several share one gateway.
+ */
 function namesByPeers(
   hosts: readonly HostState[],
   endpoints: ReadonlyMap<string, HostAddress | null>,
@@ -141,7 +154,8 @@ function namesByPeers(
   const reports = hosts.flatMap((host) => currentReport(host) ?? []).map(namedEndpoints);
   const collect = (named: readonly NamedEndpoint[]) => {
     const refs = new Map<HostAddress, PeerRef | null>();
-    for (const [endpoint, { name, nickname }] of named) {
+    for (const { endpoint, ref } of named) {
+      const { name, nickname } = ref;
       const id = endpoints.get(endpoint);
       if (!id) continue;
       const before = refs.get(id);
@@ -154,7 +168,9 @@ function namesByPeers(
   return (id) => (listening.has(id) ? listening : connected).get(id) ?? null;
 }
 
-/** Finds the name of a peer whose weave is down but whose SSH works: the only name that others know with its host name. */
+/**
+ * Finds the name of a peer whose weave is down but whose SSH works: the only name that others know with its host name.
+ */
 function refByHostname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
   const { facts } = currentHost(host);
   const hostname = launchOption(facts, 'nickname') ?? facts?.hostname ?? '';

@@ -40,8 +40,9 @@ const scopeOf = (ip: string): 'private' | 'shared' | 'public' => {
 };
 
 /**
- * Returns the addresses of a host that can be on the peers' network: those in a subnet with a peer. In a routed network there are
- * none, so every address counts that is as private or public as those of the peers, and is in none of their other subnets.
+ * Returns the addresses of a host that can be on the peers' network: those in a subnet with a peer.
+ * In a routed network there are none, so every address counts that is as private or public as those of the peers,
+ * and is in none of their other subnets.
  */
 export const addressesOnPeerNetwork = (
   { listed, subnets, otherSubnets }: PeerNetwork,

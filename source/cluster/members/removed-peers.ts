@@ -9,8 +9,8 @@ import { currentReports, groupByOwnership, type HostReport } from '../ipam/owner
 import type { EntryResolver } from './entry-resolver.ts';
 
 /**
- * The placeholder address in the tombstone of a peer name that no host has any more, as after a new installation. With the
- * real address, the host that is there now would count as a removed peer with stale data.
+ * The placeholder address in the tombstone of a peer name that no host has any more, as after a new installation.
+ * With the real address, the host that is there now would count as a removed peer with stale data.
  */
 export const NO_HOST = 'no-host.invalid';
 
@@ -21,19 +21,21 @@ export type RemovedPeer = Omit<Tombstone, 'executor' | 'begun'> & {
 };
 
 /**
- * Whether rmpeer surely never started for a tombstone. The executor's own tombstone must say so, and no other one may name
- * another executor. Anything unknown counts as started.
+ * Whether rmpeer surely never started for a tombstone. The executor's own tombstone must say so, and no other one
+ * may name another executor. Anything unknown counts as started.
  */
 export const hasRmpeerNeverStarted = (
-  marksByHost: ReadonlyMap<HostAddress, readonly Tombstone[]>,
+  tombstonesByHost: ReadonlyMap<HostAddress, readonly Tombstone[]>,
   { name, run, executor }: Tombstone,
 ): boolean => {
-  const same = [...marksByHost].flatMap(([on, marks]) =>
-    marks.filter((mark) => mark.name === name && mark.run === run).map((mark) => ({ on, ...mark })),
+  const same = [...tombstonesByHost].flatMap(([on, tombstones]) =>
+    tombstones
+      .filter((tombstone) => tombstone.name === name && tombstone.run === run)
+      .map((tombstone) => ({ on, ...tombstone })),
   );
   return (
     executor !== null &&
-    same.every((mark) => mark.executor === executor && !mark.begun) &&
+    same.every((tombstone) => tombstone.executor === executor && !tombstone.begun) &&
     same.some(({ on }) => on === executor)
   );
 };
@@ -42,15 +44,15 @@ const tombstonesIn = (reading: HostState['reading']): readonly Tombstone[] | nul
   reading?.kind === 'facts' && reading.facts.reclaimed.known ? reading.facts.reclaimed.value : null;
 
 /**
- * Whether a removed peer was added again. That deletes its tombstones, except on hosts that were down then, so the files of
- * most hosts decide.
+ * Whether a removed peer was added again.
+ * That deletes its tombstones, except on hosts that were down then, so the files of most hosts decide.
  */
 const wasAddedAgain = (hosts: readonly HostState[], address: HostAddress, hostOf: EntryResolver): boolean => {
   const listing = hosts.filter(({ lastReading }) => launchPeers(lastReading?.facts)?.length !== 0);
   const accepting = hosts.filter(
     ({ peer, lastReading }) =>
       peer.address !== address &&
-      tombstonesIn(lastReading)?.every((mark) => mark.address !== address) &&
+      tombstonesIn(lastReading)?.every((tombstone) => tombstone.address !== address) &&
       launchPeers(lastReading?.facts)?.some((entry) => hostOf(entry) === address),
   );
   return accepting.length >= majorityOf(listing.length);
@@ -62,13 +64,15 @@ export const findRemovedPeers = (
   hostOf: EntryResolver,
 ): readonly RemovedPeer[] => {
   // The tombstones of a host that doesn't answer now may be out of date, so they don't prove that rmpeer never started.
-  const now = new Map(hosts.map(({ peer, reading }) => [peer.address, tombstonesIn(reading) ?? []]));
+  const currentTombstones = new Map(
+    hosts.map(({ peer, reading }) => [peer.address, tombstonesIn(reading) ?? []]),
+  );
   const found = new Map<string, RemovedPeer>();
   for (const { peer, lastReading } of hosts)
-    for (const mark of tombstonesIn(lastReading) ?? []) {
-      if (hasRmpeerNeverStarted(now, mark)) continue;
-      const key = `${mark.name} ${mark.run}`;
-      const { executor: _, begun: __, ...removed } = mark;
+    for (const tombstone of tombstonesIn(lastReading) ?? []) {
+      if (hasRmpeerNeverStarted(currentTombstones, tombstone)) continue;
+      const key = `${tombstone.name} ${tombstone.run}`;
+      const { executor: _, begun: __, ...removed } = tombstone;
       found.set(key, { ...removed, marked: [...(found.get(key)?.marked ?? []), peer.address] });
     }
   return [...found.values()].filter(({ address }) => !wasAddedAgain(hosts, address, hostOf));
@@ -79,34 +83,41 @@ export type ReturnedPeer = RemovedPeer & {
   readonly isMember: boolean;
   /** The members that see it. */
   readonly seenBy: readonly HostAddress[];
-  /** Whether it has old address data. False if it agrees with all others: rmpeer never ran, or the peer was reset since. */
+  /**
+   * Whether it has old address data.
+   * False if it agrees with all others: rmpeer never ran, or the peer was reset since.
+   */
   readonly isStale: boolean;
 };
 
-/** Finds the removed peers that run again, each with the address where it runs now. `reports` are those of the members. */
+/**
+ * Finds the removed peers that run again, each with the address where it runs now.
+ * `reports` are those of the members.
+ */
 export const findReturnedPeers = (
   removed: readonly RemovedPeer[],
   reports: readonly HostReport[],
   hosts: readonly HostState[],
 ): readonly ReturnedPeer[] =>
-  lastRemovalPerPeer(removed).flatMap((mark) => {
-    const isIt = ({ report }: HostReport) => report.name === mark.name;
-    const member = reports.find(isIt);
-    const address = (member ?? currentReports(hosts).find(isIt))?.id ?? mark.address;
+  lastRemovalPerPeer(removed).flatMap((tombstone) => {
+    const isRemovedPeer = ({ report }: HostReport) => report.name === tombstone.name;
+    const member = reports.find(isRemovedPeer);
+    const address = (member ?? currentReports(hosts).find(isRemovedPeer))?.id ?? tombstone.address;
     const seenBy = reports
-      .filter((one) => one !== member && seesPeer(one.report, mark.name))
+      .filter((one) => one !== member && seesPeer(one.report, tombstone.name))
       .map(({ id }) => id);
     const runs = hosts.some((host) => host.peer.address === address && runsWeave(host));
     if (!runs && seenBy.length === 0) return [];
-    const [most = [], other] = groupByOwnership(reports).sides;
+    const { sides } = groupByOwnership(reports);
+    const agreesWithOthers = sides.length === 1 && (sides[0]?.length ?? 0) >= 2;
     const isMember = member !== undefined;
-    const isStale = !isMember || other !== undefined || most.length < 2;
-    return { ...mark, address, isMember, seenBy, isStale };
+    const isStale = !isMember || !agreesWithOthers;
+    return { ...tombstone, address, isMember, seenBy, isStale };
   });
 
 /** Keeps only the last entry for each peer name, since a peer may have been removed more than once. */
 export const lastRemovalPerPeer = (removed: readonly RemovedPeer[]): readonly RemovedPeer[] => [
-  ...new Map(removed.map((mark) => [mark.name, mark])).values(),
+  ...new Map(removed.map((tombstone) => [tombstone.name, tombstone])).values(),
 ];
 
 /** Whether this host is a removed peer that runs again with its old address data. */

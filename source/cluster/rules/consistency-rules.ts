@@ -29,35 +29,38 @@ const CLOCK_TOLERANCE: Millis = 60_000;
 /** The difference between two clocks beyond which weave refuses a link. */
 export const CLOCK_LIMIT: Millis = 900_000;
 
-const ownRuleFor = (hosts: readonly Host[]) =>
+const hostSpecificTestFor = (hosts: readonly Host[]) =>
   inferHostSpecificTest(hosts.flatMap(({ facts }) => facts ?? []));
 
 /**
  * Returns the variables in a host's environment files, as they are compared and as they are shown; null if one is
  * unreadable.
  */
-const fileVariables = ({ facts }: Host, isOwn: HostSpecificTest) => {
+const fileVariables = ({ facts }: Host, isHostSpecific: HostSpecificTest) => {
   if (facts === null || facts.file.state !== 'there') return null;
   const { files, variables: all, holders } = analyzeStartup(facts);
   if (files.some(({ state }) => state === 'unreadable')) return null;
-  const entries = new Map<string, { compared: string; shown: string; isOwn: boolean }>();
+  const entries = new Map<string, { compared: string; shown: string; mayDiffer: boolean }>();
   for (const [name, { value, digest, file }] of all) {
     const isMainList = name === facts.file.variable;
     const isList = isMainList || holders.includes(name);
-    const shared = isList ? sharedOptions(value, isOwn) : value;
+    const shared = isList ? sharedOptions(value, isHostSpecific) : value;
     if (!file || shared === '' || name === PASSWORD) continue;
-    entries.set(isMainList ? 'launch options' : isList ? `launch options in ${name}` : name, {
+    let label = name;
+    if (isMainList) label = 'launch options';
+    else if (isList) label = `launch options in ${name}`;
+    entries.set(label, {
       compared: `${digest ?? ''} ${shared}`,
       shown: shared.includes(REDACTED) ? 'another value (hidden)' : clean(shared, 300),
-      isOwn: !isList && isOwn({ name, value }),
+      mayDiffer: !isList && isHostSpecific({ name, value }),
     });
   }
   return entries;
 };
 
 /**
- * The rule that all environment files set the same variables and launch options. The password, the peers and host-specific
- * settings are left out, and an empty variable counts as not set.
+ * The rule that all environment files set the same variables and launch options.
+ * The password, the peers and host-specific settings are left out, and an empty variable counts as not set.
  */
 export const settingsRule: Rule = unlessFileMissing({
   id: 'variables',
@@ -68,21 +71,21 @@ export const settingsRule: Rule = unlessFileMissing({
   action: msg`${changeRef('Sync the config')}.`,
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
-    const isOwn = ownRuleFor(hosts);
-    const files = hosts.map((host) => fileVariables(host, isOwn));
+    const isHostSpecific = hostSpecificTestFor(hosts);
+    const files = hosts.map((host) => fileVariables(host, isHostSpecific));
     const reasons = files.map((): string[] => []);
     const forDocker = dockerSpecificVariables(hosts.flatMap(({ facts }) => facts ?? []));
-    for (const name of new Set(files.flatMap((file) => [...(file?.keys() ?? [])]))) {
-      if (forDocker.includes(name) || files.some((file) => file?.get(name)?.isOwn)) continue;
+    const names = new Set(files.flatMap((file) => [...(file?.keys() ?? [])]));
+    for (const name of names) {
+      if (forDocker.includes(name) || files.some((file) => file?.get(name)?.mayDiffer)) continue;
       const values = files.map((file) => file && (file.get(name)?.compared ?? ''));
       const usual = mostCommon(values);
       const shown = (index: number) => files[index]?.get(name)?.shown ?? 'not set';
-      values.forEach((value, index) => {
-        if (value !== null && value !== usual)
-          reasons[index]?.push(
-            `${describeHiddenNames(name)} ${bothValues(shown(index), shown(values.indexOf(usual)))}`,
-          );
-      });
+      for (const [index, value] of values.entries()) {
+        if (value === null || value === usual) continue;
+        const difference = bothValues(shown(index), shown(values.indexOf(usual)));
+        reasons[index]?.push(`${describeHiddenNames(name)} ${difference}`);
+      }
     }
     return ids.map((id, index) => {
       if (!files[index]) return unknownResult(id);
@@ -95,11 +98,13 @@ const settingsOfUnit = memoize((facts: HostFacts) =>
   facts.setup ? unitSettings(analyzeStartup(facts).directives) : [],
 );
 
-/** Returns a function that gives a host's unit as a text for comparison, without the peers and host-specific settings. */
+/**
+ * Returns a function that gives a host's unit as a text for comparison, without the peers and host-specific settings.
+ */
 const unitReader = memoize((all: readonly Host[]) => {
-  const isOwn = ownRuleFor(all);
+  const isHostSpecific = hostSpecificTestFor(all);
   const digests = all.flatMap(({ facts, unit }) => (facts?.setup ? [unit?.digest] : []));
-  const isRestOwn = areAllDistinct(digests);
+  const differsOnEveryHost = areAllDistinct(digests);
   return ({ facts, unit }: Host): string | null => {
     if (unit?.load === 'not-found') return 'no unit';
     if (!facts || !unit?.digest) return null;
@@ -107,11 +112,11 @@ const unitReader = memoize((all: readonly Host[]) => {
     const settings = settingsOfUnit(facts)
       .map(({ name, value }) => ({
         name,
-        value: holders.includes(name) ? sharedOptions(value, isOwn) : value,
+        value: holders.includes(name) ? sharedOptions(value, isHostSpecific) : value,
       }))
-      .filter((one) => !isOwn(one))
+      .filter((one) => !isHostSpecific(one))
       .map(({ name, value }) => `${name} ${facts.setup?.hidden[name] ?? ''} ${value}`);
-    return [isRestOwn ? '' : unit.digest, ...settings].join('\n');
+    return [differsOnEveryHost ? '' : unit.digest, ...settings].join('\n');
   };
 });
 
@@ -187,13 +192,13 @@ export const clockRule: Rule = {
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
     const known = hosts.flatMap(({ skew }) => skew ?? []).sort((a, b) => a - b);
-    const middle = known[Math.floor((known.length - 1) / 2)] ?? 0;
+    const median = known[Math.floor((known.length - 1) / 2)] ?? 0;
     return hosts.map(({ id, skew }) => {
       if (skew === null || (known.length < 2 && ids.length > 1)) return unknownResult(id);
-      const off = Math.round((skew - middle) / 1000);
-      return Math.abs(skew - middle) <= CLOCK_TOLERANCE
+      const offsetSeconds = Math.round((skew - median) / 1000);
+      return Math.abs(skew - median) <= CLOCK_TOLERANCE
         ? okResult(id)
-        : problemResult(id, `${Math.abs(off)} s ${off < 0 ? 'behind' : 'ahead'}`);
+        : problemResult(id, `${Math.abs(offsetSeconds)} s ${offsetSeconds < 0 ? 'behind' : 'ahead'}`);
     });
   },
 };
@@ -219,7 +224,10 @@ export const consistencyRules: readonly Rule[] = [
   activePeerListRule,
 ];
 
-/** The rules by which a peer counts as different from the others: `kind` for `status --json`, `word` for the CONFIG column. */
+/**
+ * The rules by which a peer counts as different from the others: `kind` for `status --json`, `word` for the CONFIG
+ * column.
+ */
 export const driftRules = [
   { rule: peerListRule, kind: 'peers', word: 'PEERS' },
   { rule: settingsRule, kind: 'settings', word: 'settings' },

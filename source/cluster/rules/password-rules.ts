@@ -20,8 +20,8 @@ export const PASSWORD = 'WEAVE_PASSWORD';
 const passwordOf = ({ facts }: Host) => facts && analyzeStartup(facts).password;
 
 /**
- * The rule that all hosts have the same password in their files. It compares salted digests. If any host with a password
- * lacks the digest, it compares only whether a password is set.
+ * The rule that all hosts have the same password in their files. It compares salted digests.
+ * If any host with a password lacks the digest, it compares only whether a password is set.
  */
 export const passwordRule: Rule = unlessFileMissing(
   majorityRule({
@@ -32,7 +32,8 @@ export const passwordRule: Rule = unlessFileMissing(
     action: msg`${changeRef('Sync the config')}.`,
     read: (host, all) => {
       const own = passwordOf(host);
-      if (own === null || own.value === '') return own?.value ?? null;
+      if (own === null) return null;
+      if (own.value === '') return '';
       const hasDigests = all.map(passwordOf).every((other) => !other?.value || other.digest);
       return (hasDigests && own.digest) || 'set';
     },
@@ -77,6 +78,9 @@ export const encryptionRule: Rule = majorityRule({
   title: 'All peers encrypt, or none does',
   from: 'weave',
   action: msg`Set the same ${PASSWORD} everywhere (${changeRef('sync config')}), then restart the peers that differ.`,
-  read: ({ report }) => (report?.encryption == null ? null : report.encryption ? 'on' : 'off'),
+  read: ({ report }) => {
+    if (report?.encryption == null) return null;
+    return report.encryption ? 'on' : 'off';
+  },
   reason: bothValues,
 });

@@ -1,6 +1,6 @@
 import { majorityOf, mostCommon } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import { changeRef, hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import { changeRef, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { withoutDefaultPort } from '../../host/address.ts';
 import type { Host } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -13,14 +13,26 @@ type List = readonly string[] | null;
 
 /** The list that a host launches weave with. */
 const fileList = ({ facts }: Host): List => launchPeers(facts);
-/** Returns the peers that a running weave dials: those it was started with, as changed by `weave connect` and `forget`. */
+/**
+ * Returns the peers that a running weave dials: those it was started with, as changed by `weave connect` and `forget`.
+ */
 const targetList = ({ report }: Host): List => report?.targets ?? null;
 
-const ifSet = (list: List): List => (list?.length ? list : null);
+const nullIfEmpty = (list: List): List => (list?.length ? list : null);
+
+/** Says how a list of peers differs from the expected one. */
+const describeDifference = (list: readonly string[], expected: readonly string[]): Message => {
+  const lacking = expected.filter((peer) => !list.includes(peer));
+  const extra = list.filter((peer) => peer !== '' && !expected.includes(peer));
+  const differences: Message[] = [];
+  if (lacking.length > 0) differences.push(msg`lacks ${listHosts(lacking)}`);
+  if (extra.length > 0) differences.push(msg`has ${listHosts(extra)}, which the others don't`);
+  return joinMessages(differences, ' and ');
+};
 
 /**
- * Compares lists of peers. Neither the order nor the own address matters to weave. `expected`: the peers themselves if any host
- * lists exactly these, else what most hosts list; null without any list.
+ * Compares lists of peers. Neither the order nor the own address matters to weave.
+ * `expected`: the peers themselves if any host lists exactly these, else what most hosts list; null without any list.
  */
 const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf: (host: Host) => List) => {
   const { hostOf, changing } = cluster;
@@ -44,23 +56,16 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
     return isComparable && !peers.has(own) ? keyOf([...peers, own]) : key;
   });
   const all = keyOf(ids);
-  const wanted = keys.includes(all) ? all : mostCommon(keys);
-  const expected = wanted === null ? null : wanted.split(' ').filter((peer) => peer !== '');
-  // Such as hosts that all name only the first one.
+  const expectedKey = keys.includes(all) ? all : mostCommon(keys);
+  const expected = expectedKey === null ? null : expectedKey.split(' ').filter((peer) => peer !== '');
+  // Lists that are all equal pass even if they are incomplete, as when all hosts name only the first one.
   const areAlike =
-    wanted !== all && new Set(lists.flatMap((list) => (list ? read(list).key : []))).size === 1;
+    expectedKey !== all && new Set(lists.flatMap((list) => (list ? read(list).key : []))).size === 1;
   const results = ids.map((id, index) => {
     const key = keys[index] ?? null;
     if (key === null || expected === null) return unknownResult(id);
-    if (key === wanted || areAlike) return okResult(id);
-    const own = key.split(' ');
-    const lacks = expected.filter((peer) => !own.includes(peer));
-    const extra = own.filter((peer) => peer !== '' && !expected.includes(peer));
-    const differences = [
-      ...(lacks.length > 0 ? [msg`lacks ${listHosts(lacks)}`] : []),
-      ...(extra.length > 0 ? [msg`has ${listHosts(extra)}, which the others don't`] : []),
-    ];
-    return problemResult(id, joinMessages(differences, ' and '));
+    if (key === expectedKey || areAlike) return okResult(id);
+    return problemResult(id, describeDifference(key.split(' '), expected));
   });
   return { expected, results };
 };
@@ -92,7 +97,7 @@ export const peerListRule: Rule = {
   action: msg`${changeRef('Sync the config')}.`,
   check: (cluster, ids) => {
     if (isPartialMesh(cluster, ids)) return ids.map((id) => okResult(id));
-    const { expected, results } = compareLists(cluster, ids, (host) => ifSet(fileList(host)));
+    const { expected, results } = compareLists(cluster, ids, (host) => nullIfEmpty(fileList(host)));
     const namedTwice = memoizeByList((list) =>
       list.toSorted().find((entry, at, all) => entry === all[at + 1]),
     );
@@ -110,7 +115,10 @@ export const peerListRule: Rule = {
   },
 };
 
-/** The rule that all running peers dial the same peers. Weave doesn't read its file again, so an old list stays in use. */
+/**
+ * The rule that all running peers dial the same peers.
+ * Weave doesn't read its file again, so an old list stays in use.
+ */
 export const activePeerListRule: Rule = {
   id: 'targets',
   subject: 'Peer list in use',
@@ -139,15 +147,17 @@ export const findUnconfiguredPeers = (
   cluster: RuleContext,
   ids: readonly HostAddress[],
 ): UnconfiguredPeers => {
-  const files = compareLists(cluster, ids, (host) => ifSet(fileList(host))).expected;
-  const expected = files ?? compareLists(cluster, ids, (host) => ifSet(targetList(host))).expected ?? [];
+  const files = compareLists(cluster, ids, (host) => nullIfEmpty(fileList(host))).expected;
+  const expected =
+    files ?? compareLists(cluster, ids, (host) => nullIfEmpty(targetList(host))).expected ?? [];
   const isComparable = expected.some((entry) => ids.includes(entry));
+  const by = files === null ? 'peers' : 'files';
+  if (!isComparable) return { hosts: [], count: 0, by };
+  const stableMembers = ids.filter((id) => !cluster.changing.includes(id));
   return {
-    hosts: isComparable ? expected.filter((entry) => !ids.includes(entry)) : [],
+    hosts: expected.filter((entry) => !ids.includes(entry)),
     // An entry that matches no host may be a member under another name.
-    count: isComparable
-      ? Math.max(0, expected.length - ids.filter((id) => !cluster.changing.includes(id)).length)
-      : 0,
-    by: files === null ? 'peers' : 'files',
+    count: Math.max(0, expected.length - stableMembers.length),
+    by,
   };
 };

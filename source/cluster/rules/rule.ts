@@ -34,7 +34,10 @@ export type RuleResult = {
   readonly reason: Message;
 };
 
-/** A condition that should hold on all hosts, such as "PEERS is the same". Findings, checks and the config screen use it. */
+/**
+ * A condition that should hold on all hosts, such as "PEERS is the same".
+ * Findings, checks and the config screen use it.
+ */
 export type Rule = {
   readonly id: string;
   /** The subject of its sentences. */
@@ -70,7 +73,9 @@ export const failedResults = (results: readonly RuleResult[]): readonly RuleResu
 export const hostsInState = (results: readonly RuleResult[] | undefined, state: RuleResult['state']) =>
   (results ?? []).flatMap((one) => (one.state === state ? one.host : []));
 
-/** Returns the hosts with these addresses, in order. An address that the context lacks gives a host without any data. */
+/**
+ * Returns the hosts with these addresses, in order. An address that the context lacks gives a host without any data.
+ */
 export const selectHosts = ({ hosts }: RuleContext, ids: readonly HostAddress[]): readonly Host[] =>
   ids.map((id) => hosts.get(id) ?? createHost({ id, report: null, facts: null, skew: null }));
 

@@ -1,26 +1,37 @@
 import { formatIpv4, ipv4Range } from '../../host/address.ts';
 import type { PeerReport } from '../../weave/peer-report.ts';
 
-/** How many tests can run at once. Each has a number, by which its links and addresses differ from those of all others. */
+/**
+ * How many tests can run at once.
+ * Each has a number, by which its links and addresses differ from those of all others.
+ */
 export const MOST_TESTS = 8;
 
 /**
- * The addresses of stand-ins. No router forwards link-local addresses, and this part of them is far from those that clouds
- * use for metadata, time and DNS: 169.254.169.x, 169.254.170.x, and 169.254.0.x to 169.254.20.x.
+ * Returns the address of a stand-in: a test endpoint for which weave has no address to spare. Each test has a /22.
+ * No router forwards link-local addresses, and this part of them is far from those that clouds use for metadata,
+ * time and DNS: 169.254.169.x, 169.254.170.x, and 169.254.0.x to 169.254.20.x.
  */
-export const standInAddress = (test: number, index: number): string =>
-  `169.254.${64 + test * 4 + ((index + 1) >> 8)}.${(index + 1) & 255}/22`;
+export const standInAddress = (test: number, index: number): string => {
+  const hostNumber = index + 1;
+  const thirdOctet = 64 + test * 4 + Math.floor(hostNumber / 256);
+  return `169.254.${thirdOctet}.${hostNumber % 256}/22`;
+};
 
 type Span = readonly [first: number, last: number];
 
 /**
- * Weave and Docker give out the lowest free address. A test reserves none, so that it can leave none behind: it stays at least
- * `MARGIN` free addresses ahead of the containers. Within `REACH`, it is still where rules for their addresses apply.
+ * Weave and Docker give out the lowest free address.
+ * A test reserves none, so that it can leave none behind: it stays at least `MARGIN` free addresses ahead of the
+ * containers. Within `REACH`, it is still where rules for their addresses apply.
  */
 const MARGIN = 16;
 const REACH = 128;
 
-/** Returns a free address of these ascending spans for the test with this number, and adds it to `used`; null if too few are free. */
+/**
+ * Returns a free address of these ascending spans for the test with this number, and adds it to `used`; null if too
+ * few are free.
+ */
 const takeAddress = (spans: readonly Span[], used: Set<string>, test: number): string | null => {
   let free = 0;
   let found = null as string | null;
@@ -57,8 +68,9 @@ const ownSpans = ({ ipam, name }: PeerReport): readonly Span[] => {
 };
 
 /**
- * Returns an address of weave's range, with its prefix length, for the end of a test on each of these peers; null where none is
- * left. It is from the peer's own share, or else from that of another one. `used` has the addresses of all their containers.
+ * Returns an address of weave's range, with its prefix length, for the end of a test on each of these peers; null
+ * where none is left. It is from the peer's own share, or else from that of another one.
+ * `used` has the addresses of all their containers.
  */
 export const chooseWeaveAddresses = (
   reports: readonly PeerReport[],
@@ -72,13 +84,18 @@ export const chooseWeaveAddresses = (
   }));
   const take = ({ spans, subnet }: (typeof shares)[number]) =>
     withPrefix(takeAddress(spans, taken, test), subnet);
-  const borrow = () => shares.reduce<string | null>((found, share) => found ?? take(share), null);
+  const borrow = (): string | null => {
+    for (const share of shares) {
+      const address = take(share);
+      if (address !== null) return address;
+    }
+    return null;
+  };
   return shares.map(take).map((own) => own ?? borrow());
 };
 
 /** Returns an address on Docker's bridge, whose own is `gateway`, such as `172.17.0.1/16`; null if none is left. */
-export const chooseDockerAddress = (gateway: string, used: Iterable<string>, test: number): string | null =>
-  withPrefix(
-    takeAddress([hostSpan(gateway)], new Set([...used, gateway.replace(/\/.*/, '')]), test),
-    gateway,
-  );
+export const chooseDockerAddress = (gateway: string, used: Iterable<string>, test: number): string | null => {
+  const taken = new Set([...used, gateway.replace(/\/.*/, '')]);
+  return withPrefix(takeAddress([hostSpan(gateway)], taken, test), gateway);
+};

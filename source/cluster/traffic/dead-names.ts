@@ -9,16 +9,15 @@ import type { ClusterView } from '../cluster-view.ts';
 export type DeadName = ForeignName & { readonly host: HostAddress };
 
 /**
- * Returns the names in weaveDNS for an address of weave's range that no running container and no host has. There are none
- * unless all peers have listed all their containers. Names for other addresses are those of outside services.
+ * Returns the names in weaveDNS for an address of weave's range that no running container and no host has.
+ * There are none unless all peers have listed all their containers.
+ * Names for other addresses are those of outside services.
  */
 export const deadNames = memoize(({ peers }: Pick<ClusterView, 'peers'>): readonly DeadName[] => {
   const hosts = peers.flatMap(({ id, host }) => {
     const { facts, report } = currentHost(host);
-    const isWhole = report && facts?.containers?.known && !facts.containers.value.unlisted;
-    return isWhole && facts.containers?.known
-      ? { ...facts.containers.value, id, range: report.ipam?.range ?? '' }
-      : [];
+    if (!report || !facts?.containers?.known || facts.containers.value.unlisted) return [];
+    return { ...facts.containers.value, id, range: report.ipam?.range ?? '' };
   });
   const suspects = hosts.flatMap(({ id, range, foreignNames = [] }) =>
     foreignNames.flatMap((one) => (rangesOverlap(one.address, range) ? { ...one, host: id } : [])),

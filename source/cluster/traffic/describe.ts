@@ -20,29 +20,24 @@ import {
   trafficVerdict,
 } from './traffic-test.ts';
 
-const TONES = { ok: 'good', failed: 'critical', unknown: 'warning' } as const;
-
-/** Says what a test has failed apart from the packets between hosts, each as a clause. */
-const faultsOfHosts = ({ hosts }: TrafficTest): readonly string[] =>
-  (
-    [
-      ['containers are cut off', (host) => isCutOff(host) || host.faults.includes('containers')],
-      ['running containers are cut off', ({ faults }) => faults.includes('flows')],
-      ['lookups fail', ({ dns }) => isDnsFailure(dns)],
-      ['a name leads nowhere', ({ faults }) => faults.includes('names')],
-    ] satisfies [string, (host: TestedHost) => boolean][]
-  ).flatMap(([text, has]) => (hosts.some(has) ? text : []));
+/** Describes the faults that a test has found on single hosts, each as a clause. */
+const faultsOfHosts = ({ hosts }: TrafficTest): readonly string[] => {
+  const faults = new Set(hosts.flatMap((host) => host.faults));
+  const clauses: string[] = [];
+  if (hosts.some(isCutOff) || faults.has('containers')) clauses.push('containers are cut off');
+  if (faults.has('flows')) clauses.push('running containers are cut off');
+  if (hosts.some(({ dns }) => isDnsFailure(dns))) clauses.push('lookups fail');
+  if (faults.has('names')) clauses.push('a name leads nowhere');
+  return clauses;
+};
 
 /** Returns the headline for a test. It says that traffic fails only if packets between hosts were lost. */
 export const describeTraffic = (test: TrafficTest): StyledText => {
   const verdict = trafficVerdict(test);
-  const failed = test.pairs.some(({ result }) => isFailure(result))
-    ? 'traffic fails'
-    : faultsOfHosts(test).join(', and ');
-  return {
-    tone: TONES[verdict],
-    text: { ok: 'containers can talk', failed, unknown: 'traffic is not known' }[verdict],
-  };
+  if (verdict === 'ok') return { tone: 'good', text: 'containers can talk' };
+  if (verdict === 'unknown') return { tone: 'warning', text: 'traffic is not known' };
+  if (test.pairs.some(({ result }) => isFailure(result))) return { tone: 'critical', text: 'traffic fails' };
+  return { tone: 'critical', text: faultsOfHosts(test).join(', and ') };
 };
 
 /** Returns the time since a test ended. `wall` is the time now. */
@@ -80,58 +75,59 @@ const formatRtt = (ms: number): string => (ms < 9.95 ? Math.max(0.1, ms).toFixed
 export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: TrafficTest): string => {
   const count = (is: (result: PairResult) => boolean) => pairs.filter(({ result }) => is(result)).length;
   const times = pairs.flatMap(({ rttMs }) => rttMs ?? []).sort((a, b) => a - b);
-  const median = times[times.length >> 1];
+  const median = times[Math.floor(times.length / 2)];
   const longest = times.at(-1);
   const tested = new Set(pairs.map(({ from }) => from)).size;
   const failed = count(isFailure);
   const unknown = count((result) => result === 'unknown');
-  return [
-    `${count((result) => result === 'ok')} of ${plural(pairs.length, 'direction')} between ${tested < hosts.length && tested > 0 ? `${tested} of ` : ''}${plural(hosts.length, 'host')} work`,
-    hosts.some(({ faults }) => faults.includes('flows') || faults.includes('containers'))
-      ? ' for new containers'
-      : '',
-    hosts.some(({ faults, dns }) => faults.includes('names') || isDnsFailure(dns)) ? ' by address' : '',
-    failed > 0 ? `, ${failed} fail` : '',
-    unknown > 0 ? `, ${unknown} not known` : '',
-    isSample ? ' (a sample)' : '',
-    withTcp ? '' : ' (pings only: a kernel lacks the iptables target CHECKSUM)',
-    median !== undefined && longest !== undefined
-      ? `. Round trip ${formatRtt(median)} ms, at most ${formatRtt(longest)} ms`
-      : '',
-    `. The test took ${(tookMs / 1000).toFixed(1)}s.`,
-  ].join('');
+  const working = count((result) => result === 'ok');
+  const allHosts = plural(hosts.length, 'host');
+  const testedHosts = tested > 0 && tested < hosts.length ? `${tested} of ${allHosts}` : allHosts;
+  const faults = new Set(hosts.flatMap((host) => host.faults));
+
+  let text = `${working} of ${plural(pairs.length, 'direction')} between ${testedHosts} work`;
+  if (faults.has('flows') || faults.has('containers')) text += ' for new containers';
+  if (faults.has('names') || hosts.some(({ dns }) => isDnsFailure(dns))) text += ' by address';
+  if (failed > 0) text += `, ${failed} fail`;
+  if (unknown > 0) text += `, ${unknown} not known`;
+  if (isSample) text += ' (a sample)';
+  if (!withTcp) text += ' (pings only: a kernel lacks the iptables target CHECKSUM)';
+  if (median !== undefined && longest !== undefined)
+    text += `. Round trip ${formatRtt(median)} ms, at most ${formatRtt(longest)} ms`;
+  return `${text}. The test took ${(tookMs / 1000).toFixed(1)}s.`;
 };
 
 /** Returns a sentence for each reason why hosts were not tested. */
 export const describeUntested = ({ hosts }: TrafficTest): readonly Message[] => {
   const untested = hosts.filter((host) => host.notTested !== null && !isCutOff(host));
   const noDns = hosts.filter(({ notTested, dns }) => notTested === null && dns === 'unknown');
-  const dns = msg`weaveDNS on ${listHosts(noDns)} was not tested: nslookup of weave's image is missing or has failed, or weave did not tell its address.`;
-  return [
-    ...groupsBy(untested, ({ notTested }) => notTested).map((same) =>
-      endSentence(msg`The traffic of ${listHosts(same)} is not known: ${same[0].notTested}`),
-    ),
-    ...(noDns.length > 0 ? [dns] : []),
-  ];
+  const sentences = groupsBy(untested, ({ notTested }) => notTested).map((group) =>
+    endSentence(msg`The traffic of ${listHosts(group)} is not known: ${group[0].notTested}`),
+  );
+  if (noDns.length > 0) {
+    const reason = "nslookup of weave's image is missing or has failed, or weave did not tell its address";
+    sentences.push(msg`weaveDNS on ${listHosts(noDns)} was not tested: ${reason}.`);
+  }
+  return sentences;
 };
 
 /** Says where stand-ins have passed the test in place of ends with an address of weave's range. */
 export const describeStandIns = ({ hosts }: TrafficTest): readonly Message[] => {
-  const some = hosts.filter(({ isStandIn, notTested }) => isStandIn && notTested === null);
-  if (some.length === 0) return [];
+  const standIns = hosts.filter(({ isStandIn, notTested }) => isStandIn && notTested === null);
+  if (standIns.length === 0) return [];
   return [
-    msg`On ${listHosts(some)} a stand-in with a link-local address was tested, because weave has no address to spare. A rule for the addresses of containers does not show that way.`,
+    msg`On ${listHosts(standIns)} a stand-in with a link-local address was tested, because weave has no address to spare. A rule for the addresses of containers does not show that way.`,
   ];
 };
 
 /** How each result looks in the matrix: as a word, as one character, and in the legend. */
-const CELLS: Readonly<Record<PairResult, readonly [word: string, sign: string, meaning: string]>> = {
-  ok: ['ok', '.', 'works'],
-  none: ['none', 'X', 'no packet came back'],
-  lossy: ['loss', 'L', 'some packets are lost'],
-  'no-large': ['small', 'S', 'only small packets pass'],
-  'no-tcp': ['no TCP', 'T', 'pings pass, TCP does not'],
-  unknown: ['?', '?', 'not known'],
+const CELLS: Readonly<Record<PairResult, { word: string; sign: string; meaning: string }>> = {
+  ok: { word: 'ok', sign: '.', meaning: 'works' },
+  none: { word: 'none', sign: 'X', meaning: 'no packet came back' },
+  lossy: { word: 'loss', sign: 'L', meaning: 'some packets are lost' },
+  'no-large': { word: 'small', sign: 'S', meaning: 'only small packets pass' },
+  'no-tcp': { word: 'no TCP', sign: 'T', meaning: 'pings pass, TCP does not' },
+  unknown: { word: '?', sign: '?', meaning: 'not known' },
 };
 
 const DNS_CELLS: Readonly<Record<DnsResult, string>> = {
@@ -143,119 +139,163 @@ const DNS_CELLS: Readonly<Record<DnsResult, string>> = {
 };
 
 const plain = (text: string): StyledText => ({ tone: 'plain', text });
-const toneOf = (result: PairResult): StyledText['tone'] =>
-  result === 'ok' ? 'good' : result === 'unknown' ? 'warning' : 'critical';
+const toneOf = (result: PairResult): StyledText['tone'] => {
+  if (result === 'ok') return 'good';
+  return result === 'unknown' ? 'warning' : 'critical';
+};
 
-/** A test as a table, and the sentence that explains its cells. The first row has the headings, unless `headings` counts more. */
+/** Returns the tone of the worst result among these pairs. */
+const worstTone = (pairs: readonly TestedPair[]): StyledText['tone'] => {
+  if (pairs.some(({ result }) => isFailure(result))) return 'critical';
+  if (pairs.length === 0 || pairs.some(({ result }) => result === 'unknown')) return 'warning';
+  return 'good';
+};
+
+const dnsCell = ({ dns }: TestedHost): StyledText => {
+  const text = DNS_CELLS[dns];
+  if (isDnsFailure(dns)) return { tone: 'critical', text };
+  return { tone: dns === 'unknown' ? 'warning' : 'plain', text };
+};
+
+/**
+ * A test as a table, and the sentence that explains its cells.
+ * The first row has the headings, unless `headings` counts more.
+ */
 export type TrafficTable = {
   readonly rows: readonly (readonly StyledText[])[];
   readonly headings?: number;
   readonly legend: string;
 };
 
-/** Returns the lines in which these names stand upright, each in one column: as few of their characters as tell them apart. */
+/**
+ * Returns the lines in which these names stand upright, each in one column: as few of their characters as tell them
+ * apart.
+ */
 const columnLabels = (names: readonly string[]): readonly string[] => {
   const letters = names.map((name) => [...name].map((letter) => (width(letter) === 1 ? letter : '?')));
   const height = Math.max(...letters.map(({ length }) => length));
   const lines = Array.from({ length: height }, (_, at) => letters.map((name) => name.at(at - height) ?? ' '));
-  const telling = lines.filter((line) => new Set(line).size > 1);
-  const areApart = (some: typeof lines) =>
-    new Set(names.map((_, at) => some.map((line) => line[at]).join())).size === names.length;
-  const count = telling.findIndex((_, at) => areApart(telling.slice(-at - 1))) + 1;
-  return telling.slice(-count).map((line) => line.join(''));
+  const differing = lines.filter((line) => new Set(line).size > 1);
+  const tellsNamesApart = (shown: typeof lines) => {
+    const labels = names.map((_, column) => shown.map((line) => line[column]).join());
+    return new Set(labels).size === names.length;
+  };
+  let count = 1;
+  while (count < differing.length && !tellsNamesApart(differing.slice(-count))) count += 1;
+  return differing.slice(-count).map((line) => line.join(''));
 };
 
-/**
- * Lays a test out for `columns` characters: with a column and the round trip time for each target if that fits, under its name or
- * its number, else with one
- * character for each, else with the number of targets that work.
- */
+/** The data of one row: a host, and the pairs that were tested from it. */
+type Source = { readonly host: TestedHost; readonly name: string; readonly pairs: readonly TestedPair[] };
+
+const pairTo = ({ pairs }: Source, target: TestedHost) => pairs.find(({ to }) => to === target.id);
+
+const usedResults = ({ pairs }: TrafficTest): readonly PairResult[] =>
+  pairResults.filter((result) => pairs.some((pair) => pair.result === result));
+
+/** Builds the rows of a table, with the columns FROM and DNS around the given ones. */
+const buildRows = (
+  sources: readonly Source[],
+  headings: readonly string[],
+  cellsOf: (source: Source) => readonly StyledText[],
+): TrafficTable['rows'] => [
+  ['FROM', ...headings, 'DNS'].map(plain),
+  ...sources.map((source) => [plain(source.name), ...cellsOf(source), dnsCell(source.host)]),
+];
+
+const matrixCell = (source: Source, target: TestedHost): StyledText => {
+  const pair = pairTo(source, target);
+  if (pair === undefined) {
+    const isUntested = source.host.notTested !== null || target.notTested !== null;
+    return isUntested && source.host.id !== target.id ? { tone: 'warning', text: '?' } : plain('-');
+  }
+  const { result, rttMs } = pair;
+  return {
+    tone: toneOf(result),
+    text: result === 'ok' && rttMs !== null ? formatRtt(rttMs) : CELLS[result].word,
+  };
+};
+
+/** Builds the table that has a column for each target. */
+const fullMatrix = (
+  test: TrafficTest,
+  sources: readonly Source[],
+  headings: readonly string[],
+): TrafficTable => {
+  const legend = ['A number is the round trip time in ms.'];
+  for (const result of usedResults(test).filter(isFailure))
+    legend.push(`${CELLS[result].word}: ${CELLS[result].meaning}.`);
+  if (test.hosts.some(({ notTested }) => notTested !== null)) legend.push('?: not known.');
+  return {
+    rows: buildRows(sources, headings, (source) => test.hosts.map((target) => matrixCell(source, target))),
+    legend: legend.join(' '),
+  };
+};
+
+/** Builds the table that has one character for each target. */
+const compactMatrix = (test: TrafficTest, sources: readonly Source[]): TrafficTable => {
+  const cellsOf = (source: Source): readonly StyledText[] => {
+    const signs = test.hosts.map((target) => {
+      const pair = pairTo(source, target);
+      return pair ? CELLS[pair.result].sign : '-';
+    });
+    return [{ tone: worstTone(source.pairs), text: signs.join('') }];
+  };
+  const labels = columnLabels(sources.map(({ name }) => name));
+  const upperHeadings = labels.slice(0, -1).map((label) => ['', label, ''].map(plain));
+  const meanings = usedResults(test).map((result) => `${CELLS[result].sign} ${CELLS[result].meaning}`);
+  return {
+    rows: [...upperHeadings, ...buildRows(sources, labels.slice(-1), cellsOf)],
+    headings: labels.length,
+    legend: `Each character is a target, in the order of the rows; - is the host itself. ${meanings.join(', ')}`,
+  };
+};
+
+/** Builds the table that only counts the targets that work. */
+const summaryTable = (sources: readonly Source[], nameOf: (id: HostAddress) => string): TrafficTable => {
+  const cellsOf = ({ pairs }: Source): readonly StyledText[] => {
+    const working = pairs.filter(({ result }) => result === 'ok');
+    const times = pairs.flatMap(({ rttMs }) => rttMs ?? []);
+    const failing = pairs.filter(({ result }) => isFailure(result)).map(({ to }) => nameOf(to));
+    return [
+      { tone: worstTone(pairs), text: pairs.length > 0 ? `${working.length} of ${pairs.length}` : '?' },
+      plain(times.length > 0 ? formatRtt(Math.max(...times)) : '-'),
+      plain(failing.length > 2 ? `${failing[0]} and ${failing.length - 1} more` : failing.join(' ') || '-'),
+    ];
+  };
+  return {
+    rows: buildRows(sources, ['WORKS', 'MS', 'FAILS TO'], cellsOf),
+    legend: 'MS is the longest round trip time.',
+  };
+};
+
+const widthOfColumns = (headings: readonly string[]): number =>
+  headings.reduce((sum, heading) => sum + Math.max(6, width(heading)) + 2, 0);
+
+/** Returns the most detailed table of a test that fits into `columns` characters. */
 export const trafficTable = (
   test: TrafficTest,
   nameOf: (id: HostAddress) => string,
   columns: number,
 ): TrafficTable => {
-  const { hosts, pairs } = test;
-  const names = hosts.map(({ id }) => nameOf(id));
-  const bySource = Map.groupBy(pairs, ({ from }) => from);
+  const pairsBySource = Map.groupBy(test.pairs, ({ from }) => from);
+  const sources = test.hosts.map((host) => ({
+    host,
+    name: nameOf(host.id),
+    pairs: pairsBySource.get(host.id) ?? [],
+  }));
+  const names = sources.map(({ name }) => name);
+  // The width between the columns FROM and DNS.
   const room = columns - Math.max(7, ...names.map(width)) - 12;
-  const usedResults = pairResults.filter((result) => pairs.some((pair) => pair.result === result));
-  const table = (
-    headings: readonly string[],
-    cells: (own: readonly TestedPair[], id: HostAddress) => readonly StyledText[],
-    rowNames = names,
-  ) => [
-    ['FROM', ...headings, 'DNS'].map(plain),
-    ...hosts.map(({ id, dns }, at) => [
-      plain(rowNames[at] ?? id),
-      ...cells(bySource.get(id) ?? [], id),
-      {
-        tone: isDnsFailure(dns) ? 'critical' : dns === 'unknown' ? 'warning' : 'plain',
-        text: DNS_CELLS[dns],
-      } as const,
-    ]),
-  ];
-  const inOrder = (own: readonly TestedPair[]) => hosts.map(({ id }) => own.find(({ to }) => to === id));
-  const isUntested = (id: HostAddress) => hosts.some((host) => host.id === id && host.notTested !== null);
-  const rowTone = (own: readonly TestedPair[]) =>
-    toneOf(
-      pairResults.find((result) => result !== 'ok' && own.some((pair) => pair.result === result)) ??
-        (own.length > 0 ? 'ok' : 'unknown'),
-    );
+  if (widthOfColumns(names) <= room) return fullMatrix(test, sources, names);
 
-  const widthOfColumns = (headings: readonly string[]) =>
-    headings.reduce((sum, heading) => sum + Math.max(6, width(heading)) + 2, 0);
-  const numbers = hosts.map((_, at) => `#${at + 1}`);
-  const isNumbered = widthOfColumns(names) > room;
-  if (!isNumbered || widthOfColumns(numbers) + width('#10 ') <= room) {
-    const cell = (pair: TestedPair | undefined, from: HostAddress, to: HostAddress): StyledText => {
-      if (pair === undefined)
-        return from !== to && (isUntested(from) || isUntested(to))
-          ? { tone: 'warning', text: '?' }
-          : plain('-');
-      return {
-        tone: toneOf(pair.result),
-        text: pair.result === 'ok' && pair.rttMs !== null ? formatRtt(pair.rttMs) : CELLS[pair.result][0],
-      };
-    };
-    const words = usedResults.filter(isFailure).map((result) => ` ${CELLS[result][0]}: ${CELLS[result][2]}.`);
-    return {
-      rows: table(
-        isNumbered ? numbers : names,
-        (own, id) => inOrder(own).map((pair, at) => cell(pair, id, hosts[at]?.id ?? id)),
-        isNumbered ? names.map((name, at) => `${numbers[at]} ${name}`) : names,
-      ),
-      legend: `A number is the round trip time in ms.${words.join('')}${hosts.some(({ id }) => isUntested(id)) ? ' ?: not known.' : ''}`,
-    };
+  const numbers = sources.map((_, at) => `#${at + 1}`);
+  if (widthOfColumns(numbers) + width('#10 ') <= room) {
+    const numbered = sources.map((source, at) => ({ ...source, name: `${numbers[at]} ${source.name}` }));
+    return fullMatrix(test, numbered, numbers);
   }
-  if (hosts.length <= room && !test.isSample) {
-    const labels = columnLabels(names);
-    const signs = (own: readonly TestedPair[]) =>
-      inOrder(own)
-        .map((pair) => (pair ? CELLS[pair.result][1] : '-'))
-        .join('');
-    return {
-      rows: [
-        ...labels.slice(0, -1).map((label) => ['', label, ''].map(plain)),
-        ...table(labels.slice(-1), (own) => [{ tone: rowTone(own), text: signs(own) }]),
-      ],
-      headings: labels.length,
-      legend: `Each character is a target, in the order of the rows; - is the host itself. ${usedResults.map((result) => `${CELLS[result][1]} ${CELLS[result][2]}`).join(', ')}`,
-    };
-  }
-  const counts = (own: readonly TestedPair[]): readonly StyledText[] => {
-    const times = own.flatMap(({ rttMs }) => rttMs ?? []);
-    const failing = own.flatMap(({ to, result }) => (isFailure(result) ? nameOf(to) : []));
-    return [
-      {
-        tone: rowTone(own),
-        text: own.length > 0 ? `${own.filter(({ result }) => result === 'ok').length} of ${own.length}` : '?',
-      },
-      plain(times.length > 0 ? formatRtt(Math.max(...times)) : '-'),
-      plain(failing.length > 2 ? `${failing[0]} and ${failing.length - 1} more` : failing.join(' ') || '-'),
-    ];
-  };
-  return { rows: table(['WORKS', 'MS', 'FAILS TO'], counts), legend: 'MS is the longest round trip time.' };
+  if (sources.length <= room && !test.isSample) return compactMatrix(test, sources);
+  return summaryTable(sources, nameOf);
 };
 
 /** Says which filters a host has that only a test can judge, as the predicate for this many hosts: `runs firewalld`. */
@@ -277,14 +317,17 @@ export const describeFilters = (
 };
 
 /** Returns a sentence for each reason why the path of traffic on some peers is not checked. */
-export const describeUnchecked = (view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Message[] => [
-  ...groupsBy(uncheckedPeers(view), ({ because }) => because).map((same) =>
-    endSentence(
-      msg`Not checked on ${listHosts(same)}: whether the firewall lets containers talk, because ${same[0].because}`,
-    ),
-  ),
-  ...groupsBy(untestedFilters(view), (path) => describeFilters(path, 1)).map(
-    (same) =>
-      msg`${listHosts(same)} ${describeFilters(same[0], same.length)}; only a test can tell whether containers can talk: ${consoleCommand('traffic')}`,
-  ),
-];
+export const describeUnchecked = (view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Message[] => {
+  const unchecked = groupsBy(uncheckedPeers(view), ({ because }) => because).map((group) => {
+    const hosts = listHosts(group);
+    const { because } = group[0];
+    return endSentence(
+      msg`Not checked on ${hosts}: whether the firewall lets containers talk, because ${because}`,
+    );
+  });
+  const untested = groupsBy(untestedFilters(view), (path) => describeFilters(path, 1)).map((group) => {
+    const filters = msg`${listHosts(group)} ${describeFilters(group[0], group.length)}`;
+    return msg`${filters}; only a test can tell whether containers can talk: ${consoleCommand('traffic')}`;
+  });
+  return [...unchecked, ...untested];
+};

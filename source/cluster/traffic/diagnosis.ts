@@ -10,7 +10,10 @@ import { repairFor, routersOf } from './repair.ts';
 
 type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
 
-/** The cause of a fault and its cure. `needsRestart` offers the restart of weave; `commands` are to be run on the host. */
+/**
+ * The cause of a fault and its cure.
+ * `needsRestart` offers the restart of weave; `commands` are to be run on the host.
+ */
 export type Diagnosis = {
   readonly because: string;
   readonly advice: string;
@@ -30,12 +33,7 @@ export const diagnoseBridge = ({ bridge, routerLinkFaults }: TrafficPath): Diagn
         'Restart weave there, which makes a new bridge. Its containers must then be linked to it again.',
       needsRestart: true,
     };
-  const down = [
-    ...(state === 'down' ? ['weave'] : []),
-    ...routerLinkFaults.flatMap(({ link, fault }) => (fault === 'down' ? link : [])),
-  ];
-  const isOffBridge = routerLinkFaults.some(({ fault }) => fault === 'off-bridge');
-  if (state === 'down' && down.length === 1 && routerLinkFaults.length === 0)
+  if (state === 'down' && routerLinkFaults.length === 0)
     return {
       because: 'The bridge "weave" is down.',
       advice: 'Bring it up there:',
@@ -47,15 +45,18 @@ export const diagnoseBridge = ({ bridge, routerLinkFaults }: TrafficPath): Diagn
       advice: 'Restart weave there, which recreates the link.',
       needsRestart: true,
     };
+
+  const down: string[] = routerLinkFaults.filter(({ fault }) => fault === 'down').map(({ link }) => link);
+  if (state === 'down') down.unshift('weave');
+  const commands = down.map((link) => `ip link set ${link} up`);
+  const isOffBridge = routerLinkFaults.some(({ fault }) => fault === 'off-bridge');
+  if (isOffBridge) commands.unshift('ip link set vethwe-bridge master weave');
   return {
     because: isOffBridge
       ? 'The link vethwe-bridge, which leads to the router, is not on the bridge "weave".'
       : `The path from the bridge to the router is broken: ${namesWithVerb(down, 'is', 'are')} down.`,
     advice: 'Run there:',
-    commands: [
-      ...(isOffBridge ? ['ip link set vethwe-bridge master weave'] : []),
-      ...down.map((link) => `ip link set ${link} up`),
-    ],
+    commands,
   };
 };
 
@@ -100,7 +101,9 @@ const MIXED_BACKENDS = {
   legacy: {
     cause:
       "Weave writes its own rules to the legacy tables, where they can't overrule a policy in nf_tables.",
-    cure: 'To end the mix for good, switch the host to iptables-legacy and reboot it, or upgrade to weave 2.9.0 or later.',
+    cure:
+      'To end the mix for good, switch the host to iptables-legacy and reboot it, ' +
+      'or upgrade to weave 2.9.0 or later.',
   },
   nft: {
     cause:
@@ -113,15 +116,20 @@ const MIXED_BACKENDS = {
 const seenDrops = (view: Tested, path: TrafficPath, ...kinds: readonly Drop['packets'][]) =>
   testOfRules(view, path)?.search?.drops.filter(({ packets }) => kinds.includes(packets)) ?? [];
 
-/** Diagnoses a host whose firewall drops all packets between containers. What a test saw replaces the reading of its rules. */
+/**
+ * Diagnoses a host whose firewall drops all packets between containers.
+ * What a test saw replaces the reading of its rules.
+ */
 export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => {
   const seen = seenDrops(view, path, 'ping', 'tcp');
   const verdict = blockingVerdict(path) ?? ({ kind: 'policy' } as const);
   const drops =
     seen.length > 0 ? seen : [predictedDrop('ping', verdict, path), predictedDrop('tcp', verdict, path)];
   const diagnosis = diagnoseDrops(view, path.id, drops);
-  if (drops.some(({ rule, tool, table }) => rule !== null || tool !== 'iptables' || table !== 'filter'))
-    return diagnosis;
+  const isOnlyPolicy = drops.every(
+    ({ rule, tool, table }) => rule === null && tool === 'iptables' && table === 'filter',
+  );
+  if (!isOnlyPolicy) return diagnosis;
   const backend = foreignBackend(view, path);
   if (backend) {
     const { cause, cure } = MIXED_BACKENDS[backend];
@@ -144,9 +152,6 @@ export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => 
 export const diagnoseLookups = (view: Tested, path: TrafficPath): Diagnosis => {
   const seen = seenDrops(view, path, 'lookup');
   const verdict = path.droppedLookups?.verdict;
-  return diagnoseDrops(
-    view,
-    path.id,
-    seen.length > 0 || !verdict ? seen : [predictedDrop('lookup', verdict, path)],
-  );
+  const drops = seen.length === 0 && verdict ? [predictedDrop('lookup', verdict, path)] : seen;
+  return diagnoseDrops(view, path.id, drops);
 };

@@ -9,7 +9,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 /** A name that needs no quotes. Only such names go into the commands that people paste. */
 const PLAIN_NAME = /^[\w/][\w./+-]{0,99}$/;
 
-/** The schema of a drop. */
+/** The schema of a `Drop`: a firewall rule that stops packets. It checks what hosts report, and what was stored. */
 export const dropSchema = z.lazy(() => {
   const name = z.string().regex(PLAIN_NAME);
   const shownOnly = z.string().transform((raw) => clean(raw, 300));
@@ -56,13 +56,17 @@ export type DropSearch = {
   readonly drops: readonly Drop[];
 };
 
-/** Returns whose a rule of iptables is. `signs` names the programs that have chains in its table. */
-export const iptablesOwner = (chain: string, rule: Drop['rule'], signs: readonly string[]): Drop['owner'] => {
-  if (chain.startsWith('ufw-') || (rule === null && signs.includes('ufw'))) return 'ufw';
+/** Returns the program that manages a rule of iptables. `programs` are those that have chains in its table. */
+export const iptablesOwner = (
+  chain: string,
+  rule: Drop['rule'],
+  programs: readonly string[],
+): Drop['owner'] => {
+  if (chain.startsWith('ufw-') || (rule === null && programs.includes('ufw'))) return 'ufw';
   if (chain.startsWith('DOCKER')) return chain === 'DOCKER-USER' ? null : 'docker';
   // With its backend iptables, firewalld removes all rules but its own.
-  if (signs.includes('firewalld')) return 'firewalld';
-  return rule === null && chain === 'FORWARD' && signs.includes('docker') ? 'docker' : null;
+  if (programs.includes('firewalld')) return 'firewalld';
+  return rule === null && chain === 'FORWARD' && programs.includes('docker') ? 'docker' : null;
 };
 
 /** Returns the drop that a reading of a host's rules predicts for these packets. */
@@ -72,10 +76,12 @@ export const predictedDrop = (
   { runsUfw, hasFirewalldChains, droppedLookups }: BridgeFacts,
 ): Drop => {
   const hook = packets === 'lookup' || packets === 'link' ? 'input' : 'forward';
-  const base = hook.toUpperCase();
-  const chain = verdict.kind === 'rule' ? verdict.chain : base;
+  const builtInChain = hook.toUpperCase();
+  const chain = verdict.kind === 'rule' ? verdict.chain : builtInChain;
   const rule = verdict.kind === 'rule' ? verdict.position : null;
-  const signs = [...(runsUfw ? ['ufw'] : []), ...(hasFirewalldChains ? ['firewalld'] : [])];
+  const programs: string[] = [];
+  if (runsUfw) programs.push('ufw');
+  if (hasFirewalldChains) programs.push('firewalld');
   const drop: Drop = {
     packets,
     seenBy: 'reading',
@@ -85,9 +91,9 @@ export const predictedDrop = (
     chain,
     rule,
     // FORWARD may lead to the same chain as INPUT, so an exception there would also open a port of other machines.
-    entry: hook === 'forward' && PLAIN_NAME.test(chain) ? chain : base,
+    entry: hook === 'forward' && PLAIN_NAME.test(chain) ? chain : builtInChain,
     hook,
-    owner: iptablesOwner(chain, rule, signs),
+    owner: iptablesOwner(chain, rule, programs),
   };
   if (packets !== 'lookup' || !droppedLookups) return drop;
   const { verdict: _, ...resolver } = droppedLookups;
@@ -110,44 +116,64 @@ const describeOwner = ({ owner, file, chain, tool }: Drop): string => {
     : "It doesn't belong to firewalld, ufw or Docker.";
 };
 
-/** Returns the sentences that quote a rule, and say what it drops and whose it is. `packets` replaces the drop's own kind. */
-export const describeDrop = (drop: Drop, packets = PACKETS[drop.packets]): string => {
-  const { seenBy, tool, family, table, chain, rule } = drop;
-  const place =
-    tool === 'nft'
-      ? `chain ${chain} of nftables table ${family} ${table}`
-      : `chain ${chain} of ${tool} table ${table}`;
-  const what =
-    rule === null
-      ? `The policy of ${place}`
-      : `${typeof rule === 'number' ? `Rule ${rule}` : 'A rule'} in ${place}`;
-  const quote = typeof rule === 'string' ? `: “${rule}”` : '';
-  if (seenBy === 'reading') return `${what} drops ${packets}.${drop.owner ? ` ${describeOwner(drop)}` : ''}`;
-  const doubt =
-    seenBy === 'busy-counter'
-      ? ' Its counter is the only one that rose, but other traffic raises it, too.'
-      : '';
-  return `${what} ${doubt && 'probably '}drops ${packets}${quote}.${doubt} ${describeOwner(drop)}`;
+/** Names the rule or policy of a drop, as the subject of a sentence. */
+const nameRule = ({ tool, family, table, chain, rule }: Drop): string => {
+  const tableName = tool === 'nft' ? `nftables table ${family} ${table}` : `${tool} table ${table}`;
+  const place = `chain ${chain} of ${tableName}`;
+  if (rule === null) return `The policy of ${place}`;
+  if (typeof rule === 'number') return `Rule ${rule} in ${place}`;
+  return `A rule in ${place}`;
 };
 
-/** Describes each rule once, even if it drops both pings and TCP. `tested` names the packets, if they are those of one connection. */
-export const describeDrops = (drops: readonly Drop[], tested?: string): string =>
-  [...Map.groupBy(drops, ({ packets: _, seenBy: __, ...rule }) => JSON.stringify(rule)).values()]
-    .flatMap(([first, second]) =>
-      first ? describeDrop(first, tested ?? (second && 'the packets between containers')) : [],
-    )
-    .join(' ');
+/**
+ * Returns the sentences that quote a rule, and say what it drops and whose it is.
+ * `packets` replaces the drop's own kind.
+ */
+export const describeDrop = (drop: Drop, packets = PACKETS[drop.packets]): string => {
+  const rule = nameRule(drop);
+  const owner = describeOwner(drop);
+  if (drop.seenBy === 'reading') {
+    const sentence = `${rule} drops ${packets}.`;
+    return drop.owner ? `${sentence} ${owner}` : sentence;
+  }
+
+  const quotation = typeof drop.rule === 'string' ? `: “${drop.rule}”` : '';
+  if (drop.seenBy === 'busy-counter') {
+    const doubt = 'Its counter is the only one that rose, but other traffic raises it, too.';
+    return `${rule} probably drops ${packets}${quotation}. ${doubt} ${owner}`;
+  }
+  return `${rule} drops ${packets}${quotation}. ${owner}`;
+};
+
+/** Returns a key that is equal for all drops by the same rule. */
+const ruleKey = (drop: Drop): string => JSON.stringify({ ...drop, packets: undefined, seenBy: undefined });
+
+/**
+ * Describes each rule once, even if it drops both pings and TCP.
+ * `tested` names the packets, if they are those of one connection.
+ */
+export const describeDrops = (drops: readonly Drop[], tested?: string): string => {
+  const descriptions = groupsBy(drops, ruleKey).map((group) => {
+    const [drop] = group;
+    const packets = group.length > 1 ? 'the packets between containers' : PACKETS[drop.packets];
+    return describeDrop(drop, tested ?? packets);
+  });
+  return descriptions.join(' ');
+};
 
 type SearchedHost = Omit<DropSearch, 'drops'> & { readonly id: HostAddress };
 
 const describeMethod = ({ method, failure }: SearchedHost, names: Message): Message => {
   if (method === 'trace') return msg`The kernel's trace on ${names} shows no drop.`;
-  if (method === 'counters')
-    return msg`On ${names} no counter of iptables shows a drop; a trace, which also sees nftables and firewalld, needs nft 0.9.9 and Linux 5.12.`;
-  return msg`The firewall of ${names} could not be watched${failure ? `: ${failure}` : ''}.`;
+  if (method === 'counters') {
+    const hint = 'a trace, which also sees nftables and firewalld, needs nft 0.9.9 and Linux 5.12';
+    return msg`On ${names} no counter of iptables shows a drop; ${hint}.`;
+  }
+  if (failure) return msg`The firewall of ${names} could not be watched: ${failure}.`;
+  return msg`The firewall of ${names} could not be watched.`;
 };
 
-/** Says how these hosts were searched for a rule in vain. */
+/** Says that no rule was found on these hosts, and how each was searched. */
 export const describeSearch = (hosts: readonly SearchedHost[]): Message => {
   const groups = groupsBy(hosts, ({ method, failure }) => method ?? failure ?? '');
   return joinMessages([

@@ -54,25 +54,29 @@ const replyTo = (request: Exception): Exception => ({
 });
 
 /** Returns the directions of an exchange that pass the hook of a drop. `isForHost`: the host itself answers. */
-const bothWays = (drop: Drop, request: Exception, isForHost = false): readonly Exception[] => {
+const bothWays = (drop: Drop, request: Exception, { isForHost = false } = {}): readonly Exception[] => {
   if (isForHost || drop.hook === 'input' || drop.hook === 'output')
     return [isLeaving(drop) ? replyTo(request) : request];
   return [request, replyTo(request)];
 };
 
-/** The family bridge sees the ports of a bridge, and not the bridge. */
+/**
+ * Returns the links that packets between containers use. The nftables family `bridge` sees the ports, not the bridge.
+ */
 const weaveLinks = ({ family }: Drop): Exception => {
   const link = family === 'bridge' ? 'vethw*' : 'weave';
   return { inLink: link, outLink: link };
 };
 
-/** The family bridge also sees the ARP that comes before all other packets. */
+/** Returns the exception for ARP, which only the nftables family `bridge` sees. It comes before all other packets. */
 const arpBetween = ({ family }: Drop, ends: Exception): readonly Exception[] =>
   family === 'bridge' ? [{ ...ends, protocol: 'arp' }] : [];
 
 const betweenRouters = (drop: Drop, { peers, encrypted, port }: WeaveNetwork): readonly Exception[] => {
-  const withPeers = (some: readonly string[], packets: Exception): readonly Exception[] =>
-    some.length === 0 ? [] : [{ ...packets, [isLeaving(drop) ? 'targets' : 'sources']: some }];
+  const withPeers = (addresses: readonly string[], packets: Exception): readonly Exception[] => {
+    if (addresses.length === 0) return [];
+    return [isLeaving(drop) ? { ...packets, targets: addresses } : { ...packets, sources: addresses }];
+  };
   // Weave's guard against unencrypted VXLAN is at the end of this table, so a plain exception would get around it.
   const guarded = drop.tool !== 'nft' && drop.table === 'filter' ? encrypted : [];
   const others = peers.filter((peer) => !guarded.includes(peer));
@@ -95,12 +99,13 @@ const toNameServer = (drop: Drop, flow: Flow | undefined): readonly Exception[] 
     { ...ends, protocol: 'tcp', ports: [port] },
     ...arpBetween(drop, { inLink }),
   ];
-  return requests.flatMap((request) => bothWays(drop, request, isForHost));
+  return requests.flatMap((request) => bothWays(drop, request, { isForHost }));
 };
 
 const ofConnection = (drop: Drop, flow: Flow & { kind: 'connection' }): readonly Exception[] => {
   const { source, target, port, isOnWeave } = flow;
-  const ends = { ...(isOnWeave && weaveLinks(drop)), sources: [source], targets: [target] };
+  const links = isOnWeave ? weaveLinks(drop) : {};
+  const ends = { ...links, sources: [source], targets: [target] };
   const service: Exception = port === null ? { protocol: 'icmp' } : { protocol: 'tcp', ports: [port] };
   // For a target outside weave, the container asks for its gateway.
   const arp = arpBetween(drop, isOnWeave ? ends : { sources: [source] });
@@ -121,9 +126,13 @@ const wantedPackets = (drop: Drop, weave: WeaveNetwork, flow: Flow | undefined):
   return flow?.kind === 'connection' ? ofConnection(drop, flow) : betweenContainers(drop, weave);
 };
 
-/** Returns the exceptions that let the dropped packets pass: those of `flow`, or else of all containers. Empty if too little is known. */
+/**
+ * Returns the exceptions that let the dropped packets pass: those of `flow`, or else of all containers.
+ * Empty if too little is known.
+ */
 export const exceptionsFor = (drop: Drop, weave: WeaveNetwork, flow?: Flow): readonly Exception[] =>
   wantedPackets(drop, weave, flow).map((exception) => {
     if (drop.hook === 'forward') return exception;
-    return { ...exception, [isLeaving(drop) ? 'inLink' : 'outLink']: undefined };
+    // The other hooks know only one of the two links.
+    return isLeaving(drop) ? { ...exception, inLink: undefined } : { ...exception, outLink: undefined };
   });

@@ -22,7 +22,10 @@ export const currentFacts = (host: HostState): HostFacts | null => {
   return reading?.kind === 'facts' ? reading.facts : null;
 };
 
-/** Returns the paths of the peers whose weave runs. A stopped weave has its own finding, and its next start sets up the path. */
+/**
+ * Returns the paths of the peers whose weave runs.
+ * A stopped weave has its own finding, and its next start sets up the path.
+ */
 export const trafficPaths = memoize(({ peers }: Peers): readonly TrafficPath[] =>
   peers.flatMap(({ id, host }) => {
     const facts = currentReport(host)?.ready ? currentFacts(host) : null;
@@ -62,8 +65,10 @@ export const blockingVerdict = ({ firewall }: BridgeFacts): BlockingVerdict | nu
 const testedHosts = memoize(({ traffic }: Tested) => new Map(traffic?.hosts.map((host) => [host.id, host])));
 
 /** Whether the firewall of a host has other rules now than in the last test. */
-export const hasNewRules = (view: Tested, { id, rulesDigest }: TrafficPath): boolean =>
-  rulesDigest !== undefined && ![undefined, rulesDigest].includes(testedHosts(view).get(id)?.rulesDigest);
+export const hasNewRules = (view: Tested, { id, rulesDigest }: TrafficPath): boolean => {
+  const testedDigest = testedHosts(view).get(id)?.rulesDigest;
+  return rulesDigest !== undefined && testedDigest !== undefined && testedDigest !== rulesDigest;
+};
 
 /** Returns what the last test has found on a host, if its firewall is known to be the same as then. */
 export const testOfRules = (view: Tested, { id, rulesDigest }: TrafficPath): TestedHost | undefined => {
@@ -99,32 +104,42 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => 
 export const hostsWithFault = (view: Tested, fault: PathFault): readonly TrafficPath[] =>
   trafficPaths(view).filter((path) => hasFault[fault](path, view));
 
+/** Returns why the path of traffic on a host can't be checked; null if it can, or if weave doesn't run there. */
+const whyUnchecked = (host: HostState): string | null => {
+  const reading = currentReport(host) && currentReading(host);
+  if (!reading) return null;
+  if (reading.kind === 'none')
+    return reading.why.kind === 'no-shell' ? "this account can't run commands" : null;
+
+  const { container, setup, timedOut, path } = reading.facts;
+  const { bridge, firewall } = path ?? {};
+  if (firewall === null) {
+    if (!container.known && timedOut?.includes('docker')) return container.because;
+    if (!container.known || setup?.platform === 'kubernetes' || setup?.platform === 'plugin')
+      return "weave's container was not found";
+  }
+  if (firewall?.known === false) return firewall.because;
+  if (bridge?.known === false) return bridge.because;
+  return null;
+};
+
 /**
- * Returns the peers whose weave runs, but whose path can't be checked in full: the account there lacks root or a shell, say.
+ * Returns the peers whose weave runs, but whose path can't be checked in full: the account there lacks root or a
+ * shell, say.
  * Nothing is known to be wrong there, and nothing is known to be right.
  */
 export const uncheckedPeers = memoize(
   ({ peers }: Peers): readonly { readonly id: HostAddress; readonly because: string }[] =>
     peers.flatMap(({ id, host }) => {
-      const reading = currentReport(host) && currentReading(host);
-      if (!reading) return [];
-      if (reading.kind === 'none')
-        return reading.why.kind === 'no-shell' ? { id, because: "this account can't run commands" } : [];
-      const { bridge, firewall } = reading.facts.path ?? {};
-      const { container, setup } = reading.facts;
-      if (firewall === null && !container.known && reading.facts.timedOut?.includes('docker'))
-        return { id, because: container.because };
-      if (
-        firewall === null &&
-        (!container.known || setup?.platform === 'kubernetes' || setup?.platform === 'plugin')
-      )
-        return { id, because: "weave's container was not found" };
-      const unknown = [firewall ?? undefined, bridge].find((fact) => fact?.known === false);
-      return unknown?.known === false ? { id, because: unknown.because } : [];
+      const because = whyUnchecked(host);
+      return because === null ? [] : { id, because };
     }),
 );
 
-/** Returns the peers with a filter that only a test can judge, unless real ends have tested the rules that it has now. */
+/**
+ * Returns the peers with a filter that only a test can judge, unless its current rules were tested with a weave
+ * address.
+ */
 export const untestedFilters = memoize((view: Tested): readonly TrafficPath[] =>
   trafficPaths(view).filter((path) => {
     const tested = testOfRules(view, path);
@@ -132,14 +147,23 @@ export const untestedFilters = memoize((view: Tested): readonly TrafficPath[] =>
   }),
 );
 
-/** Returns the peers of which the last test no longer tells the truth: their rules have changed, or they show a new fault. */
+/** The faults that make a test outdated if they appear after it. */
+const OUTDATING_FAULTS: readonly PathFault[] = [
+  'bridge',
+  'firewall',
+  'lookups',
+  'containers',
+  'names',
+  'flows',
+];
+
+const hasNewFault = (view: Tested, path: TrafficPath): boolean => {
+  const tested = testedHosts(view).get(path.id);
+  if (tested === undefined) return false;
+  return OUTDATING_FAULTS.some((fault) => !tested.faults.includes(fault) && hasFault[fault](path, view));
+};
+
+/** Returns the peers for which the last test is outdated: their rules have changed, or they show a new fault. */
 export const changedSinceTest = memoize((view: Tested): readonly TrafficPath[] =>
-  trafficPaths(view).filter(
-    (path) =>
-      hasNewRules(view, path) ||
-      (['bridge', 'firewall', 'lookups', 'containers', 'names', 'flows'] as const).some(
-        (fault) =>
-          testedHosts(view).get(path.id)?.faults.includes(fault) === false && hasFault[fault](path, view),
-      ),
-  ),
+  trafficPaths(view).filter((path) => hasNewRules(view, path) || hasNewFault(view, path)),
 );

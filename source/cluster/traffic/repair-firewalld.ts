@@ -4,9 +4,12 @@ import { forEachPeer, iptablesInsertions, iptablesRule, type Repair, words } fro
 
 const PERMANENT = 'firewall-cmd --permanent';
 const NOW_AND_PERMANENT = ['firewall-cmd', PERMANENT];
-const LASTS = 'With --permanent, that lasts over a reload and a reboot.';
+const PERMANENCE_NOTE = 'With --permanent, that lasts over a reload and a reboot.';
 
-/** The zones that firewalld always has, and that open no port of the host. A new one would need a reload, which loses settings. */
+/**
+ * The zones that firewalld always has, and that open no port of the host.
+ * A new one would need a reload, which loses settings.
+ */
 const CLOSED_ZONES = ['block', 'drop'];
 /** The policy for packets that pass through the host, to which the rules of zones don't apply. */
 const POLICY = 'weave-allowed';
@@ -14,30 +17,31 @@ const POLICY = 'weave-allowed';
 const nowAndPermanent = (options: string): readonly string[] =>
   NOW_AND_PERMANENT.map((program) => `${program} ${options}`);
 
-/** Whether a rule is known to come after firewalld's direct rules: it is in a zone, or rejects what no zone has accepted. */
+/**
+ * Whether a rule is known to come after firewalld's direct rules: it is in a zone, or rejects what no zone has
+ * accepted.
+ */
 const isAfterDirectRules = ({ chain, rule, hook }: Drop): boolean =>
   /^(?:IN|FWD[IO]?)_/.test(chain) ||
   rule === `-A ${hook.toUpperCase()} -j REJECT --reject-with icmp-host-prohibited`;
 
 /** Returns the repair for a host whose firewalld keeps its rules in iptables. It removes all others when it reloads. */
 export const repairByDirectRules = (drop: Drop, exceptions: readonly Exception[]): Repair => {
-  const base = drop.hook.toUpperCase();
+  const builtInChain = drop.hook.toUpperCase();
   if (drop.table === 'filter' && isAfterDirectRules(drop)) {
     const rules = exceptions.map(
-      (one) => `--direct --add-rule ipv4 filter ${base} 0 ${iptablesRule(drop, one)}`,
+      (one) => `--direct --add-rule ipv4 filter ${builtInChain} 0 ${iptablesRule(drop, one)}`,
     );
-    return { commands: rules.flatMap(nowAndPermanent), lasting: LASTS };
+    return { commands: rules.flatMap(nowAndPermanent), lasting: PERMANENCE_NOTE };
   }
-  const isDockers = drop.entry === 'DOCKER-USER';
-  const insertions = iptablesInsertions(drop, exceptions, isDockers ? drop.entry : base);
-  return {
-    commands: [
-      // At boot, firewalld starts before Docker has made its chain.
-      ...(isDockers ? [`${PERMANENT} --direct --add-chain ipv4 filter DOCKER-USER`] : []),
-      ...insertions.flatMap((insertion) => nowAndPermanent(`--direct --add-passthrough ipv4 ${insertion}`)),
-    ],
-    lasting: LASTS,
-  };
+  const isDockerChain = drop.entry === 'DOCKER-USER';
+  const insertions = iptablesInsertions(drop, exceptions, isDockerChain ? drop.entry : builtInChain);
+  const commands = insertions.flatMap((insertion) =>
+    nowAndPermanent(`--direct --add-passthrough ipv4 ${insertion}`),
+  );
+  // At boot, firewalld starts before Docker has made its chain.
+  if (isDockerChain) commands.unshift(`${PERMANENT} --direct --add-chain ipv4 filter DOCKER-USER`);
+  return { commands, lasting: PERMANENCE_NOTE };
 };
 
 const addRichRule = (command: string, exception: Exception): string =>
@@ -64,7 +68,7 @@ const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonl
       addRichRule(words(program, zone && `--zone=${zone}`), { ...exception, sources }),
     );
   });
-  return { commands, lasting: LASTS };
+  return { commands, lasting: PERMANENCE_NOTE };
 };
 
 const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
@@ -78,7 +82,8 @@ const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
       'firewall-cmd --reload',
     ],
     lasting:
-      'Careful: the reload loses all settings that are not permanent. The policy needs firewalld 0.9, and lasts over a reboot.',
+      'Careful: the reload loses all settings that are not permanent. ' +
+      'The policy needs firewalld 0.9, and lasts over a reboot.',
   };
 };
 
@@ -98,7 +103,9 @@ export const repairFirewalld = (
         commands: [`--zone=${zone} --change-interface=weave`, `--zone=${zone} --add-forward`].flatMap(
           nowAndPermanent,
         ),
-        lasting: `${LASTS} That zone has no other use there, and opens no port of the host. If containers use services at an address of weave expose, add these to the zone first.`,
+        lasting:
+          `${PERMANENCE_NOTE} That zone has no other use there, and opens no port of the host. ` +
+          'If containers use services at an address of weave expose, add these to the zone first.',
       };
     if (isBetweenContainers && range)
       return repairByPolicy(exceptions.map((one) => ({ ...one, sources: [range], targets: [range] })));
@@ -106,6 +113,7 @@ export const repairFirewalld = (
   return {
     commands: [],
     lasting:
-      'Allow these packets in the policy of firewalld that has this rule. To list them: firewall-cmd --list-all-policies',
+      'Allow these packets in the policy of firewalld that has this rule. ' +
+      'To list them: firewall-cmd --list-all-policies',
   };
 };

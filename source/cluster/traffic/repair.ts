@@ -81,7 +81,9 @@ const repairUfw = (drop: Drop, exceptions: readonly Exception[]): Repair => ({
 
 const repairNftables = (drop: Drop, exceptions: readonly Exception[]): Repair => ({
   commands: exceptions.map((one) => nftCommand(drop, one)),
-  lasting: `To keep that over a reboot, make it the first rule of chain ${drop.entry} in ${drop.file ?? 'the file that defines this table'}.`,
+  lasting:
+    'To keep that over a reboot, ' +
+    `make it the first rule of chain ${drop.entry} in ${drop.file ?? 'the file that defines this table'}.`,
 });
 
 /** Says where a rule of iptables is saved. The files of ufw fill chains of its own, and not the built-in ones. */
@@ -107,8 +109,9 @@ const repairByHand = ({ packets }: Drop, { port }: Routers): Repair => ({
 });
 
 /**
- * Returns the repair for a drop on the host `id`, in the terms of the firewall that has made the rule. With a `flow` it opens only
- * that, and otherwise the way between all containers, to weaveDNS, or to the `routers`. It has no commands if too little is known.
+ * Returns the repair for a drop on the host `id`, in the terms of the firewall that has made the rule.
+ * With a `flow` it opens only that, and otherwise the way between all containers, to weaveDNS, or to the `routers`.
+ * It has no commands if too little is known.
  */
 export const repairFor = (
   view: Pick<ClusterView, 'peers'>,

@@ -7,7 +7,7 @@ export type Repair = { readonly commands: readonly string[]; readonly lasting: s
 /** The mark by which weave knows the packets that have arrived inside its IPsec. */
 const IPSEC_MARK = '0x20000/0x20000';
 
-/** Joins the words that are given. */
+/** Joins the parts of a command with blanks, and skips those that are false, empty or undefined. */
 export const words = (...given: readonly (string | false | undefined)[]): string =>
   given.filter(Boolean).join(' ');
 

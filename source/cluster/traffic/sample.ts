@@ -4,7 +4,9 @@ export const MAX_HOSTS_FOR_ALL_PAIRS = 30;
 /** The number of other hosts that each host tests in a sample. */
 const SAMPLE_SIZE = 8;
 
-/** Which pairs a traffic test covers. By default these are all pairs of a small cluster, and a sample of a large one. */
+/**
+ * Which pairs a traffic test covers. By default these are all pairs of a small cluster, and a sample of a large one.
+ */
 export type PairChoice<Host> = {
   readonly allPairs?: boolean;
   /** Only the pairs with this host, in both directions. */
@@ -13,7 +15,10 @@ export type PairChoice<Host> = {
   readonly also?: readonly (readonly [from: Host, to: Host])[];
 };
 
-/** Returns how far from a host its targets are in the list. The next host is always among them, so the pairs connect all hosts. */
+/**
+ * Returns how far from a host its targets are in the list.
+ * The next host is always among them, so the pairs connect all hosts.
+ */
 const chooseDistances = (count: number, allPairs: boolean, random: () => number): readonly number[] => {
   const all = Array.from({ length: Math.max(0, count - 1) }, (_, index) => index + 1);
   if (allPairs || count <= MAX_HOSTS_FOR_ALL_PAIRS) return all;
@@ -25,8 +30,8 @@ const chooseDistances = (count: number, allPairs: boolean, random: () => number)
 };
 
 /**
- * Returns the pairs of hosts to test, as source and target. In a sample every host is the source of eight pairs and the target
- * of eight, so the work grows only with the number of hosts. Each sample is another one.
+ * Returns the pairs of hosts to test, as source and target. In a sample every host is the source of eight pairs and
+ * the target of eight, so the work grows only with the number of hosts. Each sample is another one.
  */
 export const choosePairs = <Host>(
   hosts: readonly Host[],

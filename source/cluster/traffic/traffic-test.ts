@@ -3,8 +3,8 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { DropSearch } from './drop.ts';
 
 /**
- * What a test from one host to another found, worst first: no answer at all, at least 2 of 10 pings lost, no large packet,
- * no TCP, or no fault. `unknown`: one of the two ends didn't run for the whole test.
+ * What a test from one host to another found, worst first: no answer at all, at least 2 of 10 pings lost, no large
+ * packet, no TCP, or no fault. `unknown`: one of the two ends didn't run for the whole test.
  */
 export const pairResults = ['none', 'lossy', 'no-large', 'no-tcp', 'ok', 'unknown'] as const;
 /** The result of a test from one host to another. */
@@ -12,12 +12,18 @@ export type PairResult = (typeof pairResults)[number];
 /** A way in which traffic between two hosts fails. */
 export type TrafficFailure = Exclude<PairResult, 'ok' | 'unknown'>;
 
-/** What a lookup in weaveDNS found. `off`: weave runs without it. `silent`: no answer came. `wrong`: it denied a name that it has. */
+/**
+ * What a lookup in weaveDNS found. `off`: weave runs without it. `silent`: no answer came.
+ * `wrong`: it denied a name that it has.
+ */
 export const dnsResults = ['ok', 'off', 'silent', 'wrong', 'unknown'] as const;
 /** The result of a lookup in weaveDNS on one host. */
 export type DnsResult = (typeof dnsResults)[number];
 
-/** The kinds of faults that a host shows without a traffic test. `containers`: some have lost their link. `names`: some lead nowhere. `flows`: see `staleFlows`. */
+/**
+ * The kinds of faults that a host shows without a traffic test. `containers`: some have lost their link.
+ * `names`: some lead nowhere. `flows`: see `staleFlows`.
+ */
 export const pathFaults = [
   'bridge',
   'firewall',
@@ -102,18 +108,21 @@ const failsAlone = (host: TestedHost): boolean =>
   isDnsFailure(host.dns);
 
 /** Returns the hosts that a test has failed, or that have not passed one since an earlier test did. */
-export const failedHosts = (test: TrafficTest | undefined): readonly HostAddress[] => [
-  ...new Set([
-    ...(test?.hosts ?? []).flatMap((host) => (failsAlone(host) ? host.id : [])),
-    ...(test?.pairs ?? []).flatMap(({ from, to, result }) => (isFailure(result) ? [from, to] : [])),
-    ...(test?.failedBefore ?? []),
-  ]),
-];
+export const failedHosts = (test: TrafficTest | undefined): readonly HostAddress[] => {
+  if (test === undefined) return [];
+  const { hosts, pairs, failedBefore = [] } = test;
+  const alone = hosts.filter(failsAlone).map(({ id }) => id);
+  const inPairs = pairs.filter(({ result }) => isFailure(result)).flatMap(({ from, to }) => [from, to]);
+  return [...new Set([...alone, ...inPairs, ...failedBefore])];
+};
 
 /** The overall result of a traffic test. */
 export type TrafficVerdict = 'ok' | 'failed' | 'unknown';
 
-/** Returns the overall result: `failed` if any pair, lookup or host has a fault, else `unknown` if anything wasn't tested. */
+/**
+ * Returns the overall result: `failed` if any pair, lookup or host has a fault, else `unknown` if anything wasn't
+ * tested.
+ */
 export const trafficVerdict = memoize(({ hosts, pairs }: TrafficTest): TrafficVerdict => {
   if (pairs.some(({ result }) => isFailure(result)) || hosts.some(failsAlone)) return 'failed';
   const isComplete =
