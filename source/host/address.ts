@@ -9,7 +9,9 @@ export const LOOPBACK: readonly string[] = ['127.0.0.1', '127.0.1.1', '::1'];
 /** Returns the port of a PEERS entry with its colon, such as `:6790` for `h3:6790`; empty if the entry has no port. */
 export const portSuffix = (entry: string): string => /^(?:[^:]+|\[.*\])(:\d+)$/.exec(entry)?.[1] ?? '';
 
-/** Returns the host of a PEERS entry, normalised for comparison: in lower case, without port, brackets and trailing dot. */
+/**
+ * Returns the host of a PEERS entry, normalised for comparison: in lower case, without port, brackets and trailing dot.
+ */
 export const hostPart = (entry: string): string =>
   entry
     .slice(0, entry.length - portSuffix(entry).length)
@@ -29,15 +31,19 @@ export const isIpv4 = (word: string): boolean => /^\d+(\.\d+){3}$/.test(word);
 export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostPart(entry).includes(':');
 
 /**
- * Whether a PEERS entry, with or without a port, is `localhost` or in `LOOPBACK`. The rest of 127.0.0.0/8 doesn't count.
+ * Whether a PEERS entry, with or without a port, is `localhost` or in `LOOPBACK`.
+ * The rest of 127.0.0.0/8 doesn't count.
  */
 export const isLoopback = (entry: string): boolean => ['localhost', ...LOOPBACK].includes(hostPart(entry));
 
 /** Whether a word is the IPv4 address of a single host, written in the one way that weave reports it. */
-export const isHostIp = (word: string): boolean =>
-  /^[1-9]\d*(?:\.(?:0|[1-9]\d*)){3}$/.test(word) &&
-  word.split('.').every((part, at) => Number(part) < (at === 0 ? 224 : 256)) &&
-  !isLoopback(word);
+export const isHostIp = (word: string): boolean => {
+  // Four numbers without leading zeros.
+  if (!/^[1-9]\d*(?:\.(?:0|[1-9]\d*)){3}$/.test(word)) return false;
+  const [first = 0, ...rest] = word.split('.').map(Number);
+  const isUnicast = first < 224;
+  return isUnicast && rest.every((octet) => octet < 256) && !isLoopback(word);
+};
 
 /** Splits `[USER@]HOST` at its last `@`, as ssh does. */
 export const parseDestination = (word: string): { readonly user?: string; readonly host: string } => {
@@ -91,17 +97,26 @@ export const formatIpv4 = (value: number): string =>
 export const rangesOverlap = (a: string, b: string): boolean => {
   const one = ipv4Range(a);
   const other = ipv4Range(b);
-  return one !== null && other !== null && one[0] <= other[1] && other[0] <= one[1];
+  if (one === null || other === null) return false;
+  const [first, last] = one;
+  const [otherFirst, otherLast] = other;
+  return first <= otherLast && otherFirst <= last;
 };
 
 /** Whether a text is an IPv4 range in CIDR notation. */
 export const isIpv4Range = (text: string): boolean => text.includes('/') && ipv4Range(text) !== null;
 
-/** Whether two IPv4 ranges are the same network, as `10.32.0.1/12` and `10.32.0.0/12` are; false if either can't be parsed. */
+/**
+ * Whether two IPv4 ranges are the same network, as `10.32.0.1/12` and `10.32.0.0/12` are; false if either can't be
+ * parsed.
+ */
 export const isSameRange = (a: string, b: string): boolean =>
   ipv4Range(a) !== null && ipv4Range(a)?.join() === ipv4Range(b)?.join();
 
-/** Decodes an address of a table such as /proc/net/tcp on a little-endian host. Of IPv6, only these two and mapped IPv4 addresses are kept. */
+/**
+ * Decodes an address of a table such as /proc/net/tcp on a little-endian host.
+ * Of IPv6, only `::`, `::1` and mapped IPv4 addresses are kept.
+ */
 export const decodeSocketAddress = (hex: string): string | undefined => {
   if (/^0{24}0[01]0{6}$/.test(hex)) return hex.includes('1') ? '::1' : '::';
   const bytes = /^(?:0{16}FFFF0000)?(..)(..)(..)(..)$/.exec(hex)?.slice(1);

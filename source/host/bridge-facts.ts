@@ -15,7 +15,10 @@ export type BlockingVerdict =
 /** What the host's FORWARD chain does with a new connection between two containers. `depends`: on its port, say. */
 export type FirewallVerdict = { readonly kind: 'accepts' } | { readonly kind: 'depends' } | BlockingVerdict;
 
-/** A filter that may drop packets of containers, and whose rules tell too little. `table` is one of nftables: `inet site`. */
+/**
+ * A filter that may drop packets of containers, and whose rules tell too little.
+ * `table` is one of nftables: `inet site`.
+ */
 export type UnjudgedFilter =
   | { readonly kind: (typeof FILTER_KINDS)[number]; readonly table?: string }
   /** The program that lists its rules has failed, so there may be none. */
@@ -34,7 +37,10 @@ export type BridgeFacts = {
   readonly routerLinkFaults: readonly RouterLinkFault[];
   /** The link through which fast datapath sends, if it is down. */
   readonly downVxlan?: string;
-  /** For each peer, when the link to it changed to sleeve by weave's log, in ISO 8601. Read only while a link has fallen back. */
+  /**
+   * For each peer, when the link to it changed to sleeve by weave's log, in ISO 8601.
+   * Read only while a link has fallen back.
+   */
   readonly sleeveSince?: readonly {
     readonly peer: string;
     readonly time: string;
@@ -51,7 +57,9 @@ export type BridgeFacts = {
     readonly address?: string;
     readonly verdict: BlockingVerdict;
   };
-  /** How the INPUT chain drops new packets from other hosts to weave's port, for each protocol of which it drops all. */
+  /**
+   * How the INPUT chain drops new packets from other hosts to weave's port, for each protocol of which it drops all.
+   */
   readonly droppedLinks: readonly { readonly protocol: 'tcp' | 'udp'; readonly verdict: BlockingVerdict }[];
   readonly unjudgedFilters: readonly UnjudgedFilter[];
   readonly runsUfw: boolean;
@@ -61,7 +69,9 @@ export type BridgeFacts = {
   readonly otherIptables?: { readonly backend: 'legacy' | 'nft'; readonly hasWeaveRules: boolean };
   /** A checksum of all rules, by which a change of them is noticed. */
   readonly rulesDigest?: string;
-  /** The entries of the kernel's connection tracking table, and its limit; null if the kernel doesn't track connections. */
+  /**
+   * The entries of the kernel's connection tracking table, and its limit; null if the kernel doesn't track connections.
+   */
   readonly conntrack: { readonly count: number; readonly max: number } | null;
 };
 
@@ -88,28 +98,34 @@ const parseBlocking = ([kind, chain, position, target]: readonly string[]): Bloc
 
 const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
   if ((fields.first('firewall') ?? fields.why('firewall')) === undefined) return null;
+  // Packets that stay in the datapath never meet the chain FORWARD.
+  if (fields.first('bridge-kind') === 'fastdp' && fields.first('firewall'))
+    return knownFact({ kind: 'accepts' });
   const words = (fields.first('firewall') ?? '').split(' ');
   const [kind] = words;
   const verdict = kind === 'accepts' || kind === 'depends' ? ({ kind } as const) : parseBlocking(words);
   return verdict ? knownFact(verdict) : fields.unknown('firewall');
 };
 
-/** Reads what the INPUT chain drops. An older snapshot doesn't tell how it drops lookups. */
-const readInputDrops = (fields: ProbeFields): Pick<BridgeFacts, 'droppedLookups' | 'droppedLinks'> => {
-  const [, link, port, how = ''] =
-    /^(\w[\w.-]{0,14}) (\d{1,5})(?: (.*))?$/.exec(fields.first('firewall-drops-dns') ?? '') ?? [];
-  const verdict = parseBlocking(how.split(' ')) ?? { kind: 'policy' };
+/** Reads `LINK PORT VERDICT` for the lookups that the INPUT chain drops. An older snapshot lacks the verdict. */
+const readDroppedLookups = (fields: ProbeFields): Pick<BridgeFacts, 'droppedLookups'> => {
+  const line = fields.first('firewall-drops-dns') ?? '';
+  const [, link, port, verdictText = ''] = /^(\w[\w.-]{0,14}) (\d{1,5})(?: (.*))?$/.exec(line) ?? [];
+  if (!link) return {};
+  const verdict: BlockingVerdict = parseBlocking(verdictText.split(' ')) ?? { kind: 'policy' };
+  const dropped = { link, port: Number(port), verdict };
   const address = fields.first('firewall-dns-address') ?? '';
   const isOneAddress = isIpv4(address) && address !== '0.0.0.0';
-  return {
-    ...(link && { droppedLookups: { link, port: Number(port), verdict, ...(isOneAddress && { address }) } }),
-    droppedLinks: fields.all('firewall-drops-link').flatMap((line) => {
-      const [protocol, ...words] = line.split(' ');
-      const verdict = parseBlocking(words);
-      return verdict && (protocol === 'tcp' || protocol === 'udp') ? { protocol, verdict } : [];
-    }),
-  };
+  return { droppedLookups: isOneAddress ? { ...dropped, address } : dropped };
 };
+
+/** Reads `PROTOCOL VERDICT` for the packets to weave's port that the INPUT chain drops. */
+const readDroppedLinks = (fields: ProbeFields): BridgeFacts['droppedLinks'] =>
+  fields.all('firewall-drops-link').flatMap((line) => {
+    const [protocol, ...words] = line.split(' ');
+    const verdict = parseBlocking(words);
+    return verdict && (protocol === 'tcp' || protocol === 'udp') ? { protocol, verdict } : [];
+  });
 
 const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
   fields
@@ -120,13 +136,15 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
       const [word, table] = splitFirstWord(line);
       if (word === 'unread') return { kind: word, program: clean(table, 30) };
       const kind = FILTER_KINDS.find((one) => one === word);
-      return kind ? { kind, ...(table && { table: clean(table, 60) }) } : [];
+      if (kind === undefined) return [];
+      return table ? { kind, table: clean(table, 60) } : { kind };
     });
 
 const readDatapath = (
   fields: ProbeFields,
 ): Pick<BridgeFacts, 'kind' | 'downVxlan' | 'sleeveSince' | 'containerMacs'> => {
-  const [kind, downVxlan = ''] = [fields.first('bridge-kind'), fields.first('vxlan-down')];
+  const kind = fields.first('bridge-kind');
+  const downVxlan = fields.first('vxlan-down') ?? '';
   const sleeveSince = fields.all('sleeve-since').flatMap((line) => {
     const [peer = '', text = '', recent] = line.split(' ');
     const at = Date.parse(text);
@@ -146,30 +164,31 @@ const readDatapath = (
 
 const readOtherIptables = (fields: ProbeFields): Pick<BridgeFacts, 'otherIptables'> => {
   const [tool, content] = splitFirstWord(fields.first('firewall-other') ?? '');
-  const backend = (['legacy', 'nft'] as const).find((one) => tool === `iptables-${one}`);
-  return backend ? { otherIptables: { backend, hasWeaveRules: content === 'weave' } } : {};
+  const hasWeaveRules = content === 'weave';
+  if (tool === 'iptables-legacy') return { otherIptables: { backend: 'legacy', hasWeaveRules } };
+  if (tool === 'iptables-nft') return { otherIptables: { backend: 'nft', hasWeaveRules } };
+  return {};
 };
 
 const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)) (down|off-bridge|missing)$/;
 
-/** Reads the facts about the path of traffic from the probe's output; undefined for an older snapshot, which has none. */
+/**
+ * Reads the facts about the path of traffic from the probe's output; undefined for an older snapshot, which has none.
+ */
 export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined => {
   if ((fields.first('bridge') ?? fields.why('bridge')) === undefined) return undefined;
   const [count, max] = splitFirstWord(fields.first('conntrack') ?? '').map(parseInteger);
   const digest = fields.first('firewall-digest');
   return {
-    ...readInputDrops(fields),
+    ...readDroppedLookups(fields),
+    droppedLinks: readDroppedLinks(fields),
     ...readDatapath(fields),
     bridge: readBridge(fields),
     routerLinkFaults: fields.all('router-link').flatMap((line) => {
       const [, link, fault] = ROUTER_LINK.exec(line) ?? [];
       return link ? { link, fault: fault as RouterLinkFault['fault'] } : [];
     }),
-    // Packets that stay in the datapath never meet the chain FORWARD.
-    firewall:
-      fields.first('bridge-kind') === 'fastdp' && fields.first('firewall')
-        ? knownFact({ kind: 'accepts' })
-        : readFirewall(fields),
+    firewall: readFirewall(fields),
     unjudgedFilters: readFilters(fields),
     runsUfw: fields.first('firewall-ufw') === 'yes',
     ...(fields.first('firewall-firewalld') === 'yes' && { hasFirewalldChains: true }),

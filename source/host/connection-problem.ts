@@ -33,7 +33,9 @@ export type ConnectionProblem = {
   readonly unasked?: true;
   /** Set if a login was refused although `kind` isn't `auth`, such as that of a ProxyCommand. */
   readonly loginRefused?: true;
-  /** Set if nothing has failed yet, and the login only waits: for ssh_config to be read, for the host, or for the user. */
+  /**
+   * Set if nothing has failed yet, and the login only waits: for ssh_config to be read, for the host, or for the user.
+   */
   readonly waitsFor?: 'ssh_config' | 'host' | 'person';
   /** Set while the question for sudo's password is open. */
   readonly waitsForSudo?: true;
@@ -44,8 +46,8 @@ export type ConnectionProblem = {
 };
 
 /**
- * Returns why a host may be alive although SSH fails, as text that follows its name: `could not be asked`. Returns null if
- * the failure is one that a dead host would cause, too.
+ * Returns why a host may be alive although SSH fails, as text that follows its name: `could not be asked`.
+ * Returns null if the failure is one that a dead host would cause, too.
  */
 export const reasonMayBeAlive = ({ kind, answered, unasked }: ConnectionProblem): string | null => {
   if (unasked) return 'could not be asked';
@@ -54,7 +56,10 @@ export const reasonMayBeAlive = ({ kind, answered, unasked }: ConnectionProblem)
   return kind === 'dns' ? 'could not be asked' : null;
 };
 
-/** Returns the text of a problem with the countdown to the next try. It changes all the time, so findings and checks omit it. */
+/**
+ * Returns the text of a problem with the countdown to the next try.
+ * It changes all the time, so findings and checks omit it.
+ */
 export const textWithCountdown = ({ text, nextTryIn }: ConnectionProblem): string =>
   nextTryIn === undefined ? text : `${text} Next try in ${Math.max(1, Math.ceil(nextTryIn / 1000))} s.`;
 

@@ -101,6 +101,7 @@ const readAddresses = (list: string): readonly string[] =>
   splitList(list).filter((one) => /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/.test(one));
 const readNames = (list: string): readonly string[] => splitList(list).map((name) => clean(name, 253));
 
+/** Parses the line of one container. For a malformed line it returns an empty list, which `flatMap` drops. */
 const readContainer = (line: string): Container | readonly [] => {
   const [id = '', name = '', way, link = '', policy = '', addresses = '-', names = '?', removed = '-'] =
     line.split(' ');
@@ -185,6 +186,19 @@ const readDockerFaults = (fields: ProbeFields): DockerFaults | undefined => {
   };
 };
 
+/** Reads the containers that have an address of weave, but no link. */
+const readUnlinked = (fields: ProbeFields): HostContainers['detached'] =>
+  fields.all('unlinked-container').flatMap((line) => {
+    const [id = '', name = '', addresses = '-'] = line.split(' ');
+    if (!isContainerId(id)) return [];
+    return { id, name: safeContainerName(name, id), addresses: readAddresses(addresses) };
+  });
+
+const parseForeignName = (line: string): ForeignName | readonly [] => {
+  const [, owner, address, name] = /^([\w:.-]{1,80}) ([\d.]{7,15}) (\S+)$/.exec(line) ?? [];
+  return owner && address && name ? { owner, address, name: clean(name, 253) } : [];
+};
+
 /** Reads the containers from the probe's output; undefined for an older snapshot, which has none. */
 export const readContainers = (fields: ProbeFields): Known<HostContainers> | undefined => {
   // A list that lacks some containers must not pass for the whole one.
@@ -192,19 +206,8 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
   if (fields.first('containers-known') !== 'yes')
     return fields.why('containers') === undefined ? undefined : fields.unknown('containers');
   const isConfirmed = (id: string) => fields.all('unlinked-confirmed').some((whole) => whole.startsWith(id));
-  const unlinked = fields.all('unlinked-container').flatMap((line) => {
-    const [id = '', name = '', addresses = '-'] = line.split(' ');
-    return isContainerId(id)
-      ? { id, name: safeContainerName(name, id), addresses: readAddresses(addresses) }
-      : [];
-  });
-  const foreignNames = fields
-    .all('foreign-name')
-    .toSorted()
-    .flatMap((line) => {
-      const [, owner, address, name] = /^([\w:.-]{1,80}) ([\d.]{7,15}) (\S+)$/.exec(line) ?? [];
-      return owner && address && name ? { owner, address, name: clean(name, 253) } : [];
-    });
+  const unlinked = readUnlinked(fields);
+  const foreignNames = fields.all('foreign-name').toSorted().flatMap(parseForeignName);
   const exposed = fields.first('exposed');
   const exposedNames = fields.first('exposed-names');
   const unattached = readUnattached(fields);

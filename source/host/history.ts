@@ -5,8 +5,11 @@ import { type Known, knownFact, ProbeFields, parseInteger, unknownFact } from '.
 import { describeReason } from './reasons.ts';
 import { readUnitEvents, type UnitEvent, type UnitMessage } from './unit-events.ts';
 
-/** The first and the last line of the output of `scripts/history.sh`. */
-export const [HISTORY_BEGIN, HISTORY_END] = ['weave-console-history 1', 'weave-console-history 1 end'];
+/** The first line of the output of `scripts/history.sh`. */
+export const HISTORY_BEGIN = 'weave-console-history 1';
+
+/** The last line of the output of `scripts/history.sh`. */
+export const HISTORY_END = 'weave-console-history 1 end';
 
 /** The parts of a host's history. Each is read by itself, since they change at different times. */
 export const historyParts = ['past', 'unit', 'changes'] as const;
@@ -63,13 +66,12 @@ export type HistoryMoment = {
 };
 
 /**
- * Converts a time by the host's clock to ours; null if it is none. A time in the future becomes now: the host's clock was
- * set back since.
+ * Converts a time by the host's clock to ours; null if it is none.
+ * A time in the future becomes now: the host's clock was set back since.
  */
 function toOurClock(iso: string | undefined, { wall, skew }: HistoryMoment): number | null {
-  const time = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:?\d\d)$/.test(iso ?? '')
-    ? Date.parse(iso ?? '')
-    : 0;
+  if (iso === undefined || !/^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:?\d\d)$/.test(iso)) return null;
+  const time = Date.parse(iso);
   const corrected = time - (skew !== null && Math.abs(skew) >= MIN_SKEW ? skew : 0);
   return corrected >= EARLIEST && time > 0 ? Math.min(corrected, wall) : null;
 }
@@ -87,7 +89,10 @@ function readPast(fields: ProbeFields, moment: HistoryMoment): HostHistory['past
   };
 }
 
-/** Returns the last start and end of the unit, which systemd tells every user. `timeOf` looks up one of its timestamps. */
+/**
+ * Returns the last start and end of the unit, which systemd tells every user.
+ * `timeOf` looks up one of its timestamps.
+ */
 function lastRun(timeOf: (name: string) => number | null, { unit }: HostFacts): readonly UnitEvent[] {
   const started = timeOf('ActiveEnter');
   const ended = timeOf('InactiveEnter');
@@ -117,17 +122,15 @@ function withContainerStart(events: readonly UnitEvent[], moment: HistoryMoment)
 }
 
 function readUnit(fields: ProbeFields, moment: HistoryMoment): HostHistory['unit'] {
-  const uptime = /^\d{1,10}(?:\.\d+)?$/.test(fields.first('uptime') ?? '')
-    ? Number(fields.first('uptime'))
-    : null;
-  const kernelStart = uptime === null ? null : moment.wall - Math.round(uptime * 1000);
+  const uptime = fields.first('uptime') ?? '';
+  const hasUptime = /^\d{1,10}(?:\.\d+)?$/.test(uptime);
+  const kernelStart = hasUptime ? moment.wall - Math.round(Number(uptime) * 1000) : null;
   /** Systemd counts microseconds since the kernel started, so a wrong clock doesn't matter. */
   const timeOf = (name: string): number | null => {
     const line = fields.all('systemd').find((one) => one.startsWith(`${name}TimestampMonotonic=`));
     const micros = parseInteger(line?.split('=')[1]) ?? 0;
-    return kernelStart === null || micros <= 0
-      ? null
-      : Math.min(moment.wall, kernelStart + Math.round(micros / 1000));
+    if (kernelStart === null || micros <= 0) return null;
+    return Math.min(moment.wall, kernelStart + Math.round(micros / 1000));
   };
   const messages = fields
     .all('journal')

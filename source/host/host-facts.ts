@@ -49,8 +49,8 @@ export type FileFlaw = {
 };
 
 /**
- * What was read of an environment file or a systemd file on a host. Only `content` has its secrets. Variables are read as
- * their author meant them; `flaws` says where systemd differs.
+ * What was read of an environment file or a systemd file on a host. Only `content` has its secrets.
+ * Variables are read as their author meant them; `flaws` says where systemd differs.
  */
 export type FileState = {
   /** The path by which the file is read. */
@@ -81,7 +81,10 @@ export type FileState = {
   // The fields below are read only for a change. The file then counts as unreadable if its exact bytes are not known.
   /** The text of the file, without a byte order mark that is listed in `flaws`. */
   readonly content: Secret | null;
-  /** sha256 of the content, for compare-and-swap. It helps to guess a password, so it never gets into logs or arguments. */
+  /**
+   * sha256 of the content, for compare-and-swap.
+   * It helps to guess a password, so it never gets into logs or arguments.
+   */
   readonly digest: string | null;
   /** The permissions of the file. */
   readonly mode: string | null;
@@ -126,7 +129,9 @@ export type Setup = {
   readonly otherFiles: readonly FileState[];
   /** The redacted arguments of the container. They are read where the unit may not show how weave was launched. */
   readonly runningArguments: string | null;
-  /** The redacted arguments of the container while it runs, to compare them with the files. Older snapshots lack them. */
+  /**
+   * The redacted arguments of the container while it runs, to compare them with the files. Older snapshots lack them.
+   */
   readonly containerArguments?: string;
   /** Whether the running container has WEAVE_DEBUG. */
   readonly isDebugging?: boolean;
@@ -213,7 +218,10 @@ export type HostFacts = {
   readonly reclaimed: Known<readonly Tombstone[]>;
   /** Destinations of all routes except those of weave. */
   readonly routes: Known<readonly string[]>;
-  /** The addresses at which other hosts may reach this one. Missing if they could not be listed, and in older snapshots. */
+  /**
+   * The addresses at which other hosts may reach this one.
+   * Missing if they could not be listed, and in older snapshots.
+   */
   readonly addresses?: readonly OwnAddress[];
   readonly start: StartFacts;
   /** The path of the containers' traffic, and the containers. Older snapshots lack both. */
@@ -237,7 +245,10 @@ export type HostFacts = {
   readonly udpReaches?: ReadonlyMap<string, boolean>;
   /** Whether a command of a change still runs there. */
   readonly running: boolean | null;
-  /** The addresses at both ends of the SSH connection, as the host sees them, and the routes that lead over weave's bridge. */
+  /**
+   * The addresses at both ends of the SSH connection, as the host sees them, and the routes that lead over weave's
+   * bridge.
+   */
   readonly sshPath?: { readonly ends: readonly string[]; readonly weaveRoutes: readonly string[] };
   /** It is also read where the unit has failed. */
   readonly inUse?: InUse;
@@ -249,21 +260,26 @@ export type HostFacts = {
 const NOT_AT_BOOT = /^(?:disabled|enabled-runtime|(?:masked|linked)(?:-runtime)?)$/;
 
 /** Whether a unit with this `UnitFileState` starts at boot; null for states that don't tell, such as `static`. */
-export const startsAtBoot = (enabled: string): boolean | null =>
-  enabled === 'enabled' ? true : NOT_AT_BOOT.test(enabled) ? false : null;
+export const startsAtBoot = (enabled: string): boolean | null => {
+  if (enabled === 'enabled') return true;
+  if (NOT_AT_BOOT.test(enabled)) return false;
+  return null;
+};
 
 /**
- * Names the parts of an earlier weave on a host (container, data, bridge) whose state equals `value`. Pass true for those
- * that are present, or null for those that are not known.
+ * Names the parts of an earlier weave on a host (container, data, bridge) whose state equals `value`.
+ * Pass true for those that are present, or null for those that are not known.
  */
 export const leftoverNames = (
   { container, volume, bridge }: Leftovers,
   value: boolean | null,
-): readonly string[] => [
-  ...(container === value ? ['a weave container'] : []),
-  ...(volume === value ? ['weave data (weavedb)'] : []),
-  ...(bridge === value ? ['a weave bridge'] : []),
-];
+): readonly string[] => {
+  const names: string[] = [];
+  if (container === value) names.push('a weave container');
+  if (volume === value) names.push('weave data (weavedb)');
+  if (bridge === value) names.push('a weave bridge');
+  return names;
+};
 
 /** Whether a file begins with a byte order mark, which makes systemd misread its first line. */
 export const hasByteOrderMark = ({ flaws }: Pick<FileState, 'flaws'>): boolean =>
@@ -274,10 +290,11 @@ export const describeUnitFailure = (
   { active, result, mainStatus }: UnitFacts,
   lastLine: string | null,
 ): string => {
-  const state = [active, result !== 'success' && result, mainStatus && `status ${mainStatus}`]
-    .filter(Boolean)
-    .join(', ');
-  return `systemd says: “${state}”.${lastLine === null ? '' : ` Its log ends: “${lastLine}”.`}`;
+  const details = [active];
+  if (result !== 'success') details.push(result);
+  if (mainStatus) details.push(`status ${mainStatus}`);
+  const state = `systemd says: “${details.filter(Boolean).join(', ')}”.`;
+  return lastLine === null ? state : `${state} Its log ends: “${lastLine}”.`;
 };
 
 /** Whether weave's container is known to run. */

@@ -12,7 +12,10 @@ import type { Slowness } from './slowness.ts';
  */
 export type ReportTransport = 'status-port' | 'curl' | 'weave-report';
 
-/** The result of asking a peer for its report: a report, no answer (`silent`), or an answer that is no report (`garbled`). */
+/**
+ * The result of asking a peer for its report: a report, no answer (`silent`), or an answer that is no report
+ * (`garbled`).
+ */
 export type PollResult = {
   /** When the answer came. */
   readonly at: Millis;
@@ -92,8 +95,10 @@ export const currentHost = ({ peer, poll, reading }: HostState): Host =>
   });
 
 /** Returns how slow a host was at its latest poll or reading; undefined if it was quick. */
-export const slownessOf = ({ poll, reading }: HostState): Slowness | undefined =>
-  (reading && reading.at >= (poll?.at ?? 0) ? reading : poll)?.slowness;
+export const slownessOf = ({ poll, reading }: HostState): Slowness | undefined => {
+  const latest = reading && reading.at >= (poll?.at ?? 0) ? reading : poll;
+  return latest?.slowness;
+};
 
 /** Returns what the login to a host waits for; undefined if it doesn't wait. */
 export const loginWaitsFor = (poll: PollResult | null): ConnectionProblem['waitsFor'] =>
@@ -127,8 +132,8 @@ export type HostEvent =
   | { readonly kind: 'read'; readonly id: HostAddress; readonly reading: HostReading };
 
 /**
- * Returns a key that is equal for polls with the same kind of result: a report, a garbled answer, or no answer. Without an
- * answer, the key also tells whether SSH or weave failed, and whether the connection was refused.
+ * Returns a key that is equal for polls with the same kind of result: a report, a garbled answer, or no answer.
+ * Without an answer, the key also tells whether SSH or weave failed, and whether the connection was refused.
  */
 export const answerKind = (result: PollResult): string =>
   result.kind === 'silent' ? `${result.why.layer} ${result.why.kind === 'refused'}` : result.kind;

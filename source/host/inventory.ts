@@ -1,7 +1,9 @@
 import type { Millis } from '../base/time.ts';
 import type { ConnectionProblem } from './connection-problem.ts';
 
-/** Identifies a host: its `address` in the config, or the word that named it. `listEntryFor` finds its entry in PEERS. */
+/**
+ * Identifies a host: its `address` in the config, or the word that named it. `listEntryFor` finds its entry in PEERS.
+ */
 export type HostAddress = string;
 
 /** A line of the events page. `wall` is its time in ms since 1970. */
@@ -80,7 +82,9 @@ export type HostLayout = {
   readonly needs: readonly string[];
 };
 
-/** What proves that a host is a certain peer: the peer name of its running weave, or else its address in the cluster. */
+/**
+ * What proves that a host is a certain peer: the peer name of its running weave, or else its address in the cluster.
+ */
 export type ExpectedPeer = { readonly name: string | null; readonly ip: string | null };
 
 /** One way to log in to a host: at its address, by its name in ssh_config, or through another peer. */
@@ -115,7 +119,9 @@ export type HostConfig = {
   readonly ssh?: SshOptions;
   /** The ways to try in place of the settings above, for a host that was found in PEERS and is in no config. */
   readonly routes?: readonly Route[];
-  /** Set while ssh_config hasn't said how to reach the host. The settings above are guesses then, and nobody connects. */
+  /**
+   * Set while ssh_config hasn't said how to reach the host. The settings above are guesses then, and nobody connects.
+   */
   readonly unresolved?: ConnectionProblem;
   /** The time limit of weave's report, if it is not the usual one. All other limits of the host grow with it. */
   readonly timeout?: Millis;
@@ -146,8 +152,8 @@ export type HostConfig = {
 export const loginName = ({ host, ssh }: Pick<HostConfig, 'host' | 'ssh'>): string => ssh?.name ?? host;
 
 /**
- * Whether a host has got other login settings: ssh_config has answered at last, or a person has named another user. Earlier
- * results for the host are then out of date.
+ * Whether a host has got other login settings: ssh_config has answered at last, or a person has named another user.
+ * Earlier results for the host are then out of date.
  */
 export const isNewlyResolved = (before: HostConfig, now: HostConfig): boolean =>
   (before.unresolved !== undefined && before !== now) || before.user !== now.user;
@@ -155,13 +161,19 @@ export const isNewlyResolved = (before: HostConfig, now: HostConfig): boolean =>
 /** The old and the new IP address of a host. */
 export type AddressChange = { readonly from: string; readonly to: string };
 
-/** Returns the settings of a host after a change of its address. SSH follows, unless it connects to another name or address. */
+/**
+ * Returns the settings of a host after a change of its address.
+ * SSH follows, unless it connects to another name or address.
+ */
 export const withNewAddress = <Host extends { readonly address: string; readonly host?: string | undefined }>(
   host: Host,
   { from, to }: AddressChange,
-): Host => ({ ...host, address: to, ...(host.host === from && { host: to }) });
+): Host => (host.host === from ? { ...host, address: to, host: to } : { ...host, address: to });
 
-/** Returns the hosts with `moved` in the place of the one at the old address. If the new address is there already, that entry stays. */
+/**
+ * Returns the hosts with `moved` in the place of the one at the old address.
+ * If the new address is there already, that entry stays.
+ */
 export const afterAddressChange = <Host extends { readonly address: string }>(
   hosts: readonly Host[],
   { from, to }: AddressChange,
@@ -173,8 +185,8 @@ export const afterAddressChange = <Host extends { readonly address: string }>(
   });
 
 /**
- * Returns the hosts with a new peer. If PEERS lists it at `clusterAddress`, that becomes its `address`, and the one that people log in
- * to becomes its `host`. A spare keeps its place and its settings.
+ * Returns the hosts with a new peer. If PEERS lists it at `clusterAddress`, that becomes its `address`, and the one
+ * that people log in to becomes its `host`. A spare keeps its place and its settings.
  */
 export const withNewPeer = <Host extends { readonly address: string; readonly host?: string | undefined }>(
   hosts: readonly Host[],

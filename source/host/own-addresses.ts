@@ -9,7 +9,9 @@ const GUEST_BRIDGE = /^(?:weave|docker\d+|docker_gwbridge|br-[\da-f]{12}|virbr\d
 
 const MAX_ADDRESSES = 256;
 
-/** Reads the lines of `ip -o -4 addr show`, without loopback. Returns undefined if the host didn't list its addresses. */
+/**
+ * Reads the lines of `ip -o -4 addr show`, without loopback. Returns undefined if the host didn't list its addresses.
+ */
 export const readDeviceAddresses = (fields: ProbeFields) => {
   const lines = fields.all('address');
   if (lines.length === 0) return undefined;

@@ -45,7 +45,9 @@ export const wasReadSince =
 /** Whether the probe was tried on a peer's host at least once, with or without success, or SSH can't reach the host. */
 export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
 
-/** Whether a peer's state is not settled yet: it was never polled, or it seems stopped and its host was not probed yet. */
+/**
+ * Whether a peer's state is not settled yet: it was never polled, or it seems stopped and its host was not probed yet.
+ */
 export const isBeingChecked = ({ state, host }: { readonly state: PeerState; readonly host: HostState }) =>
   state === 'unseen' || (state === 'stopped' && host.reading === null);
 
@@ -67,8 +69,8 @@ export function stateWithoutReport(host: HostState): PeerState | null {
 }
 
 /**
- * Returns the state of a peer that gave a report. `isLinked` is false if it is at fault for a missing link. `isWaitPassing`: only
- * containers that are just starting wait for an address.
+ * Returns the state of a peer that gave a report. `isLinked` is false if it is at fault for a missing link.
+ * `isWaitPassing`: only containers that are just starting wait for an address.
  */
 export function stateFromReport(report: PeerReport, isLinked: boolean, isWaitPassing = false): PeerState {
   const phase = ipamPhase(report);
@@ -83,7 +85,8 @@ function runsWithoutAnswering(state: HostState): boolean {
   const { poll, reading, lastReport, since } = state;
   const host = currentHost(state);
   const refused = poll?.kind === 'silent' && poll.why.kind === 'refused';
-  const isOutdated = (reading?.at ?? 0) < Math.max(refused ? (since ?? 0) : 0, lastReport?.at ?? 0);
+  const refusedSince = refused ? (since ?? 0) : 0;
+  const isOutdated = (reading?.at ?? 0) < Math.max(refusedSince, lastReport?.at ?? 0);
   if (host.container && !(isOutdated && refused)) return isRunning(host);
   if (host.unit?.load === 'loaded' && !isOutdated) return host.unit.active === 'active' && !refused;
   return !refused;
@@ -94,16 +97,16 @@ export const runsWeave = (host: HostState): boolean =>
   host.poll?.kind === 'report' || isRunning(currentHost(host));
 
 /**
- * Whether weave is alive on a host. `unread`: the host was not read yet. `dead` only means that nothing shows life: a host
- * that is cut off looks the same.
+ * Whether weave is alive on a host. `unread`: the host was not read yet.
+ * `dead` only means that nothing shows life: a host that is cut off looks the same.
  */
 export type Liveness =
   | { readonly state: 'unknown'; readonly why: Message }
   | { readonly state: 'alive' | 'unread' | 'dead' };
 
 /**
- * Decides whether weave on a host is alive or dead. `problem` is why the host can't be read, and `isSeen` is whether any
- * other peer sees it.
+ * Decides whether weave on a host is alive or dead.
+ * `problem` is why the host can't be read, and `isSeen` is whether any other peer sees it.
  */
 export const assessLiveness = (
   host: Host & { readonly problem: ConnectionProblem | null },
@@ -113,8 +116,11 @@ export const assessLiveness = (
   if (report !== null || isSeen) return { state: 'alive' };
   if (problem !== null) {
     const doubt = reasonMayBeAlive(problem);
-    const why = msg`${hostRef(id)} ${doubt}, so it may live: ${endSentence(problem.text)}`;
-    return doubt === null ? { state: 'dead' } : { state: 'unknown', why };
+    if (doubt === null) return { state: 'dead' };
+    return {
+      state: 'unknown',
+      why: msg`${hostRef(id)} ${doubt}, so it may live: ${endSentence(problem.text)}`,
+    };
   }
   if (facts === null) return { state: 'unread' };
   if (isRunning(host) || ['active', 'activating', 'reloading'].includes(unit?.active ?? ''))

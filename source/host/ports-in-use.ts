@@ -33,10 +33,10 @@ export const readInUse = (fields: ProbeFields): InUse | undefined => {
   const linksOf = (routes: readonly string[]) =>
     routes.flatMap((line) => / dev ([\w.-]{1,15})/.exec(line)?.[1] ?? []);
   const routes = fields.all('route');
-  const others = ['weave', ...linksOf(routes.filter((line) => line.startsWith('default')))];
+  const nonDockerLinks = ['weave', ...linksOf(routes.filter((line) => line.startsWith('default')))];
   return {
     sockets: readSockets(fields),
-    links: linksOf(routes).filter((link) => !others.includes(link)),
+    links: linksOf(routes).filter((link) => !nonDockerLinks.includes(link)),
     linkAddresses: new Map(
       readDeviceAddresses(fields)
         ?.toReversed()

@@ -7,8 +7,8 @@ import { knownFact } from './probe-fields.ts';
 import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
 import { environmentFiles, launchVariable } from './startup/startup.ts';
 
-// Predicts the facts of a host as a change would leave them. The results have secrets in plain text, so only checks may read
-// them.
+// Predicts the facts of a host as a change would leave them.
+// The results have secrets in plain text, so only checks may read them.
 
 /** A placeholder for the digest of a predicted file, which is never written to. */
 const DIGEST = '0'.repeat(64);
@@ -16,16 +16,16 @@ const DIGEST = '0'.repeat(64);
 const isDropIn = ({ name }: FileState): boolean => name.endsWith('.conf');
 
 /**
- * Returns the unredacted texts of the unit and its drop-ins, in the order in which systemd reads them. Files whose content
- * was not read are left out, so the facts must have been read for a change.
+ * Returns the unredacted texts of the unit and its drop-ins, in the order in which systemd reads them.
+ * Files whose content was not read are left out, so the facts must have been read for a change.
  */
-export const unitTexts = ({ unitFile, setup }: HostFacts) =>
-  [
-    { name: unitFile.path, content: unitFile.content },
-    ...(setup?.unitFiles ?? [])
-      .filter(isDropIn)
-      .toSorted((a, b) => a.name.replace(/.*\//, '').localeCompare(b.name.replace(/.*\//, ''))),
-  ].flatMap(({ name, content }) => (content ? { name, text: content.reveal() } : []));
+export const unitTexts = ({ unitFile, setup }: HostFacts) => {
+  const baseName = ({ name }: FileState) => name.replace(/.*\//, '');
+  const dropIns = (setup?.unitFiles ?? []).filter(isDropIn);
+  dropIns.sort((a, b) => baseName(a).localeCompare(baseName(b)));
+  const files = [{ name: unitFile.path, content: unitFile.content }, ...dropIns];
+  return files.flatMap(({ name, content }) => (content ? { name, text: content.reveal() } : []));
+};
 
 /** Parses the settings again from the contents of the files. The lines of a script stay as the host reported them. */
 const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts => {
@@ -38,6 +38,8 @@ const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts 
   const texts = unitTexts(facts);
   const { setup } = facts;
   if (!setup) return selectListFile({ ...facts, file });
+  if (texts.length === 0) return selectListFile({ ...facts, file, setup: { ...setup, otherFiles } });
+
   const own = texts.flatMap(({ name, text }) => parseDirectives(text, name));
   const scripts = setup.directives?.filter(({ key }) => key.startsWith('Script')) ?? [];
   const unit: Partial<Setup> = {
@@ -45,10 +47,13 @@ const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts 
     hidden: {},
     patterns: parseEnvironmentPaths(texts.map(({ text }) => text).join('\n'), setup.unit, facts.hostname),
   };
-  return selectListFile({ ...facts, file, setup: { ...setup, otherFiles, ...(texts.length > 0 && unit) } });
+  return selectListFile({ ...facts, file, setup: { ...setup, otherFiles, ...unit } });
 };
 
-/** Returns the facts with every value as it is in the files, secrets included. It needs facts that were read for a change. */
+/**
+ * Returns the facts with every value as it is in the files, secrets included.
+ * It needs facts that were read for a change.
+ */
 export const withSecretsRevealed = memoize(
   (facts: HostFacts): HostFacts => reparseFiles(facts, environmentFiles(facts)),
 );
@@ -72,9 +77,8 @@ export const withEnvironmentFile = (facts: HostFacts, name: string, text: string
     facts,
     environmentFiles(facts).map((file) => (file.name === name ? withContent(file, text) : file)),
   );
-  const [before, after] = [withSecretsRevealed(facts), next].map((one) =>
-    launchVariable(one, 'WEAVE_DOCKER_ARGS'),
-  );
+  const before = launchVariable(withSecretsRevealed(facts), 'WEAVE_DOCKER_ARGS');
+  const after = launchVariable(next, 'WEAVE_DOCKER_ARGS');
   const isApiPassed = after?.includes('DOCKER_API_VERSION') === true;
   return before === after ? next : { ...next, start: { ...next.start, isApiPassed } };
 };
@@ -90,7 +94,8 @@ const afterDaemonReload = (facts: HostFacts): HostFacts => {
   );
   const canBeEnabled = directives.some(({ key }) => /^(?:Wanted|Required)By$/.test(key));
   const wasEnabled = facts.unit.known && facts.unit.value.enabled === 'enabled';
-  const enabled = !canBeEnabled ? 'static' : wasEnabled ? 'enabled' : 'disabled';
+  let enabled = 'static';
+  if (canBeEnabled) enabled = wasEnabled ? 'enabled' : 'disabled';
   return reparseFiles(withUnitState(facts, { load: 'loaded', enabled }), environmentFiles(facts));
 };
 
@@ -102,31 +107,28 @@ export const withUnitFile = (facts: HostFacts, path: string, text: string): Host
   });
 
 /**
- * Returns the facts as they will be once a drop-in, or another file of systemd, has this text and is loaded. A file that
- * is not in `setup.unitFiles` yet is not added. The result has secrets in plain text.
+ * Returns the facts as they will be once a drop-in, or another file of systemd, has this text and is loaded.
+ * A file that is not in `setup.unitFiles` yet is not added. The result has secrets in plain text.
  */
 export const withSystemdFile = (facts: HostFacts, name: string, text: string): HostFacts => {
   const { setup } = facts;
-  const unitFiles =
-    setup?.unitFiles.map((file) => (file.name === name ? withContent(file, text) : file)) ?? [];
-  return afterDaemonReload({
-    ...facts,
-    unitFile: { ...facts.unitFile, unread: false },
-    ...(setup && { setup: { ...setup, unitFiles } }),
-  });
+  const loaded = { ...facts, unitFile: { ...facts.unitFile, unread: false } };
+  if (!setup) return afterDaemonReload(loaded);
+  const unitFiles = setup.unitFiles.map((file) => (file.name === name ? withContent(file, text) : file));
+  return afterDaemonReload({ ...loaded, setup: { ...setup, unitFiles } });
 };
 
-/** Returns the facts as they will be once the weave script of this version is installed. `leadsToIt` tells its paths. */
+/** Returns the facts as they will be once the weave script of this version is installed. */
 export const withWeaveScript = (
   facts: HostFacts,
   version: string,
-  leadsToIt: (path: string) => boolean,
+  isScriptPath: (path: string) => boolean,
 ): HostFacts => {
   const { setup, start } = facts;
   const next = { ...facts, scriptVersion: knownFact(version), start: { ...start, missingScript: null } };
   if (!setup) return next;
   const has = new Map(
-    [...setup.has].map(([name, isThere]) => [name, isThere || leadsToIt(setup.root + name)]),
+    [...setup.has].map(([name, isThere]) => [name, isThere || isScriptPath(setup.root + name)]),
   );
   return { ...next, setup: { ...setup, has } };
 };

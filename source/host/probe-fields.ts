@@ -6,7 +6,10 @@ import { describeReason, type ProbeReason } from './reasons.ts';
 /** Matches a line of the probe's output: `= FIELD TEXT`, or `! FIELD REASON` for a fact that is not known. */
 export const FIELD_LINE = /^([=!]) ([a-z-]+) ?(.*)$/s;
 
-/** A fact, or why it is not known: `because` for people, and the probe's `reason` word for logic. Unknown never means absent or failed. */
+/**
+ * A fact, or why it is not known: `because` for people, and the probe's `reason` word for logic.
+ * Unknown never means absent or failed.
+ */
 export type Known<T> =
   | { readonly known: true; readonly value: T }
   | { readonly known: false; readonly because: string; readonly reason?: ProbeReason };
@@ -39,8 +42,11 @@ export const unknownFact = (because = 'the host did not say'): Known<never> => (
 export const parseInteger = (text: string | undefined): number | null =>
   text !== undefined && /^-?\d{1,15}$/.test(text) ? Number(text) : null;
 /** Parses `yes` or `no`; null for anything else. */
-export const parseYesNo = (text: string | undefined): boolean | null =>
-  text === 'yes' ? true : text === 'no' ? false : null;
+export const parseYesNo = (text: string | undefined): boolean | null => {
+  if (text === 'yes') return true;
+  if (text === 'no') return false;
+  return null;
+};
 /** Returns the text if it is a SHA-256 digest in hex; null otherwise. */
 export const parseSha256 = (text: string | undefined): string | null =>
   text && /^[0-9a-f]{64}$/.test(text) ? text : null;
@@ -60,8 +66,13 @@ export class ProbeFields {
     for (const line of lines) {
       const [, sign, name, text] = FIELD_LINE.exec(line) ?? [];
       if (name === undefined || text === undefined) continue;
-      if (sign === '!') this.#reasons.set(name, clean(text, 300));
-      else if (!this.#values.get(name)?.push(text)) this.#values.set(name, [text]);
+      if (sign === '!') {
+        this.#reasons.set(name, clean(text, 300));
+        continue;
+      }
+      const texts = this.#values.get(name);
+      if (texts) texts.push(text);
+      else this.#values.set(name, [text]);
     }
   }
 
@@ -80,7 +91,9 @@ export class ProbeFields {
     return this.#reasons.get(name) || undefined;
   }
 
-  /** Returns why a field of the probe is not known. Snapshots of earlier releases have a clause in place of a reason. */
+  /**
+   * Returns why a field of the probe is not known. Snapshots of earlier releases have a clause in place of a reason.
+   */
   unknown(name: string): Known<never> {
     const given = this.why(name);
     const source = SOURCES[name];
@@ -99,7 +112,9 @@ export class ProbeFields {
     return value ? knownFact(clean(value, 300)) : this.unknown(name);
   }
 
-  /** Returns a file that the probe printed, with a dot behind its last byte. Null if it can't be written back exactly. */
+  /**
+   * Returns a file that the probe printed, with a dot behind its last byte. Null if it can't be written back exactly.
+   */
   content(name: string): Secret | null {
     const hex = this.all(`${name}-hex`)
       .join('')

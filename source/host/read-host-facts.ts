@@ -100,7 +100,8 @@ const readDisk = (fields: ProbeFields): StartFacts['disk'] => {
 /** Reads `iptables -V`. Versions before 1.8 are legacy, and don't say so. */
 const readIptables = (output: string | undefined): StartFacts['iptables'] => {
   if (output === undefined) return undefined;
-  return output.includes('nf_tables') ? 'nft' : /v\d/.test(output) ? 'legacy' : null;
+  if (output.includes('nf_tables')) return 'nft';
+  return /v\d/.test(output) ? 'legacy' : null;
 };
 
 const readStart = (fields: ProbeFields): StartFacts => {
@@ -130,8 +131,14 @@ const readUnitFile = (fields: ProbeFields): UnitFile => ({
   unread: parseYesNo(fields.first('unit-reload')),
 });
 
-/** Returns the destinations in `ip route list` that lead over weave's bridge, or those that don't. The default route is left out. */
-const routeDestinations = (fields: ProbeFields, isOverWeave: boolean): readonly string[] =>
+/**
+ * Returns the destinations in `ip route list` that lead over weave's bridge, or those that don't.
+ * The default route is left out.
+ */
+const routeDestinations = (
+  fields: ProbeFields,
+  { isOverWeave }: { readonly isOverWeave: boolean },
+): readonly string[] =>
   fields.all('route').flatMap((line) => {
     const words = line.trim().split(/\s+/);
     if ((words[words.indexOf('dev') + 1] === 'weave') !== isOverWeave) return [];
@@ -142,12 +149,12 @@ const routeDestinations = (fields: ProbeFields, isOverWeave: boolean): readonly 
 /** Reads the routes without those over weave's own bridge, as `weave launch` does. */
 const readRoutes = (fields: ProbeFields): Known<readonly string[]> =>
   fields.first('routes-known') === 'yes'
-    ? knownFact(routeDestinations(fields, false))
+    ? knownFact(routeDestinations(fields, { isOverWeave: false }))
     : fields.unknown('routes');
 
 const readSshPath = (fields: ProbeFields): Pick<HostFacts, 'sshPath'> => {
   const ends = fields.first('ssh-connection')?.split(' ').filter(isIpv4);
-  return ends ? { sshPath: { ends, weaveRoutes: routeDestinations(fields, true) } } : {};
+  return ends ? { sshPath: { ends, weaveRoutes: routeDestinations(fields, { isOverWeave: true }) } } : {};
 };
 
 /** Reads the tombstones. One unreadable line makes all of them unknown: a missing one could let rmpeer run twice. */
@@ -174,21 +181,13 @@ const probeLines = (stdout: string): readonly string[] => {
   return lines.slice(lines.indexOf(HOST_BEGIN) + 1, lines.lastIndexOf(HOST_END));
 };
 
-/** Parses the output of the host probe into facts. It ignores what a login shell prints around it. */
-export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFacts => {
-  const lines = stdout.split('\n');
-  const begin = lines.indexOf(HOST_BEGIN);
-  const end = lines.lastIndexOf(HOST_END);
-  const excerpt = clean(stdout.slice(0, 400), 200);
-  if (begin < 0)
-    return { kind: 'garbled', began: false, why: 'this is not the output of the probe', excerpt };
-  if (end < begin) return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
-  const output = lines.slice(begin + 1, end);
+/** Parses the lines between the first and the last line of the probe. */
+const parseFacts = (output: readonly string[], environmentFile: string): HostFacts => {
   const fields = new ProbeFields(output);
   const { file, setup } = readSetup(output, fields, environmentFile);
   const version = fields.text('script-version');
   const logLine = (line: string) => redactUnknownWords(clean(line, 300), fields.all('unresolved'));
-  const facts: HostFacts = {
+  return {
     hostname: clean(fields.first('hostname') ?? '', 300),
     user: clean(fields.first('user') ?? '', 300),
     root: fields.first('uid') === '0',
@@ -234,10 +233,27 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
     running: parseYesNo(fields.first('running')),
   };
-  const listed = selectListFile(facts);
-  const unresolved = facts.file.unresolved.filter((name) => launchPeers(listed)?.includes(name));
-  const isSame = unresolved.length === facts.file.unresolved.length;
-  return { kind: 'facts', facts: isSame ? listed : { ...listed, file: { ...listed.file, unresolved } } };
+};
+
+/** Keeps only those unresolved names that weave is launched with. */
+const withoutUnusedNames = (facts: HostFacts): HostFacts => {
+  const unresolved = facts.file.unresolved.filter((name) => launchPeers(facts)?.includes(name));
+  if (unresolved.length === facts.file.unresolved.length) return facts;
+  return { ...facts, file: { ...facts.file, unresolved } };
+};
+
+/** Parses the output of the host probe into facts. It ignores what a login shell prints around it. */
+export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFacts => {
+  const lines = stdout.split('\n');
+  const begin = lines.indexOf(HOST_BEGIN);
+  const end = lines.lastIndexOf(HOST_END);
+  const excerpt = clean(stdout.slice(0, 400), 200);
+  if (begin < 0)
+    return { kind: 'garbled', began: false, why: 'this is not the output of the probe', excerpt };
+  if (end < begin) return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
+
+  const facts = parseFacts(lines.slice(begin + 1, end), environmentFile);
+  return { kind: 'facts', facts: withoutUnusedNames(selectListFile(facts)) };
 };
 
 const CLOCK_LINES = /^= clock-m?s .*$/gm;
@@ -245,7 +261,10 @@ const CLOCK_LINES = /^= clock-m?s .*$/gm;
 /** The lines that the probe prints in the background, and so in any order. */
 const UNORDERED_LINES = /^[=!] (?:docker|podman|firewall[a-z-]*|(?:un)?resolved) .*\n/gm;
 
-/** Returns the probe's output without what differs at every reading: pace and clock, the order of some lines, and a low conntrack count. */
+/**
+ * Returns the probe's output without what differs at every reading: pace and clock, the order of some lines, and a
+ * low conntrack count.
+ */
 const steadyPart = (stdout: string): string =>
   stdout
     .replace(PACE_LINE, '')
@@ -262,8 +281,9 @@ const CONTAINER_LINES =
   /^= (?:(?:attached|unattached|failed)-container|(?:other|new|unallocated)-containers|name-servers) .*\n/gm;
 
 /**
- * Returns a `readHostFacts` for one host that gives the same facts again while nothing but the time has changed there. If only
- * containers have started or stopped, all other fields stay the same objects. What was memoized for them then stays valid.
+ * Returns a `readHostFacts` for one host that gives the same facts again while nothing but the time has changed there.
+ * If only containers have started or stopped, all other fields stay the same objects.
+ * What was memoized for them then stays valid.
  * Their `clock` is that of the first such reading.
  */
 export const createFactsReader = (): typeof readHostFacts => {

@@ -37,9 +37,11 @@ export const REASONS = {
     'no-flock': 'this host has no flock (package util-linux); nothing was changed',
     'no-bash': 'this host has no bash, and its sh has no read -t; nothing was changed',
     'foreign-file':
-      'a file of the lock is not a regular file, or belongs to another user. Nothing was changed. Check /run/weave-console and /var/lib/weave-console there',
+      'a file of the lock is not a regular file, or belongs to another user. Nothing was changed. ' +
+      'Check /run/weave-console and /var/lib/weave-console there',
     'foreign-folder':
-      'a folder of the lock (runtimeDir, stateDir) is a link, or not only root may write there. Nothing was changed. Check it',
+      'a folder of the lock (runtimeDir, stateDir) is a link, or not only root may write there. ' +
+      'Nothing was changed. Check it',
     cannot: 'this account may not use the lock there: it needs root or sudo; nothing was changed',
     flock: 'the file system of runtimeDir does not support flock; set runtimeDir to a local one',
     failed: 'the record could not be written (disk full or read-only?); the old one is unchanged',
@@ -105,13 +107,18 @@ export const describeReason = (
 };
 
 /** Returns why the fence on a host refused a command. Undefined if the word is unknown. */
-export const describeFence = (word: string | null, on: Message): Message | undefined =>
-  Object.entries(REASONS.fence).find(([known]) => known === word)?.[1](on);
+export const describeFence = (word: string | null, on: Message): Message | undefined => {
+  if (word === null || !Object.hasOwn(REASONS.fence, word)) return undefined;
+  return REASONS.fence[word as keyof typeof REASONS.fence](on);
+};
 
 /** A reason in a command's output. A login banner or the name of a host may stand before it. */
 const REASON_LINE = /^(.*?)weave-console-(reason|fence) (\S+)(.*)$/;
 
-/** Returns a cleaned line of a command's output for people. A reason becomes its sentence, and all remote text is redacted. */
+/**
+ * Returns a cleaned line of a command's output for people.
+ * A reason becomes its sentence, and all remote text is redacted.
+ */
 export const describeOutputLine = (line: string): string => {
   const [, before = '', kind, word = '', data = ''] = REASON_LINE.exec(line) ?? [];
   const text =

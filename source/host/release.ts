@@ -43,7 +43,10 @@ export const NEWER_API_SINCE = '2.8.3';
 /** The newest release whose router uses legacy iptables. */
 export const LAST_WITH_LEGACY = '2.8.10';
 
-/** Returns the iptables backend in the images of a release. No setting changes it: the router ignores IPTABLES_BACKEND. */
+/**
+ * Returns the iptables backend in the images of a release.
+ * No setting changes it: the router ignores IPTABLES_BACKEND.
+ */
 export const iptablesBackend = (version: string): 'nft' | 'legacy' =>
   /^2\.8\.[23](?!\d)/.test(version) || !isOlderVersion(version, '2.9.0') ? 'nft' : 'legacy';
 
@@ -52,22 +55,30 @@ export const disablesCheckpoint = (version: string | null): boolean =>
   isVersion(version) && !isOlderVersion(version, '2.8.6');
 
 /** Returns the URL of the weave script of a release on GitHub. */
-export const downloadUrl = (version: string): string =>
-  `https://github.com/${isOlderVersion(version, FORK_SINCE) ? 'weaveworks' : 'rajch'}/weave/releases/download/v${version}/weave`;
+export const downloadUrl = (version: string): string => {
+  const owner = isOlderVersion(version, FORK_SINCE) ? 'weaveworks' : 'rajch';
+  return `https://github.com/${owner}/weave/releases/download/v${version}/weave`;
+};
 
 /** The newest release that is known to work. */
 export const NEWEST_VERSION = '2.9.0';
 
 /** Says in what releases differ: the newest Docker that they work with, the iptables backend and the image owner. */
-export const describeReleaseDefaults = ({ version, owner }: Release): string =>
-  `Weave ${version} works with Docker up to ${isOlderVersion(version, NEWER_API_SINCE) ? 24 : 28}. It uses iptables-${iptablesBackend(version)}, and images of ${owner}.`;
-
-/** Returns the progress of an upgrade, such as `3 of 5 peers on 2.9.0`; null unless the peers run exactly two versions. */
-export const upgradeProgress = (peers: readonly { readonly version: string | null }[]): string | null => {
-  const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version || []))].sort(
-    compareNumerically,
+export const describeReleaseDefaults = ({ version, owner }: Release): string => {
+  const newestDocker = isOlderVersion(version, NEWER_API_SINCE) ? 24 : 28;
+  return (
+    `Weave ${version} works with Docker up to ${newestDocker}. ` +
+    `It uses iptables-${iptablesBackend(version)}, and images of ${owner}.`
   );
-  if (newer === undefined || more.length > 0) return null;
+};
+
+/**
+ * Returns the progress of an upgrade, such as `3 of 5 peers on 2.9.0`; null unless the peers run exactly two versions.
+ */
+export const upgradeProgress = (peers: readonly { readonly version: string | null }[]): string | null => {
+  const versions = [...new Set(peers.flatMap(({ version }) => version || []))];
+  if (versions.length !== 2) return null;
+  const newer = versions.sort(compareNumerically).at(-1);
   return `${peers.filter(({ version }) => version === newer).length} of ${peers.length} peers on ${newer}`;
 };
 

@@ -11,7 +11,10 @@ export type Slowness = {
   readonly load?: { readonly average: number; readonly processors: number };
 };
 
-/** The usual time limit of weave's report. The setting `timeoutMs` raises all limits in the same proportion as this one. */
+/**
+ * The usual time limit of weave's report.
+ * The setting `timeoutMs` raises all limits in the same proportion as this one.
+ */
 export const USUAL_TIMEOUT: Millis = 5_000;
 
 /** The most by which a host can raise its own time limits. `probe/common.sh` has the same number. */
@@ -21,18 +24,23 @@ export const MAX_SLOWNESS = 10;
 export const limitFactor = ({ timeout = USUAL_TIMEOUT }: HostConfig, seen = 1): number =>
   (timeout / USUAL_TIMEOUT) * seen;
 
-/** Matches the line that the probe prints before anything else: the hundredths of a second for one program, load and processors. */
+/**
+ * Matches the line that the probe prints before anything else: the hundredths of a second for one program, load and
+ * processors.
+ */
 export const PACE_LINE = /^= pace (\d{1,6})(?: (\d{1,5}\.\d\d) ([1-9]\d{0,4}))?.*\n/m;
 
 /**
- * Returns the slowness of a host from the probe's first line, which came `delay` after the probe was sent. Only the start of
- * a command counts, and not its duration: a Docker or weave that hangs must not pass for a slow host.
+ * Returns the slowness of a host from the probe's first line, which came `delay` after the probe was sent.
+ * Only the start of a command counts, and not its duration: a Docker or weave that hangs must not pass for a slow host.
  */
-export const measureSlowness = ([, hundredths, average, processors]: RegExpExecArray, delay: Millis) => {
-  const ofProgram = Number(hundredths);
-  const ofCommand = Math.floor(delay / 2_000);
-  const factor = Math.min(MAX_SLOWNESS, Math.max(ofProgram, ofCommand));
+export const measureSlowness = (paceLine: RegExpExecArray, delay: Millis): Slowness | undefined => {
+  const [, hundredths, average, processors] = paceLine;
+  // The factor grows by 1 for each 10 ms that a program takes to start, or for each 2 s that the command took.
+  const programFactor = Number(hundredths);
+  const commandFactor = Math.floor(delay / 2_000);
+  const factor = Math.min(MAX_SLOWNESS, Math.max(programFactor, commandFactor));
+  if (factor < 3) return undefined;
   const load = average ? { average: Number(average), processors: Number(processors) } : undefined;
-  const startTime = Math.max(delay, ofProgram * 10);
-  return factor < 3 ? undefined : ({ factor, startTime, load } satisfies Slowness);
+  return { factor, startTime: Math.max(delay, Number(hundredths) * 10), load };
 };

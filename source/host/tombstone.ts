@@ -3,8 +3,8 @@ import type { PeerName } from '../weave/peer-report.ts';
 import type { HostAddress } from './inventory.ts';
 
 /**
- * The record that a peer was removed as dead: a line of STATEDIR/reclaimed, also called a mark. All remaining peers get it
- * before `weave rmpeer` runs, so that rmpeer never runs twice.
+ * The record that a peer was removed as dead: a line of STATEDIR/reclaimed, also called a mark.
+ * All remaining peers get it before `weave rmpeer` runs, so that rmpeer never runs twice.
  */
 export type Tombstone = {
   readonly name: PeerName;

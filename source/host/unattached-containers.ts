@@ -5,7 +5,10 @@ import type { ProbeFields } from './probe-fields.ts';
 /** Whether a word is the first 12 digits of a container's id. */
 export const isContainerId = (word: string): boolean => /^[0-9a-f]{12}$/.test(word);
 
-/** Returns the name if it is one that Docker allows, and else the id. Advice names containers in commands that people paste. */
+/**
+ * Returns the name if it is one that Docker allows, and else the id.
+ * Advice names containers in commands that people paste.
+ */
 export const safeContainerName = (name: string, id: string): string =>
   /^\w[\w.-]{0,199}$/.test(name) ? name : id;
 
@@ -15,11 +18,16 @@ const STATES = ['running', 'starting', 'created', 'stopped'] as const;
 export type UnattachedContainer = {
   readonly id: string;
   readonly name: string;
-  /** `starting`: it has run for less than 5 s. `created`: it is set up for a network of weave's plugin, and has never run. */
+  /**
+   * `starting`: it has run for less than 5 s.
+   * `created`: it is set up for a network of weave's plugin, and has never run.
+   */
   readonly state: (typeof STATES)[number];
   /** Set if it is meant for the weave network, and Docker could not start it. */
   readonly failure?: {
-    /** Docker's error, if it is about the network. Any other may quote the container's command, and stays on the host. */
+    /**
+     * Docker's error, if it is about the network. Any other may quote the container's command, and stays on the host.
+     */
     readonly error: string | null;
     /** Whether its restart policy asks Docker to keep it running. */
     readonly shouldRun: boolean;

@@ -1,8 +1,10 @@
 /** A start, stop or failure of weave's unit. `wall` is its time by the console's clock. */
-export type UnitEvent = {
-  readonly wall: number;
-} /** `isOfUnit`: the unit stays active, so a clean shutdown logs its stop. */ & (
-  | { readonly kind: 'started'; readonly isOfUnit?: true }
+export type UnitEvent = { readonly wall: number } & (
+  | {
+      readonly kind: 'started';
+      /** Set if the unit stays active, so that a clean shutdown logs its stop. */
+      readonly isOfUnit?: true;
+    }
   | { readonly kind: 'stopped' }
   /** `cause` is in our own words, such as `exit code 137`; empty if the journal names none. */
   | { readonly kind: 'failed' | 'start-failed'; readonly cause: string }
@@ -30,9 +32,20 @@ function describeExit(text: string): string | null {
   return code === '137' ? 'killed, exit code 137' : `exit code ${code}`;
 }
 
+/** Returns what a message of systemd says about the unit. `deactivated`: it has ended without an error. */
+function classifyMessage(text: string) {
+  if (text.startsWith('Starting ')) return 'starting';
+  if (text.startsWith('Stopping ')) return 'stopping';
+  if (/^(?:Started|Finished) /.test(text)) return 'started';
+  if (/^Failed to start |: Failed with result |entered failed state/.test(text)) return 'failed';
+  if (text.startsWith('Stopped ')) return 'stopped';
+  if (/: (?:Deactivated successfully|Succeeded)/.test(text)) return 'deactivated';
+  return 'other';
+}
+
 /**
- * Turns the messages of systemd about weave's unit, oldest first, into events. Systemd writes several for each, in words
- * that differ between its versions. A process that ends badly while it is being stopped has not failed.
+ * Turns the messages of systemd about weave's unit, oldest first, into events. Systemd writes several for each, in
+ * words that differ between its versions. A process that ends badly while it is being stopped has not failed.
  */
 export function readUnitEvents(messages: readonly UnitMessage[]): readonly UnitEvent[] {
   const events: UnitEvent[] = [];
@@ -40,23 +53,43 @@ export function readUnitEvents(messages: readonly UnitMessage[]): readonly UnitE
   let cause = '';
   for (const { wall, text } of messages) {
     cause = describeExit(text) ?? cause;
-    if (text.startsWith('Starting ')) [phase, cause] = ['starting', ''];
-    else if (text.startsWith('Stopping ')) phase = phase === 'ended' ? phase : 'stopping';
-    else if (/^(?:Started|Finished) /.test(text)) {
-      [phase, cause] = ['running', ''];
-      events.push({ wall, kind: 'started', isOfUnit: true });
-    } else if (phase === 'ended') continue;
-    else if (/^Failed to start |: Failed with result |entered failed state/.test(text)) {
-      const why = RESULTS.get(/result '([\w-]+)'/.exec(text)?.[1]) ?? cause;
-      if (phase === 'stopping') events.push({ wall, kind: 'stopped' });
-      else events.push({ wall, kind: phase === 'starting' ? 'start-failed' : 'failed', cause: why });
-      phase = 'ended';
-    } else if (/^Stopped |: (?:Deactivated successfully|Succeeded)/.test(text)) {
-      const sinceStart = wall - (events.at(-1)?.wall ?? 0);
-      const hasOnlyLaunched = phase === 'starting' || (phase === 'running' && sinceStart < LAUNCH_TIME);
-      if (!hasOnlyLaunched || text.startsWith('Stopped ')) events.push({ wall, kind: 'stopped' });
-      else if (phase === 'running') events.push({ wall: events.pop()?.wall ?? wall, kind: 'started' });
-      phase = 'ended';
+    const message = classifyMessage(text);
+    if (phase === 'ended' && message !== 'starting' && message !== 'started') continue;
+
+    switch (message) {
+      case 'starting':
+        phase = 'starting';
+        cause = '';
+        break;
+      case 'started':
+        events.push({ wall, kind: 'started', isOfUnit: true });
+        phase = 'running';
+        cause = '';
+        break;
+      case 'stopping':
+        phase = 'stopping';
+        break;
+      case 'stopped':
+        events.push({ wall, kind: 'stopped' });
+        phase = 'ended';
+        break;
+      case 'failed': {
+        const why = RESULTS.get(/result '([\w-]+)'/.exec(text)?.[1]) ?? cause;
+        if (phase === 'stopping') events.push({ wall, kind: 'stopped' });
+        else events.push({ wall, kind: phase === 'starting' ? 'start-failed' : 'failed', cause: why });
+        phase = 'ended';
+        break;
+      }
+      case 'deactivated': {
+        const sinceStart = wall - (events.at(-1)?.wall ?? 0);
+        if (phase === 'running' && sinceStart < LAUNCH_TIME) {
+          // The unit has only launched weave, so its start loses `isOfUnit`.
+          const start = events.pop();
+          events.push({ wall: start?.wall ?? wall, kind: 'started' });
+        } else if (phase !== 'starting') events.push({ wall, kind: 'stopped' });
+        phase = 'ended';
+        break;
+      }
     }
   }
   return events;

@@ -3,8 +3,8 @@ import { type ProbeFields, splitFirstWord } from './probe-fields.ts';
 import { isImageName, parseRelease, type Release, shortImageName } from './release.ts';
 
 /**
- * The copies of the weave script on a host: the one that the unit runs, `weave.new` before an upgrade, `weave.old` after
- * it.
+ * The copies of the weave script on a host: the one that the unit runs, `weave.new` before an upgrade, `weave.old`
+ * after it.
  */
 export const scriptPlaces = ['installed', 'new', 'old'] as const;
 
@@ -27,27 +27,31 @@ export type UpgradeFacts = {
   readonly otherScript: string | null;
 };
 
+const readScripts = (fields: ProbeFields): UpgradeFacts['scripts'] => {
+  const scripts: Partial<Record<ScriptPlace, Release>> = {};
+  for (const place of scriptPlaces) {
+    const release = parseRelease(fields.first(`script-${place}`)?.split(' ') ?? []);
+    if (release !== null) scripts[place] = release;
+  }
+  return scripts;
+};
+
 /** Parses the facts for an upgrade from the probe's output; undefined if the probe was not asked for them. */
 export const readUpgradeFacts = (fields: ProbeFields): UpgradeFacts | undefined => {
   if (fields.first('upgrade') === undefined) return undefined;
   const text = (name: string) => clean(fields.first(name) ?? '', 200) || null;
   const settings = new Map(fields.all('setting').map((line) => splitFirstWord(line.replace('=', ' '))));
-  const owner = [settings.get('DOCKERHUB_USER') ?? ''].find(isImageName) ?? null;
+  const owner = settings.get('DOCKERHUB_USER') ?? '';
   const images = fields.all('image-for').flatMap((line) => {
     const [architecture = '', ...names] = line.split(' ');
     return names.map((name) => [shortImageName(name), clean(architecture, 40)] as const);
   });
   return {
-    scripts: Object.fromEntries(
-      scriptPlaces.flatMap((place) => {
-        const release = parseRelease(fields.first(`script-${place}`)?.split(' ') ?? []);
-        return release === null ? [] : [[place, release]];
-      }),
-    ),
+    scripts: readScripts(fields),
     ...(fields.first('not-executable') !== undefined && { isNotExecutable: true }),
     architecture: text('architecture'),
     images: fields.first('image-for') === undefined ? null : new Map(images),
-    owner: owner === null ? null : shortImageName(owner),
+    owner: isImageName(owner) ? shortImageName(owner) : null,
     otherScript: text('other-script'),
   };
 };

@@ -9,6 +9,7 @@ import {
 import { isPlainAddress } from '../cluster/connection/request.ts';
 import { decodeSocketAddress } from '../host/address.ts';
 import type { HostConfig } from '../host/inventory.ts';
+import { parseYesNo } from '../host/probe-fields.ts';
 import { type Command, reads } from './command.ts';
 import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
@@ -46,12 +47,6 @@ export const parseLookup = (output: string): Lookup | undefined => {
   };
 };
 
-const parseYesOrNo = (word = ''): boolean | null => {
-  if (word === 'yes') return true;
-  if (word === 'no') return false;
-  return null;
-};
-
 /** Parses the answer to `reach` for one address. */
 export const parseAttempt = (output: string, address: string): Attempt => {
   const [, word, arp, source] = answerLines(output, 'to').find(([to]) => to === address) ?? [];
@@ -59,7 +54,7 @@ export const parseAttempt = (output: string, address: string): Attempt => {
   return {
     address,
     result,
-    answersArp: parseYesOrNo(arp),
+    answersArp: parseYesNo(arp),
     source: addressOrNull(source),
   };
 };

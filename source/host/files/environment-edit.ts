@@ -38,16 +38,21 @@ export const isSameList = (a: readonly string[], b: readonly string[]): boolean 
 const asPeer = (entry: string): LaunchArgument => ({ option: null, value: entry, written: entry });
 
 /**
- * Returns the text of an environment file with a variable set to `value`. The last assignment is replaced, or else one is
- * appended. The value is put in double quotes, unless it had single ones and can keep them. All other lines stay.
+ * Returns the text of an environment file with a variable set to `value`.
+ * The last assignment is replaced, or else one is appended.
+ * The value is put in double quotes, unless it had single ones and can keep them. All other lines stay.
  */
 export const withVariable = (text: string, variable: string, value: string): string => {
   const { lines, entries } = parseEnvironmentFile(text);
   const entry = entries.findLast(({ name }) => name === variable);
-  const isSingle = entry && /^[^=]*=\s*'/.test(lines[entry.firstLine] ?? '') && !value.includes("'");
-  const line = `${variable}=${isSingle ? `'${value}'` : `"${value.replace(/["\\$`]/g, '\\$&')}"`}`;
-  const eol = text.includes('\r\n') ? '\r\n' : '\n';
-  if (entry === undefined) return `${text}${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;
+  const keepsSingleQuotes = entry && /^[^=]*=\s*'/.test(lines[entry.firstLine] ?? '') && !value.includes("'");
+  const escaped = value.replace(/["\\$`]/g, '\\$&');
+  const line = keepsSingleQuotes ? `${variable}='${value}'` : `${variable}="${escaped}"`;
+  if (entry === undefined) {
+    const newline = text.includes('\r\n') ? '\r\n' : '\n';
+    const terminated = text === '' || text.endsWith('\n') ? text : text + newline;
+    return terminated + line + newline;
+  }
   const end = /\r?\n$/.exec(lines[entry.lastLine] ?? '')?.[0] ?? '';
   return [...lines.slice(0, entry.firstLine), line, end, ...lines.slice(entry.lastLine + 1)].join('');
 };
@@ -62,7 +67,8 @@ export const withoutVariable = (text: string, variable: string): string => {
 };
 
 /**
- * Returns the text of an environment file in whose `variable` a launch option has this value, or is removed if that is null.
+ * Returns the text of an environment file in whose `variable` a launch option has this value, or is removed if that
+ * is null.
  * Null if the variable can't be edited safely.
  */
 export const withLaunchOption = (
@@ -80,36 +86,43 @@ export const withLaunchOption = (
 };
 
 /** Returns the file with these arguments in the variable; null if they can't be written safely. */
-const withArguments = (text: string, all: readonly LaunchArgument[], variable: string): string | null =>
-  whyListNotEditable(text, variable) !== null ||
-  all.some(({ option, value }) => option === null && !PLAIN_WORD.test(value))
-    ? null
-    : withVariable(text, variable, joinArguments(all));
+const withArguments = (text: string, all: readonly LaunchArgument[], variable: string): string | null => {
+  if (whyListNotEditable(text, variable) !== null) return null;
+  const hasUnsafePeer = all.some(({ option, value }) => option === null && !PLAIN_WORD.test(value));
+  if (hasUnsafePeer) return null;
+  return withVariable(text, variable, joinArguments(all));
+};
 
-/** Returns the text of an environment file after a change to its list of peers; null if the list can't be edited safely. */
+/**
+ * Returns the text of an environment file after a change to its list of peers; null if the list can't be edited safely.
+ */
 export const withListChange = (text: string, change: ListChange, variable = 'PEERS'): string | null => {
   const list = listValue(text, variable);
   if (isSameList(parsePeers(list), applyListChange(parsePeers(list), change))) return text;
   const all = parseLaunchArguments(list);
   const added = (change.add ?? []).filter((entry) => !parsePeers(list).includes(entry));
-  const end = all.findLastIndex(({ option }) => option === null) + 1 || all.length;
+  const lastPeer = all.findLastIndex(({ option }) => option === null);
+  const end = lastPeer < 0 ? all.length : lastPeer + 1;
   const stays = ({ option, value }: LaunchArgument) => option !== null || !change.remove?.includes(value);
   return withArguments(text, all.toSpliced(end, 0, ...added.map(asPeer)).filter(stays), variable);
 };
 
-/** Returns the text of an environment file with its peers replaced and its launch options kept; null if that isn't safe. */
+/**
+ * Returns the text of an environment file with its peers replaced and its launch options kept; null if that isn't safe.
+ */
 export const withPeerList = (text: string, list: readonly string[], variable = 'PEERS'): string | null =>
   withArguments(text, [...parseLaunchOptions(listValue(text, variable)), ...list.map(asPeer)], variable);
 
-/** Returns `all` with `ours` in place of the elements that `isOwn` picks. If it picks none, `ours` go to index `otherwise`. */
+/** Returns `all` with `replacements` in place of the matching elements. If none matches, they go to `defaultIndex`. */
 const replaceMatching = <T>(
   all: readonly T[],
-  isOwn: (one: T, at: number) => boolean,
-  ours: readonly T[],
-  otherwise: number,
+  matches: (element: T, at: number) => boolean,
+  replacements: readonly T[],
+  defaultIndex: number,
 ): readonly T[] => {
-  const first = all.findIndex(isOwn);
-  return all.filter((one, at) => !isOwn(one, at)).toSpliced(first < 0 ? otherwise : first, 0, ...ours);
+  const first = all.findIndex(matches);
+  const others = all.filter((element, at) => !matches(element, at));
+  return others.toSpliced(first < 0 ? defaultIndex : first, 0, ...replacements);
 };
 
 /** The rules for copying an environment file or a unit from one host to another. */
@@ -118,7 +131,10 @@ export type CopyRules = {
   readonly holders: readonly string[];
   /** Tells which settings are host-specific. These are not copied. */
   readonly isOwn: HostSpecificTest;
-  /** Returns the value for a target that lacks this setting of the source, if it follows from the target's name or address. */
+  /**
+   * Returns the value for a target that lacks this setting of the source, if it follows from the target's name or
+   * address.
+   */
   readonly derive?: (setting: Setting) => string | null;
 };
 
@@ -147,11 +163,15 @@ const deriveMissingSettings = (
 const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRules): string | null => {
   const isOwn = (one: LaunchArgument) => one.option !== null && rules.isOwn(asSetting(one));
   const all = parseLaunchArguments(listValue(text, holder));
-  const has = parseLaunchOptions(listValue(own, holder)).filter(isOwn);
-  const more = deriveMissingSettings(all.filter(isOwn).map(asSetting), has.map(asSetting), rules);
+  const targetOptions = parseLaunchOptions(listValue(own, holder)).filter(isOwn);
+  const derived = deriveMissingSettings(
+    all.filter(isOwn).map(asSetting),
+    targetOptions.map(asSetting),
+    rules,
+  );
   const kept = [
-    ...has,
-    ...more.flatMap(({ name, value }) => parseLaunchArguments(`${name.replace('--H', '-H')} ${value}`)),
+    ...targetOptions,
+    ...derived.flatMap(({ name, value }) => parseLaunchArguments(`${name.replace('--H', '-H')} ${value}`)),
   ];
   if (joinArguments(all.filter(isOwn)) === joinArguments(kept)) return text;
   // Weaver reads options only before the first peer.
@@ -161,8 +181,8 @@ const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRu
 };
 
 /**
- * Returns the text of the environment file `source`, adapted for the host whose current file is `own`: that host keeps its
- * host-specific settings. Returns null if the result can't be written safely.
+ * Returns the text of the environment file `source`, adapted for the host whose current file is `own`: that host
+ * keeps its host-specific settings. Returns null if the result can't be written safely.
  */
 export const copyEnvironmentFile = (source: string, own: string, rules = usualRules): string | null => {
   const theirs = findHostSpecificLines(source, rules);
@@ -171,24 +191,29 @@ export const copyEnvironmentFile = (source: string, own: string, rules = usualRu
     ...ours.lines.filter(ours.isOwnLine),
     ...deriveMissingSettings(theirs.own, ours.own, rules).map(({ name, value }) => `${name}=${value}\n`),
   ];
-  const text = replaceMatching(theirs.lines, theirs.isOwnLine, kept, theirs.lines.length)
-    .map((line, at, { length }) => (line.endsWith('\n') || at === length - 1 ? line : `${line}\n`))
-    .join('');
-  return rules.holders.reduce<string | null>(
-    (rest, holder) => rest && withOwnOptions(rest, own, holder, rules),
-    text,
+  const lines = replaceMatching(theirs.lines, theirs.isOwnLine, kept, theirs.lines.length);
+  const terminated = lines.map((line, at) =>
+    line.endsWith('\n') || at === lines.length - 1 ? line : `${line}\n`,
   );
+  let text: string | null = terminated.join('');
+  for (const holder of rules.holders) if (text) text = withOwnOptions(text, own, holder, rules);
+  return text;
 };
 
 /**
  * Returns the variables of an environment file by name, without peers and host-specific settings. Launch options have a
  * key such as `options in PEERS`. The values include secrets.
  */
-export const sharedSettings = (text: string, { holders, isOwn } = usualRules): ReadonlyMap<string, string> =>
-  new Map(
-    parseEnvironmentFile(text).entries.flatMap((entry) => {
-      if (!holders.includes(entry.name)) return isOwn(entry) ? [] : [[entry.name, entry.value] as const];
+export const sharedSettings = (
+  text: string,
+  { holders, isOwn } = usualRules,
+): ReadonlyMap<string, string> => {
+  const settings = new Map<string, string>();
+  for (const entry of parseEnvironmentFile(text).entries) {
+    if (holders.includes(entry.name)) {
       const options = sharedOptions(entry.value, isOwn);
-      return options === '' ? [] : [[`options in ${entry.name}`, options] as const];
-    }),
-  );
+      if (options !== '') settings.set(`options in ${entry.name}`, options);
+    } else if (!isOwn(entry)) settings.set(entry.name, entry.value);
+  }
+  return settings;
+};

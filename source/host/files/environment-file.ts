@@ -19,45 +19,55 @@ type EnvironmentFile = {
 /** The pattern of quoted text. A quote that is never closed ends with the file. */
 const QUOTED = String.raw`'[^']*(?:'|$)|"(?:\\[\s\S]|[^"\\])*(?:"|\\?$)`;
 
-/** A comment, or `NAME=` with quoted texts and then plain text up to the end of the line. Other lines have only a name. */
+const COMMENT = String.raw`[#;][^\r\n]*`;
+const NAME = String.raw`[^ \t\r\n#;][^=\r\n]*`;
+/** The pattern of plain text up to the end of the line. A backslash continues the line. */
+const UNQUOTED = String.raw`(?:\\[\s\S]|[^\\\r\n])*\\?`;
+
+/** A comment, or `NAME=` with quoted texts and then plain text. Other lines have only a name. */
 const ITEM = new RegExp(
-  String.raw`[#;][^\r\n]*|([^ \t\r\n#;][^=\r\n]*)(?:=((?:[ \t]*(?:${QUOTED}))*)[ \t]*((?:\\[\s\S]|[^\\\r\n])*\\?))?`,
+  String.raw`${COMMENT}|(${NAME})(?:=((?:[ \t]*(?:${QUOTED}))*)[ \t]*(${UNQUOTED}))?`,
   'g',
 );
 
+/** Resolves the escapes within double quotes. Before an ordinary character, the backslash stays. */
+const unescapeDoubleQuoted = (text: string): string =>
+  text.replace(/\\([\s\S])/g, (sequence, character: string) => {
+    if (character === '\n') return '';
+    return '"\\`$'.includes(character) ? character : sequence;
+  });
+
+/** Returns the content of a series of quoted texts. */
 const unquote = (quoted: string): string =>
   [...quoted.matchAll(/'([^']*)'?|"((?:\\[\s\S]|[^"\\])*)\\?"?/g)]
-    .map(
-      ([, single, double = '']) =>
-        single ??
-        double.replace(/\\([\s\S])/g, (both, c: string) =>
-          '"\\`$'.includes(c) ? c : c === '\n' ? '' : both,
-        ),
-    )
+    .map(([, single, double = '']) => single ?? unescapeDoubleQuoted(double))
     .join('');
 
+/** Resolves the escapes in unquoted text, and drops the blanks at its end unless they are escaped. */
 const withoutEscapes = (plain: string): string => {
-  const signs = plain.match(/\\[\s\S]?|[^\\]/g) ?? [];
-  const end = signs.findLastIndex((sign) => sign !== ' ' && sign !== '\t') + 1;
-  return signs
+  const tokens = plain.match(/\\[\s\S]?|[^\\]/g) ?? [];
+  const end = tokens.findLastIndex((token) => token !== ' ' && token !== '\t') + 1;
+  return tokens
     .slice(0, end)
-    .map((sign) => (sign.startsWith('\\') ? sign.slice(1).replace(/[\r\n]/, '') : sign))
+    .map((token) => (token.startsWith('\\') ? token.slice(1).replace(/[\r\n]/, '') : token))
     .join('');
 };
 
 /**
- * Parses a file as systemd does for `EnvironmentFile=`: `parse_env_file_internal` in its `src/basic/env-file.c`, version 254
- * or later. Never throws. Lines that systemd ignores have no entry.
+ * Parses a file as systemd does for `EnvironmentFile=`: `parse_env_file_internal` in its `src/basic/env-file.c`,
+ * version 254 or later. Never throws. Lines that systemd ignores have no entry.
  */
 export const parseEnvironmentFile = (text: string): EnvironmentFile => {
   const entries: EnvironmentEntry[] = [];
   const lineEnds = (part: string): number => part.split('\n').length - 1;
   let line = 0;
-  let done = 0;
-  for (const { 0: item, 1: name, 2: quoted, 3: plain = '', index } of text.matchAll(ITEM)) {
-    const firstLine = line + lineEnds(text.slice(done, index));
+  let offset = 0;
+  for (const match of text.matchAll(ITEM)) {
+    const [item, name, quoted, plain = ''] = match;
+    const { index } = match;
+    const firstLine = line + lineEnds(text.slice(offset, index));
     line = firstLine + lineEnds(item);
-    done = index + item.length;
+    offset = index + item.length;
     if (name === undefined || quoted === undefined) continue;
     const value = unquote(quoted) + withoutEscapes(plain);
     entries.push({ name: name.replace(/[ \t]+$/, ''), value, firstLine, lastLine: line });
@@ -65,11 +75,15 @@ export const parseEnvironmentFile = (text: string): EnvironmentFile => {
   return { lines: text.match(/[^\n]*\n|[^\n]+/g) ?? [], entries };
 };
 
-/** Returns the value of the variable that has the list of peers, including options; empty if the file doesn't set it. */
+/**
+ * Returns the value of the variable that has the list of peers, including options; empty if the file doesn't set it.
+ */
 export const listValue = (text: string, variable = 'PEERS'): string =>
   parseEnvironmentFile(text).entries.findLast(({ name }) => name === variable)?.value ?? '';
 
-/** Returns why this program can't edit the list of peers in a file, as in `sets PEERS more than once`; null if it can. */
+/**
+ * Returns why this program can't edit the list of peers in a file, as in `sets PEERS more than once`; null if it can.
+ */
 export const whyListNotEditable = (text: string, variable = 'PEERS'): string | null => {
   const lists = parseEnvironmentFile(text).entries.filter(({ name }) => name === variable);
   if (/\r(?!\n)/.test(text)) return 'has carriage returns inside its lines';

@@ -7,25 +7,31 @@ type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart | und
 
 /** Compares two files part by part. It takes quadratic time, so it is only for files of some hundred lines. */
 const diffParts = (before: readonly FilePart[], after: readonly FilePart[]): readonly Change[] => {
-  const isSame = (at: number, to: number): boolean => before[at]?.text === after[to]?.text;
+  const isSame = (oldAt: number, newAt: number): boolean => before[oldAt]?.text === after[newAt]?.text;
   const width = after.length + 1;
-  /** Length of the longest common subsequence of `before` from `at` and `after` from `to`. */
-  const common = new Uint32Array((before.length + 1) * width);
-  const rest = (at: number, to: number): number => common[at * width + to] ?? 0;
-  for (let at = before.length - 1; at >= 0; at -= 1)
-    for (let to = after.length - 1; to >= 0; to -= 1)
-      common[at * width + to] = isSame(at, to)
-        ? rest(at + 1, to + 1) + 1
-        : Math.max(rest(at + 1, to), rest(at, to + 1));
+  const table = new Uint32Array((before.length + 1) * width);
+  /** Returns the length of the longest common subsequence of both files from these positions on. */
+  const common = (oldAt: number, newAt: number): number => table[oldAt * width + newAt] ?? 0;
+  for (let oldAt = before.length - 1; oldAt >= 0; oldAt -= 1)
+    for (let newAt = after.length - 1; newAt >= 0; newAt -= 1)
+      table[oldAt * width + newAt] = isSame(oldAt, newAt)
+        ? common(oldAt + 1, newAt + 1) + 1
+        : Math.max(common(oldAt + 1, newAt), common(oldAt, newAt + 1));
+
+  const signAt = (oldAt: number, newAt: number): Change['sign'] => {
+    if (isSame(oldAt, newAt)) return '  ';
+    if (newAt === after.length) return '- ';
+    if (oldAt === before.length) return '+ ';
+    return common(oldAt + 1, newAt) >= common(oldAt, newAt + 1) ? '- ' : '+ ';
+  };
   const changes: Change[] = [];
-  let at = 0;
-  let to = 0;
-  while (at < before.length || to < after.length) {
-    const isRemoved = to === after.length || (at < before.length && rest(at + 1, to) >= rest(at, to + 1));
-    const sign = isSame(at, to) ? '  ' : isRemoved ? '- ' : '+ ';
-    changes.push({ sign, part: sign === '+ ' ? after[to] : before[at] });
-    if (sign !== '+ ') at += 1;
-    if (sign !== '- ') to += 1;
+  let oldAt = 0;
+  let newAt = 0;
+  while (oldAt < before.length || newAt < after.length) {
+    const sign = signAt(oldAt, newAt);
+    changes.push({ sign, part: sign === '+ ' ? after[newAt] : before[oldAt] });
+    if (sign !== '+ ') oldAt += 1;
+    if (sign !== '- ') newAt += 1;
   }
   return changes;
 };
@@ -91,7 +97,7 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
   const linesOfChanges = changes.map(({ sign, part }) => {
     if (sign === '  ') return [];
     const shown = part?.shown ?? '';
-    // The same blank on both sides would look as if nothing had changed.
+    // The same placeholder on both sides would look as if nothing had changed.
     const marked = sign === '+ ' && removed.has(shown) ? shown.replace(REDACTED, '(hidden, another)') : shown;
     // In a diff, "removed" would read as deleted.
     const text = shown === part?.text ? shown : marked.replaceAll(REDACTED, '(hidden)');
@@ -99,12 +105,13 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
   });
   const countLines = (from: number, to: number) => linesOfChanges.slice(from, to).flat().length;
   /** Of several assignments to one variable, only the last has an effect. */
-  const counts = (part: FilePart, file: readonly FilePart[]) =>
+  const takesEffect = (part: FilePart, file: readonly FilePart[]) =>
     file.findLast(({ sets }) => sets === part.sets) === part;
   const peerLists = changes.flatMap(({ sign, part }, at) => {
     const next = changes[at + 1];
     if (sign !== '- ' || next?.sign !== '+ ' || !part || !next.part) return [];
-    const change = counts(part, before) && counts(next.part, after) && peerListChange(part, next.part);
+    const change =
+      takesEffect(part, before) && takesEffect(next.part, after) && peerListChange(part, next.part);
     return change ? { ...change, first: countLines(0, at), count: countLines(at, at + 2) } : [];
   });
   return {

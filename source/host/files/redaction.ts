@@ -15,14 +15,17 @@ import { splitArguments } from '../../weave/launch-arguments.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
 import { type Directive, findWeaveCalls, referencedVariable } from './unit-directives.ts';
 
-// Redacts settings and environment files for display: each line is shown up to the first word that is not known to be harmless.
+// Redacts settings and environment files for display: each line is shown up to the first word that is not known to
+// be harmless.
 
 /** One assignment, directive or comment of a file; it may have several lines. */
 export type FilePart = {
   readonly text: string;
   /** The text without secrets. */
   readonly shown: string;
-  /** The name of the variable or directive, or a description if the name is hidden; null for comments and blank lines. */
+  /**
+   * The name of the variable or directive, or a description if the name is hidden; null for comments and blank lines.
+   */
   readonly sets: string | null;
   /** Set for a directive such as `Description=`, which is only text: redacting it hides nothing that runs. */
   readonly isProse?: boolean;
@@ -30,7 +33,10 @@ export type FilePart = {
   readonly launchArguments?: string;
 };
 
-/** Returns a function that tests a text against `pattern`. Patterns are strings, because redact.awk uses the same ones. */
+/**
+ * Returns a function that tests a text against `pattern`.
+ * Patterns are strings, because redact.awk uses the same ones.
+ */
 export const matcher = (pattern: string, flags = '') => {
   const expression = new RegExp(pattern, flags);
   return (text: string): boolean => expression.test(text);
@@ -41,15 +47,20 @@ const isNumeric = matcher(NUMERIC_VALUE);
 /** Whether a word has the form of a peer's address or host name, so that it is safe to show. */
 export const isPeer = matcher(PEER_WORD);
 const isPlain = matcher(PLAIN_VALUE);
-/** Whether an option of `weave launch`, such as `--mtu`, is known to take no secret, so that its value is safe to show. */
+/**
+ * Whether an option of `weave launch`, such as `--mtu`, is known to take no secret, so that its value is safe to show.
+ */
 export const isShownOption = matcher(SHOWN_OPTION);
 const isShownVariable = matcher(SHOWN_VARIABLE, 'i');
 const takesNumber = matcher(NUMERIC_SETTING, 'i');
 const takesPattern = matcher(PATTERN_SETTING, 'i');
 
 /** Whether a value has the format that its harmless setting takes. */
-const hasExpectedFormat = (name: string, value: string): boolean =>
-  takesPattern(name) ? !/[@'\n]/.test(value) : takesNumber(name) ? isNumeric(value) : isPlain(value);
+const hasExpectedFormat = (name: string, value: string): boolean => {
+  if (takesPattern(name)) return !/[@'\n]/.test(value);
+  if (takesNumber(name)) return isNumeric(value);
+  return isPlain(value);
+};
 
 /** The variables that a unit passes to weave. They decide what may be shown of an environment file. */
 export type PassedVariables = {
@@ -70,7 +81,9 @@ export const referencedVariables = (directives: readonly Directive[]): readonly 
     .flatMap((verb) => findWeaveCalls(directives, verb))
     .flatMap(({ words }) => words.flatMap(({ text }) => text.match(/(?<=\$\{?)[A-Za-z_]\w*/g) ?? []));
 
-/** Whether a variable's name is a known one. An unknown name is hidden, since it may be part of a misplaced password. */
+/**
+ * Whether a variable's name is a known one. An unknown name is hidden, since it may be part of a misplaced password.
+ */
 export const isHarmlessName = (name: string, { holders, names }: PassedVariables): boolean =>
   isCommonName(name) || isShownVariable(name) || holders.includes(name) || names.includes(name);
 
@@ -86,8 +99,9 @@ const PART_OF_UNIT =
   /^(?:(?:Exec(?:Start|Stop|Reload)(?:Pre|Post)?|Script|after)(?: launch)?|weave expose|EnvironmentFile|Type|RemainAfterExit|Requires|Requisite|BindsTo|WantedBy|RequiredBy)(?: \(\d+\))?$/;
 
 /**
- * Returns the name of a setting for a message, or a description if the name may be secret. Checks read whole files, so they
- * know such names. If the environment file with the text `file` sets the variable, its line number is given instead.
+ * Returns the name of a setting for a message, or a description if the name may be secret.
+ * Checks read whole files, so they know such names.
+ * If the environment file with the text `file` sets the variable, its line number is given instead.
  */
 export const redactSettingName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
   if (/^--/.test(name))
@@ -137,9 +151,14 @@ export const redactArguments = (all: readonly Word[]): ShownWords => {
     const isHarmless = isShownOption(option)
       ? hasExpectedFormat(option, value) && !/^-./.test(value)
       : value === '' || referencedVariable(value) !== undefined;
-    if (isHarmless) words.push(written, ...(next ? [next.written] : []));
-    else if (!/^--?password$/.test(option) || /[$`]/.test(value)) return cutAfter([...words, option]);
-    else words.push(`${option}${next ? ' ' : '='}${REDACTED}`);
+    if (isHarmless) {
+      words.push(written);
+      if (next) words.push(next.written);
+      continue;
+    }
+    const isLiteralPassword = /^--?password$/.test(option) && !/[$`]/.test(value);
+    if (!isLiteralPassword) return cutAfter([...words, option]);
+    words.push(next ? `${option} ${REDACTED}` : `${option}=${REDACTED}`);
   }
   return { words, isCut: false };
 };
@@ -158,18 +177,15 @@ export const redactValue = (name: string, value: string, { holders, values }: Pa
 
 /** Redacts an assignment of an environment file. The result has as many lines as the original. */
 const assignmentPart = (text: string, line: number, passed: PassedVariables): FilePart => {
-  const [{ name, value } = { name: '', value: '' }, second] = parseEnvironmentFile(text).entries;
+  const [first, second] = parseEnvironmentFile(text).entries;
+  const { name = '', value = '' } = first ?? {};
   const lineEnds = '\n'.repeat(text.split('\n').length - 1);
   if (!isHarmlessName(name, passed)) return { text, shown: REDACTED + lineEnds, sets: variableInLine(line) };
   // A carriage return ends a line for systemd, too.
   const shown = second || /\r(?!\n)/.test(text) ? REDACTED : redactValue(name, value, passed);
   const key = /^[^\r=]*=/.exec(text)?.[0] ?? `${name}=`;
-  return {
-    text,
-    shown: shown === value ? text : `${key}"${shown}${lineEnds}"`,
-    sets: name,
-    ...(passed.holders.includes(name) && !second && { launchArguments: value }),
-  };
+  const part = { text, shown: shown === value ? text : `${key}"${shown}${lineEnds}"`, sets: name };
+  return passed.holders.includes(name) && !second ? { ...part, launchArguments: value } : part;
 };
 
 /** Hides the text of a comment, which may hold an old password. */
@@ -192,8 +208,8 @@ export const redactEnvironmentFile = (text: string, passed = USUAL_VARIABLES): r
     // Systemd ignores such a line, but a shell that reads the file runs it.
     const isUnparsable = entry === undefined && /^\s*[^\s#;]/.test(part);
     if (entry !== undefined) parts.push(assignmentPart(part, at, passed));
-    else
-      parts.push({ text: part, ...(isUnparsable ? UNPARSABLE : { shown: redactComment(part), sets: null }) });
+    else if (isUnparsable) parts.push({ text: part, ...UNPARSABLE });
+    else parts.push({ text: part, shown: redactComment(part), sets: null });
     at = last;
   }
   return parts;

@@ -6,7 +6,10 @@ export type FileLocation = { readonly path: string; readonly line: number };
 export type Directive = FileLocation & {
   readonly key: string;
   readonly value: string;
-  /** Offsets into the file: of the directive, of its value, and of the end of its line. Set only if the whole file is known. */
+  /**
+   * Offsets into the file: of the directive, of its value, and of the end of its line.
+   * Set only if the whole file is known.
+   */
   readonly at?: { readonly start: number; readonly value: number; readonly end: number };
 };
 
@@ -19,20 +22,30 @@ export const formatLocation = ({ path, line }: FileLocation): string => `${displ
 /** Returns a path for display: without the folder in which a simulated host keeps its files. */
 export const displayPath = (path: string): string => path.replace(/^\/.*\/hosts\/h\d+(?=\/)/, '');
 
+/** Matches a comment, a `[SECTION]`, or `KEY=VALUE` with its continued lines. It captures section, key and value. */
 const LINE =
   /^\ufeff?[ \t]*(?:[#;].*|\[(.*)\][ \t]*|(\w[\w-]*)[ \t]*=[ \t]*((?:.*\\\r?\n(?:[ \t]*[#;].*\r?\n)*)*.*))(?:\r?\n)?/gm;
 
-const SECTIONS: readonly (readonly [section: string, keys: RegExp])[] = [
-  ['Service', /^(?:Exec|Environment|Type$|RemainAfterExit$)/],
-  ['Install', /^(?:Wanted|Required)By$/],
-];
+/**
+ * Whether systemd ignores a directive because it is in the wrong section. Only the keys that matter here are checked.
+ */
+const isMisplaced = (key: string, section: string): boolean => {
+  if (/^(?:Exec|Environment|Type$|RemainAfterExit$)/.test(key)) return section !== 'Service';
+  if (key === 'WantedBy' || key === 'RequiredBy') return section !== 'Install';
+  return false;
+};
 
-/** Parses a unit file as systemd does. Continued lines are joined by spaces of the same length, so that offsets stay valid. */
+/**
+ * Parses a unit file as systemd does.
+ * Continued lines are joined by spaces of the same length, so that offsets stay valid.
+ */
 export const parseDirectives = (text: string, path: string): readonly Directive[] => {
   let section = '';
-  return [...text.matchAll(LINE)].flatMap(({ 0: whole, 1: heading, 2: key, 3: raw = '', index }) => {
+  return [...text.matchAll(LINE)].flatMap((match) => {
+    const [whole, heading, key, raw = ''] = match;
+    const { index } = match;
     section = heading ?? section;
-    if (key === undefined || SECTIONS.some(([name, keys]) => keys.test(key) && name !== section)) return [];
+    if (key === undefined || isMisplaced(key, section)) return [];
     const value = raw.replace(/\\\r?\n(?:[ \t]*[#;].*\r?\n)*/g, (gap) => ' '.repeat(gap.length)).trimEnd();
     const start = index + whole.replace(/\r?\n$/, '').length - raw.length;
     const line = text.slice(0, index).split('\n').length;
@@ -40,7 +53,9 @@ export const parseDirectives = (text: string, path: string): readonly Directive[
   });
 };
 
-/** Returns the directives that take effect. As in systemd, an empty value resets the earlier directives with its key. */
+/**
+ * Returns the directives that take effect. As in systemd, an empty value resets the earlier directives with its key.
+ */
 export const effectiveDirectives = (all: readonly Directive[]): readonly Directive[] =>
   all.filter(
     ({ key }, at) =>
@@ -49,6 +64,7 @@ export const effectiveDirectives = (all: readonly Directive[]): readonly Directi
 
 const QUOTED = String.raw`"(?:\\.|[^"\\])*"|'[^']*'`;
 const UNIT_WORD = new RegExp(String.raw`(?:${QUOTED}|\\.|\S)+`, 'g');
+/** Matches a word or an operator of a shell. `$(...)` and text in backticks (\x60) stay in one word. */
 const SHELL_WORD = new RegExp(
   String.raw`(?:${QUOTED}|\$\([^)]*\)|\x60[^\x60]*\x60|\\.|>&|[^\s;&|])+|[;&|]+`,
   'g',
@@ -76,10 +92,12 @@ export const parseCommands = memoize(({ key, value }: Directive): readonly (read
   if (!/^Exec|^Script$/.test(key)) return [];
   const outer = key === 'Script' ? shellWords(value, 0) : splitUnitWords(value);
   const [program, flag, script] = outer;
-  const words =
-    program && script && SHELL.test(program.text) && /^-[a-z]*c[a-z]*$/.test(flag?.text ?? '')
-      ? shellWords(value.slice(script.start + 1, script.end - 1), script.start + 1)
-      : outer;
+  const runsShell =
+    program && script && SHELL.test(program.text) && /^-[a-z]*c[a-z]*$/.test(flag?.text ?? '');
+  // The offsets leave out the quotes around the script.
+  const words = runsShell
+    ? shellWords(value.slice(script.start + 1, script.end - 1), script.start + 1)
+    : outer;
   const commands: Word[][] = [[]];
   for (const word of words) {
     if (/^[;&|]+$/.test(word.text)) commands.push([]);

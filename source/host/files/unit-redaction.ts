@@ -64,53 +64,75 @@ const redactAssignments = (all: readonly Word[], passed: PassedVariables): Shown
 const USUAL_ARGUMENT =
   /^(?:attach|logs|wait|start|stop|kill|rm|pull|setup|reset|hide|status|prime|weave|weavedb|weaveplugin|docker|infinity|link|set|up|down|br_netfilter|openvswitch|vxlan|--force|--follow|-[fq]|\d{1,4}|\/dev\/null|\d?>&?(?:\d|\/dev\/null))$/;
 
-const followedBy = (first: ShownWords, rest: () => ShownWords): ShownWords => {
+/** Joins two redacted parts of a line. If the first is cut, all after it stays hidden. */
+const followedBy = (first: ShownWords, redactRest: () => ShownWords): ShownWords => {
   if (first.isCut) return first;
-  const { words, isCut } = rest();
+  const { words, isCut } = redactRest();
   return { words: [...first.words, ...words], isCut };
+};
+
+/** Puts a harmless word in front of redacted ones. */
+const prepend = ({ written }: Word, { words, isCut }: ShownWords): ShownWords => ({
+  words: [written, ...words],
+  isCut,
+});
+
+/** Redacts the script of `sh -c`, which stays one word. */
+const redactShellScript = (script: Word, passed: PassedVariables): ShownWords => {
+  const { words, isCut } = redactCommands(unitWords(script.text.replace(/;(?=\s)/g, ' ;')), passed);
+  const isWhole = !words.some((word) => word.includes(REDACTED));
+  return { words: [isWhole ? script.written : `'${words.join(' ')}'`], isCut };
+};
+
+/** Redacts the arguments of `weave expose`: addresses, and a host name after `-h`. */
+const redactExposeArguments = (args: readonly Word[]): ShownWords =>
+  keepWhileHarmless(args, (text, at) => isExposed(text) || (args[at - 1]?.text === '-h' && isPeer(text)));
+
+/** Redacts the arguments of one program. */
+const redactProgramArguments = (
+  program: string,
+  args: readonly Word[],
+  passed: PassedVariables,
+): ShownWords => {
+  const runsAnotherProgram = /(?:^|[/-])(?:env|exec)$/.test(program);
+  if (runsAnotherProgram) return redactCommands(args, passed);
+
+  const [first, second] = args;
+  const runsScript = /sh$/.test(program) && first && second && /^-[elux]*c$/.test(first.text);
+  if (runsScript) {
+    const hideScriptArguments = () => keepWhileHarmless(args.slice(2), () => false);
+    return followedBy(prepend(first, redactShellScript(second, passed)), hideScriptArguments);
+  }
+
+  const isWeave = /weave[^/]*$/i.test(program);
+  if (isWeave && first?.text === 'launch') return prepend(first, redactArguments(args.slice(1)));
+  if (isWeave && first?.text === 'expose') return prepend(first, redactExposeArguments(args.slice(1)));
+  return keepWhileHarmless(
+    args,
+    (text) =>
+      USUAL_ARGUMENT.test(text) ||
+      isPath(text) ||
+      isAddress(text) ||
+      isHarmlessName(referencedVariable(text) ?? '', passed),
+  );
 };
 
 /** Redacts the commands of an `Exec` directive, or of the script that it gives to a shell. */
 const redactCommands = (all: readonly Word[], passed: PassedVariables): ShownWords => {
-  const [first, second, third] = all;
+  const [first, ...rest] = all;
   if (first === undefined) return { words: [], isCut: false };
-  const firstThen = (word: string, rest: () => ShownWords) =>
-    followedBy({ words: [word], isCut: false }, rest);
+
   const end = all.findIndex(({ written }) => /^(?:;|&&|\|\|?)$/.test(written));
-  if (end >= 0)
-    return followedBy(redactCommands(all.slice(0, end), passed), () =>
-      firstThen(all[end]?.written ?? '', () => redactCommands(all.slice(end + 1), passed)),
-    );
-  if (/^\w+=/.test(first.text))
-    return followedBy(redactAssignments([first], passed), () => redactCommands(all.slice(1), passed));
+  const operator = all[end];
+  if (operator) {
+    const firstCommand = redactCommands(all.slice(0, end), passed);
+    return followedBy(firstCommand, () => prepend(operator, redactCommands(all.slice(end + 1), passed)));
+  }
+
+  const isAssignment = /^\w+=/.test(first.text);
+  if (isAssignment) return followedBy(redactAssignments([first], passed), () => redactCommands(rest, passed));
   if (!isProgram(first.text)) return cutAfter([]);
-  return firstThen(first.written, () => {
-    if (/(?:^|[/-])(?:env|exec)$/.test(first.text)) return redactCommands(all.slice(1), passed);
-    if (/sh$/.test(first.text) && second && third && /^-[elux]*c$/.test(second.text)) {
-      const script = redactCommands(unitWords(third.text.replace(/;(?=\s)/g, ' ;')), passed);
-      const isWhole = !script.words.some((word) => word.includes(REDACTED));
-      const words = [second.written, isWhole ? third.written : `'${script.words.join(' ')}'`];
-      return followedBy({ words, isCut: script.isCut }, () => keepWhileHarmless(all.slice(3), () => false));
-    }
-    const verb = /weave[^/]*$/i.test(first.text) ? second : undefined;
-    const rest = all.slice(2);
-    if (verb?.text === 'launch') return firstThen(verb.written, () => redactArguments(rest));
-    if (verb?.text === 'expose')
-      return firstThen(verb.written, () =>
-        keepWhileHarmless(
-          rest,
-          (text, at) => isExposed(text) || (rest[at - 1]?.text === '-h' && isPeer(text)),
-        ),
-      );
-    return keepWhileHarmless(
-      all.slice(1),
-      (text) =>
-        USUAL_ARGUMENT.test(text) ||
-        isPath(text) ||
-        isAddress(text) ||
-        isHarmlessName(referencedVariable(text) ?? '', passed),
-    );
-  });
+  return prepend(first, redactProgramArguments(first.text, rest, passed));
 };
 
 const PROSE = /^(?:Description|Documentation)$/;
@@ -175,15 +197,15 @@ const findPassedVariables = (text: string): PassedVariables => {
 export const redactUnit = (text: string): readonly FilePart[] => {
   const passed = findPassedVariables(text);
   const parts: FilePart[] = [];
-  let open: string[] = [];
+  let pendingLines: string[] = [];
   // All of these end a line for systemd.
   const lines = text === '' ? [] : text.replace(/(?:\r\n|\n\r|[\r\n])$/, '').split(/\r\n|\n\r|[\r\n]/);
   for (const line of lines) {
-    open.push(line);
-    const goesOn = isComment(line) ? open.length > 1 : /(?<!\\)(?:\\\\)*\\$/.test(line);
-    if (goesOn) continue;
-    parts.push(unitPart(open, passed));
-    open = [];
+    pendingLines.push(line);
+    const isContinued = isComment(line) ? pendingLines.length > 1 : /(?<!\\)(?:\\\\)*\\$/.test(line);
+    if (isContinued) continue;
+    parts.push(unitPart(pendingLines, passed));
+    pendingLines = [];
   }
-  return open.length === 0 ? parts : [...parts, unitPart(open, passed)];
+  return pendingLines.length === 0 ? parts : [...parts, unitPart(pendingLines, passed)];
 };

@@ -3,25 +3,27 @@ import type { Host } from '../host-state.ts';
 import { isOlderVersion, isVersion } from '../release.ts';
 import { runningOptions } from './launch-obstacles.ts';
 
-/** Weave's default for `--conn-limit` in releases before each version. */
-const EARLIER_DEFAULTS = [
-  ['2.2.1', 30],
-  ['2.6.0', 100],
-] as const;
-const DEFAULT_LIMIT = 200;
+/** Returns weave's default for `--conn-limit`. An unknown version counts as a recent one. */
+const defaultLimit = (version: string | null): number => {
+  if (isVersion(version) && isOlderVersion(version, '2.2.1')) return 30;
+  if (isVersion(version) && isOlderVersion(version, '2.6.0')) return 100;
+  return 200;
+};
 
 /** Returns how many links a weave of this version takes, given the value of its `--conn-limit`. 0 means no limit. */
 export const connectionLimit = (option: string | null, version: string | null): number => {
   if (option !== null) return Number(option) || Number.POSITIVE_INFINITY;
-  const earlier = EARLIER_DEFAULTS.find(([since]) => isVersion(version) && isOlderVersion(version, since));
-  return earlier?.[1] ?? DEFAULT_LIMIT;
+  return defaultLimit(version);
 };
 
 /** Returns the connection limit of a running peer; null if that is not known. */
 export const runningConnectionLimit = ({ facts, report }: Pick<Host, 'facts' | 'report'>): number | null =>
   facts && report && connectionLimit(runningOptions(facts)('conn-limit'), report.version);
 
-/** Whether a peer has all the links that it takes. Weave reports that only for the peers that it dials, and hangs up on others. */
+/**
+ * Whether a peer has all the links that it takes.
+ * Weave reports that only for the peers that it dials, and hangs up on others.
+ */
 export const isAtConnectionLimit = (host: Pick<Host, 'facts' | 'report'>): boolean => {
   const limit = runningConnectionLimit(host);
   return limit !== null && (host.report?.connections.filter(isLive).length ?? 0) >= limit;

@@ -10,7 +10,10 @@ export type RunningLaunch = {
   readonly peers: readonly string[];
 };
 
-/** The options that the weave script passes to the router by itself, with their default values. Null stands for any value. */
+/**
+ * The options that the weave script passes to the router by itself, with their default values.
+ * Null stands for any value.
+ */
 export const BY_SCRIPT: Readonly<Record<string, string | null>> = {
   port: '6783',
   'host-root': null,
@@ -27,7 +30,10 @@ export const BY_SCRIPT: Readonly<Record<string, string | null>> = {
   proxy: '',
 };
 
-/** The options that the script makes of variables. They come before `--resolv-conf`; the user's own options come after it. */
+/**
+ * The options that the script makes of variables.
+ * They come before `--resolv-conf`; the user's own options come after it.
+ */
 export const FROM_VARIABLE: Readonly<Record<string, string>> = {
   port: 'WEAVE_PORT',
   mtu: 'WEAVE_MTU',
@@ -38,7 +44,10 @@ export const FROM_VARIABLE: Readonly<Record<string, string>> = {
   'status-addr': 'WEAVE_STATUS_ADDR',
 };
 
-/** Reconstructs what `weave launch` was given from the arguments of the router's container. It fits weave 2.8.1 and 2.9.0. */
+/**
+ * Reconstructs what `weave launch` was given from the arguments of the router's container.
+ * It fits weave 2.8.1 and 2.9.0.
+ */
 export const reconstructLaunch = (
   words: readonly { readonly text: string }[],
   hostname: string,

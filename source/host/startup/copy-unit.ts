@@ -18,8 +18,8 @@ const replaceHostNames = (text: string, from: NamedHost, to: NamedHost): string 
   });
 
 /**
- * Returns the rules for copying files from one host to another. A host-specific value that the target lacks is derived from
- * its name or address only if the values of all `others` follow the same pattern.
+ * Returns the rules for copying files from one host to another. A host-specific value that the target lacks is
+ * derived from its name or address only if the values of all `others` follow the same pattern.
  */
 export const copyRules = (
   from: NamedHost,
@@ -38,15 +38,40 @@ export const copyRules = (
   },
 });
 
-/** Returns the settings in the unit and drop-ins of a host that have a position in their file; none if the unit wasn't read. */
+/**
+ * Returns the settings in the unit and drop-ins of a host that have a position in their file; none if the unit
+ * wasn't read.
+ */
 export const settingsInUnit = (facts: HostFacts): readonly UnitSetting[] =>
   facts.unitFile.content === null
     ? []
     : unitSettings(analyzeStartup(facts).directives).filter(({ directive }) => directive.at);
 
+/** Returns the edits that give the settings of one directive their new `values`. Null removes a setting. */
+const directiveEdits = (
+  { at }: UnitSetting['directive'],
+  settings: readonly UnitSetting[],
+  values: ReadonlyMap<UnitSetting, string | null>,
+): readonly TextEdit[] => {
+  if (at === undefined) return [];
+  const removesAll = settings.every((setting) => values.get(setting) === null);
+  if (removesAll) return [{ start: at.start, end: at.end, text: '' }];
+  return settings.flatMap((setting) => {
+    const value = values.get(setting);
+    if (value === undefined) return [];
+    if (value !== null) {
+      const [start, end] = setting.valueSpan;
+      return { start: at.value + start, end: at.value + end, text: value };
+    }
+    const [start, end] = setting.span ?? setting.valueSpan;
+    const leadingBlank = start > 0 ? 1 : 0;
+    return { start: at.value + start - leadingBlank, end: at.value + end, text: '' };
+  });
+};
+
 /**
- * Returns the `text` of the unit or drop-in `path` of `from`, adapted for `to`. Host-specific settings get the values of
- * `to`, and are left out if it has none and none can be derived.
+ * Returns the `text` of the unit or drop-in `path` of `from`, adapted for `to`.
+ * Host-specific settings get the values of `to`, and are left out if it has none and none can be derived.
  */
 export const copyUnitText = (
   text: string,
@@ -56,23 +81,13 @@ export const copyUnitText = (
   rules: CopyRules,
 ): string => {
   const all = settingsInUnit(from).filter(({ directive }) => directive.path === path);
-  const has = new Map(settingsInUnit(to).map(({ name, value }) => [name, value]));
+  const targetValues = new Map(settingsInUnit(to).map(({ name, value }) => [name, value]));
   const values = new Map(
-    all.filter(rules.isOwn).map((one) => [one, has.get(one.name) ?? rules.derive?.(one) ?? null]),
+    all.filter(rules.isOwn).map((one) => [one, targetValues.get(one.name) ?? rules.derive?.(one) ?? null]),
   );
-  const edits = [...Map.groupBy(all, ({ directive }) => directive)].flatMap(
-    ([{ at }, settings]): readonly TextEdit[] => {
-      if (at === undefined) return [];
-      if (settings.every((one) => values.get(one) === null))
-        return [{ start: at.start, end: at.end, text: '' }];
-      return settings.flatMap((one) => {
-        const value = values.get(one);
-        if (value === undefined) return [];
-        const [start, end] = value === null ? (one.span ?? one.valueSpan) : one.valueSpan;
-        const blank = value === null && start > 0 ? 1 : 0;
-        return { start: at.value + start - blank, end: at.value + end, text: value ?? '' };
-      });
-    },
+  const byDirective = Map.groupBy(all, ({ directive }) => directive);
+  const edits = [...byDirective].flatMap(([directive, settings]) =>
+    directiveEdits(directive, settings, values),
   );
   return applyEdits(text, edits);
 };
@@ -81,8 +96,8 @@ const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean
   (span !== null && !name.endsWith(' launch')) || key === 'EnvironmentFile';
 
 /**
- * Whether two hosts have the same unit and drop-ins, apart from the peers and host-specific settings; false if either unit
- * file was not read. With `launch` as `part`, only the settings that reach weave are compared.
+ * Whether two hosts have the same unit and drop-ins, apart from the peers and host-specific settings; false if
+ * either unit file was not read. With `launch` as `part`, only the settings that reach weave are compared.
  */
 export const haveSameUnit = (
   a: HostFacts,

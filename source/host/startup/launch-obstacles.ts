@@ -16,10 +16,13 @@ import { analyzeStartup, launchOption, launchVariable, namesAfterPeers } from '.
 
 // Finds the launch options and variables in a host's files at which weave exits.
 
-/** The options of the router, each of which is the last value that it gets; null if it gets none. */
+/** A function that returns the last value that the router gets for an option; null if it gets none. */
 type OptionLookup = (option: string) => string | null;
 
-/** Returns the options that the router gets at its next start: from the launch line, a variable, or the script's defaults. */
+/**
+ * Returns the options that the router gets at its next start: from the launch line, a variable, or the script's
+ * defaults.
+ */
 export const nextOptions =
   (facts: HostFacts): OptionLookup =>
   (option) =>
@@ -55,7 +58,7 @@ const isOn = (value: string | null): boolean => value !== null && !/^(?:false|f|
 
 /** Returns the ports that a router with these options opens. */
 export const listeners = (option: OptionLookup): readonly Listener[] => {
-  const at = (address: string | null, use: string, ...protocols: readonly string[]) => {
+  const listenersAt = (address: string | null, use: string, ...protocols: readonly string[]) => {
     const [, host = '', port] =
       /^(?:tcp:\/\/)?(?:0\.0\.0\.0|\[::\]|([^/]*)):(\d+)$/.exec(address ?? '') ?? [];
     return port ? protocols.map((protocol) => ({ port: `${port}/${protocol}`, host, use })) : [];
@@ -64,81 +67,93 @@ export const listeners = (option: OptionLookup): readonly Listener[] => {
   const port = Number(option('port'));
   const dns = isOn(option('no-dns')) ? null : (option('dns-listen-address') ?? `${ON_DOCKER_BRIDGE}:53`);
   return [
-    ...at(`${host}:${port}`, 'its peers', 'tcp', 'udp'),
-    ...at(`${host}:${port + 1}`, FAST_DATAPATH, 'udp'),
-    ...at(dns, 'weaveDNS', 'tcp', 'udp'),
-    ...Object.entries(LISTEN_OPTIONS).flatMap(([name, use]) => at(option(name), use, 'tcp')),
+    ...listenersAt(`${host}:${port}`, 'its peers', 'tcp', 'udp'),
+    ...listenersAt(`${host}:${port + 1}`, FAST_DATAPATH, 'udp'),
+    ...listenersAt(dns, 'weaveDNS', 'tcp', 'udp'),
+    ...Object.entries(LISTEN_OPTIONS).flatMap(([name, use]) => listenersAt(option(name), use, 'tcp')),
   ];
 };
 
-const whyPortsCollide = (all: readonly Listener[]): string | undefined =>
-  all.flatMap((one, at) => {
-    const other = all
-      .slice(at + 1)
-      .find(({ port, host }) => port === one.port && (host === one.host || !host || !one.host));
-    return other ? `it would need port ${one.port} both for ${one.use} and for ${other.use}` : [];
-  })[0];
-
-/** Whether weave refuses to allocate from this IP range: it has fewer than 4 addresses, or doesn't begin with its first one. */
-const isBadSubnet = (text: string | null): boolean => {
-  const [first, last = 0] = (text?.includes('/') && ipv4Range(text)) || [];
-  return first !== undefined && (last - first < 3 || !text?.startsWith(`${formatIpv4(first)}/`));
+const whyPortsCollide = (all: readonly Listener[]): string | undefined => {
+  for (const [index, one] of all.entries()) {
+    const collides = ({ port, host }: Listener) =>
+      port === one.port && (host === one.host || !host || !one.host);
+    const other = all.slice(index + 1).find(collides);
+    if (other) return `it would need port ${one.port} both for ${one.use} and for ${other.use}`;
+  }
+  return undefined;
 };
 
-/** Returns why the router refuses options that are each valid alone. `isKnown`: all words of the launch line are known. */
-const whyOptionsConflict = (facts: HostFacts, isKnown: boolean): string | undefined => {
+/**
+ * Whether weave refuses to allocate from this IP range: it has fewer than 4 addresses, or doesn't begin with its
+ * first one.
+ */
+const isBadSubnet = (text: string | null): boolean => {
+  if (!text?.includes('/')) return false;
+  const range = ipv4Range(text);
+  if (range === null) return false;
+  const [first, last] = range;
+  return last - first < 3 || !text.startsWith(`${formatIpv4(first)}/`);
+};
+
+/** Returns why the router refuses options that are each valid alone. */
+const whyOptionsConflict = (
+  facts: HostFacts,
+  { areAllOptionsKnown }: { readonly areAllOptionsKnown: boolean },
+): string | undefined => {
   const { password, peers, optionsAfterPeers } = analyzeStartup(facts);
   const option = nextOptions(facts);
   const range = nextRange(facts);
   const subnet = option('ipalloc-default-subnet') ?? '';
-  const list = parseLaunchArguments(listValue(facts.file.content?.reveal() ?? '', facts.file.variable));
-  const late = [...optionsAfterPeers, ...namesAfterPeers(list)].filter((name) => !SCRIPT_OPTION.test(name));
   const hasVpc = isOn(option('awsvpc'));
-  const conflicts: readonly (readonly [found: unknown, why: string])[] = [
-    [hasVpc && password?.value, "--awsvpc doesn't work with a password"],
-    [hasVpc && isOn(option('no-masq-local')), "--awsvpc doesn't work with --no-masq-local"],
-    [
-      range === '' && (hasVpc || subnet || option('ipalloc-init')),
-      '--awsvpc, --ipalloc-init and --ipalloc-default-subnet need an --ipalloc-range',
-    ],
-    [
-      range && isIpv4Range(subnet) && !rangesOverlap(range, subnet),
-      `--ipalloc-default-subnet is outside the IP range ${range}`,
-    ],
-    [
-      [range, subnet].some(isBadSubnet),
-      'an IP range must begin with its first address, and be a /30 or larger',
-    ],
-    [isKnown && isOn(option('tlsverify')) && option('tlscacert') === null, '--tlsverify needs --tlscacert'],
-    [isOn(option('resume')) && peers?.length, "--resume doesn't work with a list of peers"],
-    [
-      isKnown && late.length,
-      `it takes ${listNames(late.map((name) => `--${name}`))} for a peer, because options must come before the peers`,
-    ],
-  ];
-  return conflicts.find(([found]) => found)?.[1];
+
+  if (hasVpc && password?.value) return "--awsvpc doesn't work with a password";
+  if (hasVpc && isOn(option('no-masq-local'))) return "--awsvpc doesn't work with --no-masq-local";
+  if (range === '' && (hasVpc || subnet || option('ipalloc-init')))
+    return '--awsvpc, --ipalloc-init and --ipalloc-default-subnet need an --ipalloc-range';
+  if (range && isIpv4Range(subnet) && !rangesOverlap(range, subnet))
+    return `--ipalloc-default-subnet is outside the IP range ${range}`;
+  if (isBadSubnet(range) || isBadSubnet(subnet))
+    return 'an IP range must begin with its first address, and be a /30 or larger';
+  if (areAllOptionsKnown && isOn(option('tlsverify')) && option('tlscacert') === null)
+    return '--tlsverify needs --tlscacert';
+  if (isOn(option('resume')) && peers?.length) return "--resume doesn't work with a list of peers";
+  if (!areAllOptionsKnown) return undefined;
+
+  const list = parseLaunchArguments(listValue(facts.file.content?.reveal() ?? '', facts.file.variable));
+  const misplaced = [...optionsAfterPeers, ...namesAfterPeers(list)]
+    .filter((name) => !SCRIPT_OPTION.test(name))
+    .map((name) => `--${name}`);
+  if (misplaced.length === 0) return undefined;
+  return `it takes ${listNames(misplaced)} for a peer, because options must come before the peers`;
 };
 
-/** Returns why weave exits at its next start with the files of a host, without a full stop; undefined if nothing is known. */
+/**
+ * Returns why weave exits at its next start with the files of a host, without a full stop; undefined if nothing is
+ * known.
+ */
 const whyLaunchFails = memoize((given: HostFacts): string | undefined => {
   const facts = withSecretsRevealed(given);
   const next = nextLaunch(facts);
   const version = nextVersion(facts);
   // Other releases, and a site's own script, may take other options.
-  const isKnown =
+  const isKnownRelease =
     isVersion(version) && !isOlderVersion(version, '2.8') && !isOlderVersion(NEWEST_VERSION, version);
   const dockerArgs = launchVariable(facts, 'WEAVE_DOCKER_ARGS') ?? REDACTED;
-  const whyArgs = isKnown && next && dockerArgs !== REDACTED && whyContainerArgsFail(dockerArgs);
+  const whyArgs = isKnownRelease && next && dockerArgs !== REDACTED && whyContainerArgsFail(dockerArgs);
   if (whyArgs) return `WEAVE_DOCKER_ARGS ${whyArgs}`;
-  const options = isKnown && next?.hasAllOptions ? next.options : [];
+  const options = isKnownRelease && next?.hasAllOptions ? next.options : [];
   return (
     options.map(({ option, value }) => whyOptionInvalid(option, value)).find(Boolean) ??
-    whyOptionsConflict(facts, options.length > 0) ??
+    whyOptionsConflict(facts, { areAllOptionsKnown: options.length > 0 }) ??
     whyPortsCollide(listeners(nextOptions(facts)))
   );
 });
 
-/** Returns an obstacle if weave exits at the launch options or variables in the files of a host. `subject` begins its sentence. */
+/**
+ * Returns an obstacle if weave exits at the launch options or variables in the files of a host.
+ * `subject` begins its sentence.
+ */
 export const launchObstacle = (facts: HostFacts, subject = 'Weave'): Obstacle | null => {
   const why = whyLaunchFails(facts);
   return why

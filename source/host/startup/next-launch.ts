@@ -7,7 +7,10 @@ import type { HostFacts } from '../host-facts.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
 import { analyzeStartup, launchOption, launchVariable, type Startup } from './startup.ts';
 
-/** An option that the files give to weave. `value` is empty for a switch, and null if it is hidden or computed at the start. */
+/**
+ * An option that the files give to weave.
+ * `value` is empty for a switch, and null if it is hidden or computed at the start.
+ */
 export type GivenOption = { readonly option: string; readonly value: string | null };
 
 /** What the unit and its files will give to the weave script at the next start. */
@@ -23,22 +26,32 @@ export type NextLaunch = {
 /** Matches a word in front of the weave script that passes the unit's variables on as they are. */
 const TRANSPARENT_WORD = /^(?:[-@:+!]*(?:\S*\/)?(?:env|exec|(?:ba|da)?sh)|-e?c|\w+=[^;&|$`]*)$/;
 
-/** Whether nothing runs between systemd and the weave script that could set or drop a variable, such as sudo or a script. */
-const isDirect = ({ directive, verb }: WeaveCall): boolean =>
-  directive.key !== 'Script' &&
-  (directive.value.slice(0, verb.start).match(/[^\s"']+/g) ?? [])
-    .slice(0, -1)
-    .every((word) => TRANSPARENT_WORD.test(word));
+/**
+ * Whether nothing runs between systemd and the weave script that could set or drop a variable, such as sudo or a
+ * script.
+ */
+const isDirect = ({ directive, verb }: WeaveCall): boolean => {
+  if (directive.key === 'Script') return false;
+  const wordsBeforeVerb = directive.value.slice(0, verb.start).match(/[^\s"']+/g) ?? [];
+  const wordsBeforeScript = wordsBeforeVerb.slice(0, -1);
+  return wordsBeforeScript.every((word) => TRANSPARENT_WORD.test(word));
+};
 
-/** Returns a value that can be compared as it is; null if it is redacted, or if systemd or a shell may still change it. */
+/**
+ * Returns a value that can be compared as it is; null if it is redacted, or if systemd or a shell may still change it.
+ */
 export const literalValue = (value: string): string | null =>
   value === '' || (PLAIN_WORD.test(value) && !value.includes('%')) ? value : null;
 
-/** Returns the options of the launch line whose values use a variable that no file sets. A shell may know it, as HOSTNAME. */
+/**
+ * Returns the options of the launch line whose values use a variable that no file sets.
+ * A shell may know it, as HOSTNAME.
+ */
 const optionsWithUnsetVariables = (launch: WeaveCall, variables: Startup['variables']) =>
-  parseArguments(launch.words).flatMap(({ option, value }) =>
-    [...value.matchAll(/\$\{?(\w+)/g)].some(([, name = '']) => !variables.has(name)) ? (option ?? []) : [],
-  );
+  parseArguments(launch.words).flatMap(({ option, value }) => {
+    const names = [...value.matchAll(/\$\{?(\w+)/g)].map(([, name = '']) => name);
+    return option !== null && names.some((name) => !variables.has(name)) ? option : [];
+  });
 
 /** Works out what weave gets at its next start on a host; null if its unit is missing, unreadable or not understood. */
 export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
@@ -47,31 +60,38 @@ export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
     return null;
   if (files.some(({ state }) => state === 'unreadable')) return null;
   // A script without a version may be the site's own wrapper.
-  const isReleased = facts.scriptVersion.known;
-  const isPlain =
-    isReleased && isDirect(launch) && !directives.some(({ key }) => /^(?:Pass|Unset)Environment$/.test(key));
-  const open = optionsWithUnsetVariables(launch, variables);
-  const fromVariables = Object.entries(isPlain ? FROM_VARIABLE : {}).flatMap(([option, name]) => {
+  const isOriginalScript = facts.scriptVersion.known;
+  const getsUnitVariables =
+    isOriginalScript &&
+    isDirect(launch) &&
+    !directives.some(({ key }) => /^(?:Pass|Unset)Environment$/.test(key));
+  const unresolvedOptions = optionsWithUnsetVariables(launch, variables);
+  const fromVariables = Object.entries(getsUnitVariables ? FROM_VARIABLE : {}).flatMap(([option, name]) => {
     const value = launchVariable(facts, name);
     return value === null ? [] : { option, value: OPTIONS_WITH_VALUE.has(option) ? literalValue(value) : '' };
   });
   const fromLine = options.flatMap(({ option, value }) => {
     if (option === null) return [];
-    const isEmptyRange = option === 'ipalloc-range' && value === '' && isPlain;
-    return { option, value: open.includes(option) && !isEmptyRange ? null : literalValue(value) };
+    const isEmptyRange = option === 'ipalloc-range' && value === '' && getsUnitVariables;
+    return {
+      option,
+      value: unresolvedOptions.includes(option) && !isEmptyRange ? null : literalValue(value),
+    };
   });
-  const hasAllOptions =
-    isReleased &&
-    (isPlain || holders.every((name) => variables.has(name))) &&
-    [...(peers ?? []), ...fromLine.map(({ option }) => option)].every((word) => !/[$`(]/.test(word));
+  const words = [...(peers ?? []), ...fromLine.map(({ option }) => option)];
+  const hasComputedWord = words.some((word) => /[$`(]/.test(word));
+  const areHoldersKnown = getsUnitVariables || holders.every((name) => variables.has(name));
+  const hasAllOptions = isOriginalScript && areHoldersKnown && !hasComputedWord;
   return {
     options: [...fromVariables, ...fromLine],
     hasAllOptions,
-    hasAllVariables: isPlain && launchVariable(facts, 'WEAVEEXEC_DOCKER_ARGS') === null,
+    hasAllVariables: getsUnitVariables && launchVariable(facts, 'WEAVEEXEC_DOCKER_ARGS') === null,
   };
 });
 
-/** Returns the IP range that weave gets at its next start: empty if address allocation is turned off, null if not known. */
+/**
+ * Returns the IP range that weave gets at its next start: empty if address allocation is turned off, null if not known.
+ */
 export const nextRange = (facts: HostFacts | null): string | null => {
   const next = facts && nextLaunch(facts);
   const given = next?.options.findLast(({ option }) => option === 'ipalloc-range');
@@ -79,7 +99,9 @@ export const nextRange = (facts: HostFacts | null): string | null => {
   return given.value === '' || isIpv4Range(given.value ?? '') ? given.value : null;
 };
 
-/** Returns the MTU that the files of a host ask for, by `--mtu` or WEAVE_MTU; null if they set none, or it is not known. */
+/**
+ * Returns the MTU that the files of a host ask for, by `--mtu` or WEAVE_MTU; null if they set none, or it is not known.
+ */
 export const configuredMtu = (facts: HostFacts): number | null => {
   const value = launchOption(facts, 'mtu') ?? launchVariable(facts, 'WEAVE_MTU') ?? '';
   return /^[1-9]\d{0,4}$/.test(value) ? Number(value) : null;

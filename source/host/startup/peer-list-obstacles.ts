@@ -15,12 +15,15 @@ const PLATFORMS: Readonly<Record<NonNullable<Setup['platform']>, string>> = {
   'no-systemd': 'There is no systemd on',
 };
 
-/** Returns the sentence that says why these hosts can be watched but not changed, such as that Kubernetes runs weave. */
+/**
+ * Returns the sentence that says why these hosts can be watched but not changed, such as that Kubernetes runs weave.
+ */
 export const describeUnsupportedPlatform = (platform: keyof typeof PLATFORMS, hosts: Message): Message =>
   msg`${PLATFORMS[platform]} ${hosts}, so weave-console can show this cluster but can't change it.`;
 
 /**
- * Returns an obstacle if a host's list of peers is in its unit or only in its container, where `adopt` must move it from.
+ * Returns an obstacle if a host's list of peers is in its unit or only in its container, where `adopt` must move it
+ * from.
  * Returns null otherwise, and on an unsupported platform such as Kubernetes.
  */
 export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
@@ -43,32 +46,36 @@ export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
 };
 
 /**
- * Returns an obstacle that the user must fix by hand: the unit is not understood, it takes its list from another file than
- * the config names, or a second unit launches weave.
+ * Returns an obstacle that the user must fix by hand: the unit is not understood, it takes its list from another
+ * file than the config names, or a second unit launches weave.
  */
 export const manualFixObstacle = (facts: HostFacts): Obstacle | null => {
   const { list } = analyzeStartup(facts);
   const { setup, file } = facts;
   if (setup?.platform) return null;
-  if (list.kind === 'unclear')
+  if (list.kind === 'unclear') {
+    const reason = `${formatLocation(list.place)} ${list.why}`;
     return fatalObstacle(
-      (on) =>
-        msg`Where weave gets its list of peers on ${on} is not understood: ${formatLocation(list.place)} ${list.why}.`,
-      'Change the unit by hand: let it run weave launch $PEERS itself, and set PEERS in a file that it names in EnvironmentFile=.',
+      (on) => msg`Where weave gets its list of peers on ${on} is not understood: ${reason}.`,
+      'Change the unit by hand: ' +
+        'let it run weave launch $PEERS itself, and set PEERS in a file that it names in EnvironmentFile=.',
     );
-  if (list.kind === 'file' && list.file !== file)
+  }
+  if (list.kind === 'file' && list.file !== file) {
+    const used = displayPath(list.file.name);
+    const configured = displayPath(file.name);
     return fatalObstacle(
       (on) =>
-        msg`The unit of ${on} takes ${list.variable} from ${displayPath(list.file.name)}, but the config here names ${displayPath(file.name)}.`,
+        msg`The unit of ${on} takes ${list.variable} from ${used}, but the config here names ${configured}.`,
       'Remove "environmentFile" from the config.',
     );
+  }
   const [other] = setup?.otherUnits ?? [];
-  return other === undefined
-    ? null
-    : fatalObstacle(
-        (on) => msg`Both ${setup?.unit} and ${other} launch weave on ${on}.`,
-        'Disable one of them there.',
-      );
+  if (other === undefined) return null;
+  return fatalObstacle(
+    (on) => msg`Both ${setup?.unit} and ${other} launch weave on ${on}.`,
+    'Disable one of them there.',
+  );
 };
 
 /** The explanation and advice for a cluster in which no host lists all peers. */

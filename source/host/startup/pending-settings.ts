@@ -31,7 +31,9 @@ const NOT_COMPARED = /^(?:ipalloc-range|password|no-restart|no-detect-tls|tls.*|
 /** The addresses that the script gives to the proxy without `-H`. DOCKER_HOST decides which. */
 const PROXY_DEFAULTS = [BY_SCRIPT.H, 'tcp://0.0.0.0:12375'];
 
-/** Returns the value of an option that counts: undefined if it is not given or switched off, null if it is not known. */
+/**
+ * Returns the value of an option that counts: undefined if it is not given or switched off, null if it is not known.
+ */
 const effectiveValue = (all: readonly GivenOption[], option: string): string | null | undefined => {
   const values = all.filter((one) => one.option === option).map(({ value }) => value);
   if (option === 'H' && values.length > 0) return values.includes(null) ? null : values.toSorted().join(' ');
@@ -45,42 +47,66 @@ const SCRIPT_DEFAULTS: readonly GivenOption[] = Object.entries(BY_SCRIPT).flatMa
   value === null || option === 'H' ? [] : { option, value },
 );
 
+const isGiven = ({ options }: NextLaunch, name: string): boolean =>
+  options.some(({ option }) => option === name);
+
 /** Returns the container's options, without those that the script took from the host and that the files don't give. */
 const runningOptions = (words: string, next: NextLaunch, hostname: string): readonly GivenOption[] => {
   const all = parseLaunchOptions(words);
   const lastOfScript = all.findIndex(({ option }) => option === 'resolv-conf');
+  const isFromHost = (option: string, value: string, at: number): boolean => {
+    const isFromScript = at <= lastOfScript;
+    if (option === 'H') return PROXY_DEFAULTS.includes(value);
+    if (option === 'nickname') return isFromScript || value === hostname;
+    return isFromScript && BY_SCRIPT[option] === null;
+  };
   return all.flatMap(({ option, value }, at) => {
     if (option === null) return [];
-    const isFromHost =
-      option === 'H'
-        ? PROXY_DEFAULTS.includes(value)
-        : option === 'nickname'
-          ? at <= lastOfScript || value === hostname
-          : at <= lastOfScript && BY_SCRIPT[option] === null;
-    const isGiven = next.options.some((one) => one.option === option);
-    return isFromHost && !isGiven ? [] : { option, value: literalValue(value) };
+    if (isFromHost(option, value, at) && !isGiven(next, option)) return [];
+    return { option, value: literalValue(value) };
   });
 };
+
+/** Whether two results of `effectiveValue` are known to differ. */
+const differ = (a: string | null | undefined, b: string | null | undefined): boolean => {
+  if (a === b) return false;
+  if (a === undefined || b === undefined) return true;
+  return a !== null && b !== null;
+};
+
+/** Whether the files tell enough about an option to compare it with the running weave. */
+const isComparable = (next: NextLaunch, option: string): boolean => {
+  if (NOT_COMPARED.test(option)) return false;
+  // An MTU in the files counts only when the bridge is made, so it is compared with the bridge.
+  if (isGiven(next, option)) return option !== 'mtu';
+  return next.hasAllOptions && (FROM_VARIABLE[option] === undefined || next.hasAllVariables);
+};
+
+/** Returns the name by which a person finds an option in the files: its flag, its variable, or both. */
+const settingName = (facts: HostFacts, next: NextLaunch, option: string): string => {
+  const flag = option === 'H' ? '-H' : `--${option}`;
+  const variable = FROM_VARIABLE[option];
+  if (!variable || launchOption(facts, option) !== null) return flag;
+  return isGiven(next, option) ? variable : `${variable} (${flag})`;
+};
+
+const formatValue = (value: string | null | undefined): string =>
+  value === undefined ? UNSET : value || SET;
 
 const pendingOptions = (facts: HostFacts, next: NextLaunch, words: string): readonly PendingSetting[] => {
   const running = runningOptions(words, next, facts.hostname);
   const later = [...SCRIPT_DEFAULTS, ...next.options];
-  return [...new Set([...running, ...later].map(({ option }) => option))].flatMap((key) => {
-    const now = effectiveValue(running, key);
-    const then = effectiveValue(later, key);
-    const isPresenceSame = (now === undefined) === (then === undefined);
-    if (NOT_COMPARED.test(key) || now === then || (isPresenceSame && (now === null || then === null)))
-      return [];
-    const variable = FROM_VARIABLE[key];
-    const isGiven = next.options.some(({ option }) => option === key);
-    if (!isGiven && !(next.hasAllOptions && (variable === undefined || next.hasAllVariables))) return [];
-    // An MTU in the files counts only when the bridge is made, so it is compared with the bridge.
-    if (key === 'mtu' && isGiven) return [];
-    const flag = key === 'H' ? '-H' : `--${key}`;
-    const name =
-      !variable || launchOption(facts, key) !== null ? flag : isGiven ? variable : `${variable} (${flag})`;
-    const shown = (value: typeof now) => (value === undefined ? UNSET : value || SET);
-    return { key, name, running: shown(now), next: shown(then) };
+  const options = new Set([...running, ...later].map(({ option }) => option));
+  return [...options].flatMap((key) => {
+    const runningValue = effectiveValue(running, key);
+    const nextValue = effectiveValue(later, key);
+    if (!differ(runningValue, nextValue) || !isComparable(next, key)) return [];
+    return {
+      key,
+      name: settingName(facts, next, key),
+      running: formatValue(runningValue),
+      next: formatValue(nextValue),
+    };
   });
 };
 
@@ -95,8 +121,8 @@ const pendingDebug = (facts: HostFacts, next: NextLaunch): readonly PendingSetti
 };
 
 /**
- * Returns the launch options and variables that the next start of weave on a host will change. What can't be known is left
- * out, and so are the peers, the IP range and the password.
+ * Returns the launch options and variables that the next start of weave on a host will change.
+ * What can't be known is left out, and so are the peers, the IP range and the password.
  */
 export const pendingSettings = memoize((facts: HostFacts): readonly PendingSetting[] => {
   const next = nextLaunch(facts);

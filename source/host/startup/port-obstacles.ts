@@ -22,7 +22,10 @@ const portsToOpen = (facts: HostFacts): readonly Listener[] => {
   );
 };
 
-/** Returns an obstacle if another program has a port that weave needs. One on another address, as systemd-resolved, is harmless. */
+/**
+ * Returns an obstacle if another program has a port that weave needs.
+ * One on another address, as systemd-resolved, is harmless.
+ */
 export const portObstacle = (facts: HostFacts): Obstacle | null => {
   const { inUse, unit } = facts;
   // A weave that is just starting may have opened its ports since its container was read.
@@ -30,12 +33,10 @@ export const portObstacle = (facts: HostFacts): Obstacle | null => {
   const bridgeAddress = inUse.linkAddresses.get(nextOptions(facts)('docker-bridge') ?? '');
   const taken = portsToOpen(facts).filter(({ port, host }) => {
     const wanted = host === ON_DOCKER_BRIDGE ? bridgeAddress : host;
-    return inUse.sockets.some(
-      (one) =>
-        one.port === port &&
-        one.address !== null &&
-        (host === '' || [wanted, '0.0.0.0'].includes(one.address)),
-    );
+    return inUse.sockets.some((socket) => {
+      if (socket.port !== port || socket.address === null) return false;
+      return host === '' || socket.address === '0.0.0.0' || socket.address === wanted;
+    });
   });
   if (taken.length === 0) return null;
   const ports = listNames(taken.map(({ port }) => port));
@@ -51,7 +52,9 @@ export const portObstacle = (facts: HostFacts): Obstacle | null => {
 const CHECKED_ERRORS =
   /address already in use|overlaps with existing route| lookup |client version|environment files/;
 
-/** Returns a doubt if the last start of weave failed with an error, and nothing tells whether its cause is still there. */
+/**
+ * Returns a doubt if the last start of weave failed with an error, and nothing tells whether its cause is still there.
+ */
 export const lastFailureObstacle = ({ unit, lastLine }: HostFacts): Obstacle | null => {
   const hasFailed = unit.known && (unit.value.active === 'failed' || unit.value.sub === 'auto-restart');
   const isFatal = lastLine !== null && /^(?:FATA|ERROR:|docker: |unable to )|Aborting/.test(lastLine);

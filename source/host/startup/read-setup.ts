@@ -56,21 +56,24 @@ export const parseVariables = (
     parseEnvironmentFile(text).entries.map(({ name, value }) => [clean(name, 300), read(value)]),
   );
 
-const readFile = (fields: ProbeFields, name: string, isUnit = false): FileState => {
-  const forChange = fields.first('file-path');
+/** Parses the probe's section about one file. A file of the kind `unit` has only its content, and no variables. */
+const readFile = (fields: ProbeFields, name: string, kind = 'environment'): FileState => {
+  // The probe resolves the path only when it reads for a change.
+  const resolvedPath = fields.first('file-path');
   const digest = parseSha256(fields.first('file-digest'));
   const flaws = readFlaws(fields);
   const whole = digest === null ? null : fields.content('file-content');
   const content =
     whole && hasByteOrderMark({ flaws }) ? new Secret(whole.reveal().replace(BYTE_ORDER_MARK, '')) : whole;
-  const lines = forChange === undefined || content !== null ? fields.all('environment') : [];
-  const isThere = isUnit ? content !== null : lines.length > 0;
+  const lines = resolvedPath === undefined || content !== null ? fields.all('environment') : [];
+  const isThere = kind === 'unit' ? content !== null : lines.length > 0;
+  const stateIfNotThere = fields.why('environment') === 'missing' ? 'missing' : 'unreadable';
   const hidden = parseDigests(fields.all('environment-secret'));
   const mode = fields.first('file-mode');
   return {
     name: clean(name, 300),
-    path: clean(forChange ?? name, 300),
-    state: isThere ? 'there' : fields.why('environment') === 'missing' ? 'missing' : 'unreadable',
+    path: clean(resolvedPath ?? name, 300),
+    state: isThere ? 'there' : stateIfNotThere,
     variable: '',
     peers: null,
     settings: parseVariables(lines.map((line) => `${line}\n`).join(''), (value) =>
@@ -105,8 +108,8 @@ const readDirectives = (lines: readonly string[]): readonly Directive[] =>
 const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
 
 /**
- * Parses the environment files and the `Setup` of a host from the probe's output. `expected` is the environment file that
- * the config names. In older snapshots the probe printed only that file, without a heading.
+ * Parses the environment files and the `Setup` of a host from the probe's output. `expected` is the environment
+ * file that the config names. In older snapshots the probe printed only that file, without a heading.
  */
 export const readSetup = (
   lines: readonly string[],
@@ -115,7 +118,7 @@ export const readSetup = (
 ): Pick<HostFacts, 'file' | 'setup'> => {
   const all = sections(lines, 'file').map(({ heading, lines: own }) => {
     const [kind, name] = splitFirstWord(heading);
-    return { kind, file: readFile(new ProbeFields(own), name, kind === 'unit') };
+    return { kind, file: readFile(new ProbeFields(own), name, kind) };
   });
   if (all.length === 0) return { file: readFile(fields, expected) };
   const filesOfKind = (wanted: string) => all.flatMap(({ kind, file }) => (kind === wanted ? file : []));
@@ -160,7 +163,10 @@ export const readSetup = (
   return { file, setup };
 };
 
-/** Returns a file with its `peers` moved back into the variable in `settings`. It undoes `selectListFile` for one file. */
+/**
+ * Returns a file with its `peers` moved back into the variable in `settings`.
+ * It undoes `selectListFile` for one file.
+ */
 export const mergeListIntoSettings = (file: FileState): FileState => ({
   ...file,
   variable: '',
@@ -193,6 +199,7 @@ export const selectListFile = (facts: HostFacts): HostFacts => {
     runningPasswordDigest: before.runningPasswordDigest,
     obstacle: chosen.content && whyListNotEditable(chosen.content.reveal(), variable),
   };
+  if (!setup) return { ...facts, file };
   const otherFiles = environmentFiles(facts).filter((one) => one !== chosen);
-  return { ...facts, file, ...(setup && { setup: { ...setup, otherFiles } }) };
+  return { ...facts, file, setup: { ...setup, otherFiles } };
 };

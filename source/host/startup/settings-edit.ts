@@ -7,9 +7,10 @@ import type { FileState, HostFacts } from '../host-facts.ts';
 import { withEnvironmentFile, withSecretsRevealed } from '../predicted-facts.ts';
 import { analyzeStartup } from './startup.ts';
 
-// Edits of the environment files of a host. They need facts that were read for a change, and their results have secrets.
+// Edits of the environment files of a host.
+// They need facts that were read for a change, and their results have secrets.
 
-/** Returns the new text of one environment file of a host, or null if it can't be made. An edited text stays as it is. */
+/** A function that returns the new text of one environment file, or null if it can't be made. It is idempotent. */
 export type SettingsEdit = (facts: HostFacts, file: FileState) => string | null;
 
 /** The variables to change by name, with null for those to remove. */
@@ -28,33 +29,41 @@ const assign = (facts: HostFacts, file: FileState, text: string, name: string, v
   return file.name === facts.file.name && !isElsewhere ? withVariable(text, name, value) : text;
 };
 
-/** Returns the edit that changes variables in each file that sets them. A new variable goes into the file with the list of peers. */
+/**
+ * Returns the edit that changes variables in each file that sets them.
+ * A new variable goes into the file with the list of peers.
+ */
 export const assignVariables =
   (values: Assignments): SettingsEdit =>
-  (facts, file) =>
-    file.content &&
-    [...values].reduce((text, one) => assign(facts, file, text, ...one), file.content.reveal());
+  (facts, file) => {
+    if (file.content === null) return null;
+    let text = file.content.reveal();
+    for (const [name, value] of values) text = assign(facts, file, text, name, value);
+    return text;
+  };
 
 /** Returns the variable that a host's unit passes to `--password`, if it does. */
 export const passwordOptionVariable = (facts: HostFacts): string | undefined =>
   analyzeStartup(facts).options.findLast(({ option }) => option === 'password')?.valueFrom;
 
 /**
- * Returns the edit that sets the password, or removes it if that is null. A `--password` in a variable such as PEERS is replaced
- * by WEAVE_PASSWORD, which no process list shows.
+ * Returns the edit that sets the password, or removes it if that is null.
+ * A `--password` in a variable such as PEERS is replaced by WEAVE_PASSWORD, which no process list shows.
  */
 export const assignPassword =
   (password: Secret | null): SettingsEdit =>
   (facts, file) => {
     const variable = passwordOptionVariable(facts) ?? 'WEAVE_PASSWORD';
-    return analyzeStartup(facts).holders.reduce(
-      (text, holder) => text && withLaunchOption(text, holder, 'password', null),
-      assignVariables(new Map([[variable, password?.reveal() ?? null]]))(facts, file),
-    );
+    const setVariable = assignVariables(new Map([[variable, password?.reveal() ?? null]]));
+    let text = setVariable(facts, file);
+    for (const holder of analyzeStartup(facts).holders)
+      if (text) text = withLaunchOption(text, holder, 'password', null);
+    return text;
   };
 
 /**
- * Whether the usual backup of a file would match a wildcard of `EnvironmentFile=`, so that systemd would read its old values.
+ * Whether the usual backup of a file would match a wildcard of `EnvironmentFile=`, so that systemd would read its
+ * old values.
  * Only such a backup is hidden, because earlier releases look for no other name.
  */
 export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileState, run: string): boolean =>
@@ -64,7 +73,10 @@ export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileSt
     ),
   );
 
-/** Returns the edit that brings back what a file was before the change `run`. The host must have been read with its backups. */
+/**
+ * Returns the edit that brings back what a file was before the change `run`.
+ * The host must have been read with its backups.
+ */
 export const restoreBackup =
   (run: string): SettingsEdit =>
   (facts, file) => {
@@ -75,14 +87,19 @@ export const restoreBackup =
     return source?.content?.reveal().replace(BYTE_ORDER_MARK, '') ?? null;
   };
 
-/** Returns the facts of a host as an edit of all its environment files would leave them; null if one can't be edited. */
-export const factsAfterEdit = (facts: HostFacts, edit: SettingsEdit): HostFacts | null =>
-  analyzeStartup(facts)
-    .files.filter(({ state }) => state !== 'missing')
-    .reduce<HostFacts | null>((edited, file) => {
-      const text = edit(facts, file);
-      return edited && text !== null ? withEnvironmentFile(edited, file.name, text) : null;
-    }, withSecretsRevealed(facts));
+/**
+ * Returns the facts of a host as an edit of all its environment files would leave them; null if one can't be edited.
+ */
+export const factsAfterEdit = (facts: HostFacts, edit: SettingsEdit): HostFacts | null => {
+  let edited = withSecretsRevealed(facts);
+  for (const file of analyzeStartup(facts).files) {
+    if (file.state === 'missing') continue;
+    const text = edit(facts, file);
+    if (text === null) return null;
+    edited = withEnvironmentFile(edited, file.name, text);
+  }
+  return edited;
+};
 
 /** Returns the password that weave gets at its next start: empty for none, null if it is not known. */
 export const nextPassword = (facts: HostFacts | null): string | null =>

@@ -37,9 +37,9 @@ type SharedObstacle = Omit<Obstacle, 'because'> & {
 export const groupObstacles = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly SharedObstacle[] =>
-  groupsBy(found, ([, obstacle]) => messageKey(obstacle?.because(''))).flatMap((same) => {
-    const obstacle = same[0][1];
-    const hosts = same.map(([id]) => id);
+  groupsBy(found, ([, obstacle]) => messageKey(obstacle?.because(''))).flatMap((group) => {
+    const [, obstacle] = group[0];
+    const hosts = group.map(([id]) => id);
     return obstacle ? { ...obstacle, hosts, because: obstacle.because(listHosts(hosts)) } : [];
   });
 
@@ -50,7 +50,9 @@ export const fatalObstacle: ObstacleFactory = (because, remedy) => ({ because, r
 /** Creates an `Obstacle` of weight `doubt`: weave may start all the same. */
 export const possibleObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'doubt' });
 
-/** Returns the version of weave that the next start uses: WEAVE_VERSION, or else that of the script; null if not known. */
+/**
+ * Returns the version of weave that the next start uses: WEAVE_VERSION, or else that of the script; null if not known.
+ */
 export const nextVersion = (facts: HostFacts): string | null =>
   launchVariable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
 
@@ -62,7 +64,10 @@ const dockerOf = ({ start: { docker } }: HostFacts): Docker | null => (docker ==
 const isTooNew = (api: string, { newestApi }: Docker): boolean =>
   newestApi !== undefined && isOlderVersion(newestApi, api);
 
-/** Returns advice on the API version that suits this Docker, and also the Docker of `source`, whose files this host gets. */
+/**
+ * Returns advice on the API version that suits this Docker, and also the Docker of `source`, whose files this host
+ * gets.
+ */
 const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string => {
   const dockers = [docker, (source && dockerOf(source)) ?? docker];
   const api =
@@ -70,11 +75,14 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
       .map(({ oldestApi }) => oldestApi)
       .toSorted(compareNumerically)
       .at(-1) ?? DEFAULT_API;
-  const set = analyzeStartup(facts).variables.get(API);
-  const path = (set?.file ?? set?.place ?? facts.file).path;
+  const apiSetting = analyzeStartup(facts).variables.get(API);
+  const path = (apiSetting?.file ?? apiSetting?.place ?? facts.file).path;
   const place = source ? `${path} on ${source.hostname}, which is copied` : path;
   if (source && dockers.some((one) => isTooNew(api, one)))
-    return `The files are copied from ${source.hostname}, and no API version suits both Dockers. Update the older Docker first.`;
+    return (
+      `The files are copied from ${source.hostname}, and no API version suits both Dockers. ` +
+      'Update the older Docker first.'
+    );
   return isOlderVersion(DEFAULT_API, api)
     ? `Set ${API}=${api} and WEAVE_DOCKER_ARGS="-e ${API}=${api}" in ${place}.`
     : `Remove ${API}, also from WEAVE_DOCKER_ARGS, in ${place}.`;
@@ -94,20 +102,22 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
       'It may refuse weave.',
     );
   const { version, oldestApi, newestApi } = docker;
-  const takes = (api: string) => !isOlderVersion(api, oldestApi);
+  const accepts = (api: string) => !isOlderVersion(api, oldestApi);
   // The docker commands in the script of every release obey the variable.
-  const set = launchVariable(facts, API);
-  if (set !== null && isTooNew(set, docker))
+  const apiSetting = launchVariable(facts, API);
+  if (apiSetting !== null && isTooNew(apiSetting, docker)) {
+    const reason = `${API} is ${apiSetting}, and this Docker takes at most ${newestApi}`;
     return fatalObstacle(
-      (on) =>
-        msg`Weave can't start with Docker ${version} on ${on}: ${API} is ${set}, and this Docker takes at most ${newestApi}.`,
+      (on) => msg`Weave can't start with Docker ${version} on ${on}: ${reason}.`,
       apiRemedy(facts, docker, source),
     );
-  if (takes('1.18')) return null;
+  }
+  // The oldest releases of weave speak API 1.18.
+  if (accepts('1.18')) return null;
   const weave = nextVersion(facts);
   if (
     !isVersion(weave) ||
-    (facts.file.state === 'unreadable' && !isOlderVersion(weave, NEWER_API_SINCE) && !takes(DEFAULT_API))
+    (facts.file.state === 'unreadable' && !isOlderVersion(weave, NEWER_API_SINCE) && !accepts(DEFAULT_API))
   )
     return possibleObstacle(
       (on) => msg`Whether weave starts with Docker ${version} on ${on} is not known.`,
@@ -121,13 +131,18 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
       msg`Install weave ${NEWER_API_SINCE} or later first: ${consoleCommand('upgrade', '--download', NEWEST_VERSION)}.`,
     );
   // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
-  const refused = [set, isApiPassed ? set : null].map((api) => api ?? DEFAULT_API).find((api) => !takes(api));
-  return refused === undefined ? null : fatalObstacle(refuses(refused), apiRemedy(facts, docker, source));
+  const scriptApi = apiSetting ?? DEFAULT_API;
+  const routerApi = isApiPassed ? scriptApi : DEFAULT_API;
+  if (!accepts(scriptApi)) return fatalObstacle(refuses(scriptApi), apiRemedy(facts, docker, source));
+  if (!accepts(routerApi)) return fatalObstacle(refuses(routerApi), apiRemedy(facts, docker, source));
+  return null;
 };
 
 const apiSettingOf = (facts: HostFacts): string => `${launchVariable(facts, API)} ${facts.start.isApiPassed}`;
 
-/** Returns the obstacle that a host would newly get from the Docker API version in the files of `source`; null if none. */
+/**
+ * Returns the obstacle that a host would newly get from the Docker API version in the files of `source`; null if none.
+ */
 export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle | null => {
   if (apiSettingOf(own) === apiSettingOf(source)) return null;
   const obstacle = dockerObstacle(withCopiedFiles(own, source), source);
@@ -138,8 +153,8 @@ export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle |
 };
 
 /**
- * Returns the variables that differ between these hosts because only some of their Dockers need them. Making them the same
- * would stop weave.
+ * Returns the variables that differ between these hosts because only some of their Dockers need them.
+ * Making them the same would stop weave.
  */
 export const dockerSpecificVariables = (hosts: readonly HostFacts[]): readonly string[] => {
   const isNeeded = hosts.some((facts) =>
@@ -148,12 +163,13 @@ export const dockerSpecificVariables = (hosts: readonly HostFacts[]): readonly s
   return isNeeded && new Set(hosts.map(apiSettingOf)).size > 1 ? [API, 'WEAVE_DOCKER_ARGS'] : [];
 };
 
-/** The oldest API version that Docker accepts by default, from each version on. The newest comes first. */
-const OLDEST_APIS = [
-  ['29.3', '1.40'],
-  ['29', '1.44'],
-  ['25', '1.24'],
-] as const;
+/** Returns the oldest API version that this version of Docker accepts by default. */
+const oldestApiOf = (version: string): string => {
+  if (isOlderVersion(version, '25')) return '1.12';
+  if (isOlderVersion(version, '29')) return '1.24';
+  if (isOlderVersion(version, '29.3')) return '1.44';
+  return '1.40';
+};
 
 /**
  * Returns sentences that say which Docker a package update would install, and whether weave starts with that Docker.
@@ -163,29 +179,30 @@ export const describeDockerUpdate = (facts: HostFacts): Message | null => {
   const version = facts.dockerUpdate;
   const weave = nextVersion(facts);
   if (version === undefined || !isVersion(weave)) return null;
-  const oldestApi = OLDEST_APIS.find(([since]) => !isOlderVersion(version, since))?.[1] ?? '1.12';
+  const oldestApi = oldestApiOf(version);
   const obstacle = dockerObstacle({ ...facts, start: { ...facts.start, docker: { version, oldestApi } } });
-  const verdict = obstacle ? msg`won't start with it. ${obstacle.remedy}` : 'starts with it.';
-  const now = dockerOf(facts);
-  const when =
-    obstacle && now && isTooNew(oldestApi, now) && !isOlderVersion(weave, NEWER_API_SINCE)
-      ? ` Do that after the update: Docker ${now.version} refuses this value.`
-      : '';
-  return msg`An update would bring Docker ${version}. Weave ${weave} ${verdict}${when}`;
+  const update = `An update would bring Docker ${version}.`;
+  if (obstacle === null) return `${update} Weave ${weave} starts with it.`;
+
+  const warning = msg`${update} Weave ${weave} won't start with it. ${obstacle.remedy}`;
+  const installed = dockerOf(facts);
+  if (installed && isTooNew(oldestApi, installed) && !isOlderVersion(weave, NEWER_API_SINCE))
+    return msg`${warning} Do that after the update: Docker ${installed.version} refuses this value.`;
+  return warning;
 };
 
 /**
- * Returns an obstacle if this weave and its host use different kinds of iptables. The router then puts its rules in other tables
- * than Docker's, or dies at its start.
+ * Returns an obstacle if this weave and its host use different kinds of iptables.
+ * The router then puts its rules in other tables than Docker's, or dies at its start.
  */
 export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
   const { iptables } = facts.start;
   if (!isVersion(weave)) return null;
   if (iptablesBackend(weave) === 'legacy') {
     if (iptables !== 'nft' || !facts.start.needsWeaveRules) return null;
+    const risk = "Docker's policy may then drop all packets between containers.";
     return possibleObstacle(
-      (on) =>
-        msg`iptables on ${on} uses nf_tables, and weave ${weave} writes legacy rules. Docker's policy may then drop all packets between containers.`,
+      (on) => msg`iptables on ${on} uses nf_tables, and weave ${weave} writes legacy rules. ${risk}`,
       'Switch the host to iptables-legacy and reboot it first, or use weave 2.9.0 or later.',
     );
   }
@@ -194,18 +211,17 @@ export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): 
       (on) => msg`The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
       'Check that iptables -V there says nf_tables.',
     );
-  return iptables === 'legacy'
-    ? possibleObstacle(
-        (on) =>
-          msg`iptables on ${on} is legacy, and weave ${weave} always uses nft. Weave may not start, or traffic may be dropped.`,
-        `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it first.`,
-      )
-    : null;
+  if (iptables !== 'legacy') return null;
+  const risk = 'Weave may not start, or traffic may be dropped.';
+  return possibleObstacle(
+    (on) => msg`iptables on ${on} is legacy, and weave ${weave} always uses nft. ${risk}`,
+    `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it first.`,
+  );
 };
 
 /**
- * Returns a warning that names the Docker versions that break these versions of weave, for a user who is about to update
- * packages. Returns null if none of `versions` is a release number.
+ * Returns a warning that names the Docker versions that break these versions of weave, for a user who is about to
+ * update packages. Returns null if none of `versions` is a release number.
  */
 export const dockerUpgradeWarning = (versions: readonly string[]): string | null => {
   const known = versions.filter(isVersion);
@@ -220,7 +236,8 @@ export const dockerUpgradeWarning = (versions: readonly string[]): string | null
 export const DEFAULT_RANGE = '10.32.0.0/12';
 
 /**
- * Returns an obstacle if a route of the host overlaps weave's address range. `running` is the range that the cluster uses.
+ * Returns an obstacle if a route of the host overlaps weave's address range.
+ * `running` is the range that the cluster uses.
  * `weave launch` refuses an overlap with its default range, and only warns of one with a given range.
  */
 export const routeObstacle = memoize((facts: HostFacts, running: string | null): Obstacle | null => {
@@ -232,41 +249,46 @@ export const routeObstacle = memoize((facts: HostFacts, running: string | null):
   const overlap = (on: Message) =>
     msg`The route to ${listNames(taken)} on ${on} overlaps weave's range ${range}.`;
   const remedy = 'Delete the route, or give all peers another --ipalloc-range.';
-  return option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable'
-    ? possibleObstacle((on) => msg`${overlap(on)} Traffic may go the wrong way.`, remedy)
-    : fatalObstacle((on) => msg`${overlap(on)} Weave can't start there.`, remedy);
+  const mayBeGiven =
+    option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable';
+  if (mayBeGiven) return possibleObstacle((on) => msg`${overlap(on)} Traffic may go the wrong way.`, remedy);
+  return fatalObstacle((on) => msg`${overlap(on)} Weave can't start there.`, remedy);
 });
 
 /** Returns an obstacle if there are names in PEERS that don't resolve on a host. */
-export const nameObstacle = (unresolved: readonly string[]): Obstacle | null =>
-  unresolved.length === 0
-    ? null
-    : fatalObstacle(
-        (on) =>
-          msg`${listNames(unresolved.toSorted())} ${unresolved.length === 1 ? "doesn't" : "don't"} resolve on ${on} by /etc/hosts or DNS, so weave can't start there.`,
-        'Use addresses in PEERS, or fix name resolution there.',
-      );
+export const nameObstacle = (unresolved: readonly string[]): Obstacle | null => {
+  if (unresolved.length === 0) return null;
+  const names = listNames(unresolved.toSorted());
+  const verb = unresolved.length === 1 ? "doesn't" : "don't";
+  return fatalObstacle(
+    (on) => msg`${names} ${verb} resolve on ${on} by /etc/hosts or DNS, so weave can't start there.`,
+    'Use addresses in PEERS, or fix name resolution there.',
+  );
+};
 
 /** Before this version of systemd, a comment that ends with a backslash continues on the next line. */
 const COMMENTS_END_SINCE = 254;
 
-const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: Message]>> = {
-  'byte-order-mark': [
-    'begins with a byte order mark',
-    msg`${changeRef('Sync the config')}: that removes the mark.`,
-  ],
-  'continued-comment': [
-    `is a comment that ends with \\, so systemd before ${COMMENTS_END_SINCE} skips the next line`,
-    'Remove the \\ there.',
-  ],
-  'trailing-comment': [
-    'ends with a comment, which systemd takes as part of the value',
-    'Put the comment on a line of its own.',
-  ],
-  'not-utf-8': ['is not UTF-8, so systemd drops the whole file', 'Save it as UTF-8.'],
+const FLAWS: Readonly<Record<FileFlaw['kind'], { readonly what: string; readonly remedy: Message }>> = {
+  'byte-order-mark': {
+    what: 'begins with a byte order mark',
+    remedy: msg`${changeRef('Sync the config')}: that removes the mark.`,
+  },
+  'continued-comment': {
+    what: `is a comment that ends with \\, so systemd before ${COMMENTS_END_SINCE} skips the next line`,
+    remedy: 'Remove the \\ there.',
+  },
+  'trailing-comment': {
+    what: 'ends with a comment, which systemd takes as part of the value',
+    remedy: 'Put the comment on a line of its own.',
+  },
+  'not-utf-8': { what: 'is not UTF-8, so systemd drops the whole file', remedy: 'Save it as UTF-8.' },
 };
 
-/** Returns an obstacle if systemd misreads an environment file of the host. Flaws that would isolate the peer come first. */
+/**
+ * Returns an obstacle if systemd misreads an environment file of the host.
+ * Flaws that would isolate the peer come first.
+ */
 export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   const list = facts.file.variable;
   const flaws = [...new Set([facts.file, ...analyzeStartup(facts).files])].flatMap((file) =>
@@ -278,27 +300,32 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
         lost: describeHiddenNames(flaw.variable) || (file === facts.file ? list : 'its settings'),
       })),
   );
-  const keepsApart = ({ lost }: { readonly lost: string }) =>
+  const isolatesPeer = ({ lost }: { readonly lost: string }) =>
     [list, 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(lost);
-  const flaw = flaws.find(keepsApart) ?? flaws[0];
+  const flaw = flaws.find(isolatesPeer) ?? flaws[0];
   if (flaw === undefined) return null;
-  const [what, remedy] = FLAWS[flaw.kind];
-  if (flaw.kind === 'trailing-comment')
-    return (flaw.lost === list ? fatalObstacle : possibleObstacle)(
-      (on) => msg`Line ${flaw.line} of ${flaw.path} on ${on} ${what} of ${flaw.lost}.`,
-      flaw.lost === 'WEAVE_PASSWORD'
-        ? msg`${remedy} That changes the password, so do it on all hosts.`
-        : remedy,
-    );
+  const { what, remedy } = FLAWS[flaw.kind];
+  const describe = (on: Message) => msg`Line ${flaw.line} of ${flaw.path} on ${on} ${what}`;
+  if (flaw.kind === 'trailing-comment') {
+    const isPassword = flaw.lost === 'WEAVE_PASSWORD';
+    return {
+      because: (on) => msg`${describe(on)} of ${flaw.lost}.`,
+      remedy: isPassword ? msg`${remedy} That changes the password, so do it on all hosts.` : remedy,
+      weight: flaw.lost === list ? 'fatal' : 'doubt',
+    };
+  }
   const result = flaw.lost === list ? ', as a cluster of its own' : '';
-  return (keepsApart(flaw) ? fatalObstacle : possibleObstacle)(
-    (on) =>
-      msg`Line ${flaw.line} of ${flaw.path} on ${on} ${what}. Weave would start without ${flaw.lost}${result}.`,
+  return {
+    because: (on) => msg`${describe(on)}. Weave would start without ${flaw.lost}${result}.`,
     remedy,
-  );
+    weight: isolatesPeer(flaw) ? 'fatal' : 'doubt',
+  };
 };
 
-/** Returns the facts of a host as they will be with a copy of another host's unit and files. A copy has no byte order mark. */
+/**
+ * Returns the facts of a host as they will be with a copy of another host's unit and files.
+ * A copy has no byte order mark.
+ */
 export const withCopiedFiles = (own: HostFacts, { file, start, setup, unitFile }: HostFacts): HostFacts => ({
   ...own,
   file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
@@ -326,14 +353,18 @@ export const imageObstacle = (facts: HostFacts): Obstacle | null => {
     return possibleObstacle((on) => msg`Whether the images of weave are on ${on} is not known.`, remedy);
   const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((image) => !images.includes(image));
   if (missing.length === 0) return null;
-  // A stopped weave loses nothing by trying.
-  return (isContainerRunning(facts) ? fatalObstacle : possibleObstacle)(
-    (on) => msg`Docker on ${on} has no image ${missing.join(' or ')}. Weave stays down if the pull fails.`,
+  return {
+    because: (on) =>
+      msg`Docker on ${on} has no image ${missing.join(' or ')}. Weave stays down if the pull fails.`,
     remedy,
-  );
+    // A stopped weave loses nothing by trying.
+    weight: isContainerRunning(facts) ? 'fatal' : 'doubt',
+  };
 };
 
-/** The free space that Docker needs. Each start makes new containers, but they are small, so only a full disk counts. */
+/**
+ * The free space that Docker needs. Each start makes new containers, but they are small, so only a full disk counts.
+ */
 const LEAST_FREE_MIB = 16;
 
 /** Returns an obstacle if Docker's disk is full, or if its free space is not known. */
@@ -343,10 +374,9 @@ export const diskObstacle = ({ start: { disk } }: HostFacts): Obstacle | null =>
       (on) => msg`Docker's free disk space on ${on} is not known.`,
       'Check it with df.',
     );
-  return disk.freeKib >= LEAST_FREE_MIB * 1024
-    ? null
-    : fatalObstacle(
-        (on) => msg`The disk of ${disk.folder} on ${on} is full: less than ${LEAST_FREE_MIB} MiB are free.`,
-        'Make room for Docker first.',
-      );
+  if (disk.freeKib >= LEAST_FREE_MIB * 1024) return null;
+  return fatalObstacle(
+    (on) => msg`The disk of ${disk.folder} on ${on} is full: less than ${LEAST_FREE_MIB} MiB are free.`,
+    'Make room for Docker first.',
+  );
 };

@@ -12,6 +12,7 @@ import {
   findWeaveCalls,
   referencedVariable,
   splitUnitWords,
+  type WeaveCall,
   type Word,
 } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
@@ -36,38 +37,53 @@ const findValueSpan = (words: readonly Word[], value: string, text: string): Spa
   return [start, start + value.length];
 };
 
+/** Creates the setting that some words of a directive make up. */
+const settingOfWords = (
+  directive: Directive,
+  name: string,
+  value: string,
+  words: readonly Word[],
+): UnitSetting => ({
+  name,
+  value,
+  directive,
+  valueSpan: findValueSpan(words, value, directive.value),
+  span: [words[0]?.start ?? 0, words.at(-1)?.end ?? 0],
+});
+
+const launchSettings = ({ directive, verb, words }: WeaveCall): readonly UnitSetting[] => {
+  const command = directive.value.slice(0, verb.end);
+  const settings = [settingOfWords(directive, `${directive.key} launch`, command, [verb])];
+  for (const { option, value, words: written } of parseArguments(words)) {
+    const variable = referencedVariable(value);
+    if (option !== null) settings.push(settingOfWords(directive, `--${option}`, value, written));
+    else if (variable) settings.push(settingOfWords(directive, `$${variable}`, '', written));
+  }
+  const rest = directive.value.slice(words.at(-1)?.end ?? verb.end);
+  if (rest.trim().length > 1) settings.push(settingOfWords(directive, 'after launch', rest, []));
+  return settings;
+};
+
+const environmentSettings = (directive: Directive): readonly UnitSetting[] =>
+  splitUnitWords(directive.value).map((word) => {
+    const name = word.text.replace(/=.*/s, '');
+    const value = word.text.replace(/^[^=]*=/, '');
+    return settingOfWords(directive, name, value, [word]);
+  });
+
 /**
- * Splits a unit into settings. A `weave launch` line gives its command, each option, each variable such as `$PEERS`, and
- * any text after them; peers that it names literally are left out. `Environment=` gives each variable, and every other
- * directive is one setting.
+ * Splits a unit into settings. A `weave launch` line gives its command, each option, each variable such as
+ * `$PEERS`, and any text after them; peers that it names literally are left out. `Environment=` gives each
+ * variable, and every other directive is one setting.
  */
 export const unitSettings = (directives: readonly Directive[]): readonly UnitSetting[] => {
   const counts = new Map<string, number>();
   return directives.flatMap((directive): readonly UnitSetting[] => {
     const { key, value: text } = directive;
-    const part = (name: string, value: string, words: readonly Word[]): UnitSetting => ({
-      name,
-      value,
-      directive,
-      valueSpan: findValueSpan(words, value, text),
-      span: [words[0]?.start ?? 0, words.at(-1)?.end ?? 0],
-    });
     const [launch] = findWeaveCalls([directive], 'launch');
-    if (launch) {
-      const rest = text.slice(launch.words.at(-1)?.end ?? launch.verb.end);
-      return [
-        part(`${key} launch`, text.slice(0, launch.verb.end), [launch.verb]),
-        ...parseArguments(launch.words).flatMap(({ option, value, words }) => {
-          if (option !== null) return part(`--${option}`, value, words);
-          return referencedVariable(value) ? part(`$${referencedVariable(value)}`, '', words) : [];
-        }),
-        ...(rest.trim().length > 1 ? [part('after launch', rest, [])] : []),
-      ];
-    }
-    if (key === 'Environment')
-      return splitUnitWords(text).map((word) =>
-        part(word.text.replace(/=.*/s, ''), word.text.replace(/^[^=]*=/, ''), [word]),
-      );
+    if (launch) return launchSettings(launch);
+    if (key === 'Environment') return environmentSettings(directive);
+
     const [expose] = findWeaveCalls([directive], 'expose');
     const kind = expose?.words.some((word) => /^(?:ip:)?\d+\.\d/.test(word.text)) ? EXPOSE : key;
     const count = (counts.get(kind) ?? 0) + 1;
@@ -78,20 +94,18 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
 };
 
 /**
- * Returns all settings with which a host starts weave, except the peers. A hidden variable is represented by its digest,
- * and an empty one is left out.
+ * Returns all settings with which a host starts weave, except the peers.
+ * A hidden variable is represented by its digest, and an empty one is left out.
  */
 export const settingsOfHost = memoize((facts: HostFacts): ReadonlyMap<string, string> => {
   const { directives, variables, holders, options } = analyzeStartup(facts);
-  return new Map([
-    ...unitSettings(directives.filter(({ key }) => key !== 'Environment')).map(
-      ({ name, value }) => [name, value] as const,
-    ),
-    ...[...variables].flatMap(([name, { value, digest }]) =>
-      value === '' || holders.includes(name) ? [] : [[name, digest ?? value] as const],
-    ),
-    ...options.map(({ option, value }) => [`--${option}`, value] as const),
-  ]);
+  const settings = new Map<string, string>();
+  for (const { name, value } of unitSettings(directives.filter(({ key }) => key !== 'Environment')))
+    settings.set(name, value);
+  for (const [name, { value, digest }] of variables)
+    if (value !== '' && !holders.includes(name)) settings.set(name, digest ?? value);
+  for (const { option, value } of options) settings.set(`--${option}`, value);
+  return settings;
 });
 
 /** Returns the option, or `weave expose`, that takes its value from this variable; undefined if there is none. */
@@ -118,33 +132,35 @@ export const areAllDistinct = (values: readonly (string | null | undefined)[], l
   values.length >= least && values.every(Boolean) && new Set(values).size === values.length;
 
 /**
- * Whether a text has one of these names or addresses as a whole word, or before a domain: `h1.example.com` mentions `h1`.
+ * Whether a text has one of these names or addresses as a whole word, or before a domain: `h1.example.com` mentions
+ * `h1`.
  */
 export const mentions = (text: string, names: readonly string[]): boolean =>
   text.split(/[^\w.-]+/).some((word) => names.some((name) => word === name || word.startsWith(`${name}.`)));
 
 /**
- * Returns a test of which settings are host-specific in this cluster: those that identify a host by their nature, and those
- * that differ on every host. An option whose value has a variable or a specifier is the same for all hosts.
+ * Returns a test of which settings are host-specific in this cluster: those that identify a host by their nature,
+ * and those that differ on every host. An option whose value has a variable or a specifier is the same for all hosts.
  */
 export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecificTest => {
   const all = hosts.map(settingsOfHost);
   const verdicts = new Map<string, boolean>();
-  const differs = (name: string): boolean => {
+  const differsOnEveryHost = (name: string): boolean => {
     const values = all.map((settings) => settings.get(name));
     const namesItsHost = hosts.every(
       ({ hostname }, at) => hostname !== 'weave' && mentions(values[at] ?? '', [hostname]),
     );
-    return areAllDistinct(values, namesItsHost ? 1 : name === SUBNET ? 2 : 3);
+    if (namesItsHost) return areAllDistinct(values, 1);
+    return areAllDistinct(values, name === SUBNET ? 2 : 3);
   };
   const isOwn: HostSpecificTest = ({ name, value }) => {
     if (ALWAYS_SHARED.test(name) || (name.startsWith('--') && /[$%]/.test(value))) return false;
     if (name.startsWith(EXPOSE) || isHostSpecific({ name, value })) return true;
     if (isListenAddressSetting(name)) return false;
-    const user = hosts[0] && findVariableUse(hosts[0], name);
-    if (user !== undefined && (user !== EXPOSE || !value.startsWith('net:')))
-      return isOwn({ name: user, value });
-    if (!verdicts.has(name)) verdicts.set(name, differs(name));
+    const usedBy = hosts[0] && findVariableUse(hosts[0], name);
+    if (usedBy !== undefined && (usedBy !== EXPOSE || !value.startsWith('net:')))
+      return isOwn({ name: usedBy, value });
+    if (!verdicts.has(name)) verdicts.set(name, differsOnEveryHost(name));
     return verdicts.get(name) === true;
   };
   return isOwn;
@@ -161,12 +177,15 @@ export const hostSpecificSettings = (
 
 type Facts = HostFacts | null | undefined;
 
-/** Returns the peer name that `--name` sets; null without the option, when weave derives the name from the machine-id. */
+/**
+ * Returns the peer name that `--name` sets; null without the option, when weave derives the name from the machine-id.
+ */
 export const configuredPeerName = (facts: Facts): string | null => launchOption(facts, 'name');
 
 /**
  * The shell commands that give a host a new machine-id. `systemd-machine-id-setup` won't do: it keeps a valid id, and
- * otherwise takes that of D-Bus, the VM or the container, which may bring the old id back. This needs no systemd, either.
+ * otherwise takes that of D-Bus, the VM or the container, which may bring the old id back.
+ * This needs no systemd, either.
  */
 export const NEW_MACHINE_ID_COMMANDS = [
   'rm -f /etc/machine-id /var/lib/dbus/machine-id',
@@ -175,14 +194,15 @@ export const NEW_MACHINE_ID_COMMANDS = [
 
 /**
  * Returns the advice for a host that has the same peer name as another. Weave must be stopped first: `weave reset` on a
- * running clone gives away the addresses of the original. The name comes back from the old bridge and volume, so `--force`
- * has to delete them.
+ * running clone gives away the addresses of the original.
+ * The name comes back from the old bridge and volume, so `--force` has to delete them.
  */
 export const cloneAdvice = (facts: Facts, where: Message) => {
   const isNamed = configuredPeerName(facts) !== null;
   const unit = /^[\w@.:-]+$/.exec(facts?.setup?.unit ?? '')?.[0] ?? 'weave.service';
+  const cure = isNamed ? 'another --name in its files, and then reset it' : 'a new machine-id, and reset it';
   return {
-    advice: msg`Give ${where} ${isNamed ? 'another --name in its files, and then reset it' : 'a new machine-id, and reset it'}. Its containers lose the weave network.`,
+    advice: msg`Give ${where} ${cure}. Its containers lose the weave network.`,
     commands: [
       `systemctl stop ${unit}`,
       // The unit doesn't stop a weave that was started by hand.

@@ -19,8 +19,8 @@ import type { FileState, HostFacts } from '../host-facts.ts';
 import { reconstructLaunch } from './container-launch.ts';
 
 /**
- * A variable that the unit gives to weave, with the environment `file` or the `place` in the unit that sets it. `digest` is
- * a salted digest of a value that is hidden.
+ * A variable that the unit gives to weave, with the environment `file` or the `place` in the unit that sets it.
+ * `digest` is a salted digest of a value that is hidden.
  */
 export type Variable = { readonly value: string; readonly digest: string | null } & (
   | { readonly file: FileState; readonly place?: undefined }
@@ -39,8 +39,8 @@ export type Argument = {
 };
 
 /**
- * Where a host's list of peers comes from: an environment file, the unit itself, the container of a host without a unit, or
- * a place that is not understood. Changes can edit the list only in a `file`.
+ * Where a host's list of peers comes from: an environment file, the unit itself, the container of a host without a
+ * unit, or a place that is not understood. Changes can edit the list only in a `file`.
  */
 export type ListSource =
   | { readonly kind: 'file'; readonly variable: string; readonly file: FileState }
@@ -72,7 +72,10 @@ export type Startup = {
   readonly list: ListSource;
   /** The peers that weave is launched with; null if that is not known. */
   readonly peers: readonly string[] | null;
-  /** The password, which is empty if none is set; null if not known. It is redacted, except after `withSecretsRevealed`. */
+  /**
+   * The password, which is empty if none is set; null if not known.
+   * It is redacted, except after `withSecretsRevealed`.
+   */
   readonly password: { readonly value: string; readonly digest: string | null } | null;
 };
 
@@ -85,12 +88,21 @@ export const environmentFiles = ({ file, setup }: HostFacts): readonly FileState
   ...(setup?.otherFiles ?? []),
 ];
 
-/** Returns the unit of weave's guide. A host without a unit will get it, and hosts in older snapshots are taken to have it. */
-const guideDirectives = ({ variable }: FileState): readonly Directive[] =>
-  parseDirectives(
-    `[Service]\nExecStartPre=weave launch --no-restart $${variable || DEFAULT_VARIABLE}\nExecStart=docker attach weave\nExecStop=weave stop\n[Install]\nWantedBy=multi-user.target`,
-    'the unit',
-  );
+/**
+ * Returns the unit of weave's guide.
+ * A host without a unit will get it, and hosts in older snapshots are taken to have it.
+ */
+const guideDirectives = ({ variable }: FileState): readonly Directive[] => {
+  const lines = [
+    '[Service]',
+    `ExecStartPre=weave launch --no-restart $${variable || DEFAULT_VARIABLE}`,
+    'ExecStart=docker attach weave',
+    'ExecStop=weave stop',
+    '[Install]',
+    'WantedBy=multi-user.target',
+  ];
+  return parseDirectives(lines.join('\n'), 'the unit');
+};
 
 const resolveUnit = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
   const { setup, file, unitFile, hostname } = facts;
@@ -105,35 +117,38 @@ const resolveUnit = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> =>
   };
 };
 
-/** Collects the variables for weave. As in systemd, files override `Environment=`, and `NAME=VALUE weave` overrides both. */
+/**
+ * Collects the variables for weave.
+ * As in systemd, files override `Environment=`, and `NAME=VALUE weave` overrides both.
+ */
 const collectVariables = (
   { directives, files, launch }: Pick<Startup, 'directives' | 'files' | 'launch'>,
   hidden: Readonly<Record<string, string>>,
 ): ReadonlyMap<string, Variable> => {
-  const assigned = (place: FileLocation, words: readonly { readonly text: string }[]) =>
-    words.flatMap(({ text }): readonly (readonly [string, Variable])[] => {
+  const variables = new Map<string, Variable>();
+  const addAssignments = (place: FileLocation, words: readonly { readonly text: string }[]) => {
+    for (const { text } of words) {
       const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
-      return name ? [[name, { value, digest: hidden[name.toUpperCase()] ?? null, place }]] : [];
-    });
-  return new Map<string, Variable>([
-    ...directives.flatMap((one) =>
-      one.key === 'Environment' ? assigned(one, splitUnitWords(one.value)) : [],
-    ),
-    ...files.flatMap((file) =>
-      Object.entries(file.settings).map(([name, text]): readonly [string, Variable] => {
-        const value = name === file.variable ? [text, ...(file.peers ?? [])].join(' ').trim() : text;
-        const digest = name === 'WEAVE_PASSWORD' ? file.passwordDigest : file.hidden[name.toUpperCase()];
-        return [name, { value, digest: digest ?? null, file }];
-      }),
-    ),
-    // The list of a file that sets nothing else in it.
-    ...files.flatMap((file) =>
-      file.peers && !(file.variable in file.settings)
-        ? [[file.variable, { value: file.peers.join(' '), digest: null, file }] as const]
-        : [],
-    ),
-    ...(launch ? assigned(launch.directive, launch.before) : []),
-  ]);
+      if (name) variables.set(name, { value, digest: hidden[name.toUpperCase()] ?? null, place });
+    }
+  };
+  const addFile = (file: FileState) => {
+    for (const [name, text] of Object.entries(file.settings)) {
+      const value = name === file.variable ? [text, ...(file.peers ?? [])].join(' ').trim() : text;
+      const digest = name === 'WEAVE_PASSWORD' ? file.passwordDigest : file.hidden[name.toUpperCase()];
+      variables.set(name, { value, digest: digest ?? null, file });
+    }
+  };
+
+  for (const directive of directives)
+    if (directive.key === 'Environment') addAssignments(directive, splitUnitWords(directive.value));
+  for (const file of files) addFile(file);
+  // A variable that has only peers may be missing from `settings`.
+  for (const file of files)
+    if (file.peers && !(file.variable in file.settings))
+      variables.set(file.variable, { value: file.peers.join(' '), digest: null, file });
+  if (launch) addAssignments(launch.directive, launch.before);
+  return variables;
 };
 
 type ExpandedWord = Pick<Argument, 'holder' | 'valueFrom'> & { readonly text: string };
@@ -141,15 +156,15 @@ type ExpandedWord = Pick<Argument, 'holder' | 'valueFrom'> & { readonly text: st
 /** Expands the variables in the arguments of a launch. The weave script splits `${NAME}` as systemd splits `$NAME`. */
 const expandArguments = (launch: WeaveCall, variables: Startup['variables']) => {
   const holders: string[] = [];
-  const filled = (text: string) =>
+  const expand = (text: string) =>
     text.replace(/\$\{?([A-Za-z_]\w*)\}?/g, (_, name: string) => variables.get(name)?.value ?? '');
   const words = parseArguments(launch.words).flatMap(
     ({ option, value, words: written }): readonly ExpandedWord[] => {
       const holder = option === null ? referencedVariable(value) : undefined;
       const valueFrom = referencedVariable(value);
-      if (holder === undefined) return written.map(({ text }) => ({ text: filled(text), holder, valueFrom }));
+      if (holder === undefined) return written.map(({ text }) => ({ text: expand(text), holder, valueFrom }));
       holders.push(holder);
-      return splitArguments(filled(value)).map(({ text }) => ({ text, holder, valueFrom: undefined }));
+      return splitArguments(expand(value)).map(({ text }) => ({ text, holder, valueFrom: undefined }));
     },
   );
   const all = parseArguments(words).map(({ option, value, words: [first] }): Argument => {
@@ -187,6 +202,19 @@ const whyUnclear = (
   return hasOwnList ? unclear(launch.directive, 'has the list of peers in a script') : null;
 };
 
+/** Returns the one variable that holds all peers, or would hold them; undefined if there is none. */
+const findListVariable = (
+  { variables, holders }: Pick<Startup, 'variables' | 'holders'>,
+  peers: readonly Argument[],
+): string | undefined => {
+  const used = [...new Set(peers.map(({ holder }) => holder))];
+  if (used.length > 1) return undefined;
+  if (used.length === 1) return used[0];
+  return (
+    holders.findLast((name) => /PEER/i.test(name)) ?? holders.findLast((name) => !variables.get(name)?.value)
+  );
+};
+
 /** Finds the file or the place in the unit that the list of peers comes from. */
 const findListSource = (
   facts: HostFacts,
@@ -194,18 +222,20 @@ const findListSource = (
   peers: readonly Argument[],
   place: FileLocation,
 ): ListSource => {
-  const from = [...new Set(peers.map(({ holder }) => holder))];
-  const unset =
-    holders.findLast((name) => /PEER/i.test(name)) ?? holders.findLast((one) => !variables.get(one)?.value);
-  const variable = from.length === 0 ? unset : from.length === 1 ? from[0] : undefined;
+  const variable = findListVariable({ variables, holders }, peers);
   if (variable === undefined) return { kind: 'unit', variable: null, place };
-  const set = variables.get(variable);
+  const definition = variables.get(variable);
   const unreadable = files.findLast(({ state }) => state === 'unreadable');
-  if (set?.place && from.length > 0 && !unreadable) return { kind: 'unit', variable, place: set.place };
+  if (definition?.place && peers.length > 0 && !unreadable)
+    return { kind: 'unit', variable, place: definition.place };
   const configured = facts.setup?.isFileConfigured === false ? undefined : facts.file;
   const shared = files.filter(({ name }) => !name.includes(`.${facts.hostname}`));
   const file =
-    set?.file ?? configured ?? unreadable ?? shared.find(({ name }) => name === facts.file.name) ?? shared[0];
+    definition?.file ??
+    configured ??
+    unreadable ??
+    shared.find(({ name }) => name === facts.file.name) ??
+    shared[0];
   return file ? { kind: 'file', variable, file } : { kind: 'unit', variable, place };
 };
 
@@ -256,7 +286,7 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
   const variables = collectVariables({ directives, files, launch }, hidden);
   const { holders, all } = launch ? expandArguments(launch, variables) : { holders: [], all: [] };
   const options = all.filter((one) => one.option !== null);
-  const named = all.filter((one) => one.option === null);
+  const peerArguments = all.filter((one) => one.option === null);
   const known = {
     directives,
     files,
@@ -271,15 +301,16 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
   };
   const hasNoUnit =
     unit.known && unit.value.load === 'not-found' && container.known && container.value.status !== 'absent';
-  const other =
+  const opaqueSource =
     setup && hasNoUnit ? ({ kind: 'no-unit' } as const) : whyUnclear(directives, all, facts.unitFile.path);
-  if (other === null && launch !== null) {
-    const list = findListSource(facts, known, named, launch.directive);
+  if (opaqueSource === null && launch !== null) {
+    const list = findListSource(facts, known, peerArguments, launch.directive);
     const isRead = files.every(({ state }) => state !== 'unreadable');
+    const peersInUnit = isRead ? peerArguments.map(({ value }) => value) : null;
     return {
       ...known,
       list,
-      peers: list.kind === 'file' ? peersInFile(list) : isRead ? named.map(({ value }) => value) : null,
+      peers: list.kind === 'file' ? peersInFile(list) : peersInUnit,
       password: isRead ? findPassword(known, hidden) : null,
     };
   }
@@ -291,7 +322,7 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
   return {
     ...known,
     options: running?.options ?? options,
-    list: other ?? { kind: 'no-unit' },
+    list: opaqueSource ?? { kind: 'no-unit' },
     peers: running?.peers ?? file.peers,
     password: digest === null ? null : { value: REDACTED, digest },
   };
@@ -304,12 +335,11 @@ export const launchPeers = (facts: Facts): readonly string[] | null =>
   facts ? analyzeStartup(facts).peers : null;
 
 /** Returns the value of an option of `weave launch` on a host, such as `port`; null if it isn't given. */
-export const launchOption = (facts: Facts, name: string): string | null =>
-  (facts &&
-    analyzeStartup(facts)
-      .options.findLast(({ option }) => option === name)
-      ?.value.replace(/%[Hl]/, facts.hostname)) ??
-  null;
+export const launchOption = (facts: Facts, name: string): string | null => {
+  if (!facts) return null;
+  const given = analyzeStartup(facts).options.findLast(({ option }) => option === name);
+  return given ? given.value.replace(/%[Hl]/, facts.hostname) : null;
+};
 
 /** Returns the value of an environment variable that weave gets on a host; null if it is not set, or empty. */
 export const launchVariable = (facts: HostFacts, name: string): string | null =>
