@@ -2,6 +2,7 @@ import * as z from 'zod';
 
 type Path = readonly PropertyKey[];
 
+/** Checks the children of a value by their keys, and returns the path of the first mismatch; null if there is none. */
 const firstAmong = <Key extends PropertyKey>(
   keys: Iterable<Key>,
   check: (key: Key) => Path | null,
@@ -14,8 +15,9 @@ const firstAmong = <Key extends PropertyKey>(
 };
 
 /**
- * Returns the path of the first field of a value that doesn't have the form of its schema, or null. Zod itself collects an error
- * for every field of every row, which takes gigabytes for a long list. Refinements of objects and lists are left to it.
+ * Returns the path of the first field of a value that doesn't have the form of its schema, or null.
+ * Zod itself collects an error for every field of every row, which takes gigabytes for a long list.
+ * Refinements of objects and lists are left to it.
  */
 export const firstMismatch = (schema: z.core.$ZodType, value: unknown): Path | null => {
   if (typeof value === 'object' && value !== null) {

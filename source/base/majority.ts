@@ -13,7 +13,10 @@ export const groupsBy = <T>(all: Iterable<T>, keyOf: (one: T) => unknown): Group
 /** A comparator that sorts lists by length, longest first. */
 export const largestFirst = (a: readonly unknown[], b: readonly unknown[]): number => b.length - a.length;
 
-/** Returns the most frequent value, or the first of them in a tie. Nulls are ignored; without any value the result is null. */
+/**
+ * Returns the most frequent value, or the first of them in a tie.
+ * Nulls are ignored; without any value the result is null.
+ */
 export function mostCommon<T>(values: readonly (T | null)[]): T | null {
   const known = values.filter((value) => value !== null);
   return groupsBy(known, (value) => value).sort(largestFirst)[0]?.[0] ?? null;

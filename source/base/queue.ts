@@ -1,6 +1,9 @@
 import type { Clock } from './time.ts';
 
-/** A function that runs a task once a slot is free, and resolves to the task's result. Tasks start in order of arrival. */
+/**
+ * A function that runs a task once a slot is free, and resolves to the task's result.
+ * Tasks start in order of arrival.
+ */
 export type Queue = <T>(task: () => T | Promise<T>) => Promise<T>;
 
 /**
@@ -38,13 +41,17 @@ export const createQueues = (slots: number): ((key: string) => Queue) => {
 };
 
 /**
- * Wraps an event handler so that it is never re-entered: an event that arrives while another is handled waits for its turn.
+ * Wraps an event handler so that it is never re-entered: an event that arrives while another is handled waits for
+ * its turn.
  * `whenIdle` is called after the last one.
  */
 export const createSerialHandler = <Event>(handle: (event: Event) => void, whenIdle = () => {}) => {
   const inbox: Event[] = [];
   return (event: Event): void => {
-    if (inbox.push(event) > 1) return;
+    inbox.push(event);
+    const isHandling = inbox.length > 1;
+    if (isHandling) return;
+    // The loop also reaches the events that arrive while it runs.
     for (const next of inbox) handle(next);
     inbox.length = 0;
     whenIdle();

@@ -1,4 +1,7 @@
-/** Whether two objects have the very same value in each field, apart from those in `except`. It doesn't look into values. */
+/**
+ * Whether two objects have the very same value in each field, apart from those in `except`.
+ * It doesn't look into values.
+ */
 export const haveSameFields = <Value extends object>(
   a: Value,
   b: Value,

@@ -5,7 +5,10 @@ export type Millis = number;
 export interface Clock {
   /** Returns the time on a monotonic clock. */
   now(): Millis;
-  /** Returns milliseconds since 1970, for display. It is compared with another machine's time only to find the clock skew. */
+  /**
+   * Returns milliseconds since 1970, for display.
+   * It is compared with another machine's time only to find the clock skew.
+   */
   wall(): number;
   /** Calls `run` once, after `delay`. The returned function cancels it. */
   after(delay: Millis, run: () => void): () => void;

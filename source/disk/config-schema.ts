@@ -7,7 +7,8 @@ const hostPort = z
   .regex(/^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/, 'must be HOST:PORT, e.g. 127.0.0.1:6782')
   .refine((text) => Number(text.slice(text.lastIndexOf(':') + 1)) <= 65535, 'port must be at most 65535');
 /**
- * Whether a text is a host name or IP address that weave and ssh accept, and that is safe for shells and option parsers.
+ * Whether a text is a host name or IP address that weave and ssh accept, and that is safe for shells and option
+ * parsers.
  * Digits and dots must be a complete IPv4 address: `10.0.0.256` is a typo, not a host name.
  */
 export const isAddress = (text: string): boolean => {
@@ -29,14 +30,16 @@ export const isUserName = (text: string): boolean => userName.safeParse(text).su
 
 /** `[user@]host[:port]`, comma-separated as for `ssh -J`. IPv6 addresses in brackets; `none` for no jump host. */
 const jumpPattern = /^(?:\w[\w.@\\+-]*@)?(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9_][A-Za-z0-9._-]*)(?::\d{1,5})?$/;
+const isJumpHost = (text: string): boolean => {
+  const port = /:(\d+)$/.exec(text)?.[1] ?? 22;
+  return jumpPattern.test(text) && Number(port) <= 65535;
+};
+
 /** The schema of the `jump` setting: jump hosts as for `ssh -J`, or `none`. */
 export const jumpSchema = z
   .string()
   .refine(
-    (text) =>
-      text
-        .split(',')
-        .every((one) => jumpPattern.test(one) && Number(/\]?:(\d+)$/.exec(one)?.[1] ?? 22) <= 65535),
+    (text) => text.split(',').every(isJumpHost),
     'must be [USER@]HOST[:PORT], several with commas between, nearest first',
   );
 

@@ -61,7 +61,8 @@ export class ConfigUnchanged extends UsageProblem {}
 
 const unusable = (path: string, error: unknown): UsageProblem =>
   new ConfigUnchanged(
-    `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed. Fix that, or name another file with --config.`,
+    `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed. ` +
+      'Fix that, or name another file with --config.',
   );
 
 /** Reads a config file; null if there is none. Throws UsageProblem. */
@@ -95,7 +96,8 @@ const parseJson = (raw: string, path: string): unknown => {
   const { schema } = Object(json) as { readonly schema?: unknown };
   if (typeof schema === 'number' && schema > 1)
     throw new ConfigUnchanged(
-      `${path}: schema is ${schema}: a newer weave-console wrote this file, and this one reads 1.\nNothing was changed. Update weave-console.`,
+      `${path}: schema is ${schema}: a newer weave-console wrote this file, and this one reads 1.\n` +
+        'Nothing was changed. Update weave-console.',
     );
   return json;
 };
@@ -104,9 +106,8 @@ const validate = (json: unknown, path: string): StoredConfig => {
   const read = configSchema.safeParse(json, { error: expectedValue, jitless: true });
   if (read.success) return read.data;
   const lines = describeIssues(read.error.issues).slice(0, 20);
-  throw new UsageProblem(
-    `${path}: ${lines.length === 1 ? 'a setting is wrong' : 'settings are wrong'}:\n${lines.join('\n')}\n${nextStep}`,
-  );
+  const heading = lines.length === 1 ? 'a setting is wrong' : 'settings are wrong';
+  throw new UsageProblem([`${path}: ${heading}:`, ...lines, nextStep].join('\n'));
 };
 
 const parseStored = (text: string, path: string): StoredConfig => validate(parseJson(text, path), path);
@@ -126,19 +127,19 @@ export const parseUncheckedConfig = (text: string, path: string): UncheckedConfi
 /** Parses and validates the text of a config file. Throws UsageProblem with the file name and each wrong field. */
 export const parseConfig = (text: string, path: string): ConfigFile => migrateConfig(parseStored(text, path));
 
-/** Returns the path of this user's config file, and creates nothing. The `conf` package would create the folder at once. */
+/**
+ * Returns the path of this user's config file, and creates nothing.
+ * The `conf` package would create the folder at once.
+ */
 export const configPath = (
   env: Readonly<Record<string, string | undefined>> = process.env,
   platform: string = process.platform,
 ): string => {
   const home = homedir();
-  const folder =
-    platform === 'darwin'
-      ? join(home, 'Library', 'Preferences')
-      : platform === 'win32'
-        ? (env.APPDATA ?? join(home, 'AppData', 'Roaming'))
-        : env.XDG_CONFIG_HOME || join(home, '.config');
-  return join(folder, 'weave-console', ...(platform === 'win32' ? ['Config'] : []), 'config.json');
+  if (platform === 'darwin') return join(home, 'Library', 'Preferences', 'weave-console', 'config.json');
+  if (platform === 'win32')
+    return join(env.APPDATA ?? join(home, 'AppData', 'Roaming'), 'weave-console', 'Config', 'config.json');
+  return join(env.XDG_CONFIG_HOME || join(home, '.config'), 'weave-console', 'config.json');
 };
 
 type Parser<T> = (text: string, path: string) => T;
@@ -157,7 +158,10 @@ const openStore = <T extends Record<string, unknown>>(file: string, parse: Parse
   });
 };
 
-/** Checks that each `unitFile` setting names a usable unit. Throws UsageProblem with the file name and each wrong field. */
+/**
+ * Checks that each `unitFile` setting names a usable unit.
+ * Throws UsageProblem with the file name and each wrong field.
+ */
 export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void => {
   const entries = Object.entries(clusters).flatMap(([name, cluster]) => [
     { where: ['clusters', name], entry: cluster },
@@ -236,8 +240,10 @@ export const checkEntry = (name: string, entry: unknown, path: string): ConfigEn
 };
 
 /** Returns the message that the config file at `path`, whose clusters are `names`, has none called `name`. */
-export const noSuchCluster = (path: string, name: string, names: readonly string[]): string =>
-  `${path}: there is no cluster ${JSON.stringify(clean(name, 100))}.${names.length > 0 ? ` It has: ${clean(names.join(', '))}.` : ''}`;
+export const noSuchCluster = (path: string, name: string, names: readonly string[]): string => {
+  const problem = `${path}: there is no cluster ${JSON.stringify(clean(name, 100))}.`;
+  return names.length === 0 ? problem : `${problem} It has: ${clean(names.join(', '))}.`;
+};
 
 /** The clusters of a config file, in its order. */
 export type ConfigEntries = { readonly path: string; readonly entries: readonly ConfigEntry[] };

@@ -44,7 +44,7 @@ export const tooLargeError = (limit: number): Error =>
 const writerTimeout = 2_000;
 
 /** Reads a file or pipe to its end. A writer may take any time: it may ask for a passphrase. */
-const readToEnd = (file: number, limit: number, isPipe: boolean): Buffer => {
+const readToEnd = (file: number, limit: number, { isPipe }: { readonly isPipe: boolean }): Buffer => {
   const began = performance.now();
   const buffer = Buffer.allocUnsafe(65_536);
   const pieces: Buffer[] = [];
@@ -87,14 +87,15 @@ export const readBytes = (path: string, limit: number, { pipes = false } = {}): 
   const stats = statSync(path);
   if (stats.isFile()) {
     if (stats.size > limit) throw tooLargeError(limit);
-    return withOpenFile(path, (file) => readToEnd(file, limit, false));
+    return withOpenFile(path, (file) => readToEnd(file, limit, { isPipe: false }));
   }
   // Some programs hand over a socket as standard input. It can't be opened by name.
   const isInput = path === '/dev/stdin' && stats.isSocket();
   const isPipe = isInput || stats.isFIFO();
-  if (!isPipe || !pipes)
-    throw new Error(`it is ${stats.isDirectory() ? 'a folder' : isPipe ? 'a pipe' : 'a device'}, not a file`);
-  const read = (file: number) => readToEnd(file, limit, true);
+  if (stats.isDirectory()) throw new Error('it is a folder, not a file');
+  if (!isPipe) throw new Error('it is a device, not a file');
+  if (!pipes) throw new Error('it is a pipe, not a file');
+  const read = (file: number) => readToEnd(file, limit, { isPipe });
   const bytes = piped.get(path) ?? (isInput ? read(0) : withOpenFile(path, read));
   piped.set(path, bytes);
   return bytes;
@@ -153,9 +154,10 @@ export const copyOwnership = (path: string, { uid, gid, mode }: Stats): boolean 
 };
 
 /**
- * Replaces the content of a file, and keeps its owner, group, mode and hard links. That is one atomic rename where possible.
- * A file of somebody else, or one that is mounted into a container, is overwritten in place once the draft has proved that
- * the disk has room.
+ * Replaces the content of a file, and keeps its owner, group, mode and hard links.
+ * That is one atomic rename where possible.
+ * A file of somebody else, or one that is mounted into a container, is overwritten in place once the draft has
+ * proved that the disk has room.
  */
 export const rewriteFile = (path: string, text: string): void => {
   const stats = statSync(path);

@@ -45,11 +45,11 @@ export const hostDefaults = {
 } as const;
 
 /** Merges the settings of cluster, host and command line. They all win over ssh_config. */
-const mergeSettings = (
-  { hosts: _, ...cluster }: ClusterConfig,
-  host: HostEntry,
-  { readOnly: __, interval: ___, naming: ____, ...over }: Overrides,
-) => ({ ...cluster, ...host, ...over });
+const mergeSettings = (cluster: ClusterConfig, host: HostEntry, overrides: Overrides) => {
+  const { hosts: _hosts, ...clusterSettings } = cluster;
+  const { readOnly: _readOnly, interval: _interval, naming: _naming, ...hostOverrides } = overrides;
+  return { ...clusterSettings, ...host, ...hostOverrides };
+};
 
 type Settings = ReturnType<typeof mergeSettings>;
 
@@ -65,54 +65,54 @@ const isComplete = ({ user, port, identity, knownHosts }: Settings): boolean =>
   user !== undefined && port !== undefined && identity !== undefined && knownHosts !== undefined;
 
 /** Returns the hosts of a cluster that must be looked up in ssh_config. */
-export const sshTargets = (cluster: ClusterConfig, over: Overrides = {}): readonly SshTarget[] =>
+export const sshTargets = (cluster: ClusterConfig, overrides: Overrides = {}): readonly SshTarget[] =>
   cluster.hosts
-    .map((host) => mergeSettings(cluster, host, over))
+    .map((host) => mergeSettings(cluster, host, overrides))
     .filter((settings) => !isComplete(settings))
     .map(toSshTarget);
 
 /** Completes the settings of a host from ssh_config and the defaults. */
 const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   const target = toSshTarget(settings);
-  const way = isComplete(settings) ? null : sshConfig.way(target);
-  const { unitFile, ...value } = { ...hostDefaults, user: localUserName(), ...way, ...settings };
+  const fromSshConfig = isComplete(settings) ? null : sshConfig.way(target);
+  const { unitFile, ...merged } = { ...hostDefaults, user: localUserName(), ...fromSshConfig, ...settings };
   const given = {
     identity: settings.identity?.map(expandHome),
     knownHosts: settings.knownHosts?.map(expandHome),
   };
   const withKeys = (jump: Jump): Jump => ({
     ...jump,
-    identity: (jump.identity ?? [...new Set([...value.identity, ...hostDefaults.identity])]).map(expandHome),
+    identity: (jump.identity ?? [...new Set([...merged.identity, ...hostDefaults.identity])]).map(expandHome),
     knownHosts: jump.knownHosts?.map(expandHome),
     ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
   });
   return {
-    address: value.address,
-    host: way?.host ?? target.host,
-    port: value.port,
-    user: value.user,
+    address: merged.address,
+    host: fromSshConfig?.host ?? target.host,
+    port: merged.port,
+    user: merged.user,
     jump: sshConfig.jumps(target).map((jump) => (jump.ssh === undefined ? jump : withKeys(jump))),
-    identity: value.identity.map(expandHome),
-    knownHosts: value.knownHosts.map(expandHome),
-    ssh: way?.ssh && {
-      ...way.ssh,
+    identity: merged.identity.map(expandHome),
+    knownHosts: merged.knownHosts.map(expandHome),
+    ssh: fromSshConfig?.ssh && {
+      ...fromSshConfig.ssh,
       given,
       ...(given.identity?.some(hasTokens) && { fallbackReason: 'the path of its key has tokens' }),
       ...(settings.jump !== undefined && { hasProxyCommand: false }),
     },
-    ...(value.timeoutMs && { timeout: value.timeoutMs }),
-    sudo: value.sudo,
-    weave: value.weave,
-    unit: value.unit,
+    ...(merged.timeoutMs && { timeout: merged.timeoutMs }),
+    sudo: merged.sudo,
+    weave: merged.weave,
+    unit: merged.unit,
     siteUnit: unitFile === undefined ? null : readSiteUnit(unitFile),
-    environmentFile: value.environmentFile,
+    environmentFile: merged.environmentFile,
     detect: startSettings.filter((name) => settings[name] === undefined),
-    stateDir: value.stateDir,
-    runtimeDir: value.runtimeDir,
-    machineIdFile: value.machineIdFile,
-    bootIdFile: value.bootIdFile,
-    statusAddress: parseHostPort(value.statusAddress),
-    controlAddress: parseHostPort(value.controlAddress),
+    stateDir: merged.stateDir,
+    runtimeDir: merged.runtimeDir,
+    machineIdFile: merged.machineIdFile,
+    bootIdFile: merged.bootIdFile,
+    statusAddress: parseHostPort(merged.statusAddress),
+    controlAddress: parseHostPort(merged.controlAddress),
   };
 };
 
@@ -124,17 +124,17 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
 export const buildInventory = (
   name: string,
   cluster: ClusterConfig,
-  over: Overrides = {},
+  overrides: Overrides = {},
   ssh: SshConfig = createSshConfig(),
 ): Inventory => ({
   cluster: name,
   color: cluster.color ?? null,
-  readOnly: over.readOnly ?? cluster.readOnly ?? clusterDefaults.readOnly,
-  interval: over.interval ?? cluster.intervalMs ?? clusterDefaults.intervalMs,
+  readOnly: overrides.readOnly ?? cluster.readOnly ?? clusterDefaults.readOnly,
+  interval: overrides.interval ?? cluster.intervalMs ?? clusterDefaults.intervalMs,
   quiet: cluster.quietMs ?? clusterDefaults.quietMs,
   bell: cluster.bell,
-  naming: over.naming,
-  hosts: cluster.hosts.map((host) => resolveHost(mergeSettings(cluster, host, over), ssh)),
+  naming: overrides.naming,
+  hosts: cluster.hosts.map((host) => resolveHost(mergeSettings(cluster, host, overrides), ssh)),
 });
 
 /** An inventory for which ssh_config may still be being read. */
@@ -168,35 +168,35 @@ const unresolved = (peer: HostConfig, why: Pick<ConnectionProblem, 'text' | 'wai
 export const readInventory = async (
   name: string,
   config: ClusterConfig,
-  over: Overrides,
+  overrides: Overrides,
   ssh: SshConfig,
   patience: Millis = 1000,
 ): Promise<InventoryReading> => {
-  const guessed = buildInventory(name, config, over);
+  const guessed = buildInventory(name, config, overrides);
   const hosts = guessed.hosts.map((peer) =>
     unresolved(peer, { text: `Still reading ssh_config for ${peer.host}.`, waitsFor: 'ssh_config' }),
   );
   const errors: unknown[] = [];
-  const all = guessed.hosts.map(async (guess, index) => {
-    const alone = { ...config, hosts: config.hosts.slice(index, index + 1) };
+  const resolving = guessed.hosts.map(async (guess, index) => {
+    const singleHostConfig = { ...config, hosts: config.hosts.slice(index, index + 1) };
     try {
-      await ssh.learn(sshTargets(alone, over));
-      hosts[index] = buildInventory(name, alone, over, ssh).hosts[0] ?? guess;
+      await ssh.learn(sshTargets(singleHostConfig, overrides));
+      hosts[index] = buildInventory(name, singleHostConfig, overrides, ssh).hosts[0] ?? guess;
     } catch (error) {
       errors.push(error);
       hosts[index] = unresolved(guess, { text: (error as Error).message.split('\n')[0] ?? '' });
     }
     return hosts[index];
   });
-  const soFar = (): Inventory => {
+  const currentInventory = (): Inventory => {
     const fatal = errors.find((error) => errors.length === hosts.length || !(error instanceof SlowSshConfig));
     if (fatal !== undefined) throw fatal;
     return { ...guessed, hosts: [...hosts] };
   };
-  await Promise.race([Promise.all(all), pause(patience, undefined, { ref: false })]);
+  await Promise.race([Promise.all(resolving), pause(patience, undefined, { ref: false })]);
   return {
-    inventory: soFar(),
-    late: all.filter((_, index) => hosts[index]?.unresolved),
-    whole: () => Promise.all(all).then(soFar),
+    inventory: currentInventory(),
+    late: resolving.filter((_, index) => hosts[index]?.unresolved),
+    whole: () => Promise.all(resolving).then(currentInventory),
   };
 };

@@ -77,20 +77,23 @@ export type JournalHeading = {
 
 /** Reads the first line of a file, or its beginning if it is longer than `buffer`. Empty if it can't be read. */
 const firstLine = (path: string, buffer: Buffer): string => {
-  const head = buffer.subarray(0, attempt(() => withOpenFile(path, (file) => readSync(file, buffer))) ?? 0);
+  const length = attempt(() => withOpenFile(path, (file) => readSync(file, buffer))) ?? 0;
+  const head = buffer.subarray(0, length);
   const end = head.indexOf('\n');
   return head.toString('utf8', 0, end < 0 ? head.length : end);
 };
 
 const listIds = (folder: string): readonly string[] => {
   try {
-    return (unlessMissing(() => readdirSync(folder, { withFileTypes: true })) ?? []).flatMap((entry) => {
-      const run = entry.name.replace(/\.jsonl$/, '');
-      return run !== entry.name && isChangeId(run) && (entry.isFile() || entry.isSymbolicLink()) ? run : [];
-    });
+    const entries = unlessMissing(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+    return entries
+      .filter((entry) => entry.name.endsWith('.jsonl') && (entry.isFile() || entry.isSymbolicLink()))
+      .map((entry) => entry.name.replace(/\.jsonl$/, ''))
+      .filter(isChangeId);
   } catch (error) {
     throw new UsageProblem(
-      `The logs in ${folder} can't be read: ${describeFileError(error)}. Nothing was changed. Check the owner and mode of that folder.`,
+      `The logs in ${folder} can't be read: ${describeFileError(error)}. Nothing was changed. ` +
+        'Check the owner and mode of that folder.',
     );
   }
 };

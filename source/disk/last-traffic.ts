@@ -9,7 +9,7 @@ import { attempt, readBytes, writeAtomically } from './files.ts';
 import { journalFolder } from './journal.ts';
 
 /** The size limit of a file, which fits all pairs of 500 peers. */
-const MOST_BYTES = 32_000_000;
+const MAX_BYTES = 32_000_000;
 /** How far the time of a test may be ahead of the clock, in ms. One from the future would stay "just now". */
 const CLOCK_TOLERANCE = 60_000;
 
@@ -24,7 +24,10 @@ export const trafficFolder = (): string => join(dirname(journalFolder()), 'traff
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
-/** Returns the SSH route to each host. The routes identify a cluster, because two clusters may share a name and even addresses. */
+/**
+ * Returns the SSH route to each host.
+ * The routes identify a cluster, because two clusters may share a name and even addresses.
+ */
 const sshRoutes = ({ hosts }: Cluster): readonly string[] =>
   hosts
     .filter(({ unresolved }) => unresolved === undefined)
@@ -41,11 +44,14 @@ const readFiles = (folder: string, { cluster }: Cluster) =>
     .filter((name) => name.endsWith('.json') && name.startsWith(`${digest(cluster)}-`))
     .flatMap((name) => {
       const path = join(folder, name);
-      const stored = attempt(() => storedFile.parse(JSON.parse(readBytes(path, MOST_BYTES).toString())));
+      const stored = attempt(() => storedFile.parse(JSON.parse(readBytes(path, MAX_BYTES).toString())));
       return stored ? { ...stored, path } : [];
     });
 
-/** Returns the last traffic test of a cluster from this machine; null if there is none, or it can't be read. Never throws. */
+/**
+ * Returns the last traffic test of a cluster from this machine; null if there is none, or it can't be read.
+ * Never throws.
+ */
 export const loadLastTraffic = (cluster: Cluster, folder?: string): TrafficTest | null =>
   attempt(
     () =>

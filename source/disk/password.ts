@@ -5,12 +5,12 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { PasswordSource } from '../change/params.ts';
 import { decodeExactly, describeFileError, expandHome, readBytes, systemErrorCode } from './files.ts';
 
-const MOST_BYTES = 4_096;
+const MAX_BYTES = 4_096;
 
 /** Reads a password from a file or a pipe. A byte order mark and the line ends after the password are no part of it. */
 const readFile = (path: string): Secret => {
   try {
-    const bytes = readBytes(expandHome(path), MOST_BYTES, { pipes: true });
+    const bytes = readBytes(expandHome(path), MAX_BYTES, { pipes: true });
     return new Secret(decodeExactly(bytes).replace(/^\ufeff|[\r\n]+$/g, ''));
   } catch (error) {
     // A path that is not there may be the password itself, given by mistake.

@@ -9,10 +9,13 @@ import { type PlanDocument, planSchema } from '../change/review/plan-schema.ts';
 import { attempt, describeFileError, readBytes, writeAtomically } from './files.ts';
 import { unwrapJson } from './snapshot-file.ts';
 
-const MOST_BYTES = 16_000_000;
-/** The most objects and lists of a plan, and how deep they may be nested. Each takes far more memory than its two brackets. */
-const MOST_BRACKETS = 1_000_000;
-const MOST_DEPTH = 20;
+const MAX_BYTES = 16_000_000;
+/**
+ * The most objects and lists of a plan, and how deep they may be nested.
+ * Each takes far more memory than its two brackets.
+ */
+const MAX_BRACKETS = 1_000_000;
+const MAX_DEPTH = 20;
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -22,11 +25,14 @@ const isDeeperThan = (depth: number, value: unknown): boolean =>
   value !== null &&
   (depth === 0 || Object.values(value).some((one) => isDeeperThan(depth - 1, one)));
 
-/** Returns the checksum of a plan. It covers the values and not the bytes, so that a ticket system may format the file anew. */
+/**
+ * Returns the checksum of a plan.
+ * It covers the values and not the bytes, so that a ticket system may format the file anew.
+ */
 const planChecksum = (plan: object): string => {
-  const sorted = (_: string, value: unknown) =>
+  const withSortedKeys = (_: string, value: unknown) =>
     isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
-  const text = JSON.stringify({ ...plan, checksum: undefined }, sorted);
+  const text = JSON.stringify({ ...plan, checksum: undefined }, withSortedKeys);
   return createHash('sha256').update(text.normalize()).digest('hex');
 };
 
@@ -41,7 +47,7 @@ export const formatPlan = (plan: PlanDocument): string => JSON.stringify(plan, n
 
 /** Parses the JSON of a plan file; undefined if it is none. */
 const parseJson = (text: string): unknown => {
-  if (text.split(/[[{]/, MOST_BRACKETS).length === MOST_BRACKETS)
+  if (text.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS)
     throw new Error('it has more rows than any plan');
   // Web pages indent with no-break spaces.
   return tryParseJson(text.replace(/^[^\S\r\n]+/gm, ''));
@@ -58,10 +64,11 @@ const parsePlan = (text: string): PlanDocument => {
   if (format !== undefined) throw new Error(`it has format ${format}, written by a newer weave-console`);
   const wrong = firstMismatch(planSchema, value);
   if (wrong) throw new Error(`its field ${formatFieldPath(wrong)} is missing or wrong`);
-  if (isDeeperThan(MOST_DEPTH, value)) throw new Error('its fields are nested deeper than those of any plan');
+  if (isDeeperThan(MAX_DEPTH, value)) throw new Error('its fields are nested deeper than those of any plan');
   if (planChecksum(value) !== value.checksum)
     throw new Error(
-      'it was edited or damaged after it was saved, because its checksum does not match. Use the original, or make a new plan',
+      'it was edited or damaged after it was saved, because its checksum does not match. ' +
+        'Use the original, or make a new plan',
     );
   return planSchema.parse(value);
 };
@@ -69,7 +76,7 @@ const parsePlan = (text: string): PlanDocument => {
 /** Reads a plan from a file or pipe. Throws UsageProblem. */
 export const loadPlan = (path: string): PlanDocument => {
   try {
-    return parsePlan(unwrapJson(readBytes(path, MOST_BYTES, { pipes: true })));
+    return parsePlan(unwrapJson(readBytes(path, MAX_BYTES, { pipes: true })));
   } catch (error) {
     throw new UsageProblem(`Can't use ${path}: ${describeFileError(error)}. Nothing was changed.`);
   }
@@ -77,7 +84,7 @@ export const loadPlan = (path: string): PlanDocument => {
 
 /** Whether a file holds a plan of any release and nothing else. A ticket with a plan in it is no such file. */
 const isPlanFile = (path: string): boolean => {
-  const value = attempt(() => parseJson(decodeFile(readBytes(path, MOST_BYTES))));
+  const value = attempt(() => parseJson(decodeFile(readBytes(path, MAX_BYTES))));
   return isObject(value) && ['request', 'procedure', 'steps', 'checksum'].every((field) => field in value);
 };
 

@@ -61,7 +61,10 @@ const removeStaleLock = (lock: string): void => {
   }
 };
 
-/** Runs `write` under a lock file, one process at a time. The date of a lock proves nothing: a file server has its own clock. */
+/**
+ * Runs `write` under a lock file, one process at a time.
+ * The date of a lock proves nothing: a file server has its own clock.
+ */
 const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T => {
   const lock = `${file}.lock`;
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
@@ -83,7 +86,8 @@ const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T =>
 const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text ?? '');
 
 /**
- * Copies a config of format 1 aside, since the release that wrote it can't read the new file. No earlier copy is replaced.
+ * Copies a config of format 1 aside, since the release that wrote it can't read the new file.
+ * No earlier copy is replaced.
  */
 const backUpFormat1 = (file: string): void => {
   let copy = `${file}.format-1`;
@@ -92,7 +96,10 @@ const backUpFormat1 = (file: string): void => {
   copyOwnership(copy, statSync(file));
 };
 
-/** Returns the file that a symlink leads to, even if it doesn't exist yet. Saving replaces that file, so the link stays. */
+/**
+ * Returns the file that a symlink leads to, even if it doesn't exist yet.
+ * Saving replaces that file, so the link stays.
+ */
 const followSymlinks = (path: string): string => {
   const real = unlessMissing(() => realpathSync(path));
   if (real !== null) return real;
@@ -101,8 +108,8 @@ const followSymlinks = (path: string): string => {
 };
 
 /**
- * Replaces a config file, which keeps its owner and mode; a new one gets mode 0600. Returns false and writes nothing if the
- * file no longer equals `before`. Throws UsageProblem.
+ * Replaces a config file, which keeps its owner and mode; a new one gets mode 0600.
+ * Returns false and writes nothing if the file no longer equals `before`. Throws UsageProblem.
  */
 export const replaceConfig = (
   path: string,
@@ -166,7 +173,10 @@ const changeHosts = (
     return { ...clusters, [name]: { ...entry.config, hosts: change(entry.config.hosts) } };
   });
 
-/** Records a new peer in a cluster of the config file, as `withNewPeer` does. Throws UsageProblem if the cluster is gone. */
+/**
+ * Records a new peer in a cluster of the config file, as `withNewPeer` does.
+ * Throws UsageProblem if the cluster is gone.
+ */
 export const addHost = (path: string, name: string, host: HostEntry, clusterAddress?: string): void =>
   changeHosts(path, name, (hosts) => withNewPeer(hosts, host, clusterAddress));
 
@@ -175,8 +185,8 @@ export const moveHost = (path: string, name: string, change: AddressChange): voi
   changeHosts(path, name, (hosts) => afterAddressChange(hosts, change, (old) => withNewAddress(old, change)));
 
 /**
- * Removes a cluster from `file`, or from the user's own config file, also if its entry is wrong. Returns the path and the
- * removed entry. Throws UsageProblem if there is no such cluster, or the file can't be written.
+ * Removes a cluster from `file`, or from the user's own config file, also if its entry is wrong. Returns the path
+ * and the removed entry. Throws UsageProblem if there is no such cluster, or the file can't be written.
  */
 export const removeCluster = (name: string, file?: string) => {
   const path = file === undefined ? configPath() : resolve(file);
@@ -197,17 +207,23 @@ export const removeCluster = (name: string, file?: string) => {
  */
 export const addCluster = (name: string, cluster: ClusterConfig, file?: string, anyName = false) => {
   const path = file === undefined ? configPath() : resolve(file);
-  let free = name;
+  let freeName = name;
   changeClusters(path, (taken) => {
-    free = name;
-    if (anyName) for (let next = 2; Object.hasOwn(taken, free); next++) free = `${name}-${next}`;
-    if (Object.hasOwn(taken, free))
+    freeName = name;
+    if (anyName) for (let next = 2; Object.hasOwn(taken, freeName); next++) freeName = `${name}-${next}`;
+    if (Object.hasOwn(taken, freeName)) {
+      const option = file === undefined ? '' : ` --config ${quote(file)}`;
       throw new UsageProblem(
-        `${path}: there is a cluster ${JSON.stringify(name)} already. Nothing was changed. weave-console config edit${file === undefined ? '' : ` --config ${quote(file)}`} changes it.`,
+        `${path}: there is a cluster ${JSON.stringify(name)} already. Nothing was changed. ` +
+          `weave-console config edit${option} changes it.`,
       );
-    const next = parseConfig(JSON.stringify({ schema: 1, clusters: { ...taken, [free]: cluster } }), path);
+    }
+    const next = parseConfig(
+      JSON.stringify({ schema: 1, clusters: { ...taken, [freeName]: cluster } }),
+      path,
+    );
     checkUnitFiles(next, path);
     return next.clusters;
   });
-  return { path, name: free };
+  return { path, name: freeName };
 };

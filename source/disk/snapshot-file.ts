@@ -4,17 +4,17 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
 import { describeFileError, readBytes, systemErrorCode, tooLargeError, writeAtomically } from './files.ts';
 
-const MOST_BYTES = 16_000_000;
+const MAX_BYTES = 16_000_000;
 
-/** Archives that aren't unpacked here: the name of each, where its signature is, and that signature. */
+/** The kinds of archives that are recognised, but not unpacked here. */
 const archives = [
-  ['zip', 0, 'PK\x03\x04'],
-  ['xz', 0, '\xfd7zXZ'],
-  ['bzip2', 0, 'BZh'],
-  ['zstd', 0, '\x28\xb5\x2f\xfd'],
-  ['7z', 0, '7z\xbc\xaf'],
-  ['tar', 257, 'ustar'],
-] as const;
+  { name: 'zip', offset: 0, signature: 'PK\x03\x04' },
+  { name: 'xz', offset: 0, signature: '\xfd7zXZ' },
+  { name: 'bzip2', offset: 0, signature: 'BZh' },
+  { name: 'zstd', offset: 0, signature: '\x28\xb5\x2f\xfd' },
+  { name: '7z', offset: 0, signature: '7z\xbc\xaf' },
+  { name: 'tar', offset: 257, signature: 'ustar' },
+];
 
 const hasSignature = (bytes: Buffer, at: number, signature: string): boolean =>
   bytes.toString('latin1', at, at + signature.length) === signature;
@@ -22,20 +22,21 @@ const hasSignature = (bytes: Buffer, at: number, signature: string): boolean =>
 const gunzip = (bytes: Buffer): Buffer => {
   try {
     // Loaded late, because every start of the console would pay for it.
-    return process.getBuiltinModule('node:zlib').gunzipSync(bytes, { maxOutputLength: MOST_BYTES });
+    return process.getBuiltinModule('node:zlib').gunzipSync(bytes, { maxOutputLength: MAX_BYTES });
   } catch (error) {
-    if (systemErrorCode(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLargeError(MOST_BYTES);
+    if (systemErrorCode(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLargeError(MAX_BYTES);
     throw new Error('it is packed with gzip, and damaged or cut off. Copy it again');
   }
 };
 
 /**
- * Returns the JSON of a snapshot or plan as it arrives by mail or from an issue: plain, packed with gzip, or in a Markdown fence.
+ * Returns the JSON of a snapshot or plan as it arrives by mail or from an issue: plain, packed with gzip, or in a
+ * Markdown fence.
  */
 export const unwrapJson = (stored: Buffer): string => {
   const bytes = hasSignature(stored, 0, '\x1f\x8b') ? gunzip(stored) : stored;
-  const [archive] = archives.find(([, at, signature]) => hasSignature(bytes, at, signature)) ?? [];
-  if (archive !== undefined) throw new Error(`it is a ${archive} archive. Unpack it first`);
+  const archive = archives.find(({ offset, signature }) => hasSignature(bytes, offset, signature));
+  if (archive !== undefined) throw new Error(`it is a ${archive.name} archive. Unpack it first`);
   const text = decodeFile(bytes);
   // No line of JSON begins with a fence.
   return text.split(/^(?:```|~~~).*$/m, 2)[1] ?? text;
@@ -44,7 +45,7 @@ export const unwrapJson = (stored: Buffer): string => {
 /** Reads a snapshot from a file or pipe, also if it is gzipped or in a Markdown fence. Throws UsageProblem. */
 export const loadSnapshot = (path: string): Snapshot => {
   try {
-    const read = parseSnapshot(unwrapJson(readBytes(path, MOST_BYTES, { pipes: true })));
+    const read = parseSnapshot(unwrapJson(readBytes(path, MAX_BYTES, { pipes: true })));
     if ('why' in read) throw new Error(read.why);
     return read;
   } catch (error) {
@@ -56,8 +57,8 @@ export const loadSnapshot = (path: string): Snapshot => {
 export const saveSnapshot = (path: string, snapshot: Snapshot): void => {
   const text = snapshotText(snapshot);
   try {
-    if (Buffer.byteLength(text) > MOST_BYTES)
-      throw new Error(`${tooLargeError(MOST_BYTES).message}. Name fewer hosts with --peers`);
+    if (Buffer.byteLength(text) > MAX_BYTES)
+      throw new Error(`${tooLargeError(MAX_BYTES).message}. Name fewer hosts with --peers`);
     const read = parseSnapshot(text);
     if ('why' in read) throw new Error(read.why);
     // The file may have appeared while the cluster was watched.

@@ -35,9 +35,9 @@ const readSmallFile = (path: string): Uint8Array | null => {
     const file = statSync(path);
     return file.isFile() && file.size <= SCRIPT_BYTES ? readFileSync(path) : null;
   } catch (error) {
-    throw new UsageProblem(
-      `${path} ${systemErrorCode(error) === 'ENOENT' ? 'is not there' : `can't be read: ${describeFileError(error)}`}. Nothing was changed.`,
-    );
+    if (systemErrorCode(error) === 'ENOENT')
+      throw new UsageProblem(`${path} is not there. Nothing was changed.`);
+    throw new UsageProblem(`${path} can't be read: ${describeFileError(error)}. Nothing was changed.`);
   }
 };
 

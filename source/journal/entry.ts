@@ -25,7 +25,9 @@ const entrySchema = <Kind extends string, Fields extends z.ZodRawShape>(
 
 const lines = z.array(text).readonly();
 
-/** What a question showed for these hosts: the changed lines of a file without secrets, a command, or an instruction. */
+/**
+ * What a question showed for these hosts: the changed lines of a file without secrets, a command, or an instruction.
+ */
 const shown = z.object({
   hosts: lines,
   file: text.optional(),
@@ -134,7 +136,10 @@ const decision = entrySchema(['acknowledged', 'override', 'skipped'], {
   /** What the host of a skipped step still needs, if it was away. */
   remaining: text.optional(),
 });
-/** The state of the lock changed. `note`: the line of the peers' audit log with which another console ended the change. */
+/**
+ * The state of the lock changed.
+ * `note`: the line of the peers' audit log with which another console ended the change.
+ */
 const lock = entrySchema('lock', { state: text, why: text, note: text.optional() });
 /** This session's work on the change ended. */
 const closed = entrySchema('closed', {

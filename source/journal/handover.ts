@@ -30,13 +30,15 @@ export type Handover = z.infer<typeof handover>;
 
 /** Shortens a list so that it fits into a hand-over, however large the cluster is. It then ends with "and N more". */
 export const shortenForHandover = (all: readonly string[]): readonly string[] => {
-  let room = maxTotal;
-  const kept = all
-    .slice(0, all.length > maxItems ? maxItems - 1 : maxItems)
-    .map((text) => clean(text, maxLength))
-    .filter(({ length }) => {
-      room -= length;
-      return room >= 0;
-    });
+  // A list that is too long keeps its last place for "and N more".
+  const candidates = all.length > maxItems ? all.slice(0, maxItems - 1) : all;
+  const kept: string[] = [];
+  let total = 0;
+  for (const candidate of candidates) {
+    const text = clean(candidate, maxLength);
+    total += text.length;
+    if (total > maxTotal) break;
+    kept.push(text);
+  }
   return kept.length === all.length ? kept : [...kept, `and ${all.length - kept.length} more`];
 };

@@ -15,9 +15,12 @@ export type MessageField =
 /** Returns the `parts` of a log entry whose fields have these messages. */
 export const entryParts = (
   fields: Partial<Record<MessageField, Message | readonly Message[] | null>>,
-): JournalEntry['parts'] =>
-  Object.fromEntries(
-    Object.entries(fields).flatMap(([field, given]) =>
-      given == null ? [] : [[field, [given].flat().map(partsOf)]],
-    ),
-  );
+): JournalEntry['parts'] => {
+  const parts: JournalEntry['parts'] = {};
+  for (const [field, given] of Object.entries(fields)) {
+    if (given == null) continue;
+    const messages = [given].flat();
+    parts[field] = messages.map(partsOf);
+  }
+  return parts;
+};

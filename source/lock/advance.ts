@@ -25,19 +25,21 @@ import { areEnoughVoters, countShortage, decideLock } from './votes.ts';
 const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 
 /**
- * Gives up taking the lock. A refused takeover keeps its records: they describe the same unfinished change as those they
- * replaced.
+ * Gives up taking the lock.
+ * A refused takeover keeps its records: they describe the same unfinished change as those they replaced.
  */
 const refuse = (state: LockState, why: LockRefusal): LockState =>
-  startLeaving(state, { kind: 'refused', why, leftOn: [] }, state.options.takeover === null);
+  startLeaving(state, { kind: 'refused', why, leftOn: [] }, { remove: state.options.takeover === null });
 
 const tooFew = (state: LockState, held: readonly HostAddress[], need: number): LockRefusal => {
-  const without = [...state.voters].filter(([, { writtenRevision }]) => writtenRevision === null);
+  const unwritten = [...state.voters].filter(([, { writtenRevision }]) => writtenRevision === null);
   const missing = new Map(
-    without.map(([peer, { problem }]) => [peer, problem ?? 'it did not get our record'] as const),
+    unwritten.map(([peer, { problem }]) => [peer, problem ?? 'it did not get our record'] as const),
   );
   // A peer that answered is alive, even if it can't be locked. Nobody may declare it dead.
-  const unknown = without.flatMap(([peer, { peerLock }]) => (peerLock?.kind === 'unreachable' ? [] : [peer]));
+  const unknown = unwritten.flatMap(([peer, { peerLock }]) =>
+    peerLock?.kind === 'unreachable' ? [] : [peer],
+  );
   return { kind: 'too-few', ...countShortage(held, need, state.options), missing, unknown };
 };
 
@@ -70,11 +72,13 @@ export const startAsking = (state: LockState, now: Millis): LockUpdate => {
   return [state, []];
 };
 
-/** Whether the change to take over is gone from all peers: somebody finished or cancelled it. It must not start again. */
+/**
+ * Whether the change to take over is gone from all peers: somebody finished or cancelled it. It must not start again.
+ */
 const hasEndedMeanwhile = ({ options, voters }: LockState): boolean => {
   const locks = options.takeover?.locks ?? [];
-  const there = [...voters.values()].map(({ peerLock }) => peerRecord(peerLock)?.id);
-  return locks.length > 0 && !locks.some(({ id }) => there.includes(id));
+  const presentIds = [...voters.values()].map(({ peerLock }) => peerRecord(peerLock)?.id);
+  return locks.length > 0 && !locks.some(({ id }) => presentIds.includes(id));
 };
 
 /** Runs the `asking` phase: refuses at once if any peer has a live holder, otherwise decides when all have answered. */
@@ -108,13 +112,15 @@ const advanceLeasing = (
   need: number,
   now: Millis,
 ): LockUpdate => {
-  const where = (is: (voter: Voter) => boolean) => filterVoters(state, is).filter((peer) => from.has(peer));
-  const is = (kind: Voter['lease']['kind']) => where(({ lease }) => lease.kind === kind);
-  const busy = where(({ lease }) => lease.kind === 'refused' && lease.busy);
+  const candidates = (matches: (voter: Voter) => boolean) =>
+    filterVoters(state, matches).filter((peer) => from.has(peer));
+  const withLease = (kind: Voter['lease']['kind']) => candidates(({ lease }) => lease.kind === kind);
+  const busy = candidates(({ lease }) => lease.kind === 'refused' && lease.busy);
   if (busy.length > 0) return [refuse(state, { kind: 'held', by: null, peers: busy }), []];
-  if (is('opening').length > 0) return [state, []];
-  const live = is('live');
-  const untried = is('none');
+  if (withLease('opening').length > 0) return [state, []];
+
+  const live = withLease('live');
+  const untried = withLease('none');
   if (live.length === 0 && untried.length > 0) return openLeases(state, untried.slice(0, 1), now);
   if (live.length > 0 && untried.length > 0 && live.length + untried.length >= need)
     return openLeases(state, untried, now);
@@ -143,8 +149,8 @@ const advanceWriting = (state: LockState, need: number, now: Millis): LockUpdate
 };
 
 /**
- * Locks a peer that we don't hold, or updates its record. A foreign record is replaced only while we hold the lock: then
- * its session can't hold it.
+ * Locks a peer that we don't hold, or updates its record.
+ * A foreign record is replaced only while we hold the lock: then its session can't hold it.
  */
 const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: Millis): LockUpdate => {
   if (voter.asking || voter.writingRevision !== null || voter.lease.kind === 'opening') return [state, []];
@@ -163,14 +169,15 @@ const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: M
 };
 
 /**
- * Runs the `held` phase: keeps the lock on all peers. The lock is lost once our record was replaced on too many of them.
+ * Runs the `held` phase: keeps the lock on all peers.
+ * The lock is lost once our record was replaced on too many of them.
  */
 const advanceHeld = (state: LockState, need: number, now: Millis): LockUpdate => {
   const replaced = [...state.voters.values()].filter((voter) => voter.replaced);
   if (replaced.length > state.voters.size - need) {
     const records = replaced.flatMap(({ peerLock }) => peerRecord(peerLock) ?? []);
     const to = records.toSorted((a, b) => b.epoch - a.epoch)[0] ?? null;
-    return [startLeaving(state, { kind: 'lost', to }, false), []];
+    return [startLeaving(state, { kind: 'lost', to }, { remove: false }), []];
   }
   return forEachPeer(state, [...state.voters.keys()], (after, peer, voter) =>
     maintainVoter(after, peer, voter, now),
@@ -201,8 +208,9 @@ const advanceLeaving = (
       [{ kind: 'close', peer, channel }],
     ];
   });
-  const waited = ({ lease }: Voter) => lease.kind !== 'closing' || now >= lease.since + CLOSE_LIMIT;
-  if (!allVoters(after).every(waited)) return [after, effects];
+  const isClosedOrOverdue = ({ lease }: Voter) =>
+    lease.kind !== 'closing' || now >= lease.since + CLOSE_LIMIT;
+  if (!allVoters(after).every(isClosedOrOverdue)) return [after, effects];
   const result = 'leftOn' in phase.result ? { ...phase.result, leftOn } : phase.result;
   return [{ ...after, phase: { kind: 'over', result } }, effects];
 };
@@ -228,6 +236,6 @@ const advanceOnce = (state: LockState, now: Millis): LockUpdate => {
 /** Runs the phases of the lock until nothing changes any more. Returns the new state and all effects. */
 export const advance = (state: LockState, now: Millis): LockUpdate => {
   const [after, effects] = advanceOnce(state, now);
-  const isStill = after === state || (after.phase === state.phase && effects.length === 0);
-  return isStill ? [after, effects] : andThen([after, effects], (next) => advance(next, now));
+  const isSettled = after === state || (after.phase === state.phase && effects.length === 0);
+  return isSettled ? [after, effects] : andThen([after, effects], (next) => advance(next, now));
 };

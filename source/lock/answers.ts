@@ -9,8 +9,8 @@ import { explainShellError } from '../remote/shell-errors.ts';
 import { type LockRecord, type ParsedRecord, parseLockRecord } from './record.ts';
 
 /**
- * The lease of a peer. `beatAge`: seconds since the last heartbeat of any session, by the peer's own clock; null if nobody
- * held the lease since the peer booted.
+ * The lease of a peer. `beatAge`: seconds since the last heartbeat of any session, by the peer's own clock; null if
+ * nobody held the lease since the peer booted.
  */
 export type LeaseSeen = { readonly beatAge: number | null } & (
   | { readonly kind: 'free' }
@@ -28,7 +28,9 @@ export type RecordSeen =
       readonly age: number | null;
     });
 
-/** The lock of one peer. `unknown`: the host answered but this account can't read the lock, or it isn't in the config. */
+/**
+ * The lock of one peer. `unknown`: the host answered but this account can't read the lock, or it isn't in the config.
+ */
 export type PeerLock =
   | {
       readonly kind: 'seen';
@@ -68,10 +70,8 @@ export const whyNoAnswer = (outcome: Outcome): string => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost')
     return clean(outcome.why.sharedText ?? outcome.why.text, 200);
   const stderr = redactUnknownWords(clean(outcome.stderr.trim(), 160));
-  return (
-    explainShellError(outcome.stderr) ??
-    `no answer from the lock's script${stderr === '' ? '' : `: ${stderr}`}`
-  );
+  const noAnswer = "no answer from the lock's script";
+  return explainShellError(outcome.stderr) ?? (stderr === '' ? noAnswer : `${noAnswer}: ${stderr}`);
 };
 
 /** Parses the output of `readLockCommand`. */
@@ -86,8 +86,10 @@ export const parsePeerLock = (outcome: Outcome): PeerLock => {
   const end = stdout.lastIndexOf(`\n${LOCK_WORD} end\n`);
   if (begin < 0 || end < begin) return { kind: 'unknown', why: whyNoAnswer(outcome) };
   const body = stdout.slice(begin, end + 1);
+  // Lines of `FIELD VALUE` come first, and then the lock file as it is.
   const follows = body.indexOf('\nrecord follows\n');
-  const fields = new Map((follows < 0 ? body : body.slice(0, follows)).split('\n').map(splitFirstWord));
+  const header = follows < 0 ? body : body.slice(0, follows);
+  const fields = new Map(header.split('\n').map(splitFirstWord));
   const cannot = fields.get('cannot');
   if (cannot !== undefined) return { kind: 'unknown', why: reasonFor(cannot) };
   const running = fields.get('running');

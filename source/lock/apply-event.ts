@@ -22,18 +22,19 @@ const expectedRecord = (state: LockState, seen: PeerLock): ExpectedRecord | null
   return seen.record.sum === null ? null : { kind: 'exact', sum: seen.record.sum };
 };
 
+/** Returns why we can't hold a peer that shows this lock; null if nothing speaks against it. */
+const findLockProblem = (state: LockState, peerLock: PeerLock): string | null => {
+  if (peerLock.kind !== 'seen') return peerLock.why;
+  if (peerLock.record.kind === 'broken') return `its lock file is broken: ${peerLock.record.why}`;
+  if (state.phase.kind === 'held' && findUnfinishedChange(state, peerLock) !== null)
+    return 'it has an unfinished change of another session';
+  return null;
+};
+
 /** Returns the update of a voter whose lock was just read. */
 const voterAfterRead = (state: LockState, voter: Voter, peerLock: PeerLock): Partial<Voter> => {
-  const problem =
-    peerLock.kind !== 'seen'
-      ? peerLock.why
-      : peerLock.record.kind === 'broken'
-        ? `its lock file is broken: ${peerLock.record.why}`
-        : state.phase.kind === 'held' && findUnfinishedChange(state, peerLock) !== null
-          ? 'it has an unfinished change of another session'
-          : null;
-  const seen = { peerLock, asking: false, problem };
-  // While taking the lock, `decide` sets `expected` for all voters at once. Only a holder decides per peer.
+  const seen = { peerLock, asking: false, problem: findLockProblem(state, peerLock) };
+  // While taking the lock, `decideLock` sets `expected` for all voters at once. Only a holder decides per peer.
   if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return seen;
   const { record } = peerLock;
   const ours = record.kind === 'record' && isOwnRecord(state, record.record);
@@ -46,7 +47,9 @@ const voterAfterRead = (state: LockState, voter: Voter, peerLock: PeerLock): Par
   };
 };
 
-/** Returns the update of a voter whose lease has ended. Without the lease, somebody else may have replaced our record. */
+/**
+ * Returns the update of a voter whose lease has ended. Without the lease, somebody else may have replaced our record.
+ */
 const leaseGone = (retryAt: Millis): Partial<Voter> => ({
   lease: { kind: 'none' },
   writtenRevision: null,
@@ -55,7 +58,7 @@ const leaseGone = (retryAt: Millis): Partial<Voter> => ({
 });
 
 /** Returns the update of a voter whose lease could not be opened or kept. `busy`: another session holds it. */
-export const leaseRefused = (problem: string, retryAt: Millis, busy = false): Partial<Voter> => ({
+export const leaseRefused = (problem: string, retryAt: Millis, { busy = false } = {}): Partial<Voter> => ({
   ...leaseGone(retryAt),
   lease: { kind: 'refused', busy },
   problem,
@@ -88,7 +91,9 @@ const voterAfterLeaseLine = (
     case 'beat':
       return { lease: leaseAfterHeartbeat(lease, line.beat) };
     case 'busy':
-      return leaseRefused('another session is active there', later, line.token !== ownLeaseToken(state));
+      return leaseRefused('another session is active there', later, {
+        busy: line.token !== ownLeaseToken(state),
+      });
     case 'cannot':
       return leaseRefused(line.why, later);
     case 'over':

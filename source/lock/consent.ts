@@ -29,14 +29,11 @@ export const collectEvidence = (peers: readonly HostAddress[], peerLocks: PeerLo
       return { peer, problem, lease: null, record: null, recordAge: null, running: null };
     }
     const { lease, record, running } = seen;
-    return {
-      peer,
-      problem: record.kind === 'broken' ? record.why : null,
-      lease,
-      record: record.kind === 'record' ? record.record : record.kind === 'absent' ? 'none' : 'broken',
-      recordAge: record.kind === 'absent' ? null : record.age,
-      running,
-    };
+    const evidence = { peer, problem: null, lease, record: 'none', recordAge: null, running } as const;
+    if (record.kind === 'absent') return evidence;
+    if (record.kind === 'broken')
+      return { ...evidence, problem: record.why, record: 'broken', recordAge: record.age };
+    return { ...evidence, record: record.record, recordAge: record.age };
   });
 
 /**
@@ -48,16 +45,16 @@ export const minorityRecordWarning = (
   evidence: readonly LockEvidence[],
 ): string | null => {
   const seen = evidence.filter((one) => one.record !== null);
-  const on = seen.filter(
-    ({ record: its }) =>
-      typeof its === 'object' &&
-      its?.id === record.id &&
-      (record.survivors === null || its.survivors !== null),
+  const holders = seen.filter(
+    ({ record: theirs }) =>
+      typeof theirs === 'object' &&
+      theirs?.id === record.id &&
+      (record.survivors === null || theirs.survivors !== null),
   );
-  const without = seen.length - on.length;
+  const without = seen.length - holders.length;
   if (without < majorityOf(evidence.length)) return null;
-  const peers = on.map(({ peer }) => peer).join(', ');
-  return `Only ${peers} ${on.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers don't.`;
+  const peers = holders.map(({ peer }) => peer).join(', ');
+  return `Only ${peers} ${holders.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers don't.`;
 };
 
 /**
@@ -98,9 +95,11 @@ export const validateTakeover = (
 /** Returns the reason why a person can't continue without the missing peers, or null if they can. */
 export const whyMajorityRequired = (decision: LockDecision): string | null => {
   if (decision.kind !== 'too-few') return 'the lock is not short of peers; there is nothing to override';
-  const [open] = decision.unknown;
-  if (open !== undefined)
-    return `${open} can't be counted as dead (${(decision.missing.get(open) ?? '').replace(/\.(?: .*)?$/s, '')}): fix that first`;
+  const [maybeAlive] = decision.unknown;
+  if (maybeAlive !== undefined) {
+    const firstSentence = (decision.missing.get(maybeAlive) ?? '').replace(/\.(?: .*)?$/s, '');
+    return `${maybeAlive} can't be counted as dead (${firstSentence}): fix that first`;
+  }
   return decision.have === 0 ? 'no peer can be locked, so there is nobody to go on with' : null;
 };
 

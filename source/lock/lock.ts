@@ -94,16 +94,18 @@ const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdat
         ? sendHeartbeat(applyEvent(state, event, now), [event.peer], now)
         : [applyEvent(state, event, now), []];
     case 'step': {
+      if (state.phase.kind !== 'held') return [state, []];
       const record = { ...state.record, step: event.step, beat: state.beat };
-      return [state.phase.kind === 'held' ? { ...state, revision: state.revision + 1, record } : state, []];
+      return [{ ...state, revision: state.revision + 1, record }, []];
     }
     case 'leave': {
       if (state.phase.kind === 'leaving') return [state, []];
       const { takeover } = state.options;
       if (event.how === 'keep' && mayHaveChanged(state.record))
-        return [startLeaving(state, { kind: 'left' }, false), []];
-      const finished = state.phase.kind === 'held' || takeover === null;
-      return [startLeaving(state, { kind: 'released', leftOn: [] }, finished), []];
+        return [startLeaving(state, { kind: 'left' }, { remove: false }), []];
+      // The records of a takeover that is given up still describe the unfinished change.
+      const remove = state.phase.kind === 'held' || takeover === null;
+      return [startLeaving(state, { kind: 'released', leftOn: [] }, { remove }), []];
     }
     default:
       return [applyEvent(state, event, now), []];
@@ -111,8 +113,8 @@ const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdat
 };
 
 /**
- * Applies an event to the lock's pure state machine, and returns the new state with the effects to run. `now` must never
- * go back, and must include the time for which the machine was suspended.
+ * Applies an event to the lock's pure state machine, and returns the new state with the effects to run.
+ * `now` must never go back, and must include the time for which the machine was suspended.
  */
 export const lockTransition = (state: LockState, event: LockEvent, now: Millis): LockUpdate => {
   if (state.phase.kind === 'over') return [state, []];

@@ -33,7 +33,10 @@ const note = z.lazy(() =>
   }),
 );
 
-/** A line of `lock.log`, the audit log that each peer keeps: who took or released the lock, and why. All text is cleaned. */
+/**
+ * A line of `lock.log`, the audit log that each peer keeps: who took or released the lock, and why.
+ * All text is cleaned.
+ */
 export type LockNote = z.infer<typeof note>;
 
 /** How a change ended, for the note of its release. */

@@ -25,8 +25,8 @@ const step = z
     /** The step number as people see it. Missing in records of older versions. */
     place: place.optional(),
     /**
-     * Whether commands may have been sent, in this step or earlier. It is written to a majority before the first command
-     * goes out.
+     * Whether commands may have been sent, in this step or earlier.
+     * It is written to a majority before the first command goes out.
      */
     sent: z.enum(['nothing', 'earlier', 'this']),
     /** Data for whoever resumes the change on another machine, up to `NOTES_LIMIT`. */
@@ -81,8 +81,11 @@ export type LockRecord = z.infer<typeof record>;
 export const stepPosition = ({ place, index, of }: LockStep): StepPosition => place ?? { index, of };
 
 /** Formats a position as `step 3 of 5` or `final check`; empty before the first step. */
-export const formatStepPosition = ({ index, of }: StepPosition): string =>
-  index === 0 ? '' : index > of ? 'final check' : `step ${index} of ${of}`;
+export const formatStepPosition = ({ index, of }: StepPosition): string => {
+  if (index === 0) return '';
+  if (index > of) return 'final check';
+  return `step ${index} of ${of}`;
+};
 
 /** Returns the peers that were missing when a person continued without a majority. */
 export const excludedPeers = ({ peers, survivors }: LockRecord): readonly HostAddress[] =>
@@ -131,7 +134,9 @@ export const parseLockRecord = (raw: string | null): ParsedRecord => {
     return {
       kind: 'broken',
       isNewer: true,
-      why: `it has format ${schema} (field schema), written by a newer weave-console. Use that one to resume or unlock it`,
+      why:
+        `it has format ${schema} (field schema), written by a newer weave-console. ` +
+        'Use that one to resume or unlock it',
     };
   if (schema !== 1 && schema !== RECORD_SCHEMA) return broken('it is not a record of weave-console');
   const read = (schema === 1 ? format1 : record).safeParse(value);

@@ -84,7 +84,8 @@ export type LockRefusal =
   | { readonly kind: 'raced'; readonly peer: HostAddress };
 
 /**
- * How an attempt to take and hold the lock ended. `leftOn`: peers that didn't answer, so they may still have our record.
+ * How an attempt to take and hold the lock ended.
+ * `leftOn`: peers that didn't answer, so they may still have our record.
  */
 export type LockResult =
   | { readonly kind: 'refused'; readonly why: LockRefusal; readonly leftOn: readonly HostAddress[] }
@@ -150,8 +151,8 @@ export type LockEvent =
   | { readonly kind: 'leave'; readonly how: 'release' | 'keep' };
 
 /**
- * An I/O action that the state machine asks for. Its result comes back as one event; a lease channel sends many, also in
- * answer to `beat` and `close`.
+ * An I/O action that the state machine asks for.
+ * Its result comes back as one event; a lease channel sends many, also in answer to `beat` and `close`.
  */
 export type LockEffect =
   | { readonly kind: 'ask'; readonly peer: HostAddress }
@@ -168,7 +169,7 @@ export type LockEffect =
   | { readonly kind: 'remove'; readonly peer: HostAddress };
 
 /** The next state of the lock, and the effects to run. */
-export type LockUpdate = readonly [LockState, readonly LockEffect[]];
+export type LockUpdate = readonly [state: LockState, effects: readonly LockEffect[]];
 
 /** Updates one voter. Unknown peers are ignored. */
 export const withVoter = (state: LockState, peer: HostAddress, change: Partial<Voter>): LockState => {
@@ -197,12 +198,14 @@ export const forEachPeer = (
   return next;
 };
 
-/** Returns the addresses of all voters, sorted. All sessions use the same order, so they race for the same first peer. */
+/**
+ * Returns the addresses of all voters, sorted. All sessions use the same order, so they race for the same first peer.
+ */
 export const voterAddresses = (state: LockState): HostAddress[] => [...state.voters.keys()].sort();
 
 /** Returns the sorted addresses of the voters that match a predicate. */
-export const filterVoters = (state: LockState, is: (voter: Voter) => unknown): HostAddress[] =>
-  [...state.voters].flatMap(([peer, voter]) => (is(voter) ? peer : [])).sort();
+export const filterVoters = (state: LockState, matches: (voter: Voter) => unknown): HostAddress[] =>
+  [...state.voters].flatMap(([peer, voter]) => (matches(voter) ? peer : [])).sort();
 
 /** Returns the lease token of our own session. */
 export const ownLeaseToken = (state: LockState): string => leaseToken(state.record);
@@ -233,8 +236,11 @@ export const foreignHolder = (state: LockState, voter: Voter): LockRecord | null
 };
 
 /** Returns the last known lock of each voter that has answered. */
-export const lastPeerLocks = (asked: LockState['voters']): PeerLocks =>
-  new Map([...asked].flatMap(([peer, { peerLock }]) => (peerLock === null ? [] : [[peer, peerLock]])));
+export const lastPeerLocks = (voters: LockState['voters']): PeerLocks => {
+  const locks = new Map<HostAddress, PeerLock>();
+  for (const [peer, { peerLock }] of voters) if (peerLock !== null) locks.set(peer, peerLock);
+  return locks;
+};
 
 /** Starts to read the lock of a peer. */
 export const askPeer = (state: LockState, peer: HostAddress): LockUpdate => [
@@ -259,10 +265,14 @@ export const writeRecord = (state: LockState, peer: HostAddress, expected: Expec
 };
 
 /**
- * Enters the `leaving` phase. With `remove`, our records are removed before the leases end, so that nobody mistakes them
- * for an unfinished change.
+ * Enters the `leaving` phase.
+ * With `remove`, our records are removed before the leases end, so that nobody mistakes them for an unfinished change.
  */
-export const startLeaving = (state: LockState, result: LockResult, remove: boolean): LockState => ({
+export const startLeaving = (
+  state: LockState,
+  result: LockResult,
+  { remove }: { readonly remove: boolean },
+): LockState => ({
   ...state,
   phase: { kind: 'leaving', result, remove, asked: false },
 });

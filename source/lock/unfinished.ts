@@ -5,15 +5,16 @@ import { isOwnRecord, type LockState } from './state.ts';
 import { isConsented, isObsolete, type PeerLocks } from './votes.ts';
 
 /** Returns the last known lock of each peer, with our own record where we wrote it since. */
-const currentPeerLocks = ({ voters, record }: LockState): PeerLocks =>
-  new Map(
-    [...voters].flatMap(([peer, { peerLock, writtenRevision }]): [HostAddress, PeerLock][] => {
-      if (peerLock === null) return [];
-      return writtenRevision !== null && peerLock.kind === 'seen'
-        ? [[peer, { ...peerLock, record: { kind: 'record', record, sum: null, age: null } }]]
-        : [[peer, peerLock]];
-    }),
-  );
+const currentPeerLocks = ({ voters, record }: LockState): PeerLocks => {
+  const ownRecord = { kind: 'record', record, sum: null, age: null } as const;
+  const locks = new Map<HostAddress, PeerLock>();
+  for (const [peer, { peerLock, writtenRevision }] of voters) {
+    if (peerLock === null) continue;
+    const hasOurRecord = writtenRevision !== null && peerLock.kind === 'seen';
+    locks.set(peer, hasOurRecord ? { ...peerLock, record: ownRecord } : peerLock);
+  }
+  return locks;
+};
 
 /**
  * Returns the record of another session's unfinished change on this peer if nobody consented to take it over,
@@ -41,7 +42,9 @@ export const describeUnfinished = (state: LockState): string | null => {
     if (found === null) continue;
     const { procedure, target, step, who } = found;
     const place = step === null ? '' : formatStepPosition(stepPosition(step));
-    const work = `${procedure}${target === null ? '' : ` of ${target}`}${place === '' ? '' : `, ${place}`}`;
+    let work = procedure;
+    if (target !== null) work += ` of ${target}`;
+    if (place !== '') work += `, ${place}`;
     return `${peer} came back with an unfinished change of ${who} (${work})`;
   }
   return null;

@@ -31,7 +31,10 @@ type VoterState =
   | { readonly kind: 'broken'; readonly why: string }
   | { readonly kind: 'unknown' | 'unreachable'; readonly why: string };
 
-/** The figures for a refused lock: the cluster has `count` peers now, `have` of them can be locked, and a majority is `need`. */
+/**
+ * The figures for a refused lock: the cluster has `count` peers now, `have` of them can be locked, and a majority
+ * is `need`.
+ */
 type MemberCount = Readonly<Record<'have' | 'need' | 'count', number>>;
 
 /** Whether we may take the lock. All answers but `take` are shown to a person. */
@@ -65,20 +68,20 @@ const isDeniedByMajority = (
   members: readonly HostAddress[],
   speaksAgainst: (other: LockRecord) => boolean,
 ): boolean => {
-  const base = record.survivors ?? members;
-  const denying = base.filter((peer) => {
+  const electorate = record.survivors ?? members;
+  const denying = electorate.filter((peer) => {
     const seen = peerLocks.get(peer);
     if (seen?.kind !== 'seen' || seen.record.kind === 'broken') return false;
     return seen.record.kind === 'absent' || speaksAgainst(seen.record.record);
   });
-  return denying.length >= majorityOf(base.length);
+  return denying.length >= majorityOf(electorate.length);
 };
 
 /**
  * Whether a lock record can be ignored because its change ended or changed nothing. That is proven if a majority has no
  * record of this change that says that a command was `sent`: a session writes that to a majority before its first
- * command. The majority is of the current `members`, not of the record's `peers`, which one bad peer could invent. For a
- * session that ran without a majority, it is of the record's `survivors`.
+ * command. The majority is of the current `members`, not of the record's `peers`, which one bad peer could invent.
+ * For a session that ran without a majority, it is of the record's `survivors`.
  */
 export const isObsolete = (
   record: LockRecord,
@@ -127,18 +130,18 @@ export const requiredVoterCount = (
 
 /**
  * Whether these peers are enough to hold the lock: at least `need`, and a majority of the current members unless a
- * person waived that. Without the second rule, two consoles that each add a host to a cluster split 2:2 would both get 3
- * of 5.
+ * person waived that.
+ * Without the second rule, two consoles that each add a host to a cluster split 2:2 would both get 3 of 5.
  */
 export const areEnoughVoters = (
   held: readonly HostAddress[],
   need: number,
   { members, survivors }: Pick<DecisionOptions, 'members' | 'survivors'>,
-): boolean =>
-  held.length >= need &&
-  (survivors !== null ||
-    members.length === 0 ||
-    held.filter((peer) => members.includes(peer)).length >= majorityOf(members.length));
+): boolean => {
+  if (held.length < need) return false;
+  if (survivors !== null || members.length === 0) return true;
+  return held.filter((peer) => members.includes(peer)).length >= majorityOf(members.length);
+};
 
 /** Returns the figures of a `too-few` decision, if only the peers `held` can be locked. */
 export const countShortage = (
@@ -167,8 +170,8 @@ const workKey = ({ id, procedure, target, newHosts, step, peers, survivors }: Lo
   JSON.stringify([id, procedure, target, newHosts, step, peers, survivors]);
 
 /**
- * Whether a majority has other work than this record, and none that is newer. Then no command was sent by it: its console died
- * while it wrote it, or a bad peer made it up.
+ * Whether a majority has other work than this record, and none that is newer.
+ * Then no command was sent by it: its console died while it wrote it, or a bad peer made it up.
  */
 const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly HostAddress[]): boolean => {
   const work = workKey(record);
@@ -176,7 +179,7 @@ const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly 
     record,
     peerLocks,
     members,
-    (at) => newerFirst(record, at) <= 0 && workKey(at) !== work,
+    (other) => newerFirst(record, other) <= 0 && workKey(other) !== work,
   );
 };
 
@@ -192,9 +195,9 @@ export type DecisionOptions = {
 };
 
 /**
- * Returns `too-soon` if a takeover must wait, otherwise null. A peer may free a lease before the holder notices, and the
- * holder continues until its own deadline. So a takeover waits until the last heartbeat is older than the lease timeout,
- * by each peer's own clock.
+ * Returns `too-soon` if a takeover must wait, otherwise null.
+ * A peer may free a lease before the holder notices, and the holder continues until its own deadline.
+ * So a takeover waits until the last heartbeat is older than the lease timeout, by each peer's own clock.
  */
 const checkTakeoverDelay = (
   peerLocks: PeerLocks,
@@ -212,6 +215,32 @@ const checkTakeoverDelay = (
   return longest !== undefined && longest.wait > 0 ? { kind: 'too-soon', ...longest } : null;
 };
 
+type Vote = VoterState & { readonly peer: HostAddress };
+
+const peersThatAre = (kind: VoterState['kind'], votes: readonly Vote[]): HostAddress[] =>
+  votes.filter((vote) => vote.kind === kind).map(({ peer }) => peer);
+
+/** Decides whether the free peers are enough to take the lock. */
+const countVotes = (votes: readonly Vote[], consent: DecisionOptions): LockDecision => {
+  const from = new Map<HostAddress, ExpectedRecord>();
+  const missing = new Map<HostAddress, string>();
+  for (const vote of votes) {
+    if (vote.kind === 'free') from.set(vote.peer, vote.expected);
+    else if ('why' in vote) missing.set(vote.peer, vote.why);
+  }
+  const free = [...from.keys()];
+  const unknown = peersThatAre('unknown', votes);
+  const waivesMajority = consent.survivors !== null;
+
+  const peers = votes.map(({ peer }) => peer);
+  const required = requiredVoterCount(peers, consent.survivors);
+  // A peer that answers is alive, even if a person declared it dead. So lock all that can be locked.
+  const need = waivesMajority ? Math.max(required, free.length) : required;
+  const mayIgnoreLivePeer = waivesMajority && unknown.length > 0;
+  if (areEnoughVoters(free, need, consent) && !mayIgnoreLivePeer) return { kind: 'take', from, need };
+  return { kind: 'too-few', ...countShortage(free, need, consent), missing, unknown };
+};
+
 /**
  * Decides from the peers' answers whether we may take the lock. Of several obstacles it returns the most important: a
  * live holder, a later release, an unfinished change, a broken record, a takeover that is too soon, too few peers.
@@ -221,40 +250,29 @@ export const decideLock = (
   peerLocks: PeerLocks,
   consent: DecisionOptions,
 ): LockDecision => {
-  const states = peers.map((peer) => [peer, classifyVoter(peer, peerLocks, consent)] as const);
-  const where = (kind: VoterState['kind']) =>
-    states.filter(([, one]) => one.kind === kind).map(([peer]) => peer);
-  const held = where('held');
+  const votes = peers.map((peer): Vote => ({ ...classifyVoter(peer, peerLocks, consent), peer }));
+
+  const held = peersThatAre('held', votes);
   if (held.length > 0) {
-    const by = newest(states.flatMap(([, one]) => (one.kind === 'held' && one.by !== null ? [one.by] : [])));
-    return { kind: 'held', by: by ?? null, peers: held };
+    const holders = votes.filter((vote) => vote.kind === 'held').flatMap(({ by }) => by ?? []);
+    return { kind: 'held', by: newest(holders) ?? null, peers: held };
   }
+
   const newer = peers.filter((peer) => {
     const seen = peerLocks.get(peer);
     return seen?.kind === 'seen' && seen.record.kind === 'broken' && seen.record.isNewer;
   });
   if (newer.length > 0) return { kind: 'broken', peers: newer, isNewer: true };
-  const records = states.flatMap(([, one]) => (one.kind === 'left-behind' ? [one.record] : []));
-  const left =
-    records.toSorted(newerFirst).find((one) => !isOutvoted(one, peerLocks, consent.members)) ??
-    newest(records);
-  if (left !== undefined) return { kind: 'left-behind', record: left, peers: where('left-behind') };
-  const broken = where('broken');
+
+  const records = votes.filter((vote) => vote.kind === 'left-behind').map(({ record }) => record);
+  const credible = records
+    .toSorted(newerFirst)
+    .find((record) => !isOutvoted(record, peerLocks, consent.members));
+  const unfinished = credible ?? newest(records);
+  if (unfinished !== undefined)
+    return { kind: 'left-behind', record: unfinished, peers: peersThatAre('left-behind', votes) };
+
+  const broken = peersThatAre('broken', votes);
   if (broken.length > 0) return { kind: 'broken', peers: broken };
-  const soon = checkTakeoverDelay(peerLocks, consent);
-  if (soon !== null) return soon;
-  const from = new Map(states.flatMap(([peer, one]) => (one.kind === 'free' ? [[peer, one.expected]] : [])));
-  // A peer that answers is alive, even if a person declared it dead. So lock all that can be locked.
-  const need = Math.max(
-    requiredVoterCount(peers, consent.survivors),
-    consent.survivors === null ? 0 : from.size,
-  );
-  const unknown = where('unknown');
-  if (
-    areEnoughVoters([...from.keys()], need, consent) &&
-    (consent.survivors === null || unknown.length === 0)
-  )
-    return { kind: 'take', from, need };
-  const missing = new Map(states.flatMap(([peer, one]) => ('why' in one ? [[peer, one.why]] : [])));
-  return { kind: 'too-few', ...countShortage([...from.keys()], need, consent), missing, unknown };
+  return checkTakeoverDelay(peerLocks, consent) ?? countVotes(votes, consent);
 };

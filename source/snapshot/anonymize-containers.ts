@@ -3,6 +3,7 @@ import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { NOT_TESTED } from '../cluster/traffic/traffic-test.ts';
 import { rangesOverlap } from '../host/address.ts';
 
+/** A function that returns the pseudonym of a word. */
 type Alias = (word: string) => string;
 
 /** The chains of iptables, Docker and weave, which say nothing about a site. */
@@ -13,23 +14,25 @@ const STATE_WORD =
   /^(?:proxy|attach|plugin|ok|no|always|unless-stopped|on-failure|running|starting|created|stopped|stale-socket|no-network|no-data|(?:down|off-bridge):vethw\w{1,10})$/;
 
 /**
- * Returns a function that anonymises a line of the probe about containers or the firewall, and returns null for any other
- * field. Addresses stay if they are in one of weave's `ranges`, so that their owner can still be found.
+ * Returns a function that anonymises a line of the probe about containers or the firewall, and returns null for any
+ * other field. Addresses stay if they are in one of weave's `ranges`, so that their owner can still be found.
  */
 export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[]) => {
   const numberOf = createNumbering();
   const id: Alias = (word) => `c${numberOf(word.slice(0, 12)).toString(16).padStart(11, '0')}`;
   const state: Alias = (word) => (STATE_WORD.test(word) ? word : '?');
-  const each =
+  const forEachInList =
     (replace: Alias): Alias =>
     (list) =>
       list === '-' || list === '?' ? list : list.split(',').map(replace).join(',');
-  const addresses = each((word) =>
+  // The prefix length of an address stays, and so does weave's domain in a name.
+  const addresses = forEachInList((word) =>
     ranges.some((range) => rangesOverlap(word.replace(/\/\d{1,2}$/, ''), range))
       ? word
       : word.replace(/^.*?(?=(?:\/\d{1,2})?$)/s, alias),
   );
-  const dnsNames = each((word) => word.replace(/^.*?(?=(?:\.weave\.local)?$)/s, alias));
+  const dnsNames = forEachInList((word) => word.replace(/^.*?(?=(?:\.weave\.local)?$)/s, alias));
+  /** Anonymises each word by the replacer at its position. Further words are dropped. */
   const columns = (words: readonly string[], replacers: readonly Alias[]): string =>
     replacers.flatMap((replace, at) => (words[at] === undefined ? [] : replace(words[at]))).join(' ');
 
@@ -80,7 +83,9 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
 
 const NAMELESS_REASONS = [null, ...Object.values(NOT_TESTED)];
 
-/** Replaces the hosts of a traffic test with their pseudonyms, and drops its rules and the reasons that may name a host. */
+/**
+ * Replaces the hosts of a traffic test with their pseudonyms, and drops its rules and the reasons that may name a host.
+ */
 export const anonymizeTraffic = (alias: Alias, test: TrafficTest): TrafficTest => ({
   ...test,
   hosts: test.hosts.map(({ id, notTested, search: _, ...host }) => ({

@@ -11,30 +11,47 @@ import { restorePoll, restoreReading, rewriteFacts } from './answers.ts';
 import { configuredRanges, keepScriptDefaults, withoutFalseDifferences } from './comparable-launch.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 
-/** The fields of the probe that identify nobody, and are kept as they are. A field that this file doesn't know is dropped. */
+/**
+ * The fields of the probe that identify nobody, and are kept as they are.
+ * A field that this file doesn't know is dropped.
+ */
 const NAMELESS = new Set(
-  `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman container container-absent container-debug
-  left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
-  running-password-digest systemd reclaimed-known tool timed-out clock-ms clock-s
-  bridge router-link conntrack containers-known unlisted-containers firewall-drops-test bridge-kind vxlan-down firewall-digest firewall-ufw
-  firewall-firewalld firewall-other`.split(/\s+/),
+  `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman
+  container container-absent container-debug left-container left-volume left-bridge routes-known script-version
+  file-flaw environment-secret password-digest running-password-digest systemd reclaimed-known tool timed-out
+  clock-ms clock-s bridge router-link conntrack containers-known unlisted-containers firewall-drops-test bridge-kind
+  vxlan-down firewall-digest firewall-ufw firewall-firewalld firewall-other`.split(/\s+/),
 );
-/** The words that are kept in events. All others are dropped, since events may name hosts that are gone, and quote people. */
+/**
+ * The words that are kept in events.
+ * All others are dropped, since events may name hosts that are gone, and quote people.
+ */
 const EVENT_WORDS = new Set(
-  `a add addresses again all and answer are back by as check config configure confirm conflict connect dead degraded
-  differs disable disconnect mark removed that
-  done down failed final finished forget from is its link linked links lock lost more needed no not of ok on passed paused
-  peer peers pre-check prime quorum ready reclaim remove reset responding restart result resumed skipped solved split ssh
-  start started stop stopped sync the to unknown update upgrade was weave with
-  address containers dns name names their traffic
-  after booted code could crash cut ended exit failures force-unlocked in killed known power reachable recorded restarted
-  running signal unreachable`.split(/\s+/),
+  `a add addresses again all and answer are back by as check config configure confirm conflict connect dead
+  degraded differs disable disconnect mark removed that done down failed final finished forget from is its
+  link linked links lock lost more needed no not of ok on passed paused peer peers pre-check prime quorum
+  ready reclaim remove reset responding restart result resumed skipped solved split ssh start started stop
+  stopped sync the to unknown update upgrade was weave with address containers dns name names their
+  traffic after booted code could crash cut ended exit failures force-unlocked in killed known power
+  reachable recorded restarted running signal unreachable`.split(/\s+/),
 );
 const PEER_NAME = /(?:[0-9a-f]{2}:){5}[0-9a-f]{2}/;
 const IS_PEER_NAME = new RegExp(`^${PEER_NAME.source}$`);
-/** In the Info of a connection: a peer name, its nickname, an address that starts no range, a name that was looked up. */
+/** Matches what identifies a host in the Info of a connection. */
 const NAMED_IN_INFO = new RegExp(
-  String.raw`${PEER_NAME.source}|(?<=:[0-9a-f]{2}\()[^)]*|\b\d+(?:\.\d+){3}\b(?!/)|\[[^\]\s]+\](?=:\d)|(?<=lookup )[^\s:]+`,
+  [
+    PEER_NAME,
+    // The nickname behind a peer name.
+    /(?<=:[0-9a-f]{2}\()[^)]*/,
+    // An IPv4 address that starts no range.
+    /\b\d+(?:\.\d+){3}\b(?!\/)/,
+    // An IPv6 address before its port.
+    /\[[^\]\s]+\](?=:\d)/,
+    // A name that was looked up.
+    /(?<=lookup )[^\s:]+/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
   'g',
 );
 
@@ -106,7 +123,10 @@ const anonymizeAssignment = (
   const [, name, , value = ''] = /^((?:export )?\w+)\s*=\s*(["']?)(.*?)\2\s*$/.exec(line) ?? [];
   if (name === undefined) return null;
   if (ranges.includes(value)) return `${name}="${value}"`;
-  return `${name}="${holders.includes(name) ? anonymizeArguments(alias, value) : aliasUnlessPlain(alias, value)}"`;
+  const anonymous = holders.includes(name)
+    ? anonymizeArguments(alias, value)
+    : aliasUnlessPlain(alias, value);
+  return `${name}="${anonymous}"`;
 };
 
 /** Anonymises `LINE KEY=VALUE` of a unit. Options and the names of variables stay. */
@@ -191,6 +211,54 @@ const anonymizeLockRecord = (alias: Alias, raw: string | null): string | null =>
   });
 };
 
+/** Anonymises the stored answers of a host, whose address is a pseudonym already. */
+const anonymizeHost = (
+  host: SnapshotHost,
+  alias: Alias,
+  ranges: readonly string[],
+  anonymizeContainers: ReturnType<typeof createContainerAnonymizer>,
+): SnapshotHost => {
+  const { address, report, facts, lock } = host;
+  const withoutText = ({ help: _, ...why }: ConnectionProblem) => ({
+    problem: { ...why, text: `${address}: no answer from ${why.layer} (${why.kind}).` },
+  });
+
+  const anonymousReport = (): SnapshotHost['report'] => {
+    if ('problem' in report) return withoutText(report.problem);
+    if ('json' in report) return { ...report, json: anonymizeReport(alias, report.json) };
+    return { ...report, garbled: 'the answer is not a report' };
+  };
+
+  const anonymousFacts = (): SnapshotHost['facts'] => {
+    if ('problem' in facts) return withoutText(facts.problem);
+    const holders = ['PEERS'];
+    const keptRanges = [...ranges];
+    const reading = restoreReading(host);
+    if (reading.kind === 'facts') {
+      holders.push(...analyzeStartup(reading.facts).holders);
+      keptRanges.push(...configuredRanges(reading.facts));
+    }
+    const anonymizeFact = createFactAnonymizer(
+      keepScriptDefaults(alias),
+      keptRanges,
+      holders,
+      anonymizeContainers,
+    );
+    return {
+      ...facts,
+      lines: withoutFalseDifferences(facts.lines, rewriteFacts(facts.lines, anonymizeFact)),
+    };
+  };
+
+  const anonymousLock = (): SnapshotHost['lock'] => {
+    if ('problem' in lock) return withoutText(lock.problem);
+    const lines = lock.lines.filter((line) => !line.startsWith('file '));
+    return { lines, record: anonymizeLockRecord(alias, lock.record) };
+  };
+
+  return { address, settings: {}, report: anonymousReport(), facts: anonymousFacts(), lock: anonymousLock() };
+};
+
 /**
  * Replaces the names and addresses in a snapshot with stable pseudonyms, and drops free text. Weave's own address range
  * stays, because the shares are computed from it.
@@ -203,40 +271,7 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
   const containers = createContainerAnonymizer(alias, ranges);
   // Numbered first, so that hosts keep their order.
   const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));
-  const hosts = renamed.map((host): SnapshotHost => {
-    const { address, report, facts, lock } = host;
-    const reading = restoreReading(host);
-    const holders = ['PEERS', ...(reading.kind === 'facts' ? analyzeStartup(reading.facts).holders : [])];
-    const kept = [...ranges, ...(reading.kind === 'facts' ? configuredRanges(reading.facts) : [])];
-    const withoutText = ({ help: _, ...why }: ConnectionProblem) => ({
-      problem: { ...why, text: `${address}: no answer from ${why.layer} (${why.kind}).` },
-    });
-    const anonymizeFact = createFactAnonymizer(keepScriptDefaults(alias), kept, holders, containers);
-    return {
-      address,
-      settings: {},
-      report:
-        'problem' in report
-          ? withoutText(report.problem)
-          : 'json' in report
-            ? { ...report, json: anonymizeReport(alias, report.json) }
-            : { ...report, garbled: 'the answer is not a report' },
-      facts:
-        'problem' in facts
-          ? withoutText(facts.problem)
-          : {
-              ...facts,
-              lines: withoutFalseDifferences(facts.lines, rewriteFacts(facts.lines, anonymizeFact)),
-            },
-      lock:
-        'problem' in lock
-          ? withoutText(lock.problem)
-          : {
-              lines: lock.lines.filter((line) => !line.startsWith('file ')),
-              record: anonymizeLockRecord(alias, lock.record),
-            },
-    };
-  });
+  const hosts = renamed.map((host) => anonymizeHost(host, alias, ranges, containers));
   const anonymizeWord = (word: string) => {
     if (named.has(word)) return alias(word);
     return EVENT_WORDS.has(word.toLowerCase()) || /^(?:\d{1,3}|\|)$/.test(word) ? word : '…';
@@ -245,6 +280,7 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
     ...event,
     text: event.text.replace(/[^\s(),]*[^\s(),.:;]/g, anonymizeWord).replace(/…(?: …)+/g, '…'),
   }));
-  const traffic = snapshot.traffic && anonymizeTraffic(alias, snapshot.traffic);
-  return { ...snapshot, cluster: 'anonymous', events, ...(traffic && { traffic }), hosts };
+  const anonymous = { ...snapshot, cluster: 'anonymous', events, hosts };
+  if (snapshot.traffic) anonymous.traffic = anonymizeTraffic(alias, snapshot.traffic);
+  return anonymous;
 };

@@ -71,8 +71,8 @@ export const restoreLockOutcome = ({ lock }: SnapshotHost): Outcome => {
 };
 
 /**
- * Rewrites the text of each `= FIELD TEXT` and `! FIELD REASON` line in the probe's output. A line is dropped if `rewrite`
- * returns null, or if it has neither form.
+ * Rewrites the text of each `= FIELD TEXT` and `! FIELD REASON` line in the probe's output.
+ * A line is dropped if `rewrite` returns null, or if it has neither form.
  */
 export const rewriteFacts = (
   lines: readonly string[],

@@ -2,8 +2,8 @@ import { displayPath, findWeaveCalls } from '../host/files/unit-directives.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { type Argument, analyzeStartup } from '../host/startup/startup.ts';
 
-// Generates the unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so they have
-// only plain words and serial numbers. All environment files of the host are merged into one.
+// Generates the unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so
+// they have only plain words and serial numbers. All environment files of the host are merged into one.
 
 /** Whether a word from a host is safe to write into the files of a simulated host. */
 export const isSafeWord = (word: string | null | undefined): word is string =>
@@ -17,7 +17,9 @@ export const withoutPort = (entry: string): string => entry.replace(/^([^:]+):\d
 export const safeEntries = (entries: readonly string[]): readonly string[] =>
   entries.map(withoutPort).filter(isSafeWord);
 
-/** Matches the variables that are copied as they are. Any other, such as PATH, could steer a program of this machine. */
+/**
+ * Matches the variables that are copied as they are. Any other, such as PATH, could steer a program of this machine.
+ */
 const HARMLESS =
   /^(?:WEAVE_(?:MTU|NO_[A-Z_]+|DEBUG)|CHECKPOINT_DISABLE|CONN_LIMIT|DOCKER_API_VERSION)=[\w.]*$/;
 
@@ -76,7 +78,9 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
     }
     if (holders.includes(name)) return [];
     if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
-    return `${name === 'WEAVE_PASSWORD' ? '' : 'COPY_OF_'}${name}=${value && serial(digest ?? value)}\n`;
+    const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
+    const standIn = value === '' ? '' : serial(digest ?? value);
+    return `${copiedName}=${standIn}\n`;
   });
   return lines.join('');
 };
@@ -85,33 +89,30 @@ const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Su
   const { options, list, peers, mode, stops, resets, password, directives } = analyzeStartup(facts);
   const restart = facts.unit.known && isSafeWord(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
   const inUnit = options.filter(({ holder }) => !holder || list.kind !== 'file');
-  const words = [
-    ...optionWords(inUnit, serial(password?.digest ?? '')),
-    ...(facts.start.isRangeGiven ? [`--ipalloc-range ${range}`] : []),
-    ...(list.kind === 'file' ? [`$${listVariable(facts)}`] : safeEntries(peers ?? [])),
-  ];
+  const words = [...optionWords(inUnit, serial(password?.digest ?? ''))];
+  if (facts.start.isRangeGiven) words.push(`--ipalloc-range ${range}`);
+  if (list.kind === 'file') words.push(`$${listVariable(facts)}`);
+  else words.push(...safeEntries(peers ?? []));
   const launch = `${SCRIPT} launch ${words.join(' ')}`;
   const exposed = findWeaveCalls(directives, 'expose').flatMap((call) =>
     call.words.map(({ text }) => text).filter(isCidrRange),
   );
-  return [
-    '[Unit]',
-    `Description=Weave Network${variant === 1 ? '' : ` (variant ${variant})`}`,
-    '[Service]',
-    ...(mode === 'remains' ? ['Type=oneshot', 'RemainAfterExit=yes'] : []),
-    `EnvironmentFile=-${path}`,
-    ...(resets ? [`ExecStartPre=${SCRIPT} reset --force`] : []),
-    // A simulated host runs no script. This list is as little understood as the real one.
-    ...(list.kind === 'unclear'
-      ? [`ExecStartPre=/bin/sh -c '${launch} $(true)'`]
-      : [`ExecStart${mode === 'attached' ? 'Pre' : ''}=${launch}`]),
-    ...(mode === 'attached' || list.kind === 'unclear' ? ['ExecStart=/usr/bin/docker attach weave'] : []),
-    ...exposed.map((address) => `ExecStartPost=${SCRIPT} expose ${address}`),
-    ...(stops ? [`ExecStop=${SCRIPT} stop`] : []),
-    ...(restart === 'no' ? [] : [`Restart=${restart}`]),
-    '[Install]',
-    'WantedBy=multi-user.target\n',
-  ].join('\n');
+  const description = variant === 1 ? 'Weave Network' : `Weave Network (variant ${variant})`;
+  const attach = 'ExecStart=/usr/bin/docker attach weave';
+
+  const lines = ['[Unit]', `Description=${description}`, '[Service]'];
+  if (mode === 'remains') lines.push('Type=oneshot', 'RemainAfterExit=yes');
+  lines.push(`EnvironmentFile=-${path}`);
+  if (resets) lines.push(`ExecStartPre=${SCRIPT} reset --force`);
+  // A simulated host runs no script. This list is as little understood as the real one.
+  if (list.kind === 'unclear') lines.push(`ExecStartPre=/bin/sh -c '${launch} $(true)'`, attach);
+  else if (mode === 'attached') lines.push(`ExecStartPre=${launch}`, attach);
+  else lines.push(`ExecStart=${launch}`);
+  for (const address of exposed) lines.push(`ExecStartPost=${SCRIPT} expose ${address}`);
+  if (stops) lines.push(`ExecStop=${SCRIPT} stop`);
+  if (restart !== 'no') lines.push(`Restart=${restart}`);
+  lines.push('[Install]', 'WantedBy=multi-user.target\n');
+  return lines.join('\n');
 };
 
 /** Generates a unit and an environment file with which a simulated host starts weave as the real host does. */

@@ -15,19 +15,20 @@ export type ContainerBlueprint = Pick<
   readonly dnsNames: readonly string[];
 };
 
-/** Describes the bridge, the firewall and the connection tracking of a host. What the host didn't tell, as in an older snapshot, works in the copy. */
+/**
+ * Describes the bridge, the firewall and the connection tracking of a host.
+ * What the host didn't tell, as in an older snapshot, works in the copy.
+ */
 export const pathBlueprint = (facts: HostFacts | null) => {
   const path = facts?.path;
+  const containers = facts?.containers?.known ? facts.containers.value : undefined;
   return {
     bridge: path?.bridge.known ? path.bridge.value.state : 'up',
     mtu: path ? bridgeMtu(path) : null,
     routerLinkFaults: path?.routerLinkFaults ?? [],
     firewall: path?.firewall?.known ? path.firewall.value : ({ kind: 'accepts' } as const),
     runsFirewalld: path?.unjudgedFilters.some(({ kind }) => kind === 'firewalld') ?? false,
-    foreignNames:
-      (facts?.containers?.known &&
-        facts.containers.value.foreignNames?.filter(({ name }) => isSafeWord(name))) ||
-      [],
+    foreignNames: containers?.foreignNames?.filter(({ name }) => isSafeWord(name)) ?? [],
     conntrack: path?.conntrack ?? null,
   } as const;
 };

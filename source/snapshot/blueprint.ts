@@ -21,8 +21,8 @@ import {
 import { type ContainerBlueprint, containerBlueprints, pathBlueprint } from './blueprint-traffic.ts';
 
 /**
- * The description from which one host is simulated in a rehearsal. Scripts on this machine read the files made from it, so
- * those files have only shell-safe words, and serial numbers in place of other values.
+ * The description from which one host is simulated in a rehearsal. Scripts on this machine read the files made from
+ * it, so those files have only shell-safe words, and serial numbers in place of other values.
  */
 export type HostBlueprint = {
   /** The address of the real host in the config. */
@@ -77,7 +77,10 @@ const tombstoneLine = ({ name, address, nickname, at, run, executor, begun }: To
 const hasFault = ({ report }: Host, ...faults: readonly (ConnectionFault | null)[]): boolean =>
   report?.connections.some(({ fault }) => faults.includes(fault)) ?? false;
 
-/** Whether a link is missing because of the network. Peers that refuse each other do so in the simulation by themselves. */
+/**
+ * Whether a link is missing because of the network.
+ * Peers that refuse each other do so in the simulation by themselves.
+ */
 const lacksLink = (from: Host, to: Host): boolean =>
   from.report?.connections.every(({ peer }) => peer?.name !== to.report?.name) === true &&
   !hasFault(from, 'seeded-apart', 'range-mismatch', 'name-collision', 'password', 'ring-conflict');
@@ -89,107 +92,169 @@ const simulatedState = ({ report, facts, unit }: Host, peer?: PeerView): HostBlu
   return unit?.active === 'failed' ? 'failed' : 'stopped';
 };
 
-/**
- * Describes each host of a view for the simulation. What a host didn't report is taken from the most typical peer. `spares`
- * are the addresses of further hosts, which get no weave.
- */
-export const createBlueprint = (view: ClusterView, spares: readonly string[]): Blueprint => {
+/** Returns the IPv4 address of each name in PEERS, as the hosts resolve it. */
+const resolvedNames = (hosts: readonly Host[]): ReadonlyMap<string, string> => {
+  const resolved = new Map<string, string>();
+  for (const [entry, ip] of hosts.flatMap(({ facts }) => Object.entries(facts?.file.resolved ?? {}))) {
+    // Debian resolves a host's own name to 127.0.1.1.
+    if (isIpv4(ip) && !ip.startsWith('127.0.')) resolved.set(withoutPort(entry), ip);
+  }
+  return resolved;
+};
+
+/** Collects what the blueprints of all hosts share. */
+const surveyCluster = (view: ClusterView) => {
   const numberOf = createNumbering();
   const serial = (value: string) => `value-${numberOf(value)}`;
   const variantOf = createNumbering();
   const hosts = allHosts(view).map(currentHost);
-  const usual = view.peers
+  const typicalPeer = view.peers
     .toSorted((a, b) => a.drift.length - b.drift.length)
     .map(({ host }) => currentHost(host))
     .find(({ facts }) => facts !== null);
-  variantOf(usual?.unit?.digest ?? '');
-  const { environmentPath } = usual?.facts
-    ? startupBlueprint(usual.facts, { serial, range: '', variant: 1 })
+  // The unit of the typical peer is variant 1.
+  variantOf(typicalPeer?.unit?.digest ?? '');
+  const { environmentPath } = typicalPeer?.facts
+    ? startupBlueprint(typicalPeer.facts, { serial, range: '', variant: 1 })
     : noStartup;
-  /** A new host gets its file where the peers have theirs. */
-  const spare = { environmentPath };
-  const resolved = new Map(
-    hosts.flatMap(({ facts }) =>
-      Object.entries(facts?.file.resolved ?? {})
-        // Debian resolves a host's own name to 127.0.1.1.
-        .filter(([, ip]) => isIpv4(ip) && !ip.startsWith('127.0.'))
-        .map(([entry, ip]) => [withoutPort(entry), ip] as const),
-    ),
-  );
   const [commonPath] = groupByMtu(view)[0] ?? [];
-  const fresh = [...new Set(spares)]
-    .filter((id) => hosts.every((host) => host.id !== id))
-    .map((id) => createHost({ id, report: null, facts: null, skew: null }));
+  return {
+    view,
+    hosts,
+    typicalPeer,
+    environmentPath,
+    resolved: resolvedNames(hosts),
+    usualMtu: commonPath ? bridgeMtu(commonPath) : null,
+    numberOf,
+    serial,
+    variantOf,
+  };
+};
 
-  return [...hosts, ...fresh].map((host, index): HostBlueprint => {
-    const { id, report, facts } = host;
-    const peer = view.peers.find((one) => one.id === id);
-    const like = facts === null && peer ? (usual ?? host) : host;
-    const file = like.facts?.file;
-    const password = like.facts && analyzeStartup(like.facts).password;
-    const system = facts ?? usual?.facts;
-    const docker = system?.start.docker ?? null;
-    const scriptVersion = system?.scriptVersion.known ? system.scriptVersion.value : '';
-    const ip = isIpv4(id) ? id : (resolved.get(id) ?? `198.19.${index >> 7}.${(index & 127) + 1}`);
-    const aliases = [...resolved].flatMap(([entry, to]) => (to === ip ? entry : []));
-    const range = [report?.ipam?.range, view.space.range].find(isCidrRange) ?? DEFAULT_RANGE;
-    const name = report?.name ?? peer?.name ?? '';
-    const links = report?.connections.filter((link) => link.peer !== null) ?? [];
-    const isEncrypted = (report ?? usual?.report)?.encryption ?? Boolean(password?.value);
-    const ring = report?.ipam?.entries ?? view.space.rings[0]?.entries ?? [];
-    const hadWeave = report !== null || (facts ? facts.leftovers.volume !== false : peer !== undefined);
-    return {
-      address: id,
-      ip,
-      names: [facts?.hostname, peer?.nickname, ...aliases, isIpv4(id) ? `host-${index + 1}` : id].filter(
-        isSafeWord,
-      ),
-      isPeer: peer !== undefined,
-      state: fresh.includes(host) ? 'stopped' : simulatedState(host, peer),
-      hasSsh: fresh.includes(host) || facts !== null || report !== null,
-      machineId: String(numberOf(facts?.machineId.known ? facts.machineId.value : id)).padStart(32, '0'),
-      scriptVersion,
-      isBare: !hadWeave && facts?.scriptVersion.known === false,
-      docker: docker !== 'podman' && /^[\w.+~-]+$/.test(docker?.version ?? '') ? docker : null,
-      startup: like.facts
-        ? {
-            ...startupBlueprint(like.facts, { serial, range, variant: variantOf(like.unit?.digest ?? '') }),
-            ...(!peer && spare),
-          }
-        : { ...noStartup, ...spare },
-      unit:
-        like.unit?.load === 'loaded'
-          ? {
-              isEnabled: startsAtBoot(like.unit.enabled) !== false,
-              isActive: host.unit === null || host.unit.active === 'active',
-            }
-          : null,
-      marks: facts?.reclaimed.known ? facts.reclaimed.value.map(tombstoneLine).join('') : '',
-      weave: hadWeave
-        ? {
-            name: isPeerName(name) ? name : null,
-            nickname: [report?.nickname, peer?.nickname].find(isSafeWord) ?? null,
-            version: report?.version ?? scriptVersion,
-            peers: safeEntries(report?.targets ?? launchPeers(like.facts) ?? []),
-            password: isEncrypted ? serial(file?.runningPasswordDigest ?? password?.digest ?? '') : null,
-            range,
-            restarts: (host.container?.restartPolicy || 'no') !== 'no',
-            ring: ring
-              .filter(({ token, owner }) => isIpv4(token) && isPeerName(owner))
-              .map((entry) => ({ ...entry, nickname: isSafeWord(entry.nickname) ? entry.nickname : '' })),
-            isPriming: report?.ipam?.paxos?.elector ?? false,
-            isSeededApart: hosts.some((one) => hasFault(one, 'seeded-apart')),
-          }
-        : null,
-      path: pathBlueprint(facts),
-      usualMtu: commonPath ? bridgeMtu(commonPath) : null,
-      containers: containerBlueprints(facts),
-      isUdpBlocked:
-        links.length > 0 &&
-        links.every(({ state, fault }) => state === 'pending' || fault === 'no-forwarders'),
-      cutFrom: hosts
-        .filter((other) => lacksLink(host, other) && lacksLink(other, host))
-        .map((other) => other.id),
-    };
+type Cluster = ReturnType<typeof surveyCluster>;
+
+/** A real host that is to be copied. */
+type Original = {
+  readonly host: Host;
+  /** Undefined if the host is no member. */
+  readonly peer: PeerView | undefined;
+  /** The host whose files the copy gets: itself, or the typical peer for a member that was not read. */
+  readonly model: Host;
+  readonly range: string;
+  readonly scriptVersion: string;
+};
+
+const copyStartup = (
+  { peer, model, range }: Original,
+  { serial, variantOf, environmentPath }: Cluster,
+): StartupBlueprint => {
+  if (!model.facts) return { ...noStartup, environmentPath };
+  const startup = startupBlueprint(model.facts, {
+    serial,
+    range,
+    variant: variantOf(model.unit?.digest ?? ''),
   });
+  // A new host gets its file where the peers have theirs.
+  return peer ? startup : { ...startup, environmentPath };
+};
+
+const copyUnitState = ({ host, model }: Original): HostBlueprint['unit'] => {
+  if (model.unit?.load !== 'loaded') return null;
+  return {
+    isEnabled: startsAtBoot(model.unit.enabled) !== false,
+    isActive: host.unit === null || host.unit.active === 'active',
+  };
+};
+
+const copyWeave = (
+  { host, peer, model, range, scriptVersion }: Original,
+  { view, hosts, typicalPeer, serial }: Cluster,
+): HostBlueprint['weave'] => {
+  const { report, container } = host;
+  const name = report?.name ?? peer?.name ?? '';
+  const password = model.facts && analyzeStartup(model.facts).password;
+  const passwordDigest = model.facts?.file.runningPasswordDigest ?? password?.digest ?? '';
+  const isEncrypted = (report ?? typicalPeer?.report)?.encryption ?? Boolean(password?.value);
+  const ring = report?.ipam?.entries ?? view.space.rings[0]?.entries ?? [];
+  return {
+    name: isPeerName(name) ? name : null,
+    nickname: [report?.nickname, peer?.nickname].find(isSafeWord) ?? null,
+    version: report?.version ?? scriptVersion,
+    peers: safeEntries(report?.targets ?? launchPeers(model.facts) ?? []),
+    password: isEncrypted ? serial(passwordDigest) : null,
+    range,
+    restarts: (container?.restartPolicy || 'no') !== 'no',
+    ring: ring
+      .filter(({ token, owner }) => isIpv4(token) && isPeerName(owner))
+      .map((entry) => ({ ...entry, nickname: isSafeWord(entry.nickname) ? entry.nickname : '' })),
+    isPriming: report?.ipam?.paxos?.elector ?? false,
+    isSeededApart: hosts.some((one) => hasFault(one, 'seeded-apart')),
+  };
+};
+
+const isUdpBlocked = ({ report }: Host): boolean => {
+  const links = report?.connections.filter((link) => link.peer !== null) ?? [];
+  return (
+    links.length > 0 && links.every(({ state, fault }) => state === 'pending' || fault === 'no-forwarders')
+  );
+};
+
+/** Returns an address for a host that is known only by name. It is from the range that is reserved for benchmarks. */
+const madeUpAddress = (index: number): string => `198.19.${Math.floor(index / 128)}.${(index % 128) + 1}`;
+
+const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint => {
+  const { view, hosts, typicalPeer, resolved, numberOf } = cluster;
+  const { id, report, facts } = host;
+  const peer = view.peers.find((one) => one.id === id);
+  const installation = facts ?? typicalPeer?.facts;
+  const docker = installation?.start.docker ?? null;
+  const original: Original = {
+    host,
+    peer,
+    model: facts === null && peer ? (typicalPeer ?? host) : host,
+    range: [report?.ipam?.range, view.space.range].find(isCidrRange) ?? DEFAULT_RANGE,
+    scriptVersion: installation?.scriptVersion.known ? installation.scriptVersion.value : '',
+  };
+  const ip = isIpv4(id) ? id : (resolved.get(id) ?? madeUpAddress(index));
+  const aliases = [...resolved.keys()].filter((name) => resolved.get(name) === ip);
+  const fallbackName = isIpv4(id) ? `host-${index + 1}` : id;
+  const hadWeave = report !== null || (facts ? facts.leftovers.volume !== false : peer !== undefined);
+  return {
+    address: id,
+    ip,
+    names: [facts?.hostname, peer?.nickname, ...aliases, fallbackName].filter(isSafeWord),
+    isPeer: peer !== undefined,
+    state: simulatedState(host, peer),
+    hasSsh: facts !== null || report !== null,
+    machineId: String(numberOf(facts?.machineId.known ? facts.machineId.value : id)).padStart(32, '0'),
+    scriptVersion: original.scriptVersion,
+    isBare: !hadWeave && facts?.scriptVersion.known === false,
+    docker: docker !== 'podman' && /^[\w.+~-]+$/.test(docker?.version ?? '') ? docker : null,
+    startup: copyStartup(original, cluster),
+    unit: copyUnitState(original),
+    marks: facts?.reclaimed.known ? facts.reclaimed.value.map(tombstoneLine).join('') : '',
+    weave: hadWeave ? copyWeave(original, cluster) : null,
+    path: pathBlueprint(facts),
+    usualMtu: cluster.usualMtu,
+    containers: containerBlueprints(facts),
+    isUdpBlocked: isUdpBlocked(host),
+    cutFrom: hosts
+      .filter((other) => lacksLink(host, other) && lacksLink(other, host))
+      .map((other) => other.id),
+  };
+};
+
+/**
+ * Describes each host of a view for the simulation. What a host didn't report is taken from the most typical peer.
+ * `spares` are the addresses of further hosts, which get no weave.
+ */
+export const createBlueprint = (view: ClusterView, spares: readonly string[]): Blueprint => {
+  const cluster = surveyCluster(view);
+  const blueprint = cluster.hosts.map((host, index) => copyHost(host, index, cluster));
+  for (const id of spares) {
+    if (blueprint.some(({ address }) => address === id)) continue;
+    const spare = createHost({ id, report: null, facts: null, skew: null });
+    blueprint.push({ ...copyHost(spare, blueprint.length, cluster), state: 'stopped', hasSsh: true });
+  }
+  return blueprint;
 };

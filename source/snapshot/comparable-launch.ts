@@ -8,7 +8,9 @@ import { launchOption } from '../host/startup/startup.ts';
 
 // Keeps the files and the running container of a host comparable in an anonymous snapshot.
 
-/** Wraps a function that makes pseudonyms, so that it keeps the default values of the weave script, which name no site. */
+/**
+ * Wraps a function that makes pseudonyms, so that it keeps the default values of the weave script, which name no site.
+ */
 export const keepScriptDefaults =
   (alias: (word: string) => string) =>
   (word: string): string =>
@@ -26,8 +28,8 @@ const pendingKeys = (lines: readonly string[]): readonly string[] => {
 };
 
 /**
- * Returns the anonymised lines of the probe, without the container's arguments if the pseudonyms made them differ from the
- * files. That happens to a value such as `%H`, whose pseudonym is not that of the host name.
+ * Returns the anonymised lines of the probe, without the container's arguments if the pseudonyms made them differ
+ * from the files. That happens to a value such as `%H`, whose pseudonym is not that of the host name.
  */
 export const withoutFalseDifferences = (
   original: readonly string[],

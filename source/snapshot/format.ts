@@ -10,24 +10,27 @@ import { problemKinds } from '../host/connection-problem.ts';
 export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
 /** The version of the format. It rises only if an earlier release would misread a file; new fields are optional. */
 export const SNAPSHOT_SCHEMA = 1;
-const MOST_LINES = 10_000;
+const MAX_LINES = 10_000;
 /** A limit above the largest real file. Parsing millions of brackets takes seconds and 700 MB. */
-const MOST_BRACKETS = 400_000;
+const MAX_BRACKETS = 400_000;
 
 /** The most pairs of a stored traffic test: all those of 500 peers. */
-const MOST_PAIRS = 250_000;
+const MAX_PAIRS = 250_000;
 /** The most pairs of a test that a snapshot takes along. More would leave no room for the hosts. */
 export const MOST_SNAPSHOT_PAIRS = 40_000;
 
-const text = (most: number) => z.string().transform((raw) => clean(raw, most));
+const text = (max: number) => z.string().transform((raw) => clean(raw, max));
 /** A word that is safe in a shell. Advice on the screen names these values, and users paste advice into a shell. */
-const plain = z.string().regex(/^[\w/:][\w./:@+-]{0,299}$/);
-const setting = plain.optional().catch(undefined);
+const shellSafeWord = z.string().regex(/^[\w/:][\w./:@+-]{0,299}$/);
+const setting = shellSafeWord.optional().catch(undefined);
 
-/** A list that is parsed only up to its first wrong row: an error for each of a million rows takes seconds, and gigabytes. */
-const list = <Item extends z.ZodType>(item: Item, most: number) =>
+/**
+ * A list that is parsed only up to its first wrong row: an error for each of a million rows takes seconds, and
+ * gigabytes.
+ */
+const list = <Item extends z.ZodType>(item: Item, max: number) =>
   z
-    .custom<unknown[]>((value) => Array.isArray(value) && value.length <= most)
+    .custom<unknown[]>((value) => Array.isArray(value) && value.length <= max)
     .transform((rows, context) => {
       const parsed: z.output<Item>[] = [];
       for (const [at, row] of rows.entries()) {
@@ -46,7 +49,7 @@ const list = <Item extends z.ZodType>(item: Item, most: number) =>
     });
 const lines = z.custom<readonly string[]>(
   (value) =>
-    Array.isArray(value) && value.length <= MOST_LINES && value.every((line) => typeof line === 'string'),
+    Array.isArray(value) && value.length <= MAX_LINES && value.every((line) => typeof line === 'string'),
 );
 
 const noAnswer = z.lazy(() =>
@@ -66,7 +69,7 @@ const via = z.enum(['status-port', 'curl', 'weave-report']);
 
 const host = z.lazy(() =>
   z.object({
-    address: plain,
+    address: shellSafeWord,
     /** The settings of the host in the config. */
     settings: z.object({ user: setting, unit: setting, weave: setting, environmentFile: setting }),
     /** Weave's answer to GET /report. */
@@ -93,7 +96,7 @@ export const storedTraffic: z.ZodType<TrafficTest> = z.lazy(() =>
     withTcp: z.boolean(),
     hosts: list(
       z.object({
-        id: plain,
+        id: shellSafeWord,
         notTested: text(500).nullable(),
         dns: z.enum(dnsResults),
         faults: list(z.enum(pathFaults), pathFaults.length),
@@ -111,16 +114,16 @@ export const storedTraffic: z.ZodType<TrafficTest> = z.lazy(() =>
     ),
     pairs: list(
       z.object({
-        from: plain,
-        to: plain,
+        from: shellSafeWord,
+        to: shellSafeWord,
         result: z.enum(pairResults),
         rttMs: z.number().nonnegative().nullable(),
         isPingBlocked: z.literal(true).optional(),
         isUnlinked: z.literal(true).optional(),
       }),
-      MOST_PAIRS,
+      MAX_PAIRS,
     ),
-    failedBefore: list(plain, MAX_PEER_ROWS).optional(),
+    failedBefore: list(shellSafeWord, MAX_PEER_ROWS).optional(),
   }),
 );
 
@@ -138,8 +141,10 @@ const snapshot = z.lazy(() =>
     version: text(60),
     at: z.iso.datetime(),
     cluster: text(200),
-    events: list(event, MOST_LINES).default([]),
-    /** The last traffic test from the machine that took the snapshot. If it is invalid, the snapshot opens without it. */
+    events: list(event, MAX_LINES).default([]),
+    /**
+     * The last traffic test from the machine that took the snapshot. If it is invalid, the snapshot opens without it.
+     */
     traffic: storedTraffic.optional().catch(undefined),
     hosts: list(host, MAX_PEER_ROWS).refine(
       (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,
@@ -148,8 +153,8 @@ const snapshot = z.lazy(() =>
 );
 
 /**
- * What the hosts of a cluster answered at one moment. The answers are raw text that is not safe to print: parse them with
- * functions such as `restorePoll` and `restoreReading`.
+ * What the hosts of a cluster answered at one moment. The answers are raw text that is not safe to print: parse
+ * them with functions such as `restorePoll` and `restoreReading`.
  */
 export type Snapshot = z.infer<typeof snapshot>;
 /** The stored answers of one host: weave's report, the output of the probe, and the lock. */
@@ -162,7 +167,7 @@ export const snapshotText = (taken: Snapshot): string => `${JSON.stringify(taken
 export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } => {
   const foreign = { why: 'it is not a snapshot of weave-console' };
   if (!raw.includes(SNAPSHOT_FORMAT)) return foreign;
-  if (raw.split(/[[{]/, MOST_BRACKETS).length === MOST_BRACKETS) return foreign;
+  if (raw.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS) return foreign;
   const value = tryParseJson(raw);
   if (value === undefined) return { why: 'it is damaged or cut off. Copy it again' };
   const schema = heading.safeParse(value).data?.schema;

@@ -1,5 +1,6 @@
 import { createNumbering } from '../base/text/numbering.ts';
 import { redactLabelledSecrets, redactUnknownWords } from '../base/text/secret.ts';
+import type { TestedHost } from '../cluster/traffic/traffic-test.ts';
 import { ProbeFields } from '../host/probe-fields.ts';
 import { parseLockRecord, serializeRecord } from '../lock/record.ts';
 import { NAME_ALIAS } from '../weave/harmless-patterns.ts';
@@ -13,17 +14,31 @@ const NAME_CHECKSUM = new RegExp(`(?<=${NAME_ALIAS})\\d+`, 'g');
 const safeText = (text: string): string => redactLabelledSecrets(text).replace(DIGEST, '(removed)');
 
 /**
- * Redacts a lock record. Its notes go: they are only for a resume, and may have digests of files. Of an unreadable record,
- * which may hold anything, at most the schema number stays.
+ * Redacts a lock record. Its notes go: they are only for a resume, and may have digests of files.
+ * Of an unreadable record, which may hold anything, at most the schema number stays.
  */
 const safeRecord = (raw: string | null): string | null => {
   const read = parseLockRecord(raw);
   if (read.kind === 'absent') return null;
   if (read.kind === 'broken') return read.isNewer ? JSON.stringify(JSON.parse(raw ?? ''), ['schema']) : '{}';
-  return JSON.stringify(JSON.parse(serializeRecord(read.record)), (key, value) =>
-    key === 'notes' ? undefined : typeof value === 'string' ? safeText(value) : value,
-  );
+  return JSON.stringify(JSON.parse(serializeRecord(read.record)), (key, value) => {
+    if (key === 'notes') return undefined;
+    return typeof value === 'string' ? safeText(value) : value;
+  });
 };
+
+/** Redacts what a traffic test quotes of a host: its errors, and its firewall rules. */
+const safeTestedHost = (host: TestedHost): TestedHost => ({
+  ...host,
+  notTested: host.notTested && safeText(host.notTested),
+  search: host.search && {
+    ...host.search,
+    failure: host.search.failure && safeText(host.search.failure),
+    drops: host.search.drops.map((drop) =>
+      typeof drop.rule === 'string' ? { ...drop, rule: safeText(drop.rule) } : drop,
+    ),
+  },
+});
 
 /**
  * Returns a snapshot without secrets. Names and addresses stay: `anonymizeSnapshot` replaces those. Each digest of a
@@ -70,19 +85,8 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     severity,
     text: safeText(text),
   }));
-  const traffic = snapshot.traffic && {
-    ...snapshot.traffic,
-    hosts: snapshot.traffic.hosts.map((host) => ({
-      ...host,
-      notTested: host.notTested && safeText(host.notTested),
-      search: host.search && {
-        ...host.search,
-        failure: host.search.failure && safeText(host.search.failure),
-        drops: host.search.drops.map((drop) =>
-          typeof drop.rule === 'string' ? { ...drop, rule: safeText(drop.rule) } : drop,
-        ),
-      },
-    })),
-  };
-  return { ...snapshot, events, ...(traffic && { traffic }), hosts: snapshot.hosts.map(safeHost) };
+  const safe = { ...snapshot, events, hosts: snapshot.hosts.map(safeHost) };
+  const { traffic } = snapshot;
+  if (traffic) safe.traffic = { ...traffic, hosts: traffic.hosts.map(safeTestedHost) };
+  return safe;
 };

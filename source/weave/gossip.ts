@@ -7,14 +7,18 @@ const POLLING: Millis = 10_000;
 const NEGLIGIBLE = 1e-6;
 
 /**
- * Returns how long new address data may take to reach all peers of a cluster of this size. In each round, a peer sends its
- * data to 2·log2(N) random neighbours (`randomNeighbours` in weave's mesh), which pass it on in their own next round. With
- * up to 6 peers, one round reaches all.
+ * Returns how long new address data may take to reach all peers of a cluster of this size.
+ * In each round, a peer sends its data to 2·log2(N) random neighbours (`randomNeighbours` in weave's mesh), which
+ * pass it on in their own next round. With up to 6 peers, one round reaches all.
  */
 export const maxGossipTime = (peers: number): Millis => {
   const chanceToBeLeftOut = Math.max(0, 1 - Math.floor(2 * Math.log2(peers)) / (peers - 1));
   let rounds = 0;
-  for (let unaware = peers - 1; unaware > NEGLIGIBLE; rounds += 1)
-    unaware *= chanceToBeLeftOut ** (peers - unaware);
+  // The expected number of peers that lack the data. One stays so only if every informed peer leaves it out.
+  let uninformed = peers - 1;
+  while (uninformed > NEGLIGIBLE) {
+    uninformed *= chanceToBeLeftOut ** (peers - uninformed);
+    rounds += 1;
+  }
   return Math.max(1, rounds) * ROUND + POLLING;
 };

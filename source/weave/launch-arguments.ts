@@ -24,6 +24,7 @@ export const splitArguments = (list: string) =>
  * option `--iprange` is returned as `ipalloc-range`.
  */
 export const parseArguments = <Word extends { readonly text: string }>(all: readonly Word[]) => {
+  // An option takes its value from the same iterator, so that word is no argument of its own.
   const words = all.values();
   return Array.from(words, (word): Omit<LaunchArgument, 'written'> & { readonly words: readonly Word[] } => {
     const [, name, attached] = /^--?([^=]*)(?:=(.*))?$/s.exec(word.text) ?? [];
@@ -64,11 +65,14 @@ export const PLAIN_WORD = /^[\w@%+=:,./[\]-]+$/;
  * have a reason for special characters. Elsewhere they suggest that a shell expands the file.
  */
 export const hasSpecialCharacters = (list: string): boolean =>
-  parseLaunchArguments(list).some(({ option, written }) =>
-    option === 'hostname-match' || option === 'hostname-replacement' || option === 'password'
-      ? /["']/.test(written.replace(QUOTED, '')) || /`|\$\(|[^ -~]/.test(written)
-      : !written.match(WORD)?.every((word) => PLAIN_WORD.test(unquoted(word))),
-  );
+  parseLaunchArguments(list).some(({ option, written }) => {
+    const takesAnyText =
+      option === 'hostname-match' || option === 'hostname-replacement' || option === 'password';
+    if (!takesAnyText) return !written.match(WORD)?.every((word) => PLAIN_WORD.test(unquoted(word)));
+    const hasOpenQuote = /["']/.test(written.replace(QUOTED, ''));
+    const hasCommandOrNonAscii = /`|\$\(|[^ -~]/.test(written);
+    return hasOpenQuote || hasCommandOrNonAscii;
+  });
 
 const shownOption = new RegExp(SHOWN_OPTION);
 

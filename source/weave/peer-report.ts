@@ -46,7 +46,10 @@ export const FAULT_PATTERNS = [
 /** The kind of error for which a connection between two peers failed. */
 export type ConnectionFault = (typeof FAULT_PATTERNS)[number][0] | 'other';
 
-/** The errors with which weave gives a link up over a network that works, and that have nothing to do with passwords or addresses. */
+/**
+ * The errors with which weave gives a link up over a network that works, and that have nothing to do with passwords
+ * or addresses.
+ */
 export const OWN_FAULTS: readonly ConnectionFault[] = [
   'limit',
   'bad-ring',
@@ -165,8 +168,8 @@ export const usesSleeveAnyway = (report: PeerReport | null): boolean =>
   report?.hasFastdp === true && report.connections.some(({ transport }) => transport?.name === 'sleeve');
 
 /**
- * The phases of address allocation on a peer. `absent`: it has no IPAM. `idle`: nobody ran prime. `awaiting-consensus`: it
- * leads the election and waits for a quorum. `priming`: another peer leads the election.
+ * The phases of address allocation on a peer. `absent`: it has no IPAM. `idle`: nobody ran prime.
+ * `awaiting-consensus`: it leads the election and waits for a quorum. `priming`: another peer leads the election.
  */
 export const ipamPhases = [
   'absent',
@@ -210,7 +213,10 @@ export const ipamStatus = (report: PeerReport | null): IpamStatus => {
 /** Returns the ring in a report; empty if the peer has none. */
 export const ringEntries = (report: PeerReport): readonly RingEntry[] => report.ipam?.entries ?? [];
 
-/** Whether two rings are equal apart from the versions of their entries, which rise whenever a container starts or stops. */
+/**
+ * Whether two rings are equal apart from the versions of their entries, which rise whenever a container starts or
+ * stops.
+ */
 export const differOnlyInVersions = (a: readonly RingEntry[], b: readonly RingEntry[]): boolean =>
   a.length === b.length &&
   a.every((one, at) => {
@@ -232,7 +238,8 @@ export const countOwnedAddresses = (report: PeerReport, name?: PeerName): number
     .reduce((sum, { size }) => sum + size, 0);
 
 /**
- * Whether the reporting peer has a ring, weave's table of address ownership. A peer gets one by prime, or when it joins.
+ * Whether the reporting peer has a ring, weave's table of address ownership.
+ * A peer gets one by prime, or when it joins.
  */
 export const hasRing = (report: PeerReport): boolean => ringEntries(report).length > 0;
 
@@ -253,7 +260,10 @@ export const isLinked = (report: PeerReport, name: PeerName): boolean => linkedP
 /** Whether a connection has got past its handshake. */
 export const isLive = ({ state }: Connection): boolean => state === 'established' || state === 'pending';
 
-/** Returns the error of a connection; null while weave retries, because it then shows an error that may be long out of date. */
+/**
+ * Returns the error of a connection; null while weave retries, because it then shows an error that may be long out
+ * of date.
+ */
 export const currentFault = ({ state, fault }: Connection): ConnectionFault | null =>
   state === 'retrying' ? null : fault;
 /** Whether any connection of the peer currently fails with this kind of error. */

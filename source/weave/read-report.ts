@@ -27,7 +27,10 @@ const MAX_NAME = 128;
 const MAX_INFO = 4096;
 const MAX_ERROR = 200;
 
-/** Matches a UID, to quote it: JSON.parse would round a uint64. It can't match inside a string, where quotes are escaped. */
+/**
+ * Matches a UID, to quote it: JSON.parse would round a uint64.
+ * It can't match inside a string, where quotes are escaped.
+ */
 const UID = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
 
 let compiled: z.ZodType<WeaveReport> | undefined;
@@ -58,18 +61,21 @@ export function readReport(bytes: string): ReadReport {
   return { kind: 'report', report, summary: summarizeReport(data, report) };
 }
 
-/** The lists of the short report that weave makes from Go maps, each as its start, its row separator and its end. */
+/** The lists of the short report that weave makes from Go maps, by the text around and between their rows. */
 const UNORDERED = [
-  ['"Targets":["', '","', '"],"Connections":'],
-  ['"Connections":[{"Address":', '},{"Address":', '}],"Peers":'],
-  ['"Peers":[{"Name":', '},{"Name":', '}]},"IPAM":'],
-] as const;
+  { begin: '"Targets":["', between: '","', end: '"],"Connections":' },
+  { begin: '"Connections":[{"Address":', between: '},{"Address":', end: '}],"Peers":' },
+  { begin: '"Peers":[{"Name":', between: '},{"Name":', end: '}]},"IPAM":' },
+];
 
-/** Sorts the rows in the JSON text of a short report, so that equal reports have equal text. Weave's own order is random. */
+/**
+ * Sorts the rows in the JSON text of a short report, so that equal reports have equal text.
+ * Weave's own order is random.
+ */
 export const sortReportRows = (bytes: string): string => {
   const parts: string[] = [];
   let done = 0;
-  for (const [begin, between, end] of UNORDERED) {
+  for (const { begin, between, end } of UNORDERED) {
     const from = bytes.indexOf(begin, done) + begin.length;
     const to = bytes.indexOf(end, from);
     if (from < begin.length || to < 0) continue;
@@ -82,8 +88,8 @@ export const sortReportRows = (bytes: string): string => {
 };
 
 /**
- * Returns the JSON text of a report without the fields that `readReport` ignores, such as the names of containers. Throws
- * if the text is not a valid report.
+ * Returns the JSON text of a report without the fields that `readReport` ignores, such as the names of containers.
+ * Throws if the text is not a valid report.
  */
 export const stripUnusedFields = (bytes: string): string =>
   JSON.stringify(reportSchema().parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
@@ -112,6 +118,12 @@ const RETRY = ', retry: ';
 const matchedPeer = (found: RegExpExecArray | null | undefined): PeerRef | null =>
   found ? { name: found[1] ?? '', nickname: found[2] ?? '' } : null;
 
+const classifyError = (error: string): Connection['fault'] => {
+  if (error === '') return null;
+  for (const [fault, pattern] of FAULT_PATTERNS) if (pattern.test(error)) return fault;
+  return 'other';
+};
+
 /** Parses the State and Info of a connection into its peer, its kind of error and its next retry. */
 export function readConnection(state: string, info: string): Omit<Connection, 'address' | 'outbound'> {
   const known = CONNECTION_STATES.find((one) => one === state) ?? 'unknown';
@@ -123,7 +135,7 @@ export function readConnection(state: string, info: string): Omit<Connection, 'a
     state: known,
     info,
     peer: matchedPeer(NAMED.exec(error)),
-    fault: error === '' ? null : (FAULT_PATTERNS.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'),
+    fault: classifyError(error),
     // Without the monotonic clock that Go prints behind the time.
     retry: at < 0 ? null : info.slice(at + RETRY.length).replace(/ m=[+-][\d.]+$/, ''),
   };
@@ -135,7 +147,10 @@ const readTransport = (info: string, mtu: number | null | undefined): Pick<Conne
   return { transport: { name, isEncrypted: encryption === 'encrypted', mtu: toCount(mtu) || null } };
 };
 
-/** Returns the flows that carry IPv4 or ARP to other peers. Every link sends some multicast of IPv6, even that of an idle container. */
+/**
+ * Returns the flows that carry IPv4 or ARP to other peers.
+ * Every link sends some multicast of IPv6, even that of an idle container.
+ */
 const readFlows = ({ Router }: WeaveReport): readonly Flow[] =>
   (Router?.OverlayDiagnostics?.fastdp?.Flows ?? []).flatMap(({ FlowKeys, Actions }) => {
     const [, mac] =

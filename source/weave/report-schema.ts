@@ -4,7 +4,10 @@ import { MAX_GOSSIP_ROWS, MAX_PEER_ROWS, MAX_RING_ROWS } from '../base/limits.ts
 /** The most flows of fast datapath that are read of one peer. */
 export const MOST_FLOWS = 2000;
 
-/** Every field is optional: Go writes `null` for an empty list, and old versions lack some. Only a wrong type is an error. */
+/**
+ * Every field is optional: Go writes `null` for an empty list, and old versions lack some.
+ * Only a wrong type is an error.
+ */
 const text = z.string().nullish();
 const flag = z.boolean().nullish();
 const number = z.number().nullish();
@@ -20,7 +23,9 @@ const list = <Item extends z.ZodType>(item: Item, most = MAX_PEER_ROWS) =>
 const gossipRows = (peers: unknown): number =>
   Array.isArray(peers) ? peers.reduce((sum, one) => sum + rows(one?.Connections), 0) : 0;
 
-/** Creates the schema of the parts of GET /report that this program uses. It is made on demand, to keep startup fast. */
+/**
+ * Creates the schema of the parts of GET /report that this program uses. It is made on demand, to keep startup fast.
+ */
 export const createReportSchema = () => {
   const connection = z.object({
     Address: text,

@@ -6,10 +6,11 @@ import type { WeaveIpam, WeaveReport } from './report-schema.ts';
 export const IS_SLEEVE = 'eq (printf "%v" .Attrs.name) "sleeve"';
 
 /**
- * A Go text/template with which weave prints a short summary of its report. If the summary is unchanged, so is the report,
- * and it need not be fetched again. Counts are enough for links, because weave also counts each link that ends. Each `s` is one with sleeve.
- * The last line has the usage: the addresses in use, and the version of each range. Nothing else changes when containers
- * stop and start.
+ * A Go text/template with which weave prints a short summary of its report.
+ * If the summary is unchanged, so is the report, and it need not be fetched again.
+ * Counts are enough for links, because weave also counts each link that ends. Each `s` is one with sleeve.
+ * The last line has the usage: the addresses in use, and the version of each range.
+ * Nothing else changes when containers stop and start.
  */
 export const SUMMARY_TEMPLATE: string = [
   '{{.Ready}} {{.Version}}',
@@ -25,16 +26,16 @@ export const SUMMARY_TEMPLATE: string = [
 
 const count = (rows: readonly unknown[] | null | undefined): number => rows?.length ?? 0;
 
-const ipamLines = (ipam: WeaveIpam): readonly string[] => [
-  [
-    `${ipam.Range} ${ipam.DefaultSubnet} ${count(ipam.PendingClaims)} ${count(ipam.PendingAllocates)}`,
-    ...(ipam.Paxos ? [ipam.Paxos.Elector, ipam.Paxos.KnownNodes, ipam.Paxos.Quorum] : []),
-    ...(ipam.Entries ?? []).map(
-      ({ Token, IsKnownPeer, Peer, Nickname }) => `${Token}=${Peer}${IsKnownPeer ? '' : `(${Nickname})`}`,
-    ),
-  ].join(' '),
-  [ipam.ActiveIPs, ...(ipam.Entries ?? []).map(({ Version }) => Version)].join(' '),
-];
+const ipamLines = (ipam: WeaveIpam): readonly string[] => {
+  const { Range, DefaultSubnet, PendingClaims, PendingAllocates, Paxos, ActiveIPs } = ipam;
+  const entries = ipam.Entries ?? [];
+  const state: unknown[] = [`${Range} ${DefaultSubnet} ${count(PendingClaims)} ${count(PendingAllocates)}`];
+  if (Paxos) state.push(Paxos.Elector, Paxos.KnownNodes, Paxos.Quorum);
+  for (const { Token, IsKnownPeer, Peer, Nickname } of entries)
+    state.push(IsKnownPeer ? `${Token}=${Peer}` : `${Token}=${Peer}(${Nickname})`);
+  const usage = [ActiveIPs, ...entries.map(({ Version }) => Version)];
+  return [state.join(' '), usage.join(' ')];
+};
 
 /** Returns the text that weave prints for `SUMMARY_TEMPLATE` while this is its report. */
 export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): string => {
@@ -42,24 +43,13 @@ export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): st
   const sleeves = (Connections ?? []).filter(
     ({ State, Info }) => State === 'established' && /^(?:\w+ +)?sleeve /.test(Info ?? ''),
   );
-  return [
-    [
-      Ready,
-      Version,
-      Name,
-      NickName,
-      Encryption,
-      TerminationCount,
-      count(Connections),
-      count(Peers),
-      's'.repeat(sleeves.length),
-    ].join(' '),
-    ...(Targets ?? []),
-    ...(Connections ?? [])
-      .filter(({ State }) => State !== 'established')
-      .map(({ Address, State, Info }) => `${Address} ${State} ${Info}`),
-    ...(IPAM ? ipamLines(IPAM) : []),
-  ].join('\n');
+  const counts = [TerminationCount, count(Connections), count(Peers)];
+  const heading = [Ready, Version, Name, NickName, Encryption, ...counts, 's'.repeat(sleeves.length)];
+  const lines = [heading.join(' '), ...(Targets ?? [])];
+  for (const { Address, State, Info } of Connections ?? [])
+    if (State !== 'established') lines.push(`${Address} ${State} ${Info}`);
+  if (IPAM) lines.push(...ipamLines(IPAM));
+  return lines.join('\n');
 };
 
 /** The summary of a report, by which later summaries can stand in for the report. */
@@ -86,7 +76,9 @@ const withUsage = (report: PeerReport, usage: string): PeerReport | null => {
   return { ...report, ipam: { ...ipam, activeIps, entries } };
 };
 
-/** Whether a report is the same object as another, or was made from it by a summary in which only the usage has changed. */
+/**
+ * Whether a report is the same object as another, or was made from it by a summary in which only the usage has changed.
+ */
 export const differsOnlyInUsage = (
   a: PeerReport | null | undefined,
   b: PeerReport | null | undefined,
@@ -100,8 +92,9 @@ export const differsOnlyInUsage = (
 };
 
 /**
- * Returns the summary of a report. Returns null unless the peer is linked to all peers that it knows: those known only by
- * gossip can come and go without a change in the summary, and so can flows. A weave without `ActiveIPs` can't print a summary.
+ * Returns the summary of a report.
+ * Returns null unless the peer is linked to all peers that it knows: those known only by gossip can come and go
+ * without a change in the summary, and so can flows. A weave without `ActiveIPs` can't print a summary.
  */
 export const summarizeReport = (raw: WeaveReport, report: PeerReport): ReportSummary | null => {
   const { name, peers, ipam } = report;

@@ -2,8 +2,8 @@ import { closestMatch } from 'leven';
 import { consoleCommand, type Message, msg } from '../base/text/message.ts';
 
 /**
- * What applies a changed setting: a `restart` of one peer after the other, a restart of all peers `together`, the same with a new
- * `mtu` for the bridges, or a `reboot` of one host after the other.
+ * What applies a changed setting: a `restart` of one peer after the other, a restart of all peers `together`, the
+ * same with a new `mtu` for the bridges, or a `reboot` of one host after the other.
  */
 export type Rollout = 'restart' | 'together' | 'mtu' | 'reboot';
 
@@ -12,9 +12,14 @@ export type WeaveSetting = {
   readonly rollout: Rollout;
   /** Why it needs more than a restart. */
   readonly why?: string;
-  /** Set if it has no effect, so that the plan blocks. It stays here, so that a change which an earlier release has begun can be resumed. */
+  /**
+   * Set if it has no effect, so that the plan blocks.
+   * It stays here, so that a change which an earlier release has begun can be resumed.
+   */
   readonly isIgnored?: true;
-  /** Where the running weave shows it: as a `variable` of its container, or as an `option` that the script makes of it. */
+  /**
+   * Where the running weave shows it: as a `variable` of its container, or as an `option` that the script makes of it.
+   */
   readonly shownAs?: 'variable' | 'option';
   /** Its values: a whole number between two limits, or a `switch` that any value turns on. */
   readonly takes?: readonly [least: number, most: number] | 'switch';
@@ -64,7 +69,8 @@ export const refusedSettings: readonly (readonly [name: RegExp, why: Message])[]
   [/^(?:WEAVE_)?PEERS$/, msg`It says who is a peer. Use ${consoleCommand('add')}, remove or replace.`],
   [
     /^(?:WEAVE_)?(?:IPALLOC_(?:RANGE|DEFAULT_SUBNET)|IP_?RANGE)$/,
-    'With another IP range, weave deletes its address data and every container needs a new address. Create a new cluster instead.',
+    'With another IP range, weave deletes its address data and every container needs a new address. ' +
+      'Create a new cluster instead.',
   ],
   [/^(?:WEAVE_VERSION|DOCKERHUB_USER)$/, USE_UPGRADE],
   [/^(?:WEAVE_CONTAINER_NAME|DOCKER_HOST|DOCKER_CONTEXT)$/, LOSES_CONTAINER],

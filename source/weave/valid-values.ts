@@ -1,12 +1,16 @@
 import { OPTIONS_WITH_VALUE, SHOWN_OPTION } from './harmless-patterns.ts';
 
-// What weave can start with, as its script, `weaveutil run-container` and the router read it. The same in 2.8.1 and 2.9.0.
+// What weave can start with, as its script, `weaveutil run-container` and the router read it.
+// The same in 2.8.1 and 2.9.0.
 // The values may have secrets, so no sentence here repeats one.
 
-/** The values that something takes: a pattern for the whole value, and the same in words. */
-type Form = readonly [pattern: RegExp, words: string];
+/** The valid values of a setting: a pattern for the whole value, and a description for people. */
+type Form = { readonly pattern: RegExp; readonly description: string };
 
-const form = (source: string, words: string): Form => [new RegExp(`^(?:${source})$`), words];
+const form = (source: string, description: string): Form => ({
+  pattern: new RegExp(`^(?:${source})$`),
+  description,
+});
 const listOf = (item: string) => `${item}(?:,${item})*`;
 
 const PORT = String.raw`(?:[1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}|65[0-4]\d\d|655[0-2]\d|6553[0-5])`;
@@ -14,6 +18,7 @@ const BYTE = String.raw`(?:25[0-5]|2[0-4]\d|[01]?\d?\d)`;
 const IPV4 = String.raw`(?:${BYTE}\.){3}${BYTE}`;
 const HOST = String.raw`(?:${IPV4}|[A-Za-z][\w.-]*|\[[\da-fA-F:.]+\])`;
 const RANGE = String.raw`${IPV4}/(?:[12]?\d|3[0-2])`;
+const ANY_RANGE = String.raw`(?:${RANGE}|[\da-fA-F]*:[\da-fA-F:.]*/\d+)`;
 const PEER_NAME = String.raw`[\da-fA-F]{0,2}(?::[\da-fA-F]{0,2}){2,5}`;
 
 const NUMBER = form(String.raw`\d+`, 'a whole number');
@@ -36,7 +41,10 @@ const OPTION_FORMS: ReadonlyMap<string, Form> = new Map(
       String.raw`consensus(?:=\d+)?|observer|seed=(?:${listOf(PEER_NAME)})?|`,
       'consensus, consensus=COUNT, observer or seed=NAME,NAME',
     ),
-    'log-level': [/^(?:trace|debug|info|warn(?:ing)?|error|fatal|panic)$/i, 'debug, info, warning or error'],
+    'log-level': {
+      pattern: /^(?:trace|debug|info|warn(?:ing)?|error|fatal|panic)$/i,
+      description: 'debug, info, warning or error',
+    },
     'metrics-addr': LISTENER,
     'min-protocol-version': form('[12]', '1 or 2'),
     mtu: NUMBER,
@@ -44,7 +52,7 @@ const OPTION_FORMS: ReadonlyMap<string, Form> = new Map(
     port: form(PORT, 'a port'),
     'status-addr': LISTENER,
     'trusted-subnets': form(
-      `${listOf(String.raw`(?:${RANGE}|[\da-fA-F]*:[\da-fA-F:.]*/\d+)`)}|`,
+      `${listOf(ANY_RANGE)}|`,
       'IP ranges with commas between them, as in 10.0.0.0/24,10.0.1.0/24',
     ),
   }),
@@ -57,15 +65,17 @@ const nameOption = (word: string): string =>
 /** Returns why the router exits at this launch option; undefined if it doesn't. A `value` of null is not known. */
 export const whyOptionInvalid = (option: string, value: string | null): string | undefined => {
   const takesValue = OPTIONS_WITH_VALUE.has(option);
-  if (!takesValue && !new RegExp(SHOWN_OPTION).test(`--${option}`))
-    return `weave launch doesn't know ${nameOption(`--${option}`)}`;
-  const [pattern, words] = (takesValue ? OPTION_FORMS.get(option) : SWITCH) ?? [];
-  return value === null || pattern?.test(value) !== false
-    ? undefined
-    : `${option === 'H' ? '-' : '--'}${option} must be ${words}`;
+  const flag = option === 'H' ? '-H' : `--${option}`;
+  if (!takesValue && !new RegExp(SHOWN_OPTION).test(flag))
+    return `weave launch doesn't know ${nameOption(flag)}`;
+  const expected = takesValue ? OPTION_FORMS.get(option) : SWITCH;
+  if (value === null || expected === undefined || expected.pattern.test(value)) return undefined;
+  return `${flag} must be ${expected.description}`;
 };
 
-/** Matches the launch options that the script takes out itself. The router reads no other option that follows a peer. */
+/**
+ * Matches the launch options that the script takes out itself. The router reads no other option that follows a peer.
+ */
 export const SCRIPT_OPTION = /^(?:password|port|ipalloc-range|no-restart|no-detect-tls|H|tls.*)$/;
 
 /** The options that a program takes, each with the form of its value, or null for a switch. */
@@ -118,21 +128,30 @@ const wordsOf = (text: string): readonly string[] => text.match(/\S+/g) ?? [];
 const whyWordsInvalid = (
   all: readonly string[],
   options: Options,
-  checksValues = true,
+  { checksValues = true } = {},
 ): string | undefined => {
   const words = all.values();
   for (const word of words) {
-    if (!Object.hasOwn(options, word))
-      return `can't have ${nameOption(word)}${word.startsWith('-') && word.includes('=') ? '=' : ''}. It takes only ${Object.keys(options).join(', ')}, and each value as one word of its own`;
-    const [pattern, expected] = options[word] ? (checksValues ? options[word] : ANY) : [];
-    if (pattern && !pattern.test(words.next().value ?? '')) return `has ${word}, which must be ${expected}`;
+    if (!Object.hasOwn(options, word)) {
+      const hasAttachedValue = word.startsWith('-') && word.includes('=');
+      const shown = hasAttachedValue ? `${nameOption(word)}=` : nameOption(word);
+      const allowed = Object.keys(options).join(', ');
+      return `can't have ${shown}. It takes only ${allowed}, and each value as one word of its own`;
+    }
+    const valueForm = options[word];
+    if (!valueForm) continue;
+    const { pattern, description } = checksValues ? valueForm : ANY;
+    const value = words.next().value ?? '';
+    if (!pattern.test(value)) return `has ${word}, which must be ${description}`;
   }
   return undefined;
 };
 
-/** Returns why weave would take a word of WEAVE_DOCKER_ARGS for the name of its image, as text that follows that name. */
+/**
+ * Returns why weave would take a word of WEAVE_DOCKER_ARGS for the name of its image, as text that follows that name.
+ */
 export const whyContainerArgsFail = (value: string): string | undefined =>
-  whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS, false);
+  whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS, { checksValues: false });
 
 /** Splits a variable into words for docker, to which `--name=value` is the same as two words. */
 const dockerWords = (text: string) => wordsOf(text.replace(/(?<=^|\s)(--?[A-Za-z-]+)=/g, '$1 '));
@@ -141,7 +160,10 @@ const dockerWords = (text: string) => wordsOf(text.replace(/(?<=^|\s)(--?[A-Za-z
 const BREAKS_SCRIPT =
   /^(?:-[a-z]*d[a-z]*|-it|-ti|-u|--(?:detach|entrypoint|user|restart|read-only|net|network|pid|help))$/;
 
-/** Judges WEAVEEXEC_DOCKER_ARGS. It goes to `docker run`, whose options depend on its version, so only its form is checked. */
+/**
+ * Judges WEAVEEXEC_DOCKER_ARGS.
+ * It goes to `docker run`, whose options depend on its version, so only its form is checked.
+ */
 const whyRunArgsInvalid = (value: string): string | undefined => {
   const words = dockerWords(value);
   const harmful = words.find((word) => BREAKS_SCRIPT.test(word));
@@ -154,35 +176,26 @@ const whyRunArgsInvalid = (value: string): string | undefined => {
   return whyWordsInvalid(known, CONTAINER_OPTIONS);
 };
 
-const mustBe =
-  ([pattern, words]: Form) =>
-  (value: string) =>
-    value === '' || pattern.test(value) ? undefined : `must be ${words}`;
-const never = (why: string) => (value: string) => (value === '' ? undefined : why);
+const API_VERSION = form(String.raw`1\.(?:1[89]|[2-9]\d)`, '1.18 or later, as in 1.44');
 
-/** What a new value of a variable must be. Each function returns why it isn't, as text that follows the variable's name. */
-const VARIABLE_RULES: readonly (readonly [
-  name: RegExp,
-  whyInvalid: (value: string) => string | undefined,
-])[] = [
-  [/^WEAVE_DOCKER_ARGS$/, (value) => whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS)],
-  [/^WEAVEEXEC_DOCKER_ARGS$/, whyRunArgsInvalid],
-  [/^DOCKER_CLIENT_ARGS$/, (value) => whyWordsInvalid(dockerWords(value), CLIENT_OPTIONS)],
-  [/^DOCKER_API_VERSION$/, mustBe(form(String.raw`1\.(?:1[89]|[2-9]\d)`, '1.18 or later, as in 1.44'))],
-  [/^WEAVE_HTTP_ADDR$/, mustBe(OPTION_FORMS.get('http-addr') ?? ANY)],
-  [/^WEAVE_STATUS_ADDR$/, mustBe(LISTENER)],
-  [
-    /^(?:COVERAGE|IS_LOCAL|HOST_ROOT)$/,
-    never("is for the script's own use, and weave doesn't start with it"),
-  ],
-  [
-    /^(?:PATH|LD_\w+|(?:BASH_)?ENV|DOCKER_(?:TLS|TLS_VERIFY|DEFAULT_PLATFORM))$/,
-    never(
-      'decides whether the commands of the unit work at all. Try it on one host by hand, and sync the others',
-    ),
-  ],
-];
+const whyMismatch = (value: string, { pattern, description }: Form): string | undefined =>
+  pattern.test(value) ? undefined : `must be ${description}`;
 
-/** Returns why weave would not work with this new value of a variable, as text that follows its name; undefined if it would. */
-export const whyValueInvalid = (name: string, value: string): string | undefined =>
-  VARIABLE_RULES.find(([pattern]) => pattern.test(name))?.[1](value);
+/**
+ * Returns why weave would not work with this new value of a variable, as text that follows its name; undefined if
+ * it would.
+ */
+export const whyValueInvalid = (name: string, value: string): string | undefined => {
+  if (value === '') return undefined;
+  if (name === 'WEAVE_DOCKER_ARGS') return whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS);
+  if (name === 'WEAVEEXEC_DOCKER_ARGS') return whyRunArgsInvalid(value);
+  if (name === 'DOCKER_CLIENT_ARGS') return whyWordsInvalid(dockerWords(value), CLIENT_OPTIONS);
+  if (name === 'DOCKER_API_VERSION') return whyMismatch(value, API_VERSION);
+  if (name === 'WEAVE_HTTP_ADDR') return whyMismatch(value, OPTION_FORMS.get('http-addr') ?? ANY);
+  if (name === 'WEAVE_STATUS_ADDR') return whyMismatch(value, LISTENER);
+  if (/^(?:COVERAGE|IS_LOCAL|HOST_ROOT)$/.test(name))
+    return "is for the script's own use, and weave doesn't start with it";
+  if (/^(?:PATH|LD_\w+|(?:BASH_)?ENV|DOCKER_(?:TLS|TLS_VERIFY|DEFAULT_PLATFORM))$/.test(name))
+    return 'decides whether the commands of the unit work at all. Try it on one host by hand, and sync the others';
+  return undefined;
+};

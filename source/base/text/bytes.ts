@@ -1,4 +1,6 @@
-/** A byte that is not valid UTF-8 is decoded as the lone surrogate U+DC00 plus its value. Valid text never has these. */
+/**
+ * A byte that is not valid UTF-8 is decoded as the lone surrogate U+DC00 plus its value. Valid text never has these.
+ */
 const STRAY = 0xdc00;
 const STRAY_BYTE = /([\udc80-\udcff])/u;
 
@@ -7,12 +9,20 @@ export const BYTE_ORDER_MARK = '\ufeff';
 
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+/** Returns the number of bytes in the UTF-8 sequence that begins with this byte. */
+const sequenceLength = (first: number): number => {
+  if (first < 0xc0) return 1;
+  if (first < 0xe0) return 2;
+  if (first < 0xf0) return 3;
+  return 4;
+};
+
 /** Decodes bytes as UTF-8 and keeps invalid bytes, so that `encodeLossless` restores a file of any encoding exactly. */
 export const decodeLossless = (bytes: Uint8Array): string => {
   let text = '';
   for (let at = 0; at < bytes.length; ) {
     const first = bytes[at] ?? 0;
-    const size = first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+    const size = sequenceLength(first);
     try {
       text += strict.decode(bytes.subarray(at, at + size));
       at += size;
@@ -25,16 +35,18 @@ export const decodeLossless = (bytes: Uint8Array): string => {
 };
 
 /** Encodes a text as UTF-8, and restores the invalid bytes that `decodeLossless` kept in it. */
-export const encodeLossless = (text: string): Uint8Array =>
-  Uint8Array.from(
-    text
-      .split(STRAY_BYTE)
-      .flatMap((part, at) =>
-        at % 2 === 1 ? [part.charCodeAt(0) - STRAY] : [...new TextEncoder().encode(part)],
-      ),
+export const encodeLossless = (text: string): Uint8Array => {
+  // `split` puts the stray bytes at the odd positions, between the valid text.
+  const parts = text.split(STRAY_BYTE);
+  const bytes = parts.flatMap((part, at) =>
+    at % 2 === 1 ? [part.charCodeAt(0) - STRAY] : [...new TextEncoder().encode(part)],
   );
+  return Uint8Array.from(bytes);
+};
 
-/** Detects UTF-16 by its byte order mark, or by a zero in one of the first two bytes. Returns null for any other file. */
+/**
+ * Detects UTF-16 by its byte order mark, or by a zero in one of the first two bytes. Returns null for any other file.
+ */
 export const detectUtf16 = ([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : null;

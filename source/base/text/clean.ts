@@ -23,14 +23,19 @@ const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
  */
 export function clean(raw: string, max = Number.POSITIVE_INFINITY): string {
   // Cleaning shrinks the text, so read more than `max`, but not 20 MB for 200 characters.
-  const reach = max * 8 + 256;
-  const cutEarly = raw.length > reach;
-  const text = toPrintable(cutEarly ? raw.slice(0, reach) : raw);
+  const readLimit = max * 8 + 256;
+  const cutEarly = raw.length > readLimit;
+  const text = toPrintable(cutEarly ? raw.slice(0, readLimit) : raw);
   if (text.length > max) return cutToLength(text, max);
-  return cutEarly ? cutToLength(`${text}${ELLIPSIS}${ELLIPSIS}`, Math.min(max, text.length + 1)) : text;
+  if (!cutEarly) return text;
+  // The text fits, but is not whole. Two more characters make `cutToLength` end it with an ellipsis.
+  return cutToLength(`${text}${ELLIPSIS}${ELLIPSIS}`, Math.min(max, text.length + 1));
 }
 
-/** Returns the last `maxLines` lines, each cleaned and cut to `maxColumns`. If some are left out, the first says how many. */
+/**
+ * Returns the last `maxLines` lines, each cleaned and cut to `maxColumns`.
+ * If some are left out, the first says how many.
+ */
 export function cleanLines(raw: string, maxLines: number, maxColumns: number): string[] {
   const lines = raw.split(/\r\n|\r|\n/);
   if (lines.at(-1) === '') lines.pop();
@@ -40,7 +45,10 @@ export function cleanLines(raw: string, maxLines: number, maxColumns: number): s
   return [truncate(`… ${hidden + 1} earlier lines not shown`, maxColumns), ...shown.slice(1)];
 }
 
-/** Removes or replaces all that is unsafe to print. Plain ASCII returns early, because the patterns are slow to compile. */
+/**
+ * Removes or replaces all that is unsafe to print.
+ * Plain ASCII returns early, because the patterns are slow to compile.
+ */
 function toPrintable(raw: string): string {
   if (isPlainAscii(raw)) return raw;
   const text = raw

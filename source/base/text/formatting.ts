@@ -24,7 +24,10 @@ export const lowerFirst = <Text extends Message>(title: Text) =>
 export const upperFirst = <Text extends Message>(text: Text) =>
   changeEnd(text, 0, (words) => words.charAt(0).toUpperCase() + words.slice(1));
 
-/** Formats a share from 0 to 1 as a percentage of at most four characters. Only exactly 0 gives 0%, and only 1 gives 100%. */
+/**
+ * Formats a share from 0 to 1 as a percentage of at most four characters.
+ * Only exactly 0 gives 0%, and only 1 gives 100%.
+ */
 export const formatPercent = (share: number): string => {
   const figure = share * 100;
   if (figure > 0 && figure < 0.1) return '<.1%';
@@ -32,7 +35,9 @@ export const formatPercent = (share: number): string => {
   return `${figure < 100 ? Math.min(99, Math.round(figure)) : 100}%`;
 };
 
-/** Formats a duration in its largest whole unit (`42s`, `3 min`, `2h`, `5d`), so the screen doesn't change all the time. */
+/**
+ * Formats a duration in its largest whole unit (`42s`, `3 min`, `2h`, `5d`), so the screen doesn't change all the time.
+ */
 export function formatDuration(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   if (seconds < 60) return `${seconds}s`;

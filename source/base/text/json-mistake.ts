@@ -17,7 +17,10 @@ const expectations = {
 } as const;
 type Expected = keyof typeof expectations;
 
-/** Explains why a token is not allowed at its position. It never quotes the token: a file given by mistake may hold secrets. */
+/**
+ * Explains why a token is not allowed at its position.
+ * It never quotes the token: a file given by mistake may hold secrets.
+ */
 const whyUnexpected = (token: string, expected: Expected): string => {
   if (/^(?:\/[/*]|#)/.test(token)) return 'JSON has no comments';
   if (/^(?:<{7}|={7}|>{7})/.test(token)) return 'a merge has left a conflict marker here';
@@ -43,52 +46,85 @@ const readString = (token: string): string | { readonly why: string } => {
   }
 };
 
+/** A bracket that is still open. For an object, `names` has the position of each of its keys. */
+type OpenBracket = { readonly index: number; readonly names: Map<string, number> | null };
+
+const lineAt = (text: string, index: number): number => text.slice(0, index).split('\n').length;
+
+/** Returns why an object can't have this key; null if it can. */
+const whyNameRefused = (text: string, name: string, object: OpenBracket | undefined): string | null => {
+  if (name === '__proto__') return '"__proto__" can\'t be a name. Use another one';
+  const first = object?.names?.get(name);
+  if (first === undefined) return null;
+  return `"${clean(name, 100)}" occurs twice, first in line ${lineAt(text, first)}`;
+};
+
 /**
- * Finds the first mistake in a JSON text; null if it has none. Unlike `JSON.parse` it always tells the line, and it refuses
- * what JavaScript would silently drop: a name that occurs twice in one object, and the name `__proto__`.
+ * Finds the first mistake in a JSON text; null if it has none. Unlike `JSON.parse` it always tells the line, and it
+ * refuses what JavaScript would silently drop: a name that occurs twice in one object, and the name `__proto__`.
  */
 export const findJsonMistake = (text: string): JsonMistake | null => {
-  const at = (index: number, why: string): JsonMistake => {
+  const mistakeAt = (index: number, why: string): JsonMistake => {
     const lines = text.slice(0, index).split('\n');
     return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1, why };
   };
-  /** The brackets that are open. For an object, `names` has the position of each of its keys. */
-  const open: { readonly index: number; readonly names: Map<string, number> | null }[] = [];
+  const open: OpenBracket[] = [];
   const afterValue = (): Expected => (open.length === 0 ? 'end' : 'comma');
-  let expected: Expected = 'value';
   let previous = { token: '', index: 0 };
-  for (const { 0: token, index } of text.matchAll(TOKEN)) {
-    const inner = open.at(-1);
-    const closes = inner !== undefined && token === (inner.names ? '}' : ']');
-    if (closes && previous.token === ',')
-      return at(previous.index, 'JSON allows no comma after the last entry');
-    if (closes && (expected === 'comma' || previous.index === inner.index)) {
-      open.pop();
-      expected = afterValue();
-    } else if (expected === 'comma' && token === ',') expected = inner?.names ? 'name' : 'value';
-    else if (expected === 'colon' && token === ':') expected = 'value';
-    else if (expected === 'value' && (token === '{' || token === '[')) {
-      if (open.length === MAX_DEPTH) return at(index, 'the brackets are nested too deeply');
+
+  const takeValue = (token: string, index: number): Expected | JsonMistake => {
+    if (token === '{' || token === '[') {
+      if (open.length === MAX_DEPTH) return mistakeAt(index, 'the brackets are nested too deeply');
       open.push({ index, names: token === '{' ? new Map() : null });
-      expected = token === '{' ? 'name' : 'value';
-    } else if (expected === 'value' && LITERAL.test(token)) expected = afterValue();
-    else if ((expected === 'value' || expected === 'name') && token.startsWith('"')) {
-      const name = readString(token);
-      if (typeof name !== 'string') return at(index, name.why);
-      if (expected === 'name') {
-        const first = inner?.names?.get(name);
-        if (name === '__proto__') return at(index, '"__proto__" can\'t be a name. Use another one');
-        if (first !== undefined)
-          return at(index, `"${clean(name, 100)}" occurs twice, first in line ${at(first, '').line}`);
-        inner?.names?.set(name, index);
+      return token === '{' ? 'name' : 'value';
+    }
+    if (LITERAL.test(token)) return afterValue();
+    if (!token.startsWith('"')) return mistakeAt(index, whyUnexpected(token, 'value'));
+    const value = readString(token);
+    return typeof value === 'string' ? afterValue() : mistakeAt(index, value.why);
+  };
+
+  const takeName = (token: string, index: number): Expected | JsonMistake => {
+    const name = readString(token);
+    if (typeof name !== 'string') return mistakeAt(index, name.why);
+    const refusal = whyNameRefused(text, name, open.at(-1));
+    if (refusal !== null) return mistakeAt(index, refusal);
+    open.at(-1)?.names?.set(name, index);
+    return 'colon';
+  };
+
+  /** Takes one token. Returns what must follow it, or why it is a mistake. */
+  const takeToken = (token: string, index: number, expected: Expected): Expected | JsonMistake => {
+    const inner = open.at(-1);
+    if (inner !== undefined && token === (inner.names ? '}' : ']')) {
+      if (previous.token === ',')
+        return mistakeAt(previous.index, 'JSON allows no comma after the last entry');
+      const isEmpty = previous.index === inner.index;
+      if (expected === 'comma' || isEmpty) {
+        open.pop();
+        return afterValue();
       }
-      expected = expected === 'name' ? 'colon' : afterValue();
-    } else if (expected === 'comma' && /^[}\]]/.test(token))
-      return at(index, `this bracket doesn't match the one in line ${at(inner?.index ?? 0, '').line}`);
-    else return at(index, whyUnexpected(token, expected));
+    }
+    if (expected === 'value') return takeValue(token, index);
+    if (expected === 'name' && token.startsWith('"')) return takeName(token, index);
+    if (expected === 'colon' && token === ':') return 'value';
+    if (expected === 'comma' && token === ',') return inner?.names ? 'name' : 'value';
+    if (expected === 'comma' && /^[}\]]/.test(token))
+      return mistakeAt(
+        index,
+        `this bracket doesn't match the one in line ${lineAt(text, inner?.index ?? 0)}`,
+      );
+    return mistakeAt(index, whyUnexpected(token, expected));
+  };
+
+  let expected: Expected = 'value';
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    const next = takeToken(token, index, expected);
+    if (typeof next !== 'string') return next;
+    expected = next;
     previous = { token, index };
   }
   const unclosed = open.at(-1);
-  if (unclosed !== undefined) return at(unclosed.index, 'the file ends before this bracket is closed');
-  return expected === 'end' ? null : at(0, 'the file is empty');
+  if (unclosed !== undefined) return mistakeAt(unclosed.index, 'the file ends before this bracket is closed');
+  return expected === 'end' ? null : mistakeAt(0, 'the file is empty');
 };

@@ -8,5 +8,10 @@ export const tryParseJson = (text: string): unknown => {
 };
 
 /** Formats the path of a field in a JSON document, as in `clusters.prod.hosts[2].port`. */
-export const formatFieldPath = (path: readonly PropertyKey[]): string =>
-  path.map((key, at) => (typeof key === 'number' ? `[${key}]` : `${at ? '.' : ''}${String(key)}`)).join('');
+export const formatFieldPath = (path: readonly PropertyKey[]): string => {
+  const steps = path.map((key, at) => {
+    if (typeof key === 'number') return `[${key}]`;
+    return at === 0 ? String(key) : `.${String(key)}`;
+  });
+  return steps.join('');
+};

@@ -1,4 +1,5 @@
-// Sentences that keep their hosts, paths and commands as data. `render.ts` turns them into text, once, where they are shown or stored.
+// Sentences that keep their hosts, paths and commands as data.
+// `render.ts` turns them into text, once, where they are shown or stored.
 
 type HostPart = { readonly kind: 'host'; readonly address: string };
 
@@ -25,8 +26,12 @@ export const partsOf = (message: Message): readonly Part[] =>
 
 /** Joins messages into one. */
 export const joinMessages = (messages: readonly Message[], separator = ' '): Message => {
+  const separated = messages.flatMap((message, at) =>
+    at > 0 ? [separator, ...partsOf(message)] : partsOf(message),
+  );
+  // Neighbouring strings become one, so that equal messages have equal parts.
   const parts: Part[] = [];
-  for (const part of messages.flatMap((one, at) => (at > 0 ? [separator, ...partsOf(one)] : partsOf(one)))) {
+  for (const part of separated) {
     const last = parts.at(-1);
     if (typeof part === 'string' && typeof last === 'string') parts[parts.length - 1] = last + part;
     else if (part !== '') parts.push(part);
@@ -47,7 +52,10 @@ export const msg = (
     '',
   );
 
-/** Refers to a host, which is shown by its name. An address that is meant as an address goes into a message as a string. */
+/**
+ * Refers to a host, which is shown by its name.
+ * An address that is meant as an address goes into a message as a string.
+ */
 export const hostRef = (address: string | null | undefined) =>
   ({ parts: [{ kind: 'host', address: address ?? '' }] }) as const;
 

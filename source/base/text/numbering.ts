@@ -1,6 +1,6 @@
 /**
- * Returns a function that gives each distinct text a serial number, starting at 1. A number reveals only which texts are
- * equal.
+ * Returns a function that gives each distinct text a serial number, starting at 1.
+ * A number reveals only which texts are equal.
  */
 export const createNumbering = (): ((text: string) => number) => {
   const numbers = new Map<string, number>();

@@ -7,12 +7,12 @@ export type Sample = { readonly labels: Labels; readonly value: number | boolean
 /** A metric of the type gauge. Its name, its help and the names of its labels are the program's own. */
 export type Gauge = { readonly name: string; readonly help: string; readonly samples: readonly Sample[] };
 
+const escapeLabel = (value: string): string =>
+  value.toWellFormed().replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n');
+
 const formatLabels = (labels: Labels): string =>
   Object.entries(labels)
-    .map(
-      ([name, value]) =>
-        `${name}="${value.toWellFormed().replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`,
-    )
+    .map(([name, value]) => `${name}="${escapeLabel(value)}"`)
     .join(',');
 
 /**
@@ -26,5 +26,6 @@ export const formatGauge = ({ name, help, samples }: Gauge): readonly string[] =
     if (value !== null && !series.has(key)) series.set(key, Number(value));
   }
   if (series.size === 0) return [];
-  return [`# HELP ${name} ${help}`, `# TYPE ${name} gauge`, ...[...series].map((pair) => pair.join(' '))];
+  const lines = [...series].map(([key, value]) => `${key} ${value}`);
+  return [`# HELP ${name} ${help}`, `# TYPE ${name} gauge`, ...lines];
 };

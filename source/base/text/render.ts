@@ -28,7 +28,8 @@ const renderPart = (part: Part, { host, argument, path, clusterOptions }: Names)
       return part.text;
     case 'command': {
       const words = part.words.map((word) => renderPart(word, { host: argument }));
-      return ['weave-console', ...words, ...(clusterOptions ? [clusterOptions] : [])].join(' ');
+      if (clusterOptions) words.push(clusterOptions);
+      return ['weave-console', ...words].join(' ');
     }
   }
 };
@@ -39,7 +40,7 @@ const addressOf = (part: Part | undefined) =>
 /** Returns the parts with each list of hosts as text. A list is hosts with only a space between them. */
 const withListsWritten = (parts: readonly Part[], { hosts }: Names): readonly Part[] => {
   if (hosts === undefined) return parts;
-  const goesOn = (at: number) => parts[at + 1] === ' ' && addressOf(parts[at + 2]) !== undefined;
+  const listContinues = (at: number) => parts[at + 1] === ' ' && addressOf(parts[at + 2]) !== undefined;
   const written: Part[] = [];
   let list: string[] = [];
   for (const [at, part] of parts.entries()) {
@@ -49,7 +50,7 @@ const withListsWritten = (parts: readonly Part[], { hosts }: Names): readonly Pa
       continue;
     }
     list.push(address);
-    if (goesOn(at)) continue;
+    if (listContinues(at)) continue;
     written.push(list.length > 1 ? hosts(list) : part);
     list = [];
   }
@@ -72,9 +73,11 @@ export const renderLines = (message: Message, names: Names = {}): readonly TextL
 /** Renders a message as one line. Without `names`, hosts keep their addresses, as in logs. */
 export const render = (message: Message, names: Names = {}): string =>
   renderLines(message, names)
-    .map(({ text, isCommand }, at, all) =>
-      at === 0 ? text : `${isCommand && all[at - 1]?.isCommand ? ';' : ''} ${text}`,
-    )
+    .map(({ text, isCommand }, at, lines) => {
+      if (at === 0) return text;
+      const followsCommand = lines[at - 1]?.isCommand;
+      return isCommand && followsCommand ? `; ${text}` : ` ${text}`;
+    })
     .join('');
 
 /** Formats a line for plain output, in which a command is indented. */

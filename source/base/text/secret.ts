@@ -39,7 +39,9 @@ export class Secret {
 /** The placeholder that is shown in place of text that may be secret. */
 export const REDACTED = '(removed)';
 
-/** Matches `user:password@` in a URL. Go and Docker take the last `@` as its end, and accept a proxy without a scheme. */
+/**
+ * Matches `user:password@` in a URL. Go and Docker take the last `@` as its end, and accept a proxy without a scheme.
+ */
 const ACCOUNT = /(:\/\/)\S*@|(^|[\s="'])[^\s="':/]+:(?!\/\/)\S*@/g;
 /** Matches a label such as `password=` or `--token`, and the rest of the line. */
 const LABELLED_SECRET =
@@ -56,17 +58,15 @@ export const redactLabelledSecrets = (line: string): string =>
 const NICKNAME = /(?<=(?:[0-9a-f]{2}:){5}[0-9a-f]{2})\([\w.-]+\)/g;
 
 /**
- * Redacts every word of a line from a host that is not known to be harmless. Our commands print no secrets, but a failed
- * unit or a modified weave script may. `names` are further harmless words, such as the name of the host.
+ * Redacts every word of a line from a host that is not known to be harmless. Our commands print no secrets, but a
+ * failed unit or a modified weave script may. `names` are further harmless words, such as the name of the host.
  */
 export const redactUnknownWords = (line: string, names: readonly string[] = []): string =>
   redactLabelledSecrets(line)
     .replace(/\S+/g, (word) => {
-      if (
-        names.includes(word.replace(/[:,.]$/, '')) ||
-        isHarmlessText(word.replace(NICKNAME, '').replace(`${REDACTED}@`, ''))
-      )
-        return word;
+      if (names.includes(word.replace(/[:,.]$/, ''))) return word;
+      if (isHarmlessText(word.replace(NICKNAME, '').replace(`${REDACTED}@`, ''))) return word;
+      // Of `NAME=VALUE`, a harmless name stays.
       const name = /^[\w-]+=/.exec(word)?.[0] ?? '';
       return (isHarmlessText(name) ? name : '') + REDACTED;
     })

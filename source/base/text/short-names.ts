@@ -28,22 +28,25 @@ const aroundDifference = (names: readonly string[]): readonly string[] => {
 const shortenAlike = (names: readonly string[]): readonly string[] => {
   const rows = names.map(wordsOf);
   const [first = []] = rows;
-  const pick = (places: readonly number[]) =>
-    rows.map((words) => words.filter((_, at) => places.includes(at)).join('-'));
+  /** Returns the names with only the words at these positions. */
+  const keepWords = (positions: readonly number[]) =>
+    rows.map((words) => words.filter((_, at) => positions.includes(at)).join('-'));
   const varying = [...first.keys()].filter((at) => rows.some((words) => words[at] !== first[at]));
-  const telling = varying.length > 0 ? varying : [first.length - 1];
-  let needed = telling;
-  for (const place of telling) {
-    const fewer = needed.filter((at) => at !== place);
-    if (fewer.length > 0 && areDistinct(pick(fewer))) needed = fewer;
+  const distinguishing = varying.length > 0 ? varying : [first.length - 1];
+  // Drop each word that is not needed to keep the names distinct.
+  let needed = distinguishing;
+  for (const position of distinguishing) {
+    const fewer = needed.filter((at) => at !== position);
+    if (fewer.length > 0 && areDistinct(keepWords(fewer))) needed = fewer;
   }
   // A number alone is no name, so it keeps the word beside it.
-  const withNouns = (places: readonly number[]) =>
-    places.flatMap((at) =>
+  const withNouns = (positions: readonly number[]) =>
+    positions.flatMap((at) =>
       rows.every((words) => /\p{L}{3}/u.test(words[at] ?? '')) ? at : [at === 0 ? 1 : at - 1, at],
     );
-  const choices = [withNouns(telling), withNouns(needed), needed].map(pick);
-  return choices.find((short) => short.every(fits)) ?? aroundDifference(pick(needed));
+  // From the most readable to the shortest.
+  const choices = [withNouns(distinguishing), withNouns(needed), needed].map(keepWords);
+  return choices.find((short) => short.every(fits)) ?? aroundDifference(keepWords(needed));
 };
 
 /**
@@ -62,14 +65,17 @@ export const shortNames = (given: readonly string[]): ReadonlyMap<string, string
     for (const [at, name] of alike.entries()) short.set(name, forms[at] ?? name);
   }
   // Names of two patterns may end alike. Each then keeps a word that the others lack.
-  for (const [form, same] of Map.groupBy(long, (name) => short.get(name))) {
-    if (same.length === 1) continue;
-    for (const name of same) {
-      const own = wordsOf(name).find((word) =>
-        same.every((other) => other === name || !wordsOf(other).includes(word)),
+  for (const [form, clashing] of Map.groupBy(long, (name) => short.get(name))) {
+    if (clashing.length === 1) continue;
+    for (const name of clashing) {
+      const others = clashing.filter((other) => other !== name);
+      const uniqueWord = wordsOf(name).find((word) =>
+        others.every((other) => !wordsOf(other).includes(word)),
       );
-      if (own !== undefined)
-        short.set(name, `${own.slice(0, Math.max(1, MAX_SHORT_NAME - width(`-${form}`)))}-${form}`);
+      if (uniqueWord === undefined) continue;
+      const suffix = `-${form}`;
+      const room = Math.max(1, MAX_SHORT_NAME - width(suffix));
+      short.set(name, uniqueWord.slice(0, room) + suffix);
     }
   }
   const holders = Map.groupBy(short.values(), (form) => form);
@@ -78,7 +84,7 @@ export const shortNames = (given: readonly string[]): ReadonlyMap<string, string
   );
 };
 
-/** A name with the last number in it taken out. */
+/** Splits a name around its last number. */
 const NUMBERED = /^(.*?)(\d+)(\D*)$/;
 
 /** Formats numbers as `01-04,06`. */

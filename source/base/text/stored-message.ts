@@ -19,7 +19,10 @@ export const partsSchema: z.ZodType<readonly Part[]> = z.lazy(() => {
   );
 });
 
-/** Returns the parts of a message for a file. Paths and commands are complete, so a reader needs only the names of the hosts. */
+/**
+ * Returns the parts of a message for a file.
+ * Paths and commands are complete, so a reader needs only the names of the hosts.
+ */
 export const storedParts = (message: Message, { path, clusterOptions }: Names): readonly Part[] =>
   partsOf(message).map((part) => {
     if (typeof part === 'string') return part;

@@ -23,8 +23,8 @@ export const wrapLine = (text: string, columns: number | undefined): readonly st
 };
 
 /**
- * Renders a message for printing, with `indent` before each line. Its sentences are wrapped if `columns` is given. A command is
- * never broken, so that it can be pasted.
+ * Renders a message for printing, with `indent` before each line. Its sentences are wrapped if `columns` is given.
+ * A command is never broken, so that it can be pasted.
  */
 export const wrapMessage = (
   message: Message,
