@@ -53,14 +53,17 @@ type Style = {
 
 const styleOf = (one: xterm.IBufferCell, palette: Palette): Style => {
   const { ink, dim, paper } = palette;
-  const color = (isRgb: boolean, isPalette: boolean, value: number, fallback: string) =>
-    isRgb ? rgb(value) : isPalette ? indexed(value, palette) : fallback;
+  const color = (isRgb: boolean, isPalette: boolean, value: number, fallback: string) => {
+    if (isRgb) return rgb(value);
+    return isPalette ? indexed(value, palette) : fallback;
+  };
   const fore = color(one.isFgRGB(), one.isFgPalette(), one.getFgColor(), one.isDim() ? dim : ink);
   const back = color(one.isBgRGB(), one.isBgPalette(), one.getBgColor(), paper);
+  const ownBack = back === paper ? null : back;
   const inverse = one.isInverse() !== 0;
   return {
     fill: inverse ? back : fore,
-    back: inverse ? fore : back === paper ? null : back,
+    back: inverse ? fore : ownBack,
     bold: one.isBold() !== 0,
     underline: one.isUnderline() !== 0,
   };

@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 const files = (folder: string): string[] =>
   readdirSync(folder).flatMap((name) => {
     const path = join(folder, name);
-    return statSync(path).isDirectory() ? files(path) : /\.tsx?$/.test(name) ? [path] : [];
+    if (statSync(path).isDirectory()) return files(path);
+    return /\.tsx?$/.test(name) ? [path] : [];
   });
 
 /** The folders of `source/`. A file may import from its own folder and from later rows, not from its neighbours in a row. */

@@ -16,12 +16,10 @@ const journalOf = ({ folder }: Site): Record<string, string> => {
   const [name = ''] = readdirSync(join(folder, 'anna'));
   const read = loadJournal(join(folder, 'anna'), name.replace(/\.jsonl$/, ''));
   expect(read).toMatchObject({ problems: [] });
-  const word = (entry: JournalEntry): string =>
-    entry.kind === 'outcome'
-      ? `${entry.how} ${entry.code}`
-      : entry.kind === 'verified' && entry.already
-        ? 'already'
-        : entry.kind;
+  const word = (entry: JournalEntry): string => {
+    if (entry.kind === 'outcome') return `${entry.how} ${entry.code}`;
+    return entry.kind === 'verified' && entry.already ? 'already' : entry.kind;
+  };
   const steps = new Map<string, string[]>();
   for (const entry of read?.entries ?? [])
     if ('step' in entry) steps.set(entry.step, [...(steps.get(entry.step) ?? []), word(entry)]);

@@ -110,9 +110,10 @@ const opened = async (
     maintenance.subscribe(() => {
       const model = maintenance.snapshot();
       shown.push(
-        JSON.stringify(model, (_, one: unknown) =>
-          one instanceof Map ? [...one] : typeof one === 'bigint' ? String(one) : one,
-        ),
+        JSON.stringify(model, (_, one: unknown) => {
+          if (one instanceof Map) return [...one];
+          return typeof one === 'bigint' ? String(one) : one;
+        }),
       );
       const painted = [describeChange(model.run, model.steps, model.now, model), commandSections(model.run)];
       seen.push(JSON.stringify([model.log, painted, model.output, model.steps]));

@@ -1,15 +1,16 @@
 import { expect, it } from 'vitest';
 import { impossibleReason } from '../../../source/change/planning.ts';
 import { type ChangeKind, chooseKind } from '../../../source/change/procedures/index.ts';
-import { all, file, hosts } from '../../support/cluster/host-mesh.ts';
-import { silent, watch } from '../../support/cluster/watches.ts';
+import { file } from '../../support/cluster/host-facts.ts';
+import { hostState, silent } from '../../support/cluster/host-state.ts';
+import { all, hosts } from '../../support/cluster/mesh.ts';
 import { modelOf } from '../../support/screens/models.ts';
 
 const [a = '', b = '', dead = '', spare = '', other = '', alias = '', peerAlias = ''] = all(7);
 const listed = { file: file([a, b, dead]) };
 const model = modelOf([
   ...hosts(2, { 0: listed, 1: listed }),
-  ...[dead, spare, other, alias, peerAlias].map((address) => watch(address, silent())),
+  ...[dead, spare, other, alias, peerAlias].map((address) => hostState(address, silent())),
 ]);
 const view = {
   ...model.view,

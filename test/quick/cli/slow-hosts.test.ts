@@ -3,7 +3,7 @@ import { lookUpHost } from '../../../source/change/checks/host-lookup.ts';
 import { preparePlan } from '../../../source/cli/change/plan.ts';
 import { pollOnce } from '../../../source/session/polling/poll-once.ts';
 import type { HostPoller } from '../../../source/session/polling/polling.ts';
-import { problem } from '../../support/cluster/watches.ts';
+import { problem } from '../../support/cluster/host-state.ts';
 import { host } from '../../support/cluster/world.ts';
 import { clusterOf } from '../../support/demo/watched-bench.ts';
 import { fakeClock } from '../../support/session/fake-clock.ts';

@@ -8,7 +8,8 @@ import { trafficFindings } from '../../../source/findings/json/traffic-document.
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from '../../support/cluster/containers.ts';
 import { dropOf, FIREWALLD, traced } from '../../support/cluster/drops.ts';
-import { known, traceAddress } from '../../support/cluster/watches.ts';
+import { known } from '../../support/cluster/host-facts.ts';
+import { traceAddress } from '../../support/cluster/traces.ts';
 import { modelOf, WALL } from '../../support/screens/models.ts';
 import { models } from '../../support/screens/samples.ts';
 import { hostsWith, lastTest, tested } from '../../support/screens/traffic-samples.ts';

@@ -9,7 +9,7 @@ import {
 import { searchResult } from '../../../source/findings/json/find-document.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
-import { silent } from '../../support/cluster/watches.ts';
+import { silent } from '../../support/cluster/host-state.ts';
 import { modelOf, NOW } from '../../support/screens/models.ts';
 import { hostsWith, someContainers } from '../../support/screens/traffic-samples.ts';
 

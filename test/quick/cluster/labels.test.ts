@@ -5,7 +5,7 @@ import { foldNames, shortNames } from '../../../source/base/text/short-names.ts'
 import { wrapMessage } from '../../../source/base/text/wrap-message.ts';
 import { hostLabels } from '../../../source/cluster/describe/labels.ts';
 import { lastingName, renderForView, viewNames } from '../../../source/cluster/describe/names.ts';
-import { hosts } from '../../support/cluster/host-mesh.ts';
+import { hosts } from '../../support/cluster/mesh.ts';
 import { withNames } from '../../support/screens/host-names.ts';
 import { modelOf } from '../../support/screens/models.ts';
 

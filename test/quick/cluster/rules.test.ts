@@ -4,16 +4,9 @@ import { configRows } from '../../../source/cluster/describe/config-rows.ts';
 import { syncSources } from '../../../source/cluster/describe/sync-sources.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
-import { file, known } from '../../support/cluster/host-mesh.ts';
-import {
-  facts,
-  silent,
-  told,
-  traceReports,
-  unitFacts,
-  unknownFact,
-  watch,
-} from '../../support/cluster/watches.ts';
+import { file, known, unitFacts, unknownFact } from '../../support/cluster/host-facts.ts';
+import { facts, hostState, silent, told } from '../../support/cluster/host-state.ts';
+import { traceReports } from '../../support/cluster/traces.ts';
 
 const ids = ['10.77.0.11', '10.77.0.12', '10.77.0.13'];
 const reports = [...traceReports('03-primed-5of5/a-primed').values()] as [PeerReport, PeerReport, PeerReport];
@@ -33,7 +26,7 @@ const viewOf = (...peers: readonly Peer[]) =>
       const { report = {}, host = {}, skew = 0, ...given } = peers[index] ?? {};
       const poll = report === null ? silent() : told({ ...(reports[index] as PeerReport), ...report });
       const environment = file(ids, { settings: { PEERS: '', WEAVE_MTU: '1400' }, ...given.file });
-      return watch(id, poll, { reading: facts({ file: environment, ...host }, 1000, skew) });
+      return hostState(id, poll, { reading: facts({ file: environment, ...host }, 1000, skew) });
     }),
     { now: 2000 },
   );

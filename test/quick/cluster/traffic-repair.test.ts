@@ -3,8 +3,7 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import type { Drop } from '../../../source/cluster/traffic/drop.ts';
 import { repairFor } from '../../../source/cluster/traffic/repair.ts';
 import { dropOf, FIREWALLD, NFTABLES } from '../../support/cluster/drops.ts';
-import { hosts } from '../../support/cluster/host-mesh.ts';
-import { address, mesh } from '../../support/cluster/mesh.ts';
+import { address, hosts, mesh } from '../../support/cluster/mesh.ts';
 
 const view = buildView('c', hosts(3), { now: 1000 });
 const [B, C] = [address(1), address(2)];

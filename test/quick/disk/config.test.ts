@@ -135,12 +135,9 @@ describe('the config file', () => {
         /holds a password: that belongs into/,
       ],
     ])('is rejected with file and field if it %s', (name, text, message) => {
-      const unitFile =
-        text === null
-          ? join(folder, 'none.service')
-          : text === folder
-            ? folder
-            : file(`${name}.service`, text);
+      let unitFile = folder;
+      if (text === null) unitFile = join(folder, 'none.service');
+      else if (text !== folder) unitFile = file(`${name}.service`, text);
       const path = file('bad-unit.json', config({ hosts: [{ address: 'a' }, { address: 'b', unitFile }] }));
       expect(() => loadConfig(path)).toThrow(UsageProblem);
       expect(() => loadConfig(path)).toThrow(`${path}: a unit can't be used:`);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { viewChanges } from '../../../source/findings/timeline/events.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
-import { unknownFact } from '../../support/cluster/watches.ts';
+import { unknownFact } from '../../support/cluster/host-facts.ts';
 import { modelOf } from '../../support/screens/models.ts';
 import { hostsWith } from '../../support/screens/traffic-samples.ts';
 

@@ -4,7 +4,7 @@ import { collectFindings } from '../../../source/findings/index.ts';
 import type { Container } from '../../../source/host/containers.ts';
 import { currentReport } from '../../../source/host/host-state.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
-import { told } from '../../support/cluster/watches.ts';
+import { told } from '../../support/cluster/host-state.ts';
 import { modelOf } from '../../support/screens/models.ts';
 import { hostsWith } from '../../support/screens/traffic-samples.ts';
 

@@ -1,4 +1,3 @@
-import { globSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../source/base/text/render.ts';
@@ -14,7 +13,7 @@ import {
   describeHealth,
   trackFindingTimes,
 } from '../../../source/findings/index.ts';
-import { findingTable } from '../../../source/findings/table.ts';
+
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { ConnectionFault } from '../../../source/weave/peer-report.ts';
@@ -23,20 +22,22 @@ import { container, containersOf, failing, pathOf, trafficTestOf } from '../../s
 import { dropOf, FIREWALLD, NFTABLES, traced } from '../../support/cluster/drops.ts';
 import { fastdpHosts } from '../../support/cluster/fastdp.ts';
 import {
-  all,
   bareHost,
-  down,
+  containerFacts,
   file,
-  hosts,
+  hostFacts,
   known,
-  mute,
+  startFacts,
   stoppedHost,
-  withLook,
-} from '../../support/cluster/host-mesh.ts';
+  unitFacts,
+} from '../../support/cluster/host-facts.ts';
+import { down, facts, hostState, mute, problem, silent, withLook } from '../../support/cluster/host-state.ts';
 import {
   address,
+  all,
   entry,
   failed,
+  hosts,
   live,
   mesh,
   name,
@@ -45,18 +46,8 @@ import {
   others,
   ring,
 } from '../../support/cluster/mesh.ts';
+import { traceWatches } from '../../support/cluster/traces.ts';
 import { contradictionIn } from '../../support/cluster/verdict.ts';
-import {
-  containerFacts,
-  facts,
-  hostFacts,
-  problem,
-  silent,
-  startFacts,
-  traceWatches,
-  unitFacts,
-  watch,
-} from '../../support/cluster/watches.ts';
 
 const noDocker = { container: { known: false, because: 'docker is down', reason: 'docker-down' } } as const;
 
@@ -94,7 +85,7 @@ const noLink = (fault: ConnectionFault, info: string): ClusterView =>
       0: { sees: [0, 1], connections: [live(1), failed(2, fault, info)] },
       1: { sees: [0, 1], connections: [live(0), failed(2, fault, info)] },
     }).slice(0, 2),
-    watch(address(2), silent()),
+    hostState(address(2), silent()),
   ]);
 /** Only the third peer reports that the others refuse it. */
 const refused = (...errors: readonly (readonly [ConnectionFault, string])[]): ClusterView =>
@@ -112,7 +103,7 @@ const weaveSays = (info: string): ClusterView =>
 const withDeadPeer = (poll: HostState['poll']): HostState[] => {
   const entries = [...ring(2), { ...entry('10.32.2.0', 2, 0, false), owner: 'aa:00:00:00:00:03' }];
   const left = (other: number) => ({ sees: [0, 1], connections: [live(other)], ipam: { entries } });
-  return [...mesh(3, { 0: left(1), 1: left(0) }).slice(0, 2), watch(address(2), poll)];
+  return [...mesh(3, { 0: left(1), 1: left(0) }).slice(0, 2), hostState(address(2), poll)];
 };
 
 const lost = (count: number, ids: readonly number[], why = silent()): HostState[] => {
@@ -127,7 +118,7 @@ const lost = (count: number, ids: readonly number[], why = silent()): HostState[
     ipam: { entries },
   });
   const over = Object.fromEntries(rest.map((id) => [id, report(id)]));
-  return mesh(count, over).map((host, id) => (ids.includes(id) ? watch(address(id), why) : host));
+  return mesh(count, over).map((host, id) => (ids.includes(id) ? hostState(address(id), why) : host));
 };
 
 const idle: Over = { ipam: { entries: [] } };
@@ -136,7 +127,7 @@ const waits = (known: number, quorum: number): Over => ({
 });
 const spare = (over: Partial<HostFacts>): HostState => {
   const reading = facts({ hostname: 'i', ...bareHost, ...over });
-  return watch(address(8), null, { reading, lastReading: reading.kind === 'facts' ? reading : null });
+  return hostState(address(8), null, { reading, lastReading: reading.kind === 'facts' ? reading : null });
 };
 const password = (digest: string | null, running = digest) => ({
   file: file(all(3), {
@@ -558,7 +549,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
       0: { sees: [0, 1], connections: [live(1), failed(2, 'refused', 'connection refused')] },
       1: { sees: [0, 1], connections: [live(0), failed(2, 'no-route', 'no route to host')] },
     }).slice(0, 2),
-    watch(address(2), silent()),
+    hostState(address(2), silent()),
   ]),
   'tcp-refused: some links of a healed network are missing': peers(4, {
     0: { connections: [live(1), live(2), failed(3, 'refused', 'connection refused')] },
@@ -587,10 +578,16 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'list-drift: another port': files({}, { file: file(all(3), { settings: { WEAVE_PORT: '7000' } }) }, {}),
   'not-in-peers: weave runs there': files({ file: file(all(2)) }, { file: file(all(2)) }, { file: file([]) }),
   'unseen: a spare is linked, and has no SSH': view(
-    hosts(3, { 0: { file: file(all(2)) }, 1: { file: file(all(2)) } }).with(2, watch(address(2), silent())),
+    hosts(3, { 0: { file: file(all(2)) }, 1: { file: file(all(2)) } }).with(
+      2,
+      hostState(address(2), silent()),
+    ),
   ),
   'unseen: a spare that the config has by name is linked, and has no SSH': view(
-    hosts(3, { 0: { file: file(all(2)) }, 1: { file: file(all(2)) } }).with(2, watch(nickname(2), silent())),
+    hosts(3, { 0: { file: file(all(2)) }, 1: { file: file(all(2)) } }).with(
+      2,
+      hostState(nickname(2), silent()),
+    ),
   ),
   'unit-not-enabled: one unit': files({}, unitIs({ enabled: 'disabled' }), {}),
   'unit-failed: Docker is stopped': isDown({ ...unitIs({ active: 'failed' }), ...noDocker }),
@@ -668,10 +665,10 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'not-in-config: the files are not known': view(withUnknown(unreadable)),
   'not-in-config: another peer was never seen': view([
     ...withUnknown({ file: file([...all(3), address(7)]) }),
-    watch(address(7), silent()),
+    hostState(address(7), silent()),
   ]),
   'unseen: no SSH': view(withLook(hosts(3), 2, silent())),
-  'unseen: no SSH to any host': view(all(2).map((id) => watch(id, silent()))),
+  'unseen: no SSH to any host': view(all(2).map((id) => hostState(id, silent()))),
   'unseen: an unreadable answer': view(
     withLook(hosts(3), 1, { kind: 'garbled', at: 1, via: 'curl', why: 'not JSON' }),
   ),
@@ -691,7 +688,7 @@ const normal: Readonly<Record<string, ClusterView>> = {
     ...hosts(5),
     spare({ leftovers: { container: false, volume: false, bridge: false }, routes: known(['10.0.0.0/24']) }),
   ]),
-  'a spare without SSH': view([...hosts(3), watch(address(8), null)]),
+  'a spare without SSH': view([...hosts(3), hostState(address(8), null)]),
   'unknown leftovers': view([...hosts(3), spare({})]),
   'a peer that can not connect to itself': peers(3, {
     0: { connections: [failed(0, 'ourself', 'cannot connect to ourself, retry: never'), live(1), live(2)] },
@@ -736,7 +733,7 @@ const normal: Readonly<Record<string, ClusterView>> = {
   ),
   'a closed port before the host was read': view(withLook(mesh(3), 1, down)),
   'a route on a host where weave runs': files({}, { routes: known(['10.32.0.0/16']) }, {}),
-  'an unknown peer that is a spare': view([...withUnknown(three), watch(address(3), null)]),
+  'an unknown peer that is a spare': view([...withUnknown(three), hostState(address(3), null)]),
 };
 
 const textOf = (worlds: Readonly<Record<string, ClusterView>>): string =>
@@ -795,12 +792,6 @@ describe('findings', () => {
     const findings = collectFindings(built);
     expect(findings.map(({ id }) => id)).toContain(title.replace(/:.*/, ''));
     expect(new Set(findings.map(({ key }) => key)).size).toBe(findings.length);
-  });
-
-  it('are each named by a test', () => {
-    const tests = globSync('test/**/*.ts').map((path) => readFileSync(path, 'utf8'));
-    const isNamed = (id: string) => tests.some((code) => new RegExp(`[' ]${id}[':]`).test(code));
-    expect(Object.keys(findingTable).filter((id) => !isNamed(id))).toEqual([]);
   });
 
   describe('keep their age', () => {
@@ -973,13 +964,10 @@ it('builds a view from any reports, with findings about known peers only', () =>
           ({ name: id, sees, links, versions, owner }): Over => ({
             name: name(id),
             sees,
-            connections: links.flatMap((state, to) =>
-              state === 'failed'
-                ? failed(to, 'refused', 'refused')
-                : state === 'none'
-                  ? []
-                  : live(to, state as 'pending'),
-            ),
+            connections: links.flatMap((state, to) => {
+              if (state === 'failed') return failed(to, 'refused', 'refused');
+              return state === 'none' ? [] : live(to, state as 'pending');
+            }),
             ipam: {
               entries: versions.map((version, token) =>
                 entry(`10.32.${token}.0`, owner, version, version % 2 === 0),

@@ -6,18 +6,14 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import { statusDocument } from '../../../source/findings/json/status-document.ts';
 import { statusSchema } from '../../../source/findings/json/status-schema.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
+import { facts, hostState, problem, silent, told } from '../../support/cluster/host-state.ts';
 import {
-  facts,
-  problem,
   reportOf,
-  silent,
-  told,
   traceBytes,
   traceFolders,
   traceReports,
   traceWatches,
-  watch,
-} from '../../support/cluster/watches.ts';
+} from '../../support/cluster/traces.ts';
 import { freeLock } from '../../support/lock/lock-record.ts';
 
 const at = '2026-11-22T12:00:00.000Z';
@@ -104,7 +100,7 @@ it('always fits the schema', () => {
       copy.IPAM.Paxos = { Elector: true, KnownNodes: second, Quorum: third };
       if (hasRing)
         copy.IPAM.Entries = [{ Token: 'x', Size: second, Peer: '12:e0:96:5c:ff:26', Version: third }];
-      statusSchema.parse(document([watch('10.77.0.11', told(reportOf(JSON.stringify(copy))))], 1));
+      statusSchema.parse(document([hostState('10.77.0.11', told(reportOf(JSON.stringify(copy))))], 1));
     }),
   );
 });
@@ -128,13 +124,13 @@ it.each<readonly [number, string, readonly HostState[]]>([
   [
     4,
     'a minority answers',
-    healthy.map((host, index) => (index < 3 ? watch(host.peer.address, noWeave) : host)),
+    healthy.map((host, index) => (index < 3 ? hostState(host.peer.address, noWeave) : host)),
   ],
   [3, 'one peer is silent', healthy.map((host, index) => (index === 0 ? { ...host, poll: silent() } : host))],
   [
     3,
     'one reply is bad',
-    healthy.map((host, index) => (index === 0 ? watch(host.peer.address, garbled) : host)),
+    healthy.map((host, index) => (index === 0 ? hostState(host.peer.address, garbled) : host)),
   ],
 ])('the exit code of status is %i if %s', (code, _, hosts) => {
   expect(statusExitCode(buildView('c', hosts, { now: 1000 }), 'free')).toBe(code);

@@ -11,9 +11,9 @@ import type { HostState } from '../../../source/host/host-state.ts';
 import type { UnitEvent } from '../../../source/host/unit-events.ts';
 import type { LockNote } from '../../../source/lock/note.ts';
 import type { LockRecord } from '../../../source/lock/record.ts';
-import { down } from '../../support/cluster/host-mesh.ts';
+import { containerFacts, hostFacts, known } from '../../support/cluster/host-facts.ts';
+import { down, facts, hostState, silent } from '../../support/cluster/host-state.ts';
 import { address, entry, live, mesh, name } from '../../support/cluster/mesh.ts';
-import { containerFacts, facts, hostFacts, known, silent, watch } from '../../support/cluster/watches.ts';
 
 const NOON = Date.UTC(2026, 10, 23, 12);
 const ago = (seconds: number): number => NOON - seconds * 1000;
@@ -240,7 +240,7 @@ describe('a peer that was down before the console connected', () => {
     connections: [live(1 - id)],
     ipam: { entries: [entry('10.32.0.0', 0), entry('10.32.1.0', 1), entry('10.32.2.0', 2, 0, false)] },
   });
-  const hosts = [...mesh(3, { 0: rest(0), 1: rest(1) }).slice(0, 2), watch(address(2), silent())];
+  const hosts = [...mesh(3, { 0: rest(0), 1: rest(1) }).slice(0, 2), hostState(address(2), silent())];
   const witnessed = withHistories(hosts, [lost([2], 250), lost([2], 240)]);
   const exited = { container: known(containerFacts({ status: 'exited' })) };
   const firstSeen = new Map([[`owner-unreachable ${address(2)}`, NOON]]);

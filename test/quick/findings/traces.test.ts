@@ -4,7 +4,8 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../../source/cluster/cluster-view.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
-import { silent, traceFolders, traceWatches, watch } from '../../support/cluster/watches.ts';
+import { hostState, silent } from '../../support/cluster/host-state.ts';
+import { traceFolders, traceWatches } from '../../support/cluster/traces.ts';
 
 /** The hosts of each recording. Those without a report don't answer. */
 const hostsOf: readonly (readonly [RegExp, string])[] = [
@@ -61,7 +62,7 @@ describe('recordings of a real cluster', () => {
     if (allowed.has('owner-unreachable')) for (const id of ['tcp-refused', 'tcp-no-route']) allowed.add(id);
     for (let answering = 1; answering < 1 << hosts.length; answering += 1) {
       const some = hosts.map((host, index) =>
-        answering & (1 << index) ? host : watch(host.peer.address, silent()),
+        answering & (1 << index) ? host : hostState(host.peer.address, silent()),
       );
       expect(collectFindings(view(some)).filter(({ id }) => !allowed.has(id))).toEqual([]);
     }

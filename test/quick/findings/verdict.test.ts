@@ -10,20 +10,14 @@ import { viewChanges } from '../../../source/findings/timeline/events.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { Connection } from '../../../source/weave/peer-report.ts';
-import {
-  all,
-  down,
-  file,
-  hosts,
-  known,
-  mute,
-  stoppedHost,
-  withLook,
-} from '../../support/cluster/host-mesh.ts';
+import { file, known, stoppedHost, unitFacts } from '../../support/cluster/host-facts.ts';
+import { down, hostState, mute, silent, withLook } from '../../support/cluster/host-state.ts';
 import {
   address,
+  all,
   entry,
   failed,
+  hosts,
   live,
   mesh,
   name,
@@ -32,7 +26,6 @@ import {
   ring,
 } from '../../support/cluster/mesh.ts';
 import { contradictionIn } from '../../support/cluster/verdict.ts';
-import { silent, unitFacts, watch } from '../../support/cluster/watches.ts';
 import { clusterOf } from '../../support/demo/watched-bench.ts';
 import { shownFindings } from '../../support/plans/messages.ts';
 
@@ -185,7 +178,7 @@ describe('a single look', () => {
     ],
     [
       'a host has moved',
-      [...moved().slice(0, 4), watch(address(4), silent())],
+      [...moved().slice(0, 4), hostState(address(4), silent())],
       ['', 'warning: e is probably now at 10.0.0.8'],
     ],
     [
@@ -195,7 +188,7 @@ describe('a single look', () => {
     ],
     [
       'a host has moved, and only the config has its new address',
-      moved().map((host, id) => (id === 4 ? { ...host, peer: watch('10.0.0.8', null).peer } : host)),
+      moved().map((host, id) => (id === 4 ? { ...host, peer: hostState('10.0.0.8', null).peer } : host)),
       ['', 'warning: PEERS names 10.0.0.5, which is no peer, and lacks e'],
     ],
   ])('%s', (_, given, expected) => {
@@ -271,7 +264,10 @@ describe('second by second', () => {
       view(
         mesh(
           3,
-          linked(3, (from, to) => (from + to === 2 ? (from === 0 ? row : null) : undefined)),
+          linked(3, (from, to) => {
+            if (from + to !== 2) return undefined;
+            return from === 0 ? row : null;
+          }),
         ),
       );
     const [waiting, dialling] = [withRow(noRoute(2)), withRow(retrying(noRoute(2)))];
@@ -348,7 +344,7 @@ it.each([
   ['waits a moment for the cause', 2000, []],
   ['is reported without it', 2500, ['c: stopped']],
 ])('a stopped weave on a host that was not read yet %s', (_, now, titles) => {
-  const given = [...hosts(3).slice(0, 2), watch(address(2), down, { since: 1000 })];
+  const given = [...hosts(3).slice(0, 2), hostState(address(2), down, { since: 1000 })];
   expect(collectFindings(buildView('c', given, { now })).map(({ title }) => title)).toEqual(titles);
 });
 

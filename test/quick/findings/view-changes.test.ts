@@ -3,9 +3,18 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { viewChanges } from '../../../source/findings/timeline/events.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
-import { bareHost, down, hosts as readHosts } from '../../support/cluster/host-mesh.ts';
-import { address, entry, failed, live, mesh, type Over, others } from '../../support/cluster/mesh.ts';
-import { facts, problem, silent, unitFacts, watch } from '../../support/cluster/watches.ts';
+import { bareHost, unitFacts } from '../../support/cluster/host-facts.ts';
+import { down, facts, hostState, problem, silent } from '../../support/cluster/host-state.ts';
+import {
+  address,
+  entry,
+  failed,
+  live,
+  mesh,
+  type Over,
+  others,
+  hosts as readHosts,
+} from '../../support/cluster/mesh.ts';
 
 const view = (hosts: readonly HostState[]) => buildView('c', hosts, { now: 1000 });
 const between = (before: readonly HostState[], after: readonly HostState[]): string[] =>
@@ -86,7 +95,7 @@ it.each<readonly [string, Hosts, Hosts, string]>([
 
 it.each<readonly [string, Hosts, Hosts, readonly string[]]>([
   ['nothing changed', mesh(3), mesh(3), []],
-  ['the first polls are fine', [0, 1, 2].map((id) => watch(address(id), null)), mesh(3), []],
+  ['the first polls are fine', [0, 1, 2].map((id) => hostState(address(id), null)), mesh(3), []],
   ['a link is lost', mesh(4), broken, ['warning -: Link lost: a–d', 'warning -: No link between a and d']],
   ['a link is back', broken, mesh(4), ['good -: Link up: a–d', 'good -: Solved: No link between a and d']],
   ['a broken link has another error', broken, mesh(4, { 0: noLink('no-route'), ...otherEnd }), []],

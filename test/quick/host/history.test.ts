@@ -8,7 +8,7 @@ import {
 } from '../../../source/host/history.ts';
 import { parseLogLine } from '../../../source/host/log-line.ts';
 import { readUnitEvents } from '../../../source/host/unit-events.ts';
-import { containerFacts, hostFacts, known, unitFacts } from '../../support/cluster/watches.ts';
+import { containerFacts, hostFacts, known, unitFacts } from '../../support/cluster/host-facts.ts';
 
 const NOON = Date.UTC(2026, 10, 23, 12);
 const read = (lines: readonly string[], moment: Partial<HistoryMoment> = {}) =>

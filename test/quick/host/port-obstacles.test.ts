@@ -3,7 +3,7 @@ import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { connectionLimit } from '../../../source/host/startup/connection-limit.ts';
 import { lastFailureObstacle, portObstacle } from '../../../source/host/startup/port-obstacles.ts';
-import { containerFacts, known } from '../../support/cluster/watches.ts';
+import { containerFacts, known } from '../../support/cluster/host-facts.ts';
 import { factsOf, unitOf } from '../../support/cluster/world.ts';
 
 const ANY6 = '0'.repeat(32);

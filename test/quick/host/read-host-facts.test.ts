@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MAX_TOMBSTONES } from '../../../source/base/limits.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { createFactsReader, readHostFacts } from '../../../source/host/read-host-facts.ts';
-import { noStartFacts, unasked } from '../../support/cluster/watches.ts';
+import { noStartFacts, unasked } from '../../support/cluster/host-facts.ts';
 
 const output = (...lines: string[]): string => `${[HOST_BEGIN, ...lines, HOST_END].join('\n')}\n`;
 const facts = (...lines: string[]) => {

@@ -9,7 +9,7 @@ import type { Outcome } from '../../../source/remote/command.ts';
 import type { TrafficPorts } from '../../../source/session/traffic/channel.ts';
 import { testConnection } from '../../../source/session/traffic/test-connection.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
-import { traceAddress } from '../../support/cluster/watches.ts';
+import { traceAddress } from '../../support/cluster/traces.ts';
 import { modelOf } from '../../support/screens/models.ts';
 import { hostsWith } from '../../support/screens/traffic-samples.ts';
 

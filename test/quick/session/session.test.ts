@@ -5,10 +5,10 @@ import type { HostAddress, HostConfig } from '../../../source/host/inventory.ts'
 import { pollOnce } from '../../../source/session/polling/poll-once.ts';
 import type { HostPoller } from '../../../source/session/polling/polling.ts';
 import { openSession } from '../../../source/session/session.ts';
-import { bareHost, file } from '../../support/cluster/host-mesh.ts';
+import { bareHost, file, known, unitFacts } from '../../support/cluster/host-facts.ts';
+import { facts, silent, told } from '../../support/cluster/host-state.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { address, meshReport } from '../../support/cluster/mesh.ts';
-import { facts, known, silent, told, unitFacts } from '../../support/cluster/watches.ts';
 import { fakeClock } from '../../support/session/fake-clock.ts';
 
 const [first, second, spare] = [0, 1, 2].map((index) => inventoryPeer({ address: address(index) })) as [

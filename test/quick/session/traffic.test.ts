@@ -7,8 +7,9 @@ import type { ChangingShell } from '../../../source/ports.ts';
 import type { Outcome } from '../../../source/remote/command.ts';
 import { type TrafficRequest, testTraffic } from '../../../source/session/traffic/test-traffic.ts';
 import { pathOf } from '../../support/cluster/containers.ts';
-import { down, hosts, known, withLook } from '../../support/cluster/host-mesh.ts';
-import { address } from '../../support/cluster/mesh.ts';
+import { known } from '../../support/cluster/host-facts.ts';
+import { down, withLook } from '../../support/cluster/host-state.ts';
+import { address, hosts } from '../../support/cluster/mesh.ts';
 import { fakeClock } from '../../support/session/fake-clock.ts';
 
 const [A, B, C] = [address(0), address(1), address(2)];

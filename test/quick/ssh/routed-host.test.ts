@@ -3,9 +3,9 @@ import type { HostState } from '../../../source/host/host-state.ts';
 import type { HostConfig, Route } from '../../../source/host/inventory.ts';
 import { wrongHostProblem } from '../../../source/host/routes.ts';
 import { connectByRoutes } from '../../../source/ssh/routed-host.ts';
-import { down, hosts } from '../../support/cluster/host-mesh.ts';
+import { down, problem } from '../../support/cluster/host-state.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
-import { problem } from '../../support/cluster/watches.ts';
+import { hosts } from '../../support/cluster/mesh.ts';
 import { fakeClock } from '../../support/session/fake-clock.ts';
 
 const routes = [

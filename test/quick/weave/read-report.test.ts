@@ -4,7 +4,7 @@ import { MAX_PEER_ROWS, MAX_REPORT_BYTES } from '../../../source/base/limits.ts'
 import { readSeeds } from '../../../source/findings/addresses/split.ts';
 import { ipamPhase, type PeerReport } from '../../../source/weave/peer-report.ts';
 import { readConnection, readReport } from '../../../source/weave/read-report.ts';
-import { reportOf, traceBytes } from '../../support/cluster/watches.ts';
+import { reportOf, traceBytes } from '../../support/cluster/traces.ts';
 
 const healthy = traceBytes('03-primed-5of5/a-primed/h1.report.json');
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/u;

@@ -98,8 +98,8 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     return call(machine, 'systemctl', 'start', '--', unit);
   },
   'bridge-mtu': ({ host }, [, , , , mtu]) => {
-    if (host.bridge !== null)
-      host.path.mtu = mtu !== 'default' ? Number(mtu) : host.path.hasFastdp ? 1376 : 65_535;
+    const defaultMtu = host.path.hasFastdp ? 1376 : 65_535;
+    if (host.bridge !== null) host.path.mtu = mtu === 'default' ? defaultMtu : Number(mtu);
     return result(0);
   },
   'weave-connect': weave,

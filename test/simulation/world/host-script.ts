@@ -12,11 +12,13 @@ const is = (field: string, text: string): string =>
   `= ${field} ${text.trimEnd().replaceAll('\n', `\n= ${field} `)}\n`;
 const flag = (field: string, isSo: boolean): string => is(field, isSo ? 'yes' : 'no');
 
+const unitFileState = (isEnabled: boolean): string => (isEnabled ? 'enabled' : 'disabled');
+
 const unitState = (
   { unit, enabled }: Machine,
   isLoaded: boolean,
 ): string => `LoadState=${isLoaded ? 'loaded' : 'not-found'}
-UnitFileState=${!isLoaded ? '' : enabled ? 'enabled' : 'disabled'}
+UnitFileState=${isLoaded ? unitFileState(enabled) : ''}
 ActiveState=${unit.active}
 SubState=${unit.sub}
 Result=${unit.result}
@@ -139,7 +141,8 @@ export const hostScript = async (
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
     machine.dockerRuns ? '' : '! container docker-down\n',
-    container ? is('container', container) : machine.dockerRuns ? flag('container-absent', true) : '',
+    container ? is('container', container) : '',
+    !container && machine.dockerRuns ? flag('container-absent', true) : '',
     runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',
     runningWeaver(host)?.options.variables?.WEAVE_DEBUG ? flag('container-debug', true) : '',
     salt && password ? is('running-password-digest', sha256(`${salt} ${password}`)) : '',

@@ -6,9 +6,8 @@ import { allocate, takeOverAddresses } from '../../../source/demo/world/ipam.ts'
 import { collectFindings, describeHealth, trackFindingTimes } from '../../../source/findings/index.ts';
 import { viewChanges } from '../../../source/findings/timeline/events.ts';
 import { maxGossipTime } from '../../../source/weave/gossip.ts';
-import { hosts } from '../../support/cluster/host-mesh.ts';
-import { failed, live } from '../../support/cluster/mesh.ts';
-import { startFacts } from '../../support/cluster/watches.ts';
+import { startFacts } from '../../support/cluster/host-facts.ts';
+import { failed, hosts, live } from '../../support/cluster/mesh.ts';
 import { host, noContainer, unitOf } from '../../support/cluster/world.ts';
 import { ids } from '../../support/demo/build.ts';
 import { clusterOf, WatchedBench } from '../../support/demo/watched-bench.ts';

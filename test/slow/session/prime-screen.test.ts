@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { containerFacts, known, unitFacts } from '../../support/cluster/host-facts.ts';
+import { facts, hostState, silent, told } from '../../support/cluster/host-state.ts';
 import {
   address,
   failed,
@@ -9,15 +11,6 @@ import {
   type Over,
   others,
 } from '../../support/cluster/mesh.ts';
-import {
-  containerFacts,
-  facts,
-  known,
-  silent,
-  told,
-  unitFacts,
-  watch,
-} from '../../support/cluster/watches.ts';
 import { primeScreenOf, scriptedCluster, type World } from '../../support/session/scripted-cluster.ts';
 
 type Host = (index: number) => World[number];
@@ -26,14 +19,14 @@ const peers = [0, 1, 2, 3, 4];
 const noRing = { entries: [] };
 const itself = failed(0, 'ourself', 'cannot connect to ourself, retry: never');
 const stopped: Host = (index) =>
-  watch(address(index), silent({ kind: 'refused', layer: 'weave' }), {
+  hostState(address(index), silent({ kind: 'refused', layer: 'weave' }), {
     reading: facts({
       hostname: nickname(index),
       unit: known(unitFacts({ active: 'inactive' })),
       container: known(containerFacts({ status: 'exited' })),
     }),
   });
-const noSsh: Host = (index) => watch(address(index), silent({ text: 'SSH timed out.' }));
+const noSsh: Host = (index) => hostState(address(index), silent({ text: 'SSH timed out.' }));
 
 /** `weave prime` waits on `a`: only the peers in `up` run and see each other. `others`: what the rest does. */
 const waiting = (up = [0, 1], rest = stopped, over: Over = {}): World =>
@@ -48,10 +41,10 @@ const waiting = (up = [0, 1], rest = stopped, over: Over = {}): World =>
     const paxos = { elector: true, known: up.length, quorum: 3 };
     const ipam = index === 0 ? { ...noRing, paxos } : noRing;
     const first = index === 0 ? over : {};
-    return watch(address(index), told(meshReport(index, 5, { sees: up, connections, ipam, ...first })));
+    return hostState(address(index), told(meshReport(index, 5, { sees: up, connections, ipam, ...first })));
   });
 const cutOff: Host = (index) =>
-  watch(
+  hostState(
     address(index),
     told(
       meshReport(index, 5, { sees: [2, 3, 4], connections: [2, 3, 4].map((to) => live(to)), ipam: noRing }),

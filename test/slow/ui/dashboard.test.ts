@@ -6,7 +6,7 @@ import { draw } from '../../../source/ui/draw.ts';
 import { findBindings } from '../../../source/ui/keys/index.ts';
 import { filterItems, type MenuItem, menuItems } from '../../../source/ui/screens/menu.ts';
 import type { ScreenName } from '../../../source/ui/ui-state.ts';
-import { reportOf } from '../../support/cluster/watches.ts';
+import { reportOf } from '../../support/cluster/traces.ts';
 import { host } from '../../support/cluster/world.ts';
 import { models, screens } from '../../support/screens/samples.ts';
 import { frame, plain, type Shown, screenContextFor } from '../../support/screens/scenes.ts';

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { ChangeService } from '../../../source/session/change/model.ts';
 import type { Opening } from '../../../source/ui/ui-state.ts';
-import { silent, watch } from '../../support/cluster/watches.ts';
+import { hostState, silent } from '../../support/cluster/host-state.ts';
 import { host } from '../../support/cluster/world.ts';
 import { playMaintenance } from '../../support/plans/played-change.ts';
 import { five } from '../../support/plans/recorded-changes.ts';
@@ -11,7 +11,7 @@ import { locks } from '../../support/screens/samples.ts';
 import { openScreen } from '../../support/screens/screen.ts';
 
 const hosts = recorded('18-golden-add/0-before', five);
-const withH2 = (why: Parameters<typeof silent>[0]) => hosts.with(1, watch(host('h2'), silent(why, NOW)));
+const withH2 = (why: Parameters<typeof silent>[0]) => hosts.with(1, hostState(host('h2'), silent(why, NOW)));
 
 const open = (opening: Opening, states: readonly HostState[], over: Partial<ChangeService> = {}) => {
   const service = playMaintenance(over);

@@ -7,7 +7,7 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import { parsePeerLock } from '../../../source/lock/answers.ts';
 import { buildLockView } from '../../../source/session/change/lock-view.ts';
 import { readLockStatus } from '../../../source/session/lock/lock-client.ts';
-import { silent } from '../../support/cluster/watches.ts';
+import { silent } from '../../support/cluster/host-state.ts';
 import { host } from '../../support/cluster/world.ts';
 import { ids } from '../../support/demo/build.ts';
 import { WatchedBench } from '../../support/demo/watched-bench.ts';

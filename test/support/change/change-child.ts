@@ -61,12 +61,8 @@ const resume = async (service: ChangeService, change: ChangeRequest): Promise<Ac
   for (;;) {
     const shown = await service.lock();
     const record = shown.kind === 'left-behind' ? shown.record : null;
-    const got =
-      record !== null
-        ? await service.resume(record)
-        : shown.kind === 'free'
-          ? await beginAnew(service, change)
-          : null;
+    let got = record === null ? null : await service.resume(record);
+    if (shown.kind === 'free') got = await beginAnew(service, change);
     if (got?.ok) return got.maintenance;
     if (performance.now() > until)
       throw new Error(`It could not be resumed: ${got?.why ?? ''} ${JSON.stringify(got?.lock ?? shown)}`);

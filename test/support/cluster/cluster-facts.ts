@@ -4,7 +4,7 @@ import type { Model } from '../../../source/session/model.ts';
 import type { ClusterFacts } from '../../../source/session/overview/summary.ts';
 import { modelOf, NOW } from '../screens/models.ts';
 import { models } from '../screens/samples.ts';
-import { silent } from './watches.ts';
+import { silent } from './host-state.ts';
 
 /** What is known of the cluster of a model, under another name. */
 export const factsOf = (

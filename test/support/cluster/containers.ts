@@ -1,7 +1,7 @@
 import type { TestedHost, TestedPair, TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
 import type { BridgeFacts } from '../../../source/host/bridge-facts.ts';
 import type { Container, HostContainers } from '../../../source/host/containers.ts';
-import { known } from './watches.ts';
+import { known } from './host-facts.ts';
 
 /** A container that the proxy has started and that comes back after a reboot. Its id follows from its name. */
 export const container = (name: string, over: Partial<Container> = {}): Container => ({

@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs';
 import type { BridgeFacts } from '../../../source/host/bridge-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { pathOf } from './containers.ts';
-import { hosts } from './host-mesh.ts';
-import { known, reportOf, told } from './watches.ts';
+import { known } from './host-facts.ts';
+import { told } from './host-state.ts';
+import { hosts } from './mesh.ts';
+import { reportOf } from './traces.ts';
 
 /** Three hosts with the reports of a real cluster with fast datapath, after `edit`. `paths` has what their probes tell. */
 export const fastdpHosts = (

@@ -1,6 +1,8 @@
+import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { Connection, KnownPeer, PeerReport, RingEntry } from '../../../source/weave/peer-report.ts';
-import { told, watch } from './watches.ts';
+import { file, known } from './host-facts.ts';
+import { facts, hostState, told } from './host-state.ts';
 
 /** Peers a, b, c.. at 10.0.0.1, 10.0.0.2..: names `A`, nicknames `a`. */
 export const address = (index: number): string => `10.0.0.${index + 1}`;
@@ -39,7 +41,7 @@ export const entry = (token: string, owner: number, version = 0, known = true, s
 export const others = (index: number, count: number): number[] =>
   Array.from({ length: count }, (_, other) => other).filter((other) => other !== index);
 
-const known = (index: number): KnownPeer => ({
+const knownPeer = (index: number): KnownPeer => ({
   name: name(index),
   nickname: nickname(index),
   uid: null,
@@ -65,7 +67,7 @@ export function meshReport(index: number, count: number, { ipam, sees, ...over }
     encryption: false,
     targets: Array.from({ length: count }, (_, other) => address(other)),
     connections: others(index, count).map((to) => live(to)),
-    peers: (sees ?? Array.from({ length: count }, (_, other) => other)).map(known),
+    peers: (sees ?? Array.from({ length: count }, (_, other) => other)).map(knownPeer),
     ...over,
     ipam: {
       paxos: null,
@@ -80,9 +82,35 @@ export function meshReport(index: number, count: number, { ipam, sees, ...over }
   };
 }
 
-/** Watches of a healthy cluster of `count` at one moment, but for what `over` says of a peer. */
+/** The hosts of a healthy cluster of `count` at one moment, but for what `over` says of a peer. */
 export function mesh(count: number, over: Readonly<Record<number, Over>> = {}, at = 1000): HostState[] {
   return Array.from({ length: count }, (_, index) =>
-    watch(address(index), told(meshReport(index, count, over[index]), at)),
+    hostState(address(index), told(meshReport(index, count, over[index]), at)),
   );
+}
+
+/** The addresses of a mesh of so many. */
+export const all = (count: number): string[] => Array.from({ length: count }, (_, index) => address(index));
+
+/** A healthy cluster with facts of every host, but for what is given of some. */
+export function hosts(
+  count: number,
+  over: Readonly<Record<number, Partial<HostFacts>>> = {},
+  skews: readonly (number | null)[] = [],
+  reports: Readonly<Record<number, Over>> = {},
+): HostState[] {
+  // Peers that were started with a password encrypt.
+  const encryption = Object.values(over).some(({ file }) => file && 'WEAVE_PASSWORD' in file.settings);
+  const running = Object.fromEntries(
+    all(count).map((_, index) => [index, { encryption, ...reports[index] }]),
+  );
+  return mesh(count, running).map((peer, index) => {
+    const given = {
+      hostname: nickname(index),
+      machineId: known(`m${index + 1}`),
+      file: file(all(count)),
+      ...over[index],
+    };
+    return hostState(address(index), peer.poll, { reading: facts(given, 1000, skews[index] ?? 0) });
+  });
 }

@@ -1,6 +1,4 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { Secret } from '../../../source/base/text/secret.ts';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
@@ -18,12 +16,13 @@ import { parseVariables } from '../../../source/host/startup/read-setup.ts';
 import { unitText } from '../../../source/remote/unit.ts';
 import { joinArguments, parseLaunchOptions, parsePeers } from '../../../source/weave/launch-arguments.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
-import { readReport } from '../../../source/weave/read-report.ts';
+import { hostFacts, known, unitFacts } from './host-facts.ts';
+import { hostState, silent, told } from './host-state.ts';
 import { inventoryPeer } from './inventory-peer.ts';
-import { hostFacts, known, unitFacts } from './watches.ts';
+import { reportOf, traceAddress, traceBytes } from './traces.ts';
 
 /** `h3` is 10.77.0.13: the hosts of the captured traces. */
-export const host = (name: string): HostAddress => `10.77.0.${10 + Number(name.slice(1))}`;
+export const host = traceAddress;
 
 /** The inventory's entry of one of them. */
 export const peer = (name: string): HostConfig => inventoryPeer({ address: host(name) });
@@ -36,12 +35,8 @@ export const stepOf = (procedure: Procedure, id: string, saved: SavedState = {})
 };
 
 /** A report captured from a real cluster. */
-export const traced = (folder: string, name: string): PeerReport => {
-  const file = fileURLToPath(new URL(`../../fixtures/traces/${folder}/${name}.report.json`, import.meta.url));
-  const read = readReport(readFileSync(file, 'utf8'));
-  if (read.kind !== 'report') throw new Error(`${file}: ${read.why}`);
-  return read.report;
-};
+export const traced = (folder: string, name: string): PeerReport =>
+  reportOf(traceBytes(`${folder}/${name}.report.json`));
 
 /** Reports of several hosts of one trace, by address. */
 export const tracedAll = (folder: string, ...names: string[]): Record<HostAddress, PeerReport> =>
@@ -50,29 +45,15 @@ export const tracedAll = (folder: string, ...names: string[]): Record<HostAddres
 /** What looking at a peer gave: a report, or the kind of problem it had. */
 export type Look = PeerReport | 'timeout' | 'refused' | null;
 
-const silent = (at: number, kind: 'timeout' | 'refused'): PollResult => ({
-  kind: 'silent',
-  at,
-  why: { kind, text: `no answer (${kind})`, layer: 'ssh' },
-});
+const pollOf = (look: Look, at: number): PollResult | null => {
+  if (typeof look === 'string') return silent({ kind: look, text: `no answer (${look})` }, at);
+  return look && told(look, at);
+};
 
 const watched = (address: HostAddress, look: Look, at: number, last?: PeerReport): HostState => {
-  const report = (of: PeerReport): Extract<PollResult, { kind: 'report' }> => ({
-    kind: 'report',
-    at,
-    took: 3,
-    via: 'status-port',
-    report: of,
-  });
-  const result = look === null ? null : typeof look === 'string' ? silent(at, look) : report(look);
-  const known = look !== null && typeof look !== 'string' ? look : last;
-  return {
-    peer: inventoryPeer({ address }),
-    poll: result,
-    lastReport: known === undefined ? null : report(known),
-    reading: null,
-    lastReading: null,
-  };
+  const poll = pollOf(look, at);
+  if (last === undefined || poll?.kind === 'report') return hostState(address, poll);
+  return hostState(address, poll, { lastReport: told(last, at) });
 };
 
 const peerView = (host: HostState): PeerView => ({

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import { allocate, handOverAddresses, takeOverAddresses } from '../../../source/demo/world/ipam.ts';
 import type { WeaveReport } from '../../../source/demo/world/report.ts';
-import { traceBytes } from '../cluster/watches.ts';
+import { traceBytes } from '../cluster/traces.ts';
 import { Bench, ids } from './build.ts';
 
 export const recorded = (point: string, id: string): WeaveReport =>

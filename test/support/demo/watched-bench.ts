@@ -13,9 +13,9 @@ import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { joinArguments, parseLaunchOptions } from '../../../source/weave/launch-arguments.ts';
-import { down } from '../cluster/host-mesh.ts';
+import { down, hostState, silent, told } from '../cluster/host-state.ts';
 import { inventoryPeer } from '../cluster/inventory-peer.ts';
-import { reportOf, silent, told, watch } from '../cluster/watches.ts';
+import { reportOf } from '../cluster/traces.ts';
 import { fileOf, host, inspectionOf, noFile, notInspected, spareOf } from '../cluster/world.ts';
 import { inventoryOf } from '../session/fleet.ts';
 import { Bench, ids } from './build.ts';
@@ -62,8 +62,10 @@ export class WatchedBench extends Bench {
     );
     const hostAt = (entry: string) =>
       this.world.resolve(this.dns.get(entry) ?? (/^\d/.test(entry) ? entry : ''));
-    const reach = (to: ReturnType<typeof hostAt>) =>
-      to?.up && !this.world.reaches(id, to.id) ? 'timeout' : to?.weaver ? 'open' : 'refused';
+    const reach = (to: ReturnType<typeof hostAt>) => {
+      if (to?.up && !this.world.reaches(id, to.id)) return 'timeout';
+      return to?.weaver ? 'open' : 'refused';
+    };
     return (this.world.host(id).weaver ? inspectionOf : spareOf)(id, {
       at: this.world.now,
       file: { ...file, resolved },
@@ -82,7 +84,7 @@ export class WatchedBench extends Bench {
         ? told(reportOf(JSON.stringify(this.report(id))), now)
         : { ...(up ? down : silent()), at: now };
       const reading = this.#read(id);
-      return watch(peer.address, poll, {
+      return hostState(peer.address, poll, {
         peer,
         reading,
         lastReading: reading.kind === 'facts' ? reading : null,

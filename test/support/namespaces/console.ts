@@ -9,9 +9,9 @@ import { readHostCommand } from '../../../source/remote/read-host.ts';
 import { testConnection } from '../../../source/session/traffic/test-connection.ts';
 import { testTraffic } from '../../../source/session/traffic/test-traffic.ts';
 import { container, containersOf } from '../cluster/containers.ts';
+import { hostState, told } from '../cluster/host-state.ts';
 import { inventoryPeer } from '../cluster/inventory-peer.ts';
 import { entry, live, meshReport } from '../cluster/mesh.ts';
-import { told, watch } from '../cluster/watches.ts';
 import type { Host } from './hosts.ts';
 
 const SHARE = 2 ** 19;
@@ -22,10 +22,15 @@ const ipam = {
   entries: [entry('10.32.0.0', 0, 0, true, SHARE), entry('10.40.0.0', 1, 0, true, SHARE)],
 };
 
+const stretched = (delay: number): number => {
+  if (delay >= 10_000) return delay * 10;
+  return delay >= 5_000 ? delay * 2 : delay;
+};
+
 /** Stretches the console's time limits for a busy machine. Its keep-alives must still come within 20 s, and its pauses stay. */
 const patientClock: Clock = {
   ...systemClock,
-  after: (delay, run) => systemClock.after(delay * (delay >= 10_000 ? 10 : delay >= 5_000 ? 2 : 1), run),
+  after: (delay, run) => systemClock.after(stretched(delay), run),
 };
 
 /** Returns the console's view of these hosts. Their facts are from the real probe, and their reports those of a healthy cluster. */
@@ -39,7 +44,7 @@ export const readView = async (hosts: readonly Host[], encryption = false): Prom
     const transport = { name: 'fastdp', isEncrypted: encryption, mtu: 1376 } as const;
     const connections = [{ ...live(1 - index), transport }];
     const reading = { ...read, facts: { ...read.facts, containers }, at: 1000, skew: 0 };
-    return watch(address, told(meshReport(index, hosts.length, { ipam, encryption, connections })), {
+    return hostState(address, told(meshReport(index, hosts.length, { ipam, encryption, connections })), {
       reading,
       lastReading: reading,
     });

@@ -99,7 +99,10 @@ const CHAIN_NAMES: readonly Words[] = [
   ["site's@", '_site'],
 ];
 
-const linkSides = (hook: Hook) => (hook === 'forward' ? ['i', 'o'] : /input|pre/.test(hook) ? ['i'] : ['o']);
+const linkSides = (hook: Hook) => {
+  if (hook === 'forward') return ['i', 'o'];
+  return /input|pre/.test(hook) ? ['i'] : ['o'];
+};
 
 /** Draws at most one condition of each kind. */
 const drawConditions = (random: Random, { family, hook }: Place): readonly Words[] => {

@@ -22,7 +22,7 @@ import type {
   HumanEvent,
 } from '../../../source/session/change/model.ts';
 import { trafficTestOf } from '../cluster/containers.ts';
-import { down } from '../cluster/host-mesh.ts';
+import { down } from '../cluster/host-state.ts';
 import { host, peer, worldOf } from '../cluster/world.ts';
 import { modelOf } from '../screens/models.ts';
 import { addStage, five, playAdd, playRemove, removeStage, type Stage, six } from './recorded-changes.ts';
@@ -87,8 +87,10 @@ export type PlayedChange = ActiveChange & {
   until(step: string, phase: StepPhase['phase']): PlayedChange;
 };
 
-const playsOf = (kind: string): ((stage: Stage) => (effect: Sent) => void) =>
-  kind === 'add-peer' ? playAdd : kind === 'remove-peer' ? playRemove : () => () => {};
+const playsOf = (kind: string): ((stage: Stage) => (effect: Sent) => void) => {
+  if (kind === 'add-peer') return playAdd;
+  return kind === 'remove-peer' ? playRemove : () => () => {};
+};
 
 const stageOf = (kind: string): Stage => (kind === 'remove-peer' ? removeStage() : addStage());
 

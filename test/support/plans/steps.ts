@@ -162,7 +162,8 @@ export const readArguments = (procedure: Procedure, address: string, id?: string
 /** The hosts that a command of this kind names after its target. */
 export const exampleNewHosts = (kind: ChangeKind, target: string | null): readonly string[] => {
   if (kind === 'replace-reinstalled-peer') return [target ?? ''];
-  return kind === 'add-peers' ? ['h7', 'h8'] : procedures[kind].command === 'replace' ? ['h6'] : [];
+  if (kind === 'add-peers') return ['h7', 'h8'];
+  return procedures[kind].command === 'replace' ? ['h6'] : [];
 };
 
 /** A change of these members; `target` may be one of them or not. */

@@ -4,8 +4,9 @@ import { trackPrimeWaits } from '../../../source/cluster/ipam/election.ts';
 import { trackFindingTimes } from '../../../source/findings/index.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { Model, Session } from '../../../source/session/model.ts';
-import { file } from '../cluster/host-mesh.ts';
-import { facts, silent, traceReports, traceWatches } from '../cluster/watches.ts';
+import { file } from '../cluster/host-facts.ts';
+import { facts, silent } from '../cluster/host-state.ts';
+import { traceReports, traceWatches } from '../cluster/traces.ts';
 
 /** Monotonic ms, and the wall clock in ms since 1970, of every model. */
 export const NOW = 100_000;

@@ -3,9 +3,9 @@ import type { HostState } from '../../../source/host/host-state.ts';
 import type { LockEvidence } from '../../../source/lock/consent.ts';
 import type { LockView } from '../../../source/session/change/lock-view.ts';
 import type { Screen } from '../../../source/ui/ui-state.ts';
-import { all, bareHost, down, file, hosts, stoppedHost, withLook } from '../cluster/host-mesh.ts';
-import { live } from '../cluster/mesh.ts';
-import { facts, watch } from '../cluster/watches.ts';
+import { bareHost, file, stoppedHost } from '../cluster/host-facts.ts';
+import { down, facts, hostState, withLook } from '../cluster/host-state.ts';
+import { all, hosts, live } from '../cluster/mesh.ts';
 import { factsOf, host, inspectionOf, tracedAll, unitOf } from '../cluster/world.ts';
 import { lockRecord, type PlayedChange, playChange, procedureFor } from '../plans/played-change.ts';
 import { addStage, five, type Stage, six } from '../plans/recorded-changes.ts';
@@ -15,7 +15,7 @@ import { cutOff, lastTest, withContainers } from './traffic-samples.ts';
 
 const spares = ['h6', 'h7'].map((name) => {
   const read = facts({ hostname: name, ...bareHost }, NOW - 1000);
-  return watch(host(name), null, { reading: read, lastReading: read.kind === 'facts' ? read : null });
+  return hostState(host(name), null, { reading: read });
 });
 /** Generated peers `a`, `b`, `c`, of which one second ago is known. */
 const generated = (hosts: readonly HostState[]) => modelOf(hosts, { now: 2000 });
@@ -221,11 +221,13 @@ export const changes = {
   done: () => adding().until('end', 'done'),
 } as const satisfies Record<string, () => PlayedChange>;
 
+const modelDuring = (name: keyof typeof changes) => {
+  if (/typed|verifying|unknown|lost/.test(name)) return models.six();
+  return /warning|priming/.test(name) ? models.priming() : models.healthy();
+};
+
 const during = (name: keyof typeof changes, open?: 'checks') => (): Shown => ({
-  model:
-    models[
-      /typed|verifying|unknown|lost/.test(name) ? 'six' : /warning|priming/.test(name) ? 'priming' : 'healthy'
-    ](),
+  model: modelDuring(name),
   at: { screen: 'change', open },
   change: changes[name](),
 });

@@ -3,7 +3,8 @@ import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { Model } from '../../../source/session/model.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from '../cluster/containers.ts';
-import { known, traceAddress } from '../cluster/watches.ts';
+import { known } from '../cluster/host-facts.ts';
+import { traceAddress } from '../cluster/traces.ts';
 import { modelOf, recorded, WALL } from './models.ts';
 
 const names = ['h1', 'h2', 'h3', 'h4', 'h5'];

@@ -5,7 +5,7 @@ import type { HostPoller } from '../../../source/session/polling/polling.ts';
 import { openSession } from '../../../source/session/session.ts';
 import { unknownLock } from '../../../source/ui/hooks/use-change.ts';
 import { initialUiState } from '../../../source/ui/ui-state.ts';
-import { facts } from '../cluster/watches.ts';
+import { facts } from '../cluster/host-state.ts';
 import { plain, render } from '../screens/scenes.ts';
 import { fakeClock } from './fake-clock.ts';
 

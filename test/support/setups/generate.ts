@@ -55,6 +55,7 @@ export const filesOf = (setup: Setup, n: number, all: readonly string[]): Record
     ...when(password === 'in-list' && isInVariable, `--password ${PASSWORD}`),
     peers,
   ].join(' ');
+  const reference = list === 'braces' ? `\${${variable}}` : `$${variable}`;
   const launch = [
     `${script} launch`,
     ...when(type !== 'oneshot' && type !== 'ends' && type !== 'logs', '--no-restart'),
@@ -67,7 +68,7 @@ export const filesOf = (setup: Setup, n: number, all: readonly string[]): Record
     ...when(own === 'nickname', `--nickname h${n}`),
     ...when(own === 'host-file', '$HOST_ARGS'),
     ...when(own === 'subnet', `--ipalloc-default-subnet 10.40.${n}.0/24`),
-    isInVariable ? (list === 'braces' ? `\${${variable}}` : `$${variable}`) : peers,
+    isInVariable ? reference : peers,
   ].join(' ');
   const inShell = `/bin/sh -c '${launch}${list === 'computed' ? ' $(true)' : ''}'`;
   const command = type === 'shell' || list === 'computed' ? inShell : launch;

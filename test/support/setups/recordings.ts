@@ -3,8 +3,9 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { startSettings } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
+import { told } from '../cluster/host-state.ts';
 import { inventoryPeer } from '../cluster/inventory-peer.ts';
-import { reportOf, told } from '../cluster/watches.ts';
+import { reportOf } from '../cluster/traces.ts';
 
 /** What each real host of a cluster answered without a config: weave's report, and the reading for a change. */
 export type Recording = Record<string, { report: string; probe: string; inspect: string }>;

@@ -6,8 +6,8 @@ import { type HostFacts, isDockerDown } from '../../../source/host/host-facts.ts
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
+import { noStartFacts, notAsked, unasked } from '../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
-import { noStartFacts, notAsked, unasked } from '../../support/cluster/watches.ts';
 import { inspectionOf, worldOf } from '../../support/cluster/world.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import { needs } from '../../support/runner/requirements.ts';

@@ -37,7 +37,8 @@ const fleetTo = (peers: readonly HostConfig[], parts: Partial<FleetParts> = {}) 
 };
 const says = async (fleet: Fleet, { address }: HostConfig) => {
   const outcome = await fleet.peer(address).shell.read(hello);
-  return outcome.kind === 'exited' ? outcome.stdout : 'why' in outcome ? outcome.why.text : outcome.kind;
+  if (outcome.kind === 'exited') return outcome.stdout;
+  return 'why' in outcome ? outcome.why.text : outcome.kind;
 };
 const saysSoon = (fleet: Fleet, peer: HostConfig, what: string | RegExp) =>
   vi.waitFor(async () => expect(await says(fleet, peer)).toMatch(what), { timeout: 20_000, interval: 20 });

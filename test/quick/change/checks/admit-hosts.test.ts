@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { adviseToAdmit } from '../../../../source/change/checks/network/admit-hosts.ts';
 import type { BridgeFacts } from '../../../../source/host/bridge-facts.ts';
 import { pathOf } from '../../../support/cluster/containers.ts';
-import { traceAddress } from '../../../support/cluster/watches.ts';
+import { traceAddress } from '../../../support/cluster/traces.ts';
 import { plainLines } from '../../../support/plans/messages.ts';
 import { worldAt } from '../../../support/plans/steps.ts';
 

@@ -4,7 +4,7 @@ import type { Procedure } from '../../../../source/change/procedure.ts';
 import { probeOptionsFor } from '../../../../source/change/steps/reads.ts';
 import type { PortReachability } from '../../../../source/host/host-facts.ts';
 import { pathOf } from '../../../support/cluster/containers.ts';
-import { traceAddress } from '../../../support/cluster/watches.ts';
+import { traceAddress } from '../../../support/cluster/traces.ts';
 import { type Given, stepOf } from '../../../support/cluster/world.ts';
 import { textOf } from '../../../support/plans/messages.ts';
 import { changeOf, five, maintenanceOf, worldAt } from '../../../support/plans/steps.ts';

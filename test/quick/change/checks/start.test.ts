@@ -12,7 +12,7 @@ import {
   iptablesObstacle,
   withCopiedFiles,
 } from '../../../../source/host/startup/start-obstacles.ts';
-import { containerFacts, known, startFacts } from '../../../support/cluster/watches.ts';
+import { containerFacts, known, startFacts } from '../../../support/cluster/host-facts.ts';
 import {
   factsOf,
   fileOf,

@@ -5,8 +5,8 @@ import { runPreconditions, stepCommand } from '../../../../source/change/engine/
 import { procedures } from '../../../../source/change/procedures/index.ts';
 import { optionalReason, stepDiff } from '../../../../source/change/steps/step.ts';
 import { revealInput } from '../../../../source/remote/command.ts';
+import { startFacts } from '../../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
-import { startFacts } from '../../../support/cluster/watches.ts';
 import {
   factsOf,
   fileOf,

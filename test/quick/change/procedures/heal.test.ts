@@ -5,7 +5,7 @@ import { healParams, storeSides } from '../../../../source/change/procedures/par
 import { stepDiff } from '../../../../source/change/steps/step.ts';
 import { boundedNotes } from '../../../../source/lock/record.ts';
 import { container, containersOf } from '../../../support/cluster/containers.ts';
-import { known } from '../../../support/cluster/watches.ts';
+import { known } from '../../../support/cluster/host-facts.ts';
 import { host, noContainer, stepOf, unitOf } from '../../../support/cluster/world.ts';
 import { ids } from '../../../support/demo/build.ts';
 import { clusterOf, WatchedBench } from '../../../support/demo/watched-bench.ts';

@@ -5,7 +5,7 @@ import { imageOwner, releaseImages } from '../../../../source/demo/releases.ts';
 import type { StartFacts } from '../../../../source/host/host-facts.ts';
 import { knownFact } from '../../../../source/host/probe-fields.ts';
 import type { UpgradeFacts } from '../../../../source/host/upgrade-facts.ts';
-import { startFacts } from '../../../support/cluster/watches.ts';
+import { startFacts } from '../../../support/cluster/host-facts.ts';
 import { host, notInspected, spareOf } from '../../../support/cluster/world.ts';
 import { changeOf, five, issues, worldAt } from '../../../support/plans/steps.ts';
 

@@ -10,7 +10,8 @@ import {
   trackPrimeWaits,
 } from '../../../../source/cluster/ipam/election.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
-import { bareHost, down, mute, stoppedHost } from '../../../support/cluster/host-mesh.ts';
+import { bareHost, stoppedHost } from '../../../support/cluster/host-facts.ts';
+import { down, facts, hostState, mute, silent, told } from '../../../support/cluster/host-state.ts';
 import {
   address,
   failed,
@@ -21,7 +22,7 @@ import {
   type Over,
   others,
 } from '../../../support/cluster/mesh.ts';
-import { facts, silent, told, traceAddress, traceWatches, watch } from '../../../support/cluster/watches.ts';
+import { traceAddress, traceWatches } from '../../../support/cluster/traces.ts';
 
 const view = (hosts: readonly HostState[]) => buildView('prod', hosts, { now: 2000 });
 
@@ -39,10 +40,10 @@ const five = [0, 1, 2, 3, 4].map(address);
 
 const stopped = (index: number, host: Parameters<typeof facts>[0] = stoppedHost): HostState => {
   const reading = facts({ hostname: nickname(index), ...host });
-  return watch(address(index), down, { reading, lastReading: reading.kind === 'facts' ? reading : null });
+  return hostState(address(index), down, { reading, lastReading: reading.kind === 'facts' ? reading : null });
 };
 const reports = (index: number, over: Over) =>
-  watch(address(index), told(meshReport(index, 5, { ipam: none, ...over })));
+  hostState(address(index), told(meshReport(index, 5, { ipam: none, ...over })));
 
 /** Prime waits on a, which sees b. The other three of five peers are stopped. */
 const twoOfFive = (a: Over = {}, rest: (index: number) => HostState = stopped): HostState[] => {
@@ -67,9 +68,9 @@ const worlds: Readonly<Record<string, readonly HostState[]>> = {
     'h4',
     'h5',
   ]),
-  'a host without SSH': lastIs(watch(address(4), silent({ text: 'SSH timed out.', nextTryIn: 3000 }))),
+  'a host without SSH': lastIs(hostState(address(4), silent({ text: 'SSH timed out.', nextTryIn: 3000 }))),
   'a host without weave': lastIs(stopped(4, bareHost)),
-  'weave does not respond': lastIs(watch(address(4), mute)),
+  'weave does not respond': lastIs(hostState(address(4), mute)),
   'a closed port': lastIs(reports(4, { sees: [4], connections: [] })),
   'a partition': twoOfFive({}, (index) =>
     reports(index, {
@@ -80,7 +81,7 @@ const worlds: Readonly<Record<string, readonly HostState[]>> = {
     }),
   ),
   'blocked UDP': twoOfFive({ connections: [live(1, 'pending'), itself] }),
-  'a clone': lastIs(watch(address(4), told({ ...meshReport(1, 5, { ipam: none }), nickname: 'e' }))),
+  'a clone': lastIs(hostState(address(4), told({ ...meshReport(1, 5, { ipam: none }), nickname: 'e' }))),
   'a peer that is in no list': twoOfFive(
     { targets: five.slice(0, 4), connections: [live(1), itself] },
     (index) =>
@@ -93,12 +94,12 @@ const worlds: Readonly<Record<string, readonly HostState[]>> = {
   'PEERS was another one when prime began': twoOfFive({ ipam: election(2, 2) }),
   'weave was stopped since': firstIs(({ lastReport }) => ({ ...stopped(0), lastReport })),
   'the peer does not answer now': firstIs((host) => ({ ...host, poll: silent({}, 1900) })),
-  'the peer never answered': [watch(address(0), null)],
+  'the peer never answered': [hostState(address(0), null)],
   'all agree': mesh(5),
   'one peer has no addresses yet': mesh(3, { 1: { ipam: none } }),
   'the peer is stopped, others have addresses': firstIs(() => stopped(0), mesh(3)),
   'one peer is down, others have addresses': mesh(4).map((host, index) =>
-    index === 3 ? watch(address(3), silent()) : host,
+    index === 3 ? hostState(address(3), silent()) : host,
   ),
   'two clusters': traceWatches('07-stale/a', ['h1', 'h7']),
 };

@@ -8,9 +8,10 @@ import { withNewPeer } from '../../../../source/host/inventory.ts';
 import { readOwnAddresses } from '../../../../source/host/own-addresses.ts';
 import { ProbeFields } from '../../../../source/host/probe-fields.ts';
 import { hostsAsRecorded } from '../../../../source/session/change/recorded-names.ts';
-import { all, bareHost, down, file, hosts } from '../../../support/cluster/host-mesh.ts';
+import { bareHost, file, hostFacts } from '../../../support/cluster/host-facts.ts';
+import { down, facts, hostState, silent } from '../../../support/cluster/host-state.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
-import { facts, hostFacts, silent, watch } from '../../../support/cluster/watches.ts';
+import { all, hosts } from '../../../support/cluster/mesh.ts';
 import { aRecord } from '../../../support/lock/lock-record.ts';
 
 const read = (...lines: string[]) =>
@@ -44,7 +45,11 @@ const withNewHost = (site: keyof typeof sites, named: string, own: string | null
     addresses: own ? owning(own) : undefined,
   });
   const peer = inventoryPeer({ address: named, host });
-  const spare = watch(named, down, { peer, reading, lastReading: reading.kind === 'facts' ? reading : null });
+  const spare = hostState(named, down, {
+    peer,
+    reading,
+    lastReading: reading.kind === 'facts' ? reading : null,
+  });
   return { peer, view: buildView('prod', [...peersOf(site), spare], { now: 1000 }) };
 };
 
@@ -166,7 +171,7 @@ it.each([
     ...(peersOf('two networks')[at] as HostState),
     peer: inventoryPeer({ address }),
   }));
-  expect(createEntryResolver([...up, watch('192.168.0.3', silent())])('10.0.0.3')).toBe(expected);
+  expect(createEntryResolver([...up, hostState('192.168.0.3', silent())])('10.0.0.3')).toBe(expected);
 });
 
 it.each([
@@ -199,7 +204,7 @@ describe('a change that is resumed', () => {
     ['does not count a new host twice that PEERS lists by now', peers, adding, adding.peers],
     [
       "leaves out a new host that can't be read at its address in PEERS",
-      peers.with(2, watch('10.0.0.3', silent())),
+      peers.with(2, hostState('10.0.0.3', silent())),
       adding,
       all(2),
     ],

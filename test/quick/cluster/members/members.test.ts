@@ -8,18 +8,10 @@ import { listedMembers } from '../../../../source/cluster/members/members.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
-import {
-  all,
-  bareHost,
-  down,
-  file,
-  hosts,
-  known,
-  stoppedHost,
-  withLook,
-} from '../../../support/cluster/host-mesh.ts';
-import { address } from '../../../support/cluster/mesh.ts';
-import { facts, silent, told, traceReports, unitFacts, watch } from '../../../support/cluster/watches.ts';
+import { bareHost, file, known, stoppedHost, unitFacts } from '../../../support/cluster/host-facts.ts';
+import { down, facts, hostState, silent, told, withLook } from '../../../support/cluster/host-state.ts';
+import { address, all, hosts } from '../../../support/cluster/mesh.ts';
+import { traceReports } from '../../../support/cluster/traces.ts';
 
 const five = all(5);
 const [h1, h2, h3, h4, h5] = five as [string, string, string, string, string];
@@ -33,7 +25,7 @@ const withLists = (lists: readonly (readonly string[] | null)[], away: Away = {}
   const isStopped = (index: number) => away.stopped?.includes(index) === true;
   const over = lists.map((list, index) => ({ file: file(list), ...(isStopped(index) && disabled) }));
   return hosts(5, Object.fromEntries(over.entries())).map((host, index) => {
-    if (away.silent?.includes(index)) return watch(host.peer.address, silent());
+    if (away.silent?.includes(index)) return hostState(host.peer.address, silent());
     return isStopped(index) ? { ...host, poll: down, lastReport: null } : host;
   });
 };
@@ -43,7 +35,7 @@ const unused = (...given: readonly Partial<HostFacts>[]): HostState[] =>
     (host) => ({ ...host, poll: down, lastReport: null }),
   );
 const differentFiles = [all(2), all(3), null].map((list) => ({ file: file(list) }));
-const spare = { ...unused({ file: file(null) })[0], peer: watch(address(8), null).peer } as HostState;
+const spare = { ...unused({ file: file(null) })[0], peer: hostState(address(8), null).peer } as HostState;
 
 const view = (hosts: readonly HostState[], previous?: ClusterView, change: RunningChange | null = null) =>
   buildView('c', hosts, { now: 1000, change, ...(previous && { previous }) });
@@ -75,7 +67,11 @@ describe('members', () => {
       four,
     ],
     ['one peer alone', [...hosts(1), spare], [h1]],
-    ['a silent peer, but no unused host', [...hosts(2).slice(0, 1), watch(h2, silent()), spare], [h1, h2]],
+    [
+      'a silent peer, but no unused host',
+      [...hosts(2).slice(0, 1), hostState(h2, silent()), spare],
+      [h1, h2],
+    ],
     ['all hosts, if weave never ran', unused({ file: file(all(2)) }, { file: file(all(2)) }, {}), all(3)],
   ])('are %s', (_, hosts, members) => {
     expect(idsOf(view(hosts))).toEqual(members);
@@ -156,7 +152,7 @@ describe('a running change', () => {
 
 const read = (id: string, over: Partial<HostFacts>, poll: HostState['poll'] = null): HostState => {
   const reading = facts(over);
-  return watch(id, poll, { reading, lastReading: reading.kind === 'facts' ? reading : null });
+  return hostState(id, poll, { reading, lastReading: reading.kind === 'facts' ? reading : null });
 };
 const resolving = (resolved: Record<string, string>) => ({ file: file([], { resolved }) });
 

@@ -3,7 +3,8 @@ import { buildPeerDirectory } from '../../../../source/cluster/members/peer-dire
 import { weaveEndpoint } from '../../../../source/host/address.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
 import type { Connection, PeerReport } from '../../../../source/weave/peer-report.ts';
-import { facts, reportOf, silent, told, traceBytes, watch } from '../../../support/cluster/watches.ts';
+import { facts, hostState, silent, told } from '../../../support/cluster/host-state.ts';
+import { reportOf, traceBytes } from '../../../support/cluster/traces.ts';
 
 const base = reportOf(traceBytes('01-launched-idle/h1.report.json'));
 const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
@@ -20,7 +21,10 @@ const link = (address: string, name: string, nickname = name.toLowerCase(), outb
 
 /** A peer with this name and these connections. */
 const peer = (address: string, name: string, over: Partial<PeerReport> = {}): HostState =>
-  watch(address, told({ ...base, name, nickname: name.toLowerCase(), connections: [], peers: [], ...over }));
+  hostState(
+    address,
+    told({ ...base, name, nickname: name.toLowerCase(), connections: [], peers: [], ...over }),
+  );
 const owners = (...names: readonly string[]): Partial<PeerReport> => ({
   ipam: base.ipam && {
     ...base.ipam,
@@ -34,10 +38,10 @@ const owners = (...names: readonly string[]): Partial<PeerReport> => ({
     })),
   },
 });
-const quiet = watch(b, silent());
+const quiet = hostState(b, silent());
 const hostname = (name: string) =>
-  watch(b, silent({ layer: 'weave' }), { reading: facts({ hostname: name }) });
-const old = watch(b, silent(), { lastReport: told({ ...base, name: 'OLD', connections: [] }) });
+  hostState(b, silent({ layer: 'weave' }), { reading: facts({ hostname: name }) });
+const old = hostState(b, silent(), { lastReport: told({ ...base, name: 'OLD', connections: [] }) });
 const gossip = {
   name: 'C',
   nickname: 'c',
@@ -87,7 +91,7 @@ it.each<readonly [string, readonly HostState[], string]>([
 it.each<readonly [string, readonly HostState[], string | undefined]>([
   ['one owner and one silent peer', [peer(a, 'A', owners('A', 'B')), quiet], 'B'],
   ['two owners', [peer(a, 'A', owners('A', 'B', 'C')), quiet], undefined],
-  ['two silent peers', [peer(a, 'A', owners('A', 'B')), quiet, watch(c, silent())], undefined],
+  ['two silent peers', [peer(a, 'A', owners('A', 'B')), quiet, hostState(c, silent())], undefined],
   [
     'a host that was read before',
     [

@@ -5,17 +5,10 @@ import { findRemovedPeers, hasStaleData } from '../../../../source/cluster/membe
 import { collectFindings, describeHealth } from '../../../../source/findings/index.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
 import type { Tombstone } from '../../../../source/host/tombstone.ts';
-import { all, file, hosts, known } from '../../../support/cluster/host-mesh.ts';
-import { address } from '../../../support/cluster/mesh.ts';
-import {
-  containerFacts,
-  facts,
-  silent,
-  traceAddress,
-  traceWatches,
-  unitFacts,
-  watch,
-} from '../../../support/cluster/watches.ts';
+import { containerFacts, file, known, unitFacts } from '../../../support/cluster/host-facts.ts';
+import { facts, hostState, silent } from '../../../support/cluster/host-state.ts';
+import { address, all, hosts } from '../../../support/cluster/mesh.ts';
+import { traceAddress, traceWatches } from '../../../support/cluster/traces.ts';
 import { shownFindings, textOf } from '../../../support/plans/messages.ts';
 import { blindTo } from '../../../support/plans/steps.ts';
 
@@ -139,7 +132,7 @@ describe('a removed peer that runs again', () => {
 
   const agreeing = traceWatches('03-primed-5of5/b-with-ips', [...four, 'h5']);
   const spare = (status: string, enabled = 'disabled') => {
-    const host = watch(h5, null);
+    const host = hostState(h5, null);
     const unit = known(unitFacts({ enabled }));
     return marked(host, null, {
       container: known(containerFacts({ status })),

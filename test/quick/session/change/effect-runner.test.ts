@@ -12,7 +12,7 @@ import { runEffects } from '../../../../source/session/change/effect-runner.ts';
 import type { HeldLock } from '../../../../source/session/lock/held-lock.ts';
 import { createProblem } from '../../../../source/ssh/ssh-problems.ts';
 import { trafficTestOf } from '../../../support/cluster/containers.ts';
-import { facts, told, watch } from '../../../support/cluster/watches.ts';
+import { facts, hostState, told } from '../../../support/cluster/host-state.ts';
 import { host, peer, traced } from '../../../support/cluster/world.ts';
 import { aRecord } from '../../../support/lock/lock-record.ts';
 import { modelOf, sampleSession } from '../../../support/screens/models.ts';
@@ -172,7 +172,7 @@ describe("the answers to a step's poll", () => {
   const polledAt = (...starts: number[]) =>
     modelOf(
       names.map((name, at) =>
-        watch(host(name), {
+        hostState(host(name), {
           ...told(traced('03-primed-5of5/b-with-ips', name), 100_010),
           took: 100_010 - (starts[at] ?? 0),
         }),

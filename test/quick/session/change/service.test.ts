@@ -6,10 +6,10 @@ import type { RunningChange } from '../../../../source/cluster/cluster-view.ts';
 import type { LockDecision } from '../../../../source/lock/votes.ts';
 import type { ChangeServiceParts } from '../../../../source/session/change/model.ts';
 import { openChangeService } from '../../../../source/session/change/service.ts';
-import { all, bareHost, down, file, hosts } from '../../../support/cluster/host-mesh.ts';
+import { bareHost, file } from '../../../support/cluster/host-facts.ts';
+import { down, facts, hostState, problem, silent } from '../../../support/cluster/host-state.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
-import { ring } from '../../../support/cluster/mesh.ts';
-import { facts, problem, silent, watch } from '../../../support/cluster/watches.ts';
+import { all, hosts, ring } from '../../../support/cluster/mesh.ts';
 import { aRecord } from '../../../support/lock/lock-record.ts';
 import { modelOf, sampleSession } from '../../../support/screens/models.ts';
 import { fakeClock } from '../../../support/session/fake-clock.ts';
@@ -20,7 +20,7 @@ const never = (): never => {
 const [h1 = '', h2 = '', removed = ''] = all(3);
 const listed = { file: file([h1, h2]) };
 /** Two peers. The config also has a removed one, which no PEERS file names. */
-const model = modelOf([...hosts(2, { 0: listed, 1: listed }), watch(removed, silent())]);
+const model = modelOf([...hosts(2, { 0: listed, 1: listed }), hostState(removed, silent())]);
 const { clock } = fakeClock(model.now);
 const read = () => ({ read: async () => ({ kind: 'unsent', why: problem() }) as const });
 
@@ -146,7 +146,7 @@ it.each([
   ({ owners, why }) => {
     const leftovers = { container: false, volume: false, bridge: false };
     const empty = facts({ ...bareHost, hostname: 'new', leftovers });
-    const spare = watch(removed, down, {
+    const spare = hostState(removed, down, {
       reading: empty,
       lastReading: empty.kind === 'facts' ? empty : null,
     });

@@ -5,9 +5,10 @@ import type { HostState } from '../../../../source/host/host-state.ts';
 import { commandLine } from '../../../../source/remote/command.ts';
 import { readHistoryCommand } from '../../../../source/remote/history.ts';
 import { watchHistories } from '../../../../source/session/polling/history.ts';
+import { containerFacts, known } from '../../../support/cluster/host-facts.ts';
+import { facts, silent } from '../../../support/cluster/host-state.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import { mesh } from '../../../support/cluster/mesh.ts';
-import { containerFacts, facts, known, silent } from '../../../support/cluster/watches.ts';
 
 /** A moment after the first: how much later, what differs on the second of seven hosts, and how often the lock has changed. */
 type Later = { after?: number; facts?: Partial<HostFacts>; host?: Partial<HostState>; lock?: number };

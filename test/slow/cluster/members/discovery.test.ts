@@ -5,8 +5,8 @@ import { collectFindings } from '../../../../source/findings/index.ts';
 import type { HostConfig } from '../../../../source/host/inventory.ts';
 import { pollOnce } from '../../../../source/session/polling/poll-once.ts';
 import type { HostPoller } from '../../../../source/session/polling/polling.ts';
+import { hostState, silent } from '../../../support/cluster/host-state.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
-import { silent, watch } from '../../../support/cluster/watches.ts';
 import { host } from '../../../support/cluster/world.ts';
 import { ids } from '../../../support/demo/build.ts';
 import { clusterOf, WatchedBench } from '../../../support/demo/watched-bench.ts';
@@ -53,7 +53,7 @@ describe.each(setupNames())('the peers of the real setup %s', (name) => {
 
   it('all stay peers, whichever have no SSH', () => {
     for (const away of subsetsOf(peersOf(view))) {
-      const hosts = view.peers.map(({ id, host }) => (away.includes(id) ? watch(id, silent()) : host));
+      const hosts = view.peers.map(({ id, host }) => (away.includes(id) ? hostState(id, silent()) : host));
       expect(peersOf(buildView(name, hosts, { now: view.at })), `${away}`).toEqual(peersOf(view));
     }
   });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { seedOf } from '../../../../source/demo/world/host.ts';
 import { addTarget, removeTarget } from '../../../../source/demo/world/mesh.ts';
 import { seedRing, tokensWithSize } from '../../../../source/demo/world/ring.ts';
-import { traceBytes, traceFolders } from '../../../support/cluster/watches.ts';
+import { traceBytes, traceFolders } from '../../../support/cluster/traces.ts';
 import { ids } from '../../../support/demo/build.ts';
 import { Replay, recorded } from '../../../support/demo/replay.ts';
 
